@@ -32,6 +32,7 @@ final class GatewayGroup implements AutoCloseable {
 
   private final List<BenchPostgres.DatabaseHandle> databases = new ArrayList<>();
   private final BenchmarkOptions options;
+  private final boolean isQuick;
 
   /** The callers' measurements, and the number and the processor time of their operations. */
   record LoadResult(
@@ -39,8 +40,18 @@ final class GatewayGroup implements AutoCloseable {
 
   /** Creates a group without nodes. */
   GatewayGroup(BenchPostgres postgres, BenchmarkOptions options) {
+    this(postgres, options, options.quick());
+  }
+
+  private GatewayGroup(BenchPostgres postgres, BenchmarkOptions options, boolean isQuick) {
     this.postgres = postgres;
     this.options = options;
+    this.isQuick = isQuick;
+  }
+
+  /** Creates a group that has the optimizing compiler and all callers in the quick form too. */
+  static GatewayGroup fullyCompiled(BenchPostgres postgres, BenchmarkOptions options) {
+    return new GatewayGroup(postgres, options, false);
   }
 
   List<BenchPostgres.DatabaseHandle> databases() {
@@ -67,10 +78,10 @@ final class GatewayGroup implements AutoCloseable {
   /** Starts a cluster with a database of its own. */
   void add(ScratchDirectory scratch, String name, int size, String... extraFlags)
       throws IOException, InterruptedException {
+    ProgressLog.print(name + ": " + size + (size == 1 ? " node" : " nodes"));
     List<String> flags = new ArrayList<>(FLAGS);
-    flags.addAll(BackgroundDelayMeter.FLAGS);
     flags.addAll(List.of(extraFlags));
-    if (options.quick()) {
+    if (isQuick) {
       // The optimizing compiler would use more processor time than the operations.
       flags.add("-XX:TieredStopAtLevel=1");
     }
@@ -89,6 +100,14 @@ final class GatewayGroup implements AutoCloseable {
     }
   }
 
+  /** Starts gateways of one node each. */
+  void addIndependent(ScratchDirectory scratch, String name, int count)
+      throws IOException, InterruptedException {
+    for (int i = 1; i <= count; i++) {
+      add(scratch, name + "_" + count + "_" + i, 1);
+    }
+  }
+
   private List<BenchCluster.Node> nodes() {
     return clusters.stream().flatMap(it -> it.running().stream()).toList();
   }
@@ -103,7 +122,7 @@ final class GatewayGroup implements AutoCloseable {
     ProcessorTime before = processorTime();
     ClosedLoopLoad.Measurement figures =
         ClosedLoopLoad.run(
-            options.quick() ? QUICK_CALLERS : CALLERS,
+            isQuick ? QUICK_CALLERS : CALLERS,
             Duration.ZERO,
             time,
             i -> new OperationCaller(operation, connect(i), completed));
@@ -144,7 +163,7 @@ final class GatewayGroup implements AutoCloseable {
           String.format(
               Locale.ROOT, "warming up: %.2f ms a %s", millis.getLast(), operation.label()));
       boolean isSteady = i > 1 && millis.getLast() > STEADY_RATIO * millis.get(i - 2);
-      if (operations >= MIN_WARM_UP_OPERATIONS && (isSteady || options.quick())) {
+      if (operations >= MIN_WARM_UP_OPERATIONS && (isSteady || isQuick)) {
         break;
       }
     }

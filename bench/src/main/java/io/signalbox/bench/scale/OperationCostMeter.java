@@ -38,6 +38,10 @@ final class OperationCostMeter {
         order by xid desc, ordering desc limit 1) j
       where o.name = 'views' and (j.xid, j.ordering) > (o.xid, o.ordering)
       """;
+
+  /** The operating system counts processor time in steps of 10 ms. */
+  private static final int MIN_OPERATIONS = 600;
+
   private static final int LOGGED_STATEMENTS = 12;
   private static final Duration SETTLING = Duration.ofSeconds(2);
   private static final Duration REQUEST_INTERVAL = Duration.ofMillis(500);
@@ -108,7 +112,7 @@ final class OperationCostMeter {
     awaitViews();
     List<Connection> locks = new ArrayList<>();
     try {
-      long count;
+      long count = 0;
       ProcessorTime shared;
       try {
         for (var database : gateways.databases()) {
@@ -118,7 +122,9 @@ final class OperationCostMeter {
         }
         long startedAt = System.nanoTime();
         ProcessorTime before = gateways.processorTime();
-        count = gateways.load(operation, time).operations();
+        while (count < MIN_OPERATIONS) {
+          count += gateways.load(operation, time).operations();
+        }
         shared = usedSince(before, startedAt, count);
       } finally {
         for (Connection lock : locks) {

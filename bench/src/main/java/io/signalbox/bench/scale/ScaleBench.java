@@ -14,9 +14,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -27,11 +27,12 @@ import java.util.stream.Collectors;
  * callers, so more nodes cannot do more work here. The results show the overhead of clustering.
  */
 public final class ScaleBench implements Benchmark {
-  private static final Duration BACKLOG = Duration.ofSeconds(10);
-
   private static final List<String> PARTS =
-      List.of("statements", "cpu", "delays", "apart", "readers", "waiting");
-  private static final List<String> QUICK_PARTS = List.of("statements", "cpu");
+      List.of("nodes", "readers", "waiting", "statements", "cpu", "apart", "delays");
+
+  /** The rows of these tables are printed without a name, as scripts expect them. */
+  private static final Set<String> UNNAMED_TABLES = Set.of("nodes", "model", "readers", "waiting");
+
   private static final List<Integer> PREDICTED_NODES = List.of(3, 10, 30);
   private static final double MAX_STATEMENT_RATIO = 1.25;
   private static final int MAX_IDLE_STATEMENTS = 600;
@@ -55,32 +56,22 @@ public final class ScaleBench implements Benchmark {
 
   @Override
   public int run(BenchmarkOptions options) throws IOException, InterruptedException {
-    List<String> parts =
-        options.quick() && options.text("parts").isEmpty()
-            ? QUICK_PARTS
-            : options.someOf("parts", PARTS);
-    int[] sizes = numbers(options.text("nodes").orElse("1,3"));
+    List<String> parts = options.someOf("parts", PARTS);
     try (ScratchDirectory scratch = ScratchDirectory.create();
         BenchPostgres postgres =
             BenchPostgres.start(
                 scratch.folder().resolve("postgres"), OperationCostMeter.SETTINGS)) {
-      for (int size : sizes) {
-        if (!Collections.disjoint(parts, List.of("statements", "cpu", "delays"))) {
-          try (GatewayGroup cluster = new GatewayGroup(postgres, options)) {
-            ProgressLog.print(size + (size == 1 ? " node" : " nodes"));
-            cluster.add(scratch, "scale_" + size, size);
-            measureCluster(options, parts, cluster, size);
-          }
+      if (parts.contains("nodes")) {
+        var meter = new RunThroughputMeter(options, scratch, postgres);
+        for (int size : numbers(options.text("nodes").orElse("1,2,3"))) {
+          report(options, "nodes", meter.measure(size));
         }
-        if (size > 1 && parts.contains("apart")) {
-          measureApart(options, scratch, postgres, size);
-        }
+        meter.modelRows().forEach(it -> report(options, "model", it));
       }
-      predict(options, sizes[sizes.length - 1]);
       if (parts.contains("readers")) {
         report(options, "readers", measureReaders(options, scratch, postgres));
       }
-      if (parts.contains("waiting") || options.text("waiting").isPresent()) {
+      if (parts.contains("waiting")) {
         String counts =
             options.text("waiting").orElse(options.quick() ? "20000" : "100000,1000000");
         for (int runCount : numbers(counts)) {
@@ -90,11 +81,44 @@ public final class ScaleBench implements Benchmark {
           report(options, "waiting", waiting.measure(runCount));
         }
       }
+      measureOperations(options, parts, scratch, postgres);
     }
     if (options.json()) {
       System.out.println(result);
     }
-    return hasMissedTarget ? 1 : 0;
+    // The full report only measures. The targets count for a caller who asks for them.
+    return hasMissedTarget && options.text("parts").orElse("").contains("statements") ? 1 : 0;
+  }
+
+  private void measureOperations(
+      BenchmarkOptions options,
+      List<String> parts,
+      ScratchDirectory scratch,
+      BenchPostgres postgres)
+      throws IOException, InterruptedException {
+    int[] sizes = numbers(options.text("nodes").orElse("1,3"));
+    Arrays.sort(sizes);
+    for (int size : sizes) {
+      if (parts.contains("statements") || parts.contains("cpu")) {
+        try (GatewayGroup cluster = new GatewayGroup(postgres, options)) {
+          cluster.add(scratch, "scale_" + size, size);
+          measureCluster(options, parts, cluster, size);
+        }
+      }
+      if (size > 1 && parts.contains("apart")) {
+        measureApart(options, scratch, postgres, size);
+      }
+      if (parts.contains("delays")) {
+        try (GatewayGroup cluster = new GatewayGroup(postgres, options)) {
+          cluster.add(
+              scratch, "delays_" + size, size, BackgroundDelayMeter.FLAGS.toArray(String[]::new));
+          var delays = new BackgroundDelayMeter(cluster, options.quick() ? 15 : 45);
+          report(options, "approvals", latencyRow(size, delays.approvals()));
+          report(options, "timers", latencyRow(size, delays.timers()));
+        }
+      }
+    }
+    predict(options, sizes[sizes.length - 1]);
   }
 
   private static Duration window(BenchmarkOptions options) {
@@ -112,14 +136,6 @@ public final class ScaleBench implements Benchmark {
   private void measureCluster(
       BenchmarkOptions options, List<String> parts, GatewayGroup cluster, int size)
       throws IOException, InterruptedException {
-    if (parts.contains("delays")) {
-      var delays = new BackgroundDelayMeter(cluster, options.quick() ? 15 : 45);
-      report(options, "approvals", latencyRow(size, delays.approvals()));
-      report(options, "timers", latencyRow(size, delays.timers()));
-    }
-    if (!parts.contains("statements") && !parts.contains("cpu")) {
-      return;
-    }
     OperationCostMeter meter = warmUp(options, cluster);
     hasMissedTarget |= size <= 3 && meter.idleStatementsPerMinute() > MAX_IDLE_STATEMENTS;
     report(
@@ -138,12 +154,6 @@ public final class ScaleBench implements Benchmark {
     }
     if (parts.contains("cpu")) {
       costs.putAll(measureCosts(options, "cpu", meter, size));
-      var figures = cluster.load(ScaleOperation.RUN, window(options)).figures();
-      report(
-          options,
-          "nodes",
-          latencyRow(size, figures.latencies())
-              .put("runsPerSecond", Math.round(figures.perSecond())));
     }
   }
 
@@ -171,7 +181,9 @@ public final class ScaleBench implements Benchmark {
     Map<Subject, OperationCostMeter.Cost> found = new HashMap<>();
     for (ScaleOperation operation : ScaleOperation.values()) {
       Subject subject = new Subject(operation, size);
-      var _ = meter.costOf(operation, window(options)); // This pass warms up the full batches.
+      if (!options.quick()) {
+        var _ = meter.costOf(operation, window(options)); // This pass warms up the full batches.
+      }
       OperationCostMeter.Cost cost = meter.costOf(operation, window(options));
       found.put(subject, cost);
       report(
@@ -220,17 +232,18 @@ public final class ScaleBench implements Benchmark {
       BenchmarkOptions options, ScratchDirectory scratch, BenchPostgres postgres)
       throws IOException, InterruptedException {
     ProgressLog.print("the parts of reading the journal");
-    try (GatewayGroup one = new GatewayGroup(postgres, options)) {
+    try (GatewayGroup one = GatewayGroup.fullyCompiled(postgres, options)) {
       one.add(scratch, "readers", 1, "-Dsignalbox.runtime.views.readers=1");
-      one.warmUp(ScaleOperation.RUN, BACKLOG);
+      one.warmUp(ScaleOperation.RUN, RunThroughputMeter.BACKLOG);
       JournalReadRateProbe readProbe = new JournalReadRateProbe(one.databases().getFirst());
       for (int i = 0; i < 2; i++) {
-        readProbe.perSecondAfter(() -> one.load(ScaleOperation.RUN, BACKLOG));
+        readProbe.perSecondAfter(() -> one.load(ScaleOperation.RUN, RunThroughputMeter.BACKLOG));
       }
       JournalReaderCosts before = JournalReaderCosts.of(one.metrics());
       long runs = readProbe.runCount();
       long rows = readProbe.rowCount();
-      double perSecond = readProbe.perSecondAfter(() -> one.load(ScaleOperation.RUN, BACKLOG));
+      double perSecond =
+          readProbe.perSecondAfter(() -> one.load(ScaleOperation.RUN, RunThroughputMeter.BACKLOG));
       runs = readProbe.runCount() - runs;
       rows = readProbe.rowCount() - rows;
       return JournalReaderCosts.of(one.metrics())
@@ -244,11 +257,8 @@ public final class ScaleBench implements Benchmark {
   private void measureApart(
       BenchmarkOptions options, ScratchDirectory scratch, BenchPostgres postgres, int size)
       throws IOException, InterruptedException {
-    ProgressLog.print(size + " gateways of one node each");
     try (GatewayGroup gateways = new GatewayGroup(postgres, options)) {
-      for (int i = 1; i <= size; i++) {
-        gateways.add(scratch, "apart_" + size + "_" + i, 1);
-      }
+      gateways.addIndependent(scratch, "apart", size);
       costsApart.putAll(measureCosts(options, "apart", warmUp(options, gateways), size));
     }
   }
@@ -257,14 +267,22 @@ public final class ScaleBench implements Benchmark {
   private void report(BenchmarkOptions options, String table, JsonNode row) {
     result.withArray(table).add(row);
     if (!options.json()) {
-      System.out.println(
-          row.propertyStream()
-              .map(it -> it.getKey() + " " + it.getValue().asText())
-              .collect(Collectors.joining("   ", table + ":   ", "")));
+      System.out.println(format(table, row));
     }
   }
 
+  static String format(String table, JsonNode row) {
+    boolean isNamed = !UNNAMED_TABLES.contains(table);
+    return row.propertyStream()
+        .map(
+            it ->
+                isNamed
+                    ? it.getKey() + " " + it.getValue().asText()
+                    : String.format(Locale.ROOT, "%s %,d", it.getKey(), it.getValue().asLong()))
+        .collect(Collectors.joining("   ", isNamed ? table + ":   " : "", ""));
+  }
+
   private static int[] numbers(String text) {
-    return Arrays.stream(text.split(",")).mapToInt(Integer::parseInt).sorted().toArray();
+    return Arrays.stream(text.split(",")).mapToInt(Integer::parseInt).toArray();
   }
 }

@@ -3,12 +3,27 @@ package io.signalbox.bench.scale;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class ClusterCostModelTest {
   private static OperationCostMeter.Cost cost(double sharedMs) {
     return new OperationCostMeter.Cost(
         new ProcessorTime(sharedMs, 0.4, 0), new ProcessorTime(0.1, 0.1, 0));
+  }
+
+  @Test
+  void theReleasedRowsKeepTheirFieldsAndTheirFormat() {
+    var one = new ProcessorTime(1, 0.5, 0);
+    var measured =
+        List.of(
+            new RunCostModel.Measured(1, one, one, 6, 30_000),
+            new RunCostModel.Measured(2, new ProcessorTime(1.5, 0.5, 0), one, 6, 30_000));
+    var rows = JsonNodeFactory.instance.arrayNode();
+    RunCostModel.of(measured).orElseThrow().addRows(measured, rows);
+    assertThat(ScaleBench.format("model", rows.get(1)))
+        .isEqualTo("nodes 2   nodesUsFound 1,500   nodesUsApart 1,000   nodesUsByModel 1,500");
   }
 
   @Test
