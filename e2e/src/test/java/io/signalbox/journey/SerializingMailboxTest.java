@@ -24,11 +24,13 @@ class SerializingMailboxTest {
   void findsExactlyTheMessagesAndRepliesThatCouldNotTravel() {
     ActorTestKit kit = ActorTestKit.create(ConfigFactory.parseString(SerializingMailbox.SETTINGS));
     try {
+// A node of an earlier test may have reported a fault after that test had ended.
+var _ = SerializingMailbox.takeFaults();
       var probe = kit.<Object>createTestProbe();
       var _ =
           AskPattern.<Object, Object>ask(
               probe.ref(), SmallRequest::new, Duration.ofMinutes(1), kit.scheduler());
-      SmallRequest request = probe.expectMessageClass(SmallRequest.class);
+      SmallRequest request = probe.expectMessageClass(SmallRequest.class, Eventually.TIMEOUT);
       probe.ref().tell(new Unmarked());
       assertThat(SerializingMailbox.takeFaults()).isEmpty();
 

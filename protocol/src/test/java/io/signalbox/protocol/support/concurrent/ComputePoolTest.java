@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
@@ -59,18 +60,18 @@ class ComputePoolTest {
   @Test
   void stepsThatNeverYieldAreBoundedAndSoIsTheQueueOfEachTenant() throws Exception {
     CompletableFuture<Boolean> end = new CompletableFuture<>();
-    var _ = pool.submit("t", LONG, end::join);
+    Semaphore begun = new Semaphore(0);
+    ComputePool.Work<Boolean, RuntimeException> stuck =
+        () -> {
+          begun.release();
+          return end.join();
+        };
+    var _ = pool.submit("t", LONG, stuck);
+    begun.acquire();
     assertThat(pool.call("t", LONG, () -> "beside it")).isEqualTo("beside it");
-    CountDownLatch begun = new CountDownLatch(1);
-    var _ =
-        pool.submit(
-            "t",
-            LONG,
-            () -> {
-              begun.countDown();
-              return end.join();
-            });
-    begun.await();
+
+    var _ = pool.submit("t", LONG, stuck);
+    begun.acquire();
     AtomicBoolean ran = new AtomicBoolean();
     for (int i = 0; i < 4; i++) {
       assertThatThrownBy(
