@@ -177,7 +177,10 @@ class DeletionJourney {
       assertThat(entries.at("/0/action").asText()).isEqualTo("run.deleted");
       assertThat(entries.at("/0/detail/reason").asText()).startsWith("completed runs of brief");
     }
-Eventually.get("the feed has the deletion", () -> client.get("/v1/audit/feed?run=brief-0&limit=100").expect(200).json().path("items"), it -> it.findValuesAsText("action").contains("run.deleted"));
+    Eventually.get(
+        "the feed has the deletion",
+        () -> client.get("/v1/audit/feed?run=brief-0&limit=100").expect(200).json().path("items"),
+        it -> it.findValuesAsText("action").contains("run.deleted"));
   }
 
   @Test

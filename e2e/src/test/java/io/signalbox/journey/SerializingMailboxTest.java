@@ -24,8 +24,8 @@ class SerializingMailboxTest {
   void findsExactlyTheMessagesAndRepliesThatCouldNotTravel() {
     ActorTestKit kit = ActorTestKit.create(ConfigFactory.parseString(SerializingMailbox.SETTINGS));
     try {
-// A node of an earlier test may have reported a fault after that test had ended.
-var _ = SerializingMailbox.takeFaults();
+      // A node of an earlier test may have reported a fault after that test had ended.
+      var _ = SerializingMailbox.takeFaults();
       var probe = kit.<Object>createTestProbe();
       var _ =
           AskPattern.<Object, Object>ask(

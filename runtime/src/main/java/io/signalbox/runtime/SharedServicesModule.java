@@ -25,6 +25,7 @@ import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.policy.condition.CallViewLinter;
 import io.signalbox.runtime.recording.PostgresReplayStore;
 import io.signalbox.runtime.storage.Database;
+import io.signalbox.runtime.storage.PolledQuery;
 import io.signalbox.runtime.thread.PostgresCallLog;
 import io.signalbox.runtime.thread.PostgresThreadStore;
 import io.signalbox.runtime.view.JdbcActionLog;
@@ -110,10 +111,15 @@ public final class SharedServicesModule {
   /** Runs the work on the elected node, every two seconds while the query finds a value. */
   public static void scheduleWhenDue(
       ActorSystem<?> system, Database database, String name, Runnable work, String query) {
-    database
-        .poller()
-        .register(name, MAINTENANCE_INTERVAL, query)
-        .repeat(new BackgroundLoops(system), FAILED.formatted(name), work::run);
+    PolledQuery due = database.poller().register(name, MAINTENANCE_INTERVAL, query);
+    BackgroundLoops.PacedRound round =
+        () -> {
+          work.run();
+          return MAINTENANCE_INTERVAL;
+        };
+    new BackgroundLoops(system)
+        .repeat(
+            MAINTENANCE_INTERVAL, MAINTENANCE_INTERVAL, FAILED.formatted(name), due.whenDue(round));
   }
 
   /** Runs the work every two seconds on a virtual thread. */

@@ -84,8 +84,9 @@ class LocalChangeTest {
   }
 
   private static void git(Path repo, String... arguments) throws Exception {
-// Maintenance in the background would write to the folder while it is being deleted.
-    var builder = new ProcessBuilder("git", "-c", "maintenance.auto=false").directory(repo.toFile());
+    // Maintenance in the background would write to the folder while it is being deleted.
+    var builder =
+        new ProcessBuilder("git", "-c", "maintenance.auto=false").directory(repo.toFile());
     builder.command().addAll(List.of(arguments));
     assertThat(builder.start().waitFor()).isZero();
   }

@@ -4,14 +4,15 @@ import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.cluster.ClusterUpgrade;
 import io.signalbox.protocol.cluster.FormatLevel;
-import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.runtime.storage.Database;
+import io.signalbox.runtime.storage.PolledQuery;
 import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Future;
 import kamon.Kamon;
 import kamon.metric.Gauge;
@@ -28,8 +29,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class FormatLevelStore implements ClusterUpgrade {
   private static final Logger log = LoggerFactory.getLogger(FormatLevelStore.class);
-  private static final Duration POLL_WHILE_PENDING = Duration.ofSeconds(1);
-  private static final Duration POLL_WHEN_FINALIZED = Duration.ofSeconds(10);
+  private static final Duration INTERVAL = Duration.ofSeconds(1);
 
   private static final Gauge LEVEL =
       Kamon.gauge("signalbox.format.level", "The format level that this node writes").withoutTags();
@@ -127,8 +127,13 @@ public final class FormatLevelStore implements ClusterUpgrade {
   }
 
   private void follow() {
+    PolledQuery stored = database.poller().register("format level", INTERVAL, SELECT);
     Future<?> stopped = system.getWhenTerminated().toCompletableFuture();
-    while (!Blocking.awaitDone(stopped, isPending() ? POLL_WHILE_PENDING : POLL_WHEN_FINALIZED)) {
+    while (!stopped.isDone()) {
+      Optional<String> polled = stored.awaitNext(INTERVAL).flatMap(PolledQuery.Result::value);
+      if (polled.equals(Optional.of(Integer.toString(level.current())))) {
+        continue;
+      }
       try (Connection connection = database.pool().getConnection()) {
         adopt(synchronize(connection));
       } catch (SQLException e) {

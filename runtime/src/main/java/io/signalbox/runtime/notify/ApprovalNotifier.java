@@ -25,7 +25,6 @@ import io.signalbox.protocol.support.concurrent.BackgroundLoops;
 import io.signalbox.protocol.support.concurrent.ExponentialBackoff;
 import io.signalbox.runtime.notify.NotificationOutbox.Due;
 import io.signalbox.runtime.storage.Database;
-import io.signalbox.runtime.storage.PolledQuery;
 import io.signalbox.text.credential.CredentialMasker;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -48,8 +47,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Sends notifications until they are accepted or become dead letters, and manages the links in
- * them. The elected node takes them from a table, in which each message is leased to one node at a
- * time.
+ * them. The nodes take them from a table, in which each message is leased to one node at a time.
  */
 public final class ApprovalNotifier implements ApprovalLinkService {
   private static final Logger LOG = LoggerFactory.getLogger(ApprovalNotifier.class);
@@ -102,18 +100,15 @@ public final class ApprovalNotifier implements ApprovalLinkService {
             settings.pollInterval(),
             "select min(tenant) from notification where state = 'due' and next_try <= now()")
         .repeat(loops, "Could not send the due notifications", () -> poll(loops));
-    database
-        .poller()
-        .register("old notifications", CLEANUP_INTERVAL, PolledQuery.ALWAYS)
-        .repeat(
-            loops,
-            "Could not delete old notifications",
-            () ->
-                database.callBlocking(
-                    connection -> {
-                      NotificationOutbox.trim(connection, settings.keep());
-                      return true;
-                    }));
+    loops.every(
+        CLEANUP_INTERVAL,
+        "Could not delete old notifications",
+        () ->
+            database.callBlocking(
+                connection -> {
+                  NotificationOutbox.trim(connection, settings.keep());
+                  return true;
+                }));
   }
 
   /** Starts the due deliveries, each on a virtual thread, unless another poll is in progress. */

@@ -14,9 +14,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Starts scheduled workflows on the elected node. A row's lock and lease let only one node fire it
- * at a time. Firing twice is harmless, because the run id derives from the definition and the time.
- * Firings that were missed while no node was running are collapsed into one.
+ * Starts scheduled workflows. A row's lock and lease let only one node fire it at a time. Firing
+ * twice is harmless, because the run id derives from the definition and the time. Firings that were
+ * missed while no node was running are collapsed into one.
  */
 public record WorkflowScheduler(
     Database database, ScheduleSettings settings, ClusterSharding sharding) {

@@ -37,6 +37,7 @@ public final class PolledQuery {
   private volatile CompletableFuture<Boolean> nextUpdate = new CompletableFuture<>();
   private volatile long usedAt;
   private volatile long writtenAt;
+  private volatile long emptyAt;
 
   /**
    * The result of one poll.
@@ -59,6 +60,7 @@ public final class PolledQuery {
     this.isElectable = isElectable;
     this.nanoTime = nanoTime;
     this.usedAt = nanoTime.getAsLong();
+    this.emptyAt = usedAt;
     this.writtenAt = usedAt - DUE_AFTER_WRITE.toNanos();
   }
 
@@ -87,6 +89,17 @@ public final class PolledQuery {
         && isElectable.getAsBoolean();
   }
 
+  /** Returns whether the task is due, or has had work for longer than one round should take. */
+  boolean isDueOrBehind() {
+    boolean isBehind = mayHaveRows() && !isWithin(interval.plus(TAKE_OVER_AFTER), emptyAt);
+    return isDue() || (isBehind && isElectable.getAsBoolean());
+  }
+
+  /** Leaves a failed task to another node until it asks again, because the cause may be local. */
+  public void giveWay() {
+    usedAt = nanoTime.getAsLong() - interval.plus(MAX_TASK_DELAY).toNanos();
+  }
+
   /** Returns a round that is executed only when it {@linkplain #isDue is due}. */
   public PacedRound whenDue(PacedRound round) {
     return when(this::isDue, round);
@@ -97,21 +110,29 @@ public final class PolledQuery {
     return () -> {
       CompletableFuture<Boolean> update = nextUpdate;
       if (condition.getAsBoolean()) {
-        return round.run();
+        try {
+          return round.run();
+        } catch (Exception e) {
+          giveWay();
+          throw e;
+        }
       }
       var _ = Blocking.awaitDone(update, TAKE_OVER_AFTER);
       return Duration.ZERO;
     };
   }
 
-  /** Executes the round whenever it is due, with the query's interval as the shortest pause. */
+  /**
+   * Executes the round whenever it is due, with the query's interval as the shortest pause. While
+   * the elected node does not keep up, every node helps, each within its own limits.
+   */
   public void repeat(BackgroundLoops loops, String onFailure, BackgroundLoops.Round round) {
     PacedRound paced =
         () -> {
           round.run();
           return interval;
         };
-    loops.repeat(interval, interval, onFailure, whenDue(paced));
+    loops.repeat(interval, interval, onFailure, when(this::isDueOrBehind, paced));
   }
 
   /** Tells the elected node about new rows, so that they need not wait for the next poll. */
@@ -141,6 +162,9 @@ public final class PolledQuery {
     // An older node's report may arrive during this node's own poll.
     if (result.reporter().isPresent() || !isReported()) {
       latest = Optional.of(result);
+      if (result.value().isEmpty()) {
+        emptyAt = result.askedAt();
+      }
       wakeTasks();
     }
   }

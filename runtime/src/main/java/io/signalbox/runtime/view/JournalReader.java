@@ -139,6 +139,7 @@ public final class JournalReader {
 
   private Duration onFailed(Throwable error) throws SQLException {
     failures++;
+    unread.giveWay();
     if (error instanceof ViewConsistencyException fault) {
       LOG.error("The views have stopped: {}", fault.getMessage(), fault);
       database.callBlocking(

@@ -1,7 +1,9 @@
 package io.signalbox.runtime.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -64,9 +66,40 @@ class PolledQueryTest {
   }
 
   @Test
+  void anotherNodeHelpsOnlyWhileWorkOutlastsARound() {
+    query.accept(reportedWork());
+    assertThat(query.isDueOrBehind()).isFalse();
+    nanoTime.addAndGet(query.interval().plusSeconds(1).toNanos());
+    query.accept(reportedWork());
+    assertThat(query.isDue()).isFalse();
+    assertThat(query.isDueOrBehind()).isTrue();
+    query.accept(reported(Duration.ZERO));
+    query.accept(reportedWork());
+    assertThat(query.isDueOrBehind()).isFalse();
+  }
+
+  @Test
+  void onlyAFailedRoundEndsTheReportsOfItsNode() throws Exception {
+    query.whenDue(() -> Duration.ZERO).run();
+    assertThat(query.needsPoll()).isTrue();
+    assertThatThrownBy(
+            query.whenDue(
+                    () -> {
+                      throw new IOException();
+                    })
+                ::run)
+        .isInstanceOf(IOException.class);
+    assertThat(query.needsPoll()).isFalse();
+  }
+
+  @Test
   void aNodeOutsideTheClusterTakesNoWork() {
     assertThat(new PolledQuery("work", "1", Duration.ZERO, () -> false, nanoTime::get).isDue())
         .isFalse();
+  }
+
+  private PolledQuery.Result reportedWork() {
+    return new PolledQuery.Result(ROW, nanoTime.get(), Optional.of(elected.getRef()));
   }
 
   private PolledQuery.Result reported(Duration age) {

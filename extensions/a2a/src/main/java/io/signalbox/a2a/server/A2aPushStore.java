@@ -39,7 +39,9 @@ public record A2aPushStore(ExtensionContext node) {
   private static final String WHERE_ID = " where tenant = ? and task = ? and id = ?";
   private static final String DUE =
       """
-      with due as (
+      with expired as (delete from a2a_push p where due_at < now() - interval '1 h'
+        and (done or not exists (select from run_view r where r.tenant = p.tenant and r.id = p.task))),
+      due as (
         select p.tenant, p.task, p.id, r.status, n.news
         from a2a_push p join run_view r on r.tenant = p.tenant and r.id = p.task,
           lateral (select case when r.ended_at is not null then r.status else (
@@ -106,10 +108,6 @@ public record A2aPushStore(ExtensionContext node) {
    * after their tasks end.
    */
   public void sendDue() {
-
-    update(
-        "delete from a2a_push p where due_at < now() - interval '1 h' and (done or not exists"
-            + " (select 1 from run_view r where r.tenant = p.tenant and r.id = p.task))");
     node.database()
         .callOrRefuse(
             connection ->
