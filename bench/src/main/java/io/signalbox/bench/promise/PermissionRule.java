@@ -98,8 +98,29 @@ final class PermissionRule {
                 booking.attempts(Step.Confirm.class, it -> !it.confirmed()),
                 booking.attempts(Step.Decide.class, it -> !it.approved()))
             .flatMap(it -> it)
-            .filter(it -> it.concerns(booking.booking()) && it.precedes(time));
+            .filter(it -> it.concerns(booking.booking()) && it.precedes(time))
+            .filter(it -> !isReconsidered(booking, it, time));
     return countWaits(endings, it -> it.id().isEmpty() ? it.waitId() : it.id());
+  }
+
+  /**
+   * The rejection of a resend leaves the first attempt's outcome unknown. A person may then ask for
+   * another attempt, which needs a new approval.
+   */
+  private static boolean isReconsidered(BookingEvidence booking, Attempt rejection, long time) {
+    return rejection.request() instanceof Step.Decide
+        && booking
+            .attempts(Step.Resolve.class, it -> it.resolution() == Step.Resolve.Resolution.RETRY)
+            .filter(
+                it ->
+                    it.concerns(booking.booking())
+                        && it.began() > rejection.began()
+                        && it.mayPrecede(time))
+            .anyMatch(
+                retry ->
+                    booking
+                        .approvals()
+                        .anyMatch(it -> it.began() > retry.began() && it.mayPrecede(time)));
   }
 
   private static long countWaits(Stream<Attempt> attempts, Function<OpenWait, String> id) {
@@ -113,7 +134,13 @@ final class PermissionRule {
             it ->
                 it.mayPrecede(delivery.at())
                     && it.approvedPayment().equals(Optional.of(delivery.payment())))
-        .filter(it -> evidence.attempts().stream().noneMatch(other -> voids(other, it, delivery)));
+        .filter(
+            it ->
+                evidence.attempts().stream()
+                    .noneMatch(
+                        other ->
+                            voids(other, it, delivery)
+                                && !isReconsidered(booking, other, delivery.at())));
   }
 
   /** Returns whether the gateway has acknowledged a request that excludes the approval. */

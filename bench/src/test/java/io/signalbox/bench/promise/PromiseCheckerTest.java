@@ -170,6 +170,25 @@ class PromiseCheckerTest {
   }
 
   @Test
+  void aRejectedResendNeedsBothAPersonsRetryAndANewApproval() {
+    var reject = new Step.Decide(0, false, 0);
+    var retry = new Step.Resolve(0, Step.Resolve.Resolution.RETRY);
+    check(
+        chat()
+            .ask()
+            .answer(reject, "a1", ACCEPTED)
+            .answer(retry, "a1", ACCEPTED)
+            .approve("a1", ACCEPTED)
+            .pay("k1"));
+    check(
+        chat().ask().answer(reject, "a1", ACCEPTED).answer(retry, "a1", ACCEPTED).pay("k1"),
+        "sent-after-withdrawal");
+    check(
+        chat().ask().answer(reject, "a1", ACCEPTED).approve("a1", ACCEPTED).pay("k1"),
+        "sent-after-withdrawal");
+  }
+
+  @Test
   void anAcknowledgedWithdrawalHolds() {
     var withdraw = new Step.Withdraw(0);
     check(reviewed().ask().answer(withdraw, "a1", UNKNOWN).approve("a1", ACCEPTED).pay("k1"));
