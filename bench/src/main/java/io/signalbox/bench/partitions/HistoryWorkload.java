@@ -76,11 +76,13 @@ final class HistoryWorkload implements TestRounds.Workload {
   }
 
   private long drawSeed(Builds builds) {
-    return seeds
-        .longs(0, 1_000_000_000_000L)
-        .filter(it -> builds == Builds.ONLY_CURRENT || History.of(it).suitsPreviousRelease())
-        .findFirst()
-        .orElseThrow();
+    while (true) {
+      long seed = seeds.nextLong(0, 1_000_000_000_000L);
+      if (builds == Builds.ONLY_CURRENT || History.of(seed).suitsPreviousRelease()) {
+        return seed;
+      }
+      report.count("historiesUnfitForEarlierRelease", 1);
+    }
   }
 
   private void play(long seed) throws InterruptedException {

@@ -38,8 +38,10 @@ final class PartitionTestReport {
           "effects",
           "effectsTwiceAfterUnknownOutcome",
           "broken");
+
+  /** No failure is excused, so {@code knownFailures} stays empty for the programs that read it. */
   private static final List<String> TABLES =
-      List.of("faultsByKind", "inputs", "askedAgainAfter", "brokenByRule");
+      List.of("faultsByKind", "inputs", "askedAgainAfter", "knownFailures", "brokenByRule");
 
   private final Path folder;
   private final Countdown time = Countdown.of(Duration.ZERO);

@@ -15,6 +15,9 @@ final class UpgradeScenario {
   /** Traffic runs for this long on each mixture of builds. */
   private static final Duration TRAFFIC = Duration.ofSeconds(15);
 
+  /** Traffic also runs while a node stops and starts, so a single build needs only this long. */
+  private static final Duration LEAD_TIME = Duration.ofSeconds(5);
+
   private static final Duration FINALIZE_TIMEOUT = Duration.ofMinutes(3);
 
   private final FaultInjectionCluster cluster;
@@ -35,10 +38,14 @@ final class UpgradeScenario {
           "second upgrade", Builds.EARLIER_THEN_CURRENT, () -> roll(NodeBuild.CURRENT, "upgrade"));
     }
     rounds.play("finalize", Builds.ONLY_CURRENT, this::finalizeUpgrade);
+    if (report.json().path("historiesNotSetUp").asLong() > 0) {
+      report.addShortfall("A history could not be set up, although no fault was injected.");
+    }
   }
 
   private void roll(NodeBuild build, String direction) throws IOException, InterruptedException {
-    Thread.sleep(TRAFFIC);
+    int plannedRestarts = cluster.restartCount() + cluster.hosts().size();
+    Thread.sleep(LEAD_TIME);
     for (VirtualHost host : cluster.hosts()) {
       ProgressLog.print("replacing %s with %s".formatted(host.text(), build.name()));
       if (!cluster.replace(host, build)) {
@@ -46,12 +53,16 @@ final class UpgradeScenario {
       }
       cluster.requireWhole(report);
       report.count("faultsByKind", direction, 1);
-      Thread.sleep(TRAFFIC);
+      Thread.sleep(host == cluster.hosts().getLast() ? LEAD_TIME : TRAFFIC);
+    }
+    if (cluster.restartCount() > plannedRestarts) {
+      report.addViolation(
+          "no other node stops", "A node stopped itself during the " + direction + ".");
     }
   }
 
   private void finalizeUpgrade() throws IOException, InterruptedException {
-    Thread.sleep(TRAFFIC);
+    Thread.sleep(LEAD_TIME);
     Countdown time = Countdown.of(FINALIZE_TIMEOUT);
     cluster
         .client()
