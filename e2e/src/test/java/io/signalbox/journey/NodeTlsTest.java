@@ -8,10 +8,13 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.KeyStore;
 import java.time.Duration;
+import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLEngineResult.HandshakeStatus;
 import javax.net.ssl.SSLException;
+import javax.net.ssl.TrustManagerFactory;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -19,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Which nodes talk to each other, also while their authority is changed. */
 class NodeTlsTest {
   private static final String NODES = "dns:nodes.example";
+  private static final String SECRET = "only the nodes know this";
 
   @TempDir static Path folder = Path.of("unset");
   private static RevokingCertificateAuthority old;
@@ -90,6 +94,39 @@ class NodeTlsTest {
     assertThat(talk(other, node)).isFalse();
   }
 
+  @Test
+  void aSecretAdmitsOnlyNodesThatKnowIt() throws Exception {
+    NodeTls node = NodeTls.ofSecret(SECRET);
+    NodeTls same = NodeTls.ofSecret(SECRET);
+    NodeTls other = NodeTls.ofSecret("the secret of another cluster");
+    assertThat(talk(same, node)).isTrue();
+    assertThat(talk(other, node)).isFalse();
+    assertThat(talk(node, other)).isFalse();
+  }
+
+  @Test
+  void aCallerThatTrustsTheNodeButHasNoKeyIsRefused() throws Exception {
+    NodeTls node = NodeTls.ofSecret(SECRET);
+    SSLEngine member = node.createClientSSLEngine("called", 1);
+    assertThat(shakeHands(member, node.createServerSSLEngine("called", 1))).isTrue();
+    var certificate = member.getSession().getPeerCertificates()[0];
+    assertThat(certificate.getPublicKey().getEncoded())
+        .as("the key that OpenSSL computes, which no release may change")
+        .asBase64Encoded()
+        .isEqualTo("MCowBQYDK2VwAyEAvAvIetwBEX4yMTDMyKkOG29YXvTY6hgRpnvFFsyFVes=");
+
+    KeyStore trusted = KeyStore.getInstance("PKCS12");
+    trusted.load(null, null);
+    trusted.setCertificateEntry("node", certificate);
+    TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
+    trust.init(trusted);
+    SSLContext context = SSLContext.getInstance("TLS");
+    context.init(null, trust.getTrustManagers(), null);
+    SSLEngine stranger = context.createSSLEngine();
+    stranger.setUseClientMode(true);
+    assertThat(shakeHands(stranger, node.createServerSSLEngine("called", 1))).isFalse();
+  }
+
   private static NodeTls node(RevokingCertificateAuthority.Issued own, Path authorities)
       throws IOException {
     return NodeTls.of(
@@ -108,6 +145,12 @@ class NodeTlsTest {
   private static boolean talk(NodeTls caller, NodeTls called) throws SSLException {
     SSLEngine client = caller.createClientSSLEngine("called", 1);
     SSLEngine server = called.createServerSSLEngine("called", 1);
+    return shakeHands(client, server)
+        && caller.verifyClientSession("called", client.getSession()).isEmpty()
+        && called.verifyServerSession("called", server.getSession()).isEmpty();
+  }
+
+  private static boolean shakeHands(SSLEngine client, SSLEngine server) {
     ByteBuffer there = ByteBuffer.allocate(1 << 16);
     ByteBuffer back = ByteBuffer.allocate(1 << 16);
     try {
@@ -120,8 +163,7 @@ class NodeTlsTest {
     } catch (SSLException _) {
       return false;
     }
-    return caller.verifyClientSession("called", client.getSession()).isEmpty()
-        && called.verifyServerSession("called", server.getSession()).isEmpty();
+    return true;
   }
 
   private static boolean shaking(SSLEngine engine) {

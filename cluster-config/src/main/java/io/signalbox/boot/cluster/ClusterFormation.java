@@ -40,7 +40,9 @@ public final class ClusterFormation {
     }
     // Pekko would log every setting, including the secrets.
     overrides.put("pekko.log-config-on-start", false);
-    settings.tls().ifPresent(_ -> overrides.put("pekko.remote.artery.transport", "tls-tcp"));
+    if (settings.tls().isPresent() || settings.derivesTlsKey()) {
+      overrides.put("pekko.remote.artery.transport", "tls-tcp");
+    }
     return ConfigFactory.parseMap(overrides, "the cluster's settings");
   }
 
@@ -51,14 +53,17 @@ public final class ClusterFormation {
   public static ActorSystemSetup setup(
       Config config, ClusterSettings settings, NodeRegistry.ConnectionSource database)
       throws IOException {
+    String secret = settings.discovery().secret();
+    // Nodes that use one secret differently cannot talk, so they refuse each other by name.
+    String registered = settings.derivesTlsKey() ? "tls " + secret : secret;
     ActorSystemSetup setup =
         ActorSystemSetup.create(
-            BootstrapSetup.create(config),
-            ClusterMembership.setup(database, settings.discovery().secret()));
-    if (settings.tls().isEmpty()) {
+            BootstrapSetup.create(config), ClusterMembership.setup(database, registered));
+    if (settings.tls().isEmpty() && !settings.derivesTlsKey()) {
       return setup;
     }
-    NodeTls tls = NodeTls.of(settings.tls().get());
+    NodeTls tls =
+        settings.derivesTlsKey() ? NodeTls.ofSecret(secret) : NodeTls.of(settings.tls().get());
     return setup.and(SSLEngineProviderSetup.create(_ -> tls));
   }
 

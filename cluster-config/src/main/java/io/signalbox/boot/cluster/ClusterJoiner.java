@@ -116,7 +116,7 @@ public final class ClusterJoiner {
         if (System.nanoTime() - warnedAt > WARNING_INTERVAL.toNanos()) {
           warnedAt = System.nanoTime();
           log.warn(
-              "This node ({}) cannot join the nodes that work on its database yet: {}. Check signalbox.cluster.host and the network on both sides, or give this node its own database.",
+              "This node ({}) cannot join the nodes that work on its database yet: {}. Check signalbox.cluster.host, discovery.secret, tls and the network on both sides, or give this node its own database.",
               self,
               members.stream().map(Peer::address).toList());
         }
@@ -170,7 +170,7 @@ public final class ClusterJoiner {
       throw new IOException(
           "Another cluster works on this database: "
               + String.join(", ", others)
-              + ". Give this node the same signalbox.cluster.discovery.secret, or its own database.");
+              + ". Give this node the same signalbox.cluster.discovery.secret, seeds, discovery.method and tls, or its own database.");
     }
   }
 }

@@ -97,8 +97,24 @@ public final class ClusterMembership implements Extension {
         .toList();
   }
 
+  /**
+   * Returns the other side of a partition. This node's own observations take precedence, because a
+   * node that can only send reports all others as unreachable.
+   */
   List<Member> unreachable() {
-    return members().stream().filter(cluster.state().getUnreachable()::contains).toList();
+    var detector = cluster.failureDetector();
+    var reported = members().stream().filter(cluster.state().getUnreachable()::contains).toList();
+    var silent =
+        reported.stream()
+            .filter(
+                it -> !detector.isMonitoring(it.address()) || !detector.isAvailable(it.address()))
+            .toList();
+    return silent.isEmpty() ? reported : silent;
+  }
+
+  /** Returns whether the other side has more nodes at the database than this side has members. */
+  boolean hasWorkingMajority(List<Member> others, Roster roster) {
+    return connected(others, roster).size() > members().size() - others.size();
   }
 
   /** Returns whether the other side is larger, or is as large and has the lowest address. */
@@ -108,7 +124,7 @@ public final class ClusterMembership implements Extension {
         || (2 * others.size() == members.size() && others.contains(members.getFirst()));
   }
 
-  /** Tries to evict unreachable members. Returns whether this node may now down them. */
+  /** Tries to evict and down unreachable members, and returns whether it did. */
   boolean claim(List<Member> others, Roster roster) throws SQLException {
     boolean isMinority = isOutnumberedBy(others);
     if (!members().contains(cluster.selfMember())
@@ -120,7 +136,15 @@ public final class ClusterMembership implements Extension {
       stop("The larger side of a partition has a node of release 0.5");
       return false;
     }
-    return registry.evict(others.stream().map(ClusterMembership::incarnation).toList());
+    if (!registry.evict(others.stream().map(ClusterMembership::incarnation).toList())) {
+      return false;
+    }
+    // A new incarnation may have taken an address in the meantime.
+    for (Member evicted : members().stream().filter(others::contains).toList()) {
+      log.warn("Node {} is unreachable. Other nodes take over its work.", evicted.address());
+      cluster.down(evicted.address());
+    }
+    return true;
   }
 
   /** Starts the heartbeats, on a thread that never waits behind busy virtual threads. */
@@ -160,12 +184,8 @@ public final class ClusterMembership implements Extension {
   /** Nodes that have lost both their peers and the database need not wait for the resolver. */
   private void downEndedNodes(Roster roster) throws SQLException {
     List<Member> others = unreachable();
-    if (!others.isEmpty() && connected(others, roster).isEmpty() && claim(others, roster)) {
-      // A new incarnation may have taken an address in the meantime.
-      for (Member ended : members().stream().filter(others::contains).toList()) {
-        log.info("Node {} has ended. Other nodes take over its work.", ended.address());
-        cluster.down(ended.address());
-      }
+    if (!others.isEmpty() && connected(others, roster).isEmpty()) {
+      var _ = claim(others, roster);
     }
   }
 

@@ -1,5 +1,6 @@
 package io.signalbox.boot.cluster;
 
+import com.typesafe.config.Config;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
@@ -28,6 +29,9 @@ import org.slf4j.LoggerFactory;
 public final class DatabaseLease extends Lease {
   private static final Logger log = LoggerFactory.getLogger(DatabaseLease.class);
   private static final Duration MAJORITY_HEAD_START = Duration.ofSeconds(2);
+
+  /** The wait for a larger side has a limit, because that side may be split itself. */
+  private static final Duration MAJORITY_TIMEOUT = Duration.ofSeconds(15);
 
   private final LeaseSettings settings;
   private final ExtendedActorSystem system;
@@ -70,8 +74,10 @@ public final class DatabaseLease extends Lease {
 
   private void claim(
       ClusterMembership membership, List<Member> others, CompletableFuture<Boolean> acquired) {
-    Duration stableAfter = system.settings().config().getDuration("signalbox.cluster.stable-after");
-    Duration wait = extraWait(membership.members().size(), stableAfter);
+    Config config = system.settings().config().getConfig("signalbox.cluster");
+    boolean keepsMajority = config.getString("split-brain").equals("keep-majority");
+    Duration wait = extraWait(membership.members().size(), config.getDuration("stable-after"));
+    long yieldsUntil = System.nanoTime() + wait.plus(MAJORITY_TIMEOUT).toNanos();
     if (!others.isEmpty() && membership.isOutnumberedBy(others)) {
       wait = wait.plus(MAJORITY_HEAD_START);
     }
@@ -81,7 +87,14 @@ public final class DatabaseLease extends Lease {
         return;
       }
       try {
-        if (membership.claim(others, membership.heartbeat())) {
+        NodeRegistry.Roster roster = membership.heartbeat();
+        boolean yields =
+            keepsMajority
+                && System.nanoTime() - yieldsUntil < 0
+                && membership.hasWorkingMajority(others, roster);
+        if (!yields && membership.claim(others, roster)) {
+          // After a one-way cut, the waiting resolver would down both ends, and so the last node.
+          restartResolver();
           acquired.complete(true);
           return;
         }

@@ -5,6 +5,8 @@ import io.signalbox.http.tls.ReloadingTlsContext;
 import io.signalbox.http.tls.TlsFiles;
 import java.io.IOException;
 import java.util.Optional;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLSession;
 import org.apache.pekko.remote.artery.tcp.SSLEngineProvider;
@@ -13,13 +15,22 @@ import scala.Option;
 
 /**
  * Mutual TLS between nodes. Each node presents a certificate from an authority that the other
- * trusts, and the two certificates must share a name.
+ * trusts, and the two certificates must share a name. A certificate from the secret is its own
+ * authority.
  */
 public final class NodeTls implements SSLEngineProvider {
-  private final ReloadingTlsContext tls;
+  private final Supplier<SSLContext> context;
+  private final Optional<ReloadingTlsContext> files;
 
-  private NodeTls(ReloadingTlsContext tls) {
-    this.tls = tls;
+  private NodeTls(Supplier<SSLContext> context, Optional<ReloadingTlsContext> files) {
+    this.context = context;
+    this.files = files;
+  }
+
+  /** Admits only nodes that know this secret. */
+  public static NodeTls ofSecret(String secret) throws IOException {
+    SSLContext context = SecretCertificate.context(secret);
+    return new NodeTls(() -> context, Optional.empty());
   }
 
   /** Loads the certificate files. */
@@ -28,7 +39,8 @@ public final class NodeTls implements SSLEngineProvider {
         new TlsFiles(
             settings.certificate(), settings.key(), settings.authority(), Optional.empty());
     // The caller logs the reason for a rejection.
-    return new NodeTls(ReloadingTlsContext.of(files, (_, _, _) -> {}, settings.reloadInterval()));
+    var tls = ReloadingTlsContext.of(files, (_, _, _) -> {}, settings.reloadInterval());
+    return new NodeTls(tls::context, Optional.of(tls));
   }
 
   @Override
@@ -47,7 +59,7 @@ public final class NodeTls implements SSLEngineProvider {
   }
 
   private SSLEngine engine(String host, int port) {
-    SSLEngine engine = tls.context().createSSLEngine(host, port);
+    SSLEngine engine = context.get().createSSLEngine(host, port);
     engine.setEnabledProtocols(new String[] {"TLSv1.3"});
     return engine;
   }
@@ -67,6 +79,8 @@ public final class NodeTls implements SSLEngineProvider {
    * Addresses are not compared, because they change and one certificate serves all nodes.
    */
   private Option<Throwable> verifyPeerSubject(SSLSession session) {
-    return new PeerSubjectVerifier(tls.certificate()).verifyClientSession("", session);
+    return files
+        .map(it -> new PeerSubjectVerifier(it.certificate()).verifyClientSession("", session))
+        .orElse(Option.empty());
   }
 }

@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
  * This node's cluster settings, from {@code signalbox.cluster}.
  *
  * @param seeds the seed nodes of release 0.5, which only show that this node has peers
- * @param tls if absent, traffic between nodes is not encrypted
+ * @param tls the operator's certificates, if any
  */
 public record ClusterSettings(
     String host,
@@ -37,8 +37,7 @@ public record ClusterSettings(
         discovery.method() == DiscoverySettings.Method.NONE
             || !seeds.isEmpty()
             || !discovery.secret().isEmpty()
-            || host.startsWith("127.")
-            || host.equals("localhost"),
+            || isLoopback(host),
         "signalbox.cluster.discovery.secret",
         "must be given where nodes find each other over a network");
   }
@@ -58,12 +57,29 @@ public record ClusterSettings(
     return seeds.isEmpty() && discovery.method() != DiscoverySettings.Method.NONE;
   }
 
+  /**
+   * Returns whether the secret protects the cluster port. With seeds, a discovery method or a
+   * loopback host it cannot, because the peers may run release 0.5.
+   */
+  public boolean derivesTlsKey() {
+    boolean mayMeetPreviousRelease = !seeds.isEmpty() || hasContactPoint() || isLoopback(host);
+    return tls.isEmpty() && !discovery.secret().isEmpty() && !mayMeetPreviousRelease;
+  }
+
+  private static boolean isLoopback(String host) {
+    return host.startsWith("127.") || host.equals("localhost");
+  }
+
   private static void requireHostPort(String path, String text) {
     SettingCheck.require(
         HOST_PORT.matcher(text).matches(), path, "'" + text + "' is not of the form HOST:PORT");
   }
 
   static ClusterSettings from(Config config) {
+    SettingCheck.require(
+        Set.of("keep-majority", "lease-majority").contains(config.getString("split-brain")),
+        "signalbox.cluster.split-brain",
+        "must be keep-majority or lease-majority");
     return new SettingsBinder(config)
         .with("discovery", DiscoverySettings.from(config.getConfig("discovery")))
         .with("tls", TlsSettings.from(config.getConfig("tls")))

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
 import io.signalbox.boot.TestDatabase;
 import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.protocol.support.concurrent.Blocking;
@@ -138,10 +139,29 @@ class ClusterMembershipTest {
   }
 
   @Test
-  void aCutBetweenTwoOfThreeNodesSparesTheThird() throws Exception {
+  void aCutBetweenTheLeaderAndAnotherNodeCostsOnlyOneOfThem() throws Exception {
     startAtOnce(3);
     nodes.get(0).setLink(nodes.get(1), false);
-    awaitCluster(List.of(nodes.get(2)));
+    await(() -> nodes.stream().anyMatch(LightNode::isStopping));
+    awaitCluster(List.of(nodes.get(nodes.get(0).isStopping() ? 1 : 0), nodes.get(2)));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"keep-majority, 1, 3", "lease-majority, 0, 1"})
+  void theStrategyDecidesWhetherASlowMajorityGoesOn(String strategy, int from, int to)
+      throws Exception {
+    Config quick =
+        ConfigFactory.parseString("signalbox.cluster.split-brain = " + strategy)
+            .withFallback(LightNode.config(SECRET));
+    Config slow =
+        ConfigFactory.parseString("pekko.cluster.split-brain-resolver.stable-after = 12s")
+            .withFallback(quick);
+    for (Config config : List.of(quick, slow, slow)) {
+      nodes.add(new LightNode(DATABASE, config).join());
+    }
+    awaitCluster(nodes);
+    nodes.subList(1, 3).forEach(it -> nodes.getFirst().setLink(it, false));
+    awaitCluster(nodes.subList(from, to));
   }
 
   @Test

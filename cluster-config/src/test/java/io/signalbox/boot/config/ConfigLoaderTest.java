@@ -180,6 +180,25 @@ class ConfigLoaderTest {
   }
 
   @Test
+  void theSecretProtectsThePortUnlessAPeerMayRunThePreviousRelease() {
+    Config node =
+        ConfigFactory.parseString("host = node.example, discovery.secret = sixteen-or-more-of-them")
+            .withFallback(ConfigFactory.defaultReference().getConfig("signalbox.cluster"));
+    Predicate<String> derivesKey =
+        it ->
+            ClusterSettings.from(ConfigFactory.parseString(it).withFallback(node)).derivesTlsKey();
+    assertThat(derivesKey)
+        .accepts("", "port = 25520", "split-brain = lease-majority")
+        .rejects(
+            "seeds = [\"a:1\"]",
+            "discovery.method = dns",
+            "host = localhost",
+            "discovery.secret = \"\"");
+    assertThatThrownBy(() -> derivesKey.test("split-brain = keep-oldest"))
+        .hasMessageContaining("signalbox.cluster.split-brain");
+  }
+
+  @Test
   void aFilesDataFolderIsNeverIgnoredSilently() throws Exception {
     Path file = Files.writeString(folder.resolve("data.conf"), "signalbox.data = /of/file");
     ServerArguments withFile = ServerArguments.parse(List.of("--config", file.toString()));
