@@ -112,9 +112,11 @@ public final class ClusterMembership implements Extension {
     return silent.isEmpty() ? reported : silent;
   }
 
-  /** Returns whether the other side has more nodes at the database than this side has members. */
+  /** Returns whether a larger side reaches the database and will evict this one there. */
   boolean hasWorkingMajority(List<Member> others, Roster roster) {
-    return connected(others, roster).size() > members().size() - others.size();
+    List<Peer> working = connected(others, roster);
+    return working.size() > members().size() - others.size()
+        && working.stream().noneMatch(Peer::isPreviousRelease);
   }
 
   /** Returns whether the other side is larger, or is as large and has the lowest address. */
