@@ -104,7 +104,12 @@ begin
   if known <> '' then
     return known::xid8;
   end if;
-  perform adopt_database();
+  -- Every commit pays for this check, so one statement rules out what database_has_moved() looks for.
+  perform from journal_epoch where origin = tableoid || '/' || xmin
+    and last_position()::text::bigint < pg_snapshot_xmax(pg_current_snapshot())::text::bigint + shift;
+  if not found then
+    perform adopt_database();
+  end if;
   lock table journal_epoch in row share mode;
   id := pg_current_xact_id_if_assigned()::text::bigint;
   if id is not null then
@@ -116,7 +121,8 @@ begin
       null;
     end;
   end if;
-  return set_config('signalbox.write_position', position_of(coalesce(id::text::xid8, pg_current_xact_id()))::text, true);
+  select coalesce(id, pg_current_xact_id()::text::bigint) + shift into strict id from journal_epoch;
+  return set_config('signalbox.write_position', id::text, true);
 end
 $$;
 
