@@ -15,6 +15,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.sql.Connection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -123,6 +124,35 @@ class McpSignInJourney {
     initialize(tokens).expect(200);
     assertDeclined(client.redeem(code));
     initialize(tokens).expect(401);
+  }
+
+  @Test
+  void aGrantBeginsAndEndsOnlyTogetherWithItsAuditEntry() throws Exception {
+    String code = code("zoe");
+    redeemWithoutAuditLog(code);
+    JsonNode tokens = client.redeem(code).expect(200).json();
+    redeemWithoutAuditLog(code);
+    initialize(tokens).expect(200);
+    assertDeclined(client.redeem(code));
+    for (String action : List.of("client.authorize", "client.revoke")) {
+      Eventually.get(
+          action,
+          () ->
+              admin.get("/v1/audit?action=" + action).expect(200).json().findValuesAsText("actor"),
+          it -> it.contains("user:zoe"));
+    }
+  }
+
+  private void redeemWithoutAuditLog(String code) throws Exception {
+    try (Connection connection = JournalChainReader.open(GATEWAY.database())) {
+      Sql.execute(
+          connection, "alter table audit_outbox add constraint broken check (false) not valid");
+      try {
+        client.redeem(code).expect(503);
+      } finally {
+        Sql.execute(connection, "alter table audit_outbox drop constraint broken");
+      }
+    }
   }
 
   @Test

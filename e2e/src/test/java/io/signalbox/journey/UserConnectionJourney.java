@@ -291,7 +291,7 @@ class UserConnectionJourney {
     ToolSettings tools = ToolSettings.from(settings, Optional.empty(), List.of());
     var store =
         new JdbcUserConnectionStore(
-            GATEWAY.database().database(), ContentKeyStore.of(settings), _ -> {}, "");
+            GATEWAY.database().database(), ContentKeyStore.of(settings), "");
     var secrets =
         new SecretStore(
             tools.secrets().withStored(TenantConnectionSource.NONE, Optional.of(store)),

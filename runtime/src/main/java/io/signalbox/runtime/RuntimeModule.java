@@ -40,7 +40,6 @@ import io.signalbox.runtime.access.AdminCredential;
 import io.signalbox.runtime.access.CredentialVerifier;
 import io.signalbox.runtime.action.ActionStore;
 import io.signalbox.runtime.audit.AuditLogEntity;
-import io.signalbox.runtime.audit.AuditOutbox;
 import io.signalbox.runtime.audit.CheckpointSigner;
 import io.signalbox.runtime.audit.JdbcAuditArchive;
 import io.signalbox.runtime.blob.JdbcBlobStore;
@@ -74,6 +73,7 @@ import io.signalbox.runtime.run.entity.RunEntity;
 import io.signalbox.runtime.run.entity.SlowDecisionExecutor;
 import io.signalbox.runtime.run.interpreter.RunInterpreter;
 import io.signalbox.runtime.schedule.WorkflowScheduler;
+import io.signalbox.runtime.storage.AuditOutbox;
 import io.signalbox.runtime.storage.Database;
 import io.signalbox.runtime.storage.UnreadableEntityTable;
 import io.signalbox.runtime.transcript.BackgroundTranscriptAnalyzer;
@@ -284,14 +284,14 @@ public final class RuntimeModule {
                 node,
                 accessTimeout,
                 clock)
-            .start(system, "signalbox-access", outbox::add),
+            .start(system, "signalbox-access"),
         new JdbcAuditArchive(
             database,
             settings.audit(),
             keys,
             new ContentEraser(system, database, keys, extensions)::erase,
             new JournalRemover(system, database, keys)::delete,
-            new PostgresCallRetention(database, settings.retention(), outbox::add)),
+            new PostgresCallRetention(database, settings.retention())),
         tenant ->
             catalog
                 .tenantRules()

@@ -5,7 +5,6 @@ import io.signalbox.protocol.account.ConnectionService;
 import io.signalbox.protocol.account.UserConnectionStore;
 import io.signalbox.protocol.agent.SessionJournalReader;
 import io.signalbox.protocol.agent.SharedAgentServices;
-import io.signalbox.protocol.audit.AuditTrail;
 import io.signalbox.protocol.cluster.FormatLevel;
 import io.signalbox.protocol.memory.MemoryServices;
 import io.signalbox.protocol.outage.NodeClock;
@@ -102,10 +101,7 @@ public final class SharedServicesModule {
   public static UserConnectionStore userConnections(
       ActorSystem<?> system, Database database, RuntimeSettings settings) {
     return new JdbcUserConnectionStore(
-        database,
-        ContentKeyStore.of(system.classicSystem()),
-        AuditTrail.of(system)::recordChange,
-        settings.notifications().publicUrl());
+        database, ContentKeyStore.of(system.classicSystem()), settings.notifications().publicUrl());
   }
 
   /** Runs the work on the elected node, every two seconds while the query finds a value. */

@@ -42,7 +42,7 @@ final class TestAccess {
             settings.sessions());
     return new AccessAssembly(
             verifier, rules, ContentKeyStore.disabled(), node, Duration.ofSeconds(20), clock)
-        .start(system, "access-" + UUID.randomUUID(), _ -> {});
+        .start(system, "access-" + UUID.randomUUID());
   }
 
   static ApiKey.Request key(String principal, Set<String> roles, Optional<Instant> expires) {

@@ -18,6 +18,7 @@ import io.signalbox.runtime.account.JdbcUserConnectionStore;
 import io.signalbox.runtime.catalog.NodeCatalog;
 import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.encryption.MasterKeyCheck;
+import io.signalbox.runtime.storage.Sql;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -112,9 +113,35 @@ class SecretRotationTest {
     assertThat(after.accessRules()).isSameAs(before.accessRules());
   }
 
+  @Test
+  void aConnectionChangesOnlyTogetherWithItsAuditEntry(@TempDir Path folder) throws Exception {
+    Config config = keyFile(folder, NEW);
+    var store = connections(config);
+    ConnectionKey key = connect("audited", config).key();
+    var stored = store.find(key).orElseThrow();
+    try (Connection connection = DATABASE.database().pool().getConnection()) {
+      Sql.execute(
+          connection, "alter table audit_outbox add constraint broken check (false) not valid");
+      try {
+        assertThatThrownBy(() -> connect("audited", config)).isInstanceOf(RefusalException.class);
+        assertThatThrownBy(() -> store.expire(stored)).isInstanceOf(RefusalException.class);
+        assertThatThrownBy(() -> store.delete(key)).isInstanceOf(RefusalException.class);
+      } finally {
+        Sql.execute(connection, "alter table audit_outbox drop constraint broken");
+      }
+      assertThat(store.find(key)).contains(stored);
+
+      store.expire(stored);
+      assertThat(store.delete(key)).isPresent();
+      String sql =
+          "select notes::json #>> '{0,action}' as action from audit_outbox where notes like '%audited%' order by stored_at";
+      assertThat(Sql.query(connection, sql, row -> row.getString("action")))
+          .containsExactly("connection.connect", "connection.expire", "connection.disconnect");
+    }
+  }
+
   private static JdbcUserConnectionStore connections(Config config) {
-    return new JdbcUserConnectionStore(
-        DATABASE.database(), ContentKeyStore.of(config), _ -> {}, "");
+    return new JdbcUserConnectionStore(DATABASE.database(), ContentKeyStore.of(config), "");
   }
 
   private static UserConnection connect(String tenant, Config config) {

@@ -107,7 +107,7 @@ final class CallJournalFixture implements AutoCloseable {
         threads.keys,
         _ -> new CompletableFuture<>(),
         _ -> new CompletableFuture<>(),
-        new PostgresCallRetention(threads.database, settings.retention(), _ -> {}));
+        new PostgresCallRetention(threads.database, settings.retention()));
   }
 
   /** Verifies the audit log, and returns the entities that fail. */

@@ -280,7 +280,7 @@ class ExpiredCallCleanerTest {
   }
 
   private PostgresCallRetention retention() {
-    return new PostgresCallRetention(threads.database, settings(""), _ -> {});
+    return new PostgresCallRetention(threads.database, settings(""));
   }
 
   private void choose(int days) {

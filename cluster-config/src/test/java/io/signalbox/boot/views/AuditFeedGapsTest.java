@@ -58,8 +58,7 @@ class AuditFeedGapsTest {
                   empty(),
                   empty(),
                   empty(),
-                  Optional.of(Duration.ofDays(400))),
-              _ -> {}));
+                  Optional.of(Duration.ofDays(400)))));
   private Optional<String> cursor = empty();
 
   @Test

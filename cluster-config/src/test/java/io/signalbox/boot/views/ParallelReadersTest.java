@@ -224,8 +224,7 @@ class ParallelReadersTest {
             new PostgresCallRetention(
                 database,
                 RetentionSettings.from(
-                    ConfigFactory.defaultReference().getConfig("signalbox.runtime.retention")),
-                _ -> {}))
+                    ConfigFactory.defaultReference().getConfig("signalbox.runtime.retention"))))
         .verify("t")
         .toCompletableFuture()
         .join();

@@ -66,7 +66,6 @@ public final class EvaluationExtension implements Extension {
         new TextReviewer(
             access.store().decisions(),
             new ModelJudge(jobs.starter(), modules.runs(), api.models(), access.store()),
-            node.audit(),
             clock);
     TrialRunner trials =
         new TrialRunner(

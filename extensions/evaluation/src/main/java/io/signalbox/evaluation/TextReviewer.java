@@ -5,7 +5,6 @@ import io.signalbox.http.core.ApiCall;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.audit.AuditNote;
-import io.signalbox.protocol.audit.AuditTrail;
 import io.signalbox.replay.ReplayVerdict;
 import io.signalbox.replay.TextDecision;
 import io.signalbox.replay.TextDifference;
@@ -22,7 +21,7 @@ import java.util.UUID;
  * Stores and audits the decisions of persons and judges on the texts of one replay. The caller has
  * checked the permissions. Methods block.
  */
-record TextReviewer(DecisionStore store, ModelJudge judge, AuditTrail audit, InstantSource clock) {
+record TextReviewer(DecisionStore store, ModelJudge judge, InstantSource clock) {
   private static final int MAX_QUESTIONS = 50;
 
   /** A replay with the holder of its decisions. */
@@ -51,12 +50,6 @@ record TextReviewer(DecisionStore store, ModelJudge judge, AuditTrail audit, Ins
 
   /** The audit entry has neither the texts nor the reason, because an erasure cannot reach it. */
   private void store(ApiCall call, Subject subject, TextDifference text, TextDecision decision) {
-    store.change(
-        subject.holder(),
-        it ->
-            decision.verdict() == ReplayVerdict.UNDECIDED
-                ? it.without(text)
-                : it.with(text, decision));
     String target =
         subject.holder() instanceof DecisionStore.OfCase saved
             ? "suite:" + saved.suite()
@@ -66,7 +59,13 @@ record TextReviewer(DecisionStore store, ModelJudge judge, AuditTrail audit, Ins
             .withRun(subject.run())
             .with("tool", text.tool())
             .with("verdict", decision.verdict().name().toLowerCase(Locale.ROOT));
-    audit.record(decision.judge().map(it -> note.with("judge", it)).orElse(note));
+    store.change(
+        subject.holder(),
+        decision.judge().map(it -> note.with("judge", it)).orElse(note),
+        it ->
+            decision.verdict() == ReplayVerdict.UNDECIDED
+                ? it.without(text)
+                : it.with(text, decision));
   }
 
   /**

@@ -2,7 +2,6 @@ package io.signalbox.runtime.access;
 
 import io.signalbox.protocol.access.AccessServices;
 import io.signalbox.protocol.access.KeyRevoked;
-import io.signalbox.protocol.audit.AuditNote;
 import io.signalbox.protocol.outage.DatabaseOutage;
 import io.signalbox.runtime.catalog.TenantRulesCache;
 import io.signalbox.runtime.encryption.ContentKeyStore;
@@ -10,7 +9,6 @@ import io.signalbox.runtime.storage.Database;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
@@ -43,7 +41,7 @@ public record AccessAssembly(
   private static final Duration ISSUER_TIMEOUT = Duration.ofSeconds(15);
 
   /** Starts the services, whose actors get names that begin with the given one. */
-  public AccessServices start(ActorSystem<?> system, String name, Consumer<AuditNote> audit) {
+  public AccessServices start(ActorSystem<?> system, String name) {
     var _ =
         system
             .scheduler()
@@ -68,12 +66,7 @@ public record AccessAssembly(
         new CachingAuthenticator(verifier, cache, known, tenantRules, lookups, clock),
         new ConsoleSignInService(database, verifier, cache, newLimiter(), issuers, random),
         new ClientGrantService(
-            verifier,
-            cache,
-            newLimiter(),
-            new AccessLimiter(database, ISSUER_TIMEOUT),
-            audit,
-            random),
+            verifier, cache, newLimiter(), new AccessLimiter(database, ISSUER_TIMEOUT), random),
         new JdbcCredentialStore(database, verifier.tokens(), cache, newLimiter(), random, clock),
         new BrowserTokenService(verifier, newLimiter(), newLimiter(), clock),
         new JdbcIdempotencyStore(newLimiter(), keys, node),

@@ -19,6 +19,7 @@ import io.signalbox.runtime.access.ClientGrantTable.Ticketed;
 import io.signalbox.runtime.access.ConsoleSessionTable.Origin;
 import io.signalbox.runtime.oidc.IssuerTokens;
 import io.signalbox.runtime.oidc.OidcAuthenticator;
+import io.signalbox.runtime.storage.AuditOutbox;
 import io.signalbox.runtime.storage.Database;
 import java.security.SecureRandom;
 import java.sql.Connection;
@@ -29,7 +30,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -44,7 +44,6 @@ record ClientGrantService(
     CredentialCache cache,
     AccessLimiter limiter,
     AccessLimiter issuerLimiter,
-    Consumer<AuditNote> audit,
     SecureRandom random)
     implements ClientGrants {
   private static final Duration CONSENT_LIFETIME = Duration.ofMinutes(10);
@@ -107,8 +106,6 @@ record ClientGrantService(
                 "The code or refresh token was used before, so it may have been stolen. Sign in again.");
     if (result instanceof Declined(String reason)) {
       end(grant, reason);
-    } else if (ticket.isCode()) {
-      audit.accept(note("client.authorize", grant));
     }
     return result;
   }
@@ -162,7 +159,9 @@ record ClientGrantService(
         || !ClientGrantTable.replaceTicket(connection, grant.id(), next, issuer, end)) {
       return decline(holder);
     }
-    if (!used.isCode()) {
+    if (used.isCode()) {
+      AuditOutbox.store(connection, note("client.authorize", grant));
+    } else {
       ClientGrantTable.recordRotation(connection, grant.id(), used, next);
     }
     return issue(connection, grant, Optional.of(new SecretValue(next.text())));
@@ -188,11 +187,14 @@ record ClientGrantService(
     String id = idFrom(claims.path("iss").asText(), claims.path("jti").asText());
     Row grant = new Row(id, person.tenant(), person.id(), request, claims, issued);
     Duration lifetime = verifier.sessions().clientTokenLifetime();
-    if (!call(it -> ClientGrantTable.insert(it, grant, Optional.empty(), lifetime))) {
-      return new Declined("The assertion was used before. Get a new one.");
-    }
-    audit.accept(note("client.authorize", grant));
-    return call(it -> issue(it, grant, Optional.empty()));
+    return call(
+        connection -> {
+          if (!ClientGrantTable.insert(connection, grant, Optional.empty(), lifetime)) {
+            return new Declined("The assertion was used before. Get a new one.");
+          }
+          AuditOutbox.store(connection, note("client.authorize", grant));
+          return issue(connection, grant, Optional.empty());
+        });
   }
 
   private Issued issue(Connection connection, Row grant, Optional<SecretValue> refresh)
@@ -220,9 +222,14 @@ record ClientGrantService(
   }
 
   private void end(Row grant, String reason) {
-    if (end(it -> ClientGrantTable.end(it, grant.tenant(), grant.principal(), grant.id()))) {
-      audit.accept(note("client.revoke", grant).with("why", reason));
-    }
+    end(
+        it -> {
+          boolean existed = ClientGrantTable.end(it, grant.tenant(), grant.principal(), grant.id());
+          if (existed) {
+            AuditOutbox.store(it, note("client.revoke", grant).with("why", reason));
+          }
+          return existed;
+        });
   }
 
   /** The caches of other nodes expire within a second. A failover must not revive the grant. */

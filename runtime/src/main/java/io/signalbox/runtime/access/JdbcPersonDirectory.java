@@ -8,13 +8,13 @@ import io.signalbox.protocol.access.PersonDirectory;
 import io.signalbox.protocol.access.Teams;
 import io.signalbox.protocol.account.UserConnectionStore;
 import io.signalbox.protocol.audit.AuditNote;
-import io.signalbox.protocol.audit.AuditTrail;
 import io.signalbox.protocol.outage.NodeClock;
 import io.signalbox.protocol.support.settings.SettingsBinder;
 import io.signalbox.runtime.account.UserConnectionTable;
 import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.schedule.ScheduleSettings;
 import io.signalbox.runtime.schedule.ScheduleTable;
+import io.signalbox.runtime.storage.AuditOutbox;
 import io.signalbox.runtime.storage.Database;
 import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
@@ -46,7 +46,6 @@ public final class JdbcPersonDirectory implements PersonDirectory {
   private final Database database;
   private final ContentKeyStore contentKeys;
   private final Consumer<UserConnectionStore.Stored> revokeUpstream;
-  private final AuditTrail audit;
   private final ScheduleSettings schedules;
   private final ActorRef<Topic.Command<KeyRevoked>> revocations;
 
@@ -61,7 +60,6 @@ public final class JdbcPersonDirectory implements PersonDirectory {
     this.contentKeys = ContentKeyStore.of(system.classicSystem());
     this.revokeUpstream = revokeUpstream;
     this.database = database;
-    this.audit = AuditTrail.of(system);
     this.revocations =
         system.systemActorOf(
             Topic.create(KeyRevoked.class, CredentialCache.REVOCATIONS),
@@ -104,11 +102,6 @@ public final class JdbcPersonDirectory implements PersonDirectory {
         .serverChanges()
         .repeatAfterChange(connection -> endCredentials(connection, tenant, revocation, pauses));
     revocations.tell(Topic.publish(new KeyRevoked(tenant)));
-    audit.recordChange(
-        AuditNote.done(tenant, by, "person.offboard", id)
-            .with("why", reason)
-            .with("schedules", pauses ? "paused" : "kept")
-            .with("keys", Integer.toString(result.keys().size())));
     return result;
   }
 
@@ -119,6 +112,12 @@ public final class JdbcPersonDirectory implements PersonDirectory {
     List<Possession> connections =
         listConnections(connection, tenant, revocation.id(), Integer.MAX_VALUE);
     List<Possession> keys = endCredentials(connection, tenant, revocation, pauses);
+    AuditOutbox.store(
+        connection,
+        AuditNote.done(tenant, revocation.by(), "person.offboard", revocation.id())
+            .with("why", revocation.reason())
+            .with("schedules", pauses ? "paused" : "kept")
+            .with("keys", Integer.toString(keys.size())));
     return new Offboarded(
         PersonTable.find(connection, tenant, revocation.id()).orElseThrow(), keys, connections);
   }
@@ -175,10 +174,10 @@ public final class JdbcPersonDirectory implements PersonDirectory {
                 // A request that raced with the offboarding, or an older node, may have made more.
                 endKeysAndLinks(connection, tenant, id, NodeClock.now());
               }
+              AuditOutbox.store(connection, AuditNote.done(tenant, by, "person.enable", id));
               return PersonTable.find(connection, tenant, id).orElseThrow();
             });
     revocations.tell(Topic.publish(new KeyRevoked(tenant)));
-    audit.recordChange(AuditNote.done(tenant, by, "person.enable", id));
     return person;
   }
 

@@ -13,6 +13,7 @@ import io.signalbox.protocol.audit.AuditNote;
 import io.signalbox.protocol.connection.SecretValue;
 import io.signalbox.protocol.outage.NodeClock;
 import io.signalbox.runtime.encryption.ContentKeyStore;
+import io.signalbox.runtime.storage.AuditOutbox;
 import io.signalbox.runtime.storage.CatalogPropagation;
 import io.signalbox.runtime.storage.Database;
 import io.signalbox.runtime.storage.Sql;
@@ -22,7 +23,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
@@ -30,8 +30,7 @@ import java.util.stream.Collectors;
  * Keeps connections in PostgreSQL. A renewal holds a lease and not a row lock, so that a slow
  * issuer neither occupies the connection pool nor delays an offboarding.
  */
-public record JdbcUserConnectionStore(
-    Database database, ContentKeyStore keys, Consumer<AuditNote> audit, String publicUrl)
+public record JdbcUserConnectionStore(Database database, ContentKeyStore keys, String publicUrl)
     implements UserConnectionStore {
   private static final String KEY = "tenant = ? and principal = ? and server = ?";
 
@@ -137,6 +136,7 @@ public record JdbcUserConnectionStore(
                 key.server());
           }
           JdbcConnectionLoanStore.endUnlessKept(connection, it);
+          audit(connection, "connection.connect", it);
           return Sql.update(
               connection,
               sql,
@@ -150,7 +150,6 @@ public record JdbcUserConnectionStore(
               isOfAdministrator,
               it.connectedAt());
         });
-    record("connection.connect", it);
     CatalogPropagation.await();
   }
 
@@ -158,10 +157,15 @@ public record JdbcUserConnectionStore(
   public Optional<Stored> delete(ConnectionKey key) {
     List<Stored> deleted =
         database.callOrRefuse(
-            it ->
-                UserConnectionTable.delete(
-                    it, keys, key.tenant(), key.principal(), Optional.of(key.server())));
-    deleted.forEach(it -> record("connection.disconnect", it.connection()));
+            it -> {
+              List<Stored> rows =
+                  UserConnectionTable.delete(
+                      it, keys, key.tenant(), key.principal(), Optional.of(key.server()));
+              for (Stored row : rows) {
+                audit(it, "connection.disconnect", row.connection());
+              }
+              return rows;
+            });
     CatalogPropagation.await();
     return deleted.stream().findFirst();
   }
@@ -195,9 +199,13 @@ public record JdbcUserConnectionStore(
   public void expire(Stored stored) {
     String sql =
         "update user_connection set state = 'EXPIRED' where id = ? and version = ? and state <> 'EXPIRED'";
-    if (update(sql, stored.connection().id(), stored.version())) {
-      record("connection.expire", stored.connection());
-    }
+    database.callOrRefuse(
+        it -> {
+          if (Sql.update(it, sql, stored.connection().id(), stored.version()) == 1) {
+            audit(it, "connection.expire", stored.connection());
+          }
+          return true;
+        });
   }
 
   @Override
@@ -284,8 +292,10 @@ public record JdbcUserConnectionStore(
     return database.callOrRefuse(it -> Sql.update(it, sql, parameters)) == 1;
   }
 
-  private void record(String action, UserConnection it) {
-    audit.accept(
+  private static void audit(Connection connection, String action, UserConnection it)
+      throws SQLException {
+    AuditOutbox.store(
+        connection,
         AuditNote.done(it.key().tenant(), it.key().principal(), action, it.key().server())
             .with("account", it.account()));
   }

@@ -5,17 +5,16 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.audit.AuditNote;
 import io.signalbox.protocol.audit.CallRetention;
+import io.signalbox.runtime.storage.AuditOutbox;
 import io.signalbox.runtime.storage.Database;
 import io.signalbox.runtime.storage.Sql;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Consumer;
 
 /** Keeps the tenants' choices in the table {@code call_retention}. */
-public record PostgresCallRetention(
-    Database database, RetentionSettings settings, Consumer<AuditNote> audit)
+public record PostgresCallRetention(Database database, RetentionSettings settings)
     implements CallRetention {
   private static final String CHOOSE =
       """
@@ -51,14 +50,13 @@ public record PostgresCallRetention(
 
   @Override
   public CompletionStage<JsonNode> choose(String tenant, Optional<Duration> keep, String by) {
+    AuditNote note = AuditNote.done(tenant, by, "retention.choose", "model-calls");
     return database
-        .call(it -> Sql.update(it, CHOOSE, tenant, keep.map(Duration::toMillis)))
-        .thenRunAsync(
-            () ->
-                audit.accept(
-                    AuditNote.done(tenant, by, "retention.choose", "model-calls")
-                        .with("keep", format(keep))),
-            database.threads())
+        .call(
+            it -> {
+              AuditOutbox.store(it, note.with("keep", format(keep)));
+              return Sql.update(it, CHOOSE, tenant, keep.map(Duration::toMillis));
+            })
         .thenCompose(_ -> describe(tenant));
   }
 

@@ -4,11 +4,13 @@ import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.audit.AuditNote;
 import io.signalbox.protocol.quota.EvaluationRuns;
 import io.signalbox.replay.TextDecision;
 import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.erasure.CaseContentCodec;
 import io.signalbox.runtime.recording.ReplayTable;
+import io.signalbox.runtime.storage.AuditOutbox;
 import io.signalbox.runtime.storage.Database;
 import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
@@ -92,11 +94,12 @@ public record DecisionStore(Database database, ContentKeyStore keys) {
         .orElse(TextDecisions.NONE);
   }
 
-  /** Changes the decisions, or fails if their holder was erased. */
-  public void change(Holder holder, UnaryOperator<TextDecisions> change) {
+  /** Changes the decisions and audits that, or fails if their holder was erased. */
+  public void change(Holder holder, AuditNote note, UnaryOperator<TextDecisions> change) {
     database.callOrRefuse(
         connection -> {
           lock(connection, holder);
+          AuditOutbox.store(connection, note);
           return change(connection, keys, holder, change);
         });
   }

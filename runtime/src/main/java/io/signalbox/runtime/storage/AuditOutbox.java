@@ -1,12 +1,11 @@
-package io.signalbox.runtime.audit;
+package io.signalbox.runtime.storage;
 
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.audit.AuditNote;
 import io.signalbox.protocol.audit.AuditTrail;
 import io.signalbox.protocol.audit.GateReply;
 import io.signalbox.protocol.support.concurrent.BackgroundLoops;
-import io.signalbox.runtime.storage.Database;
-import io.signalbox.runtime.storage.Sql;
+import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -35,14 +34,24 @@ public record AuditOutbox(Database database, AuditTrail trail, String node)
   private static final String DUE =
       "select id from audit_outbox where due_at <= now() or not node_lives(node)";
   private static final String CLAIM =
-      "update audit_outbox set node = ?, due_at = now() + make_interval(secs => ?) where id in ("
+      "with claimed as (update audit_outbox set node = ?, due_at = now() + make_interval(secs => ?) where id in ("
           + DUE
-          + " order by due_at limit 100 for update skip locked) returning id, stored_at, notes";
+          + " order by due_at limit 500 for update skip locked) returning id, stored_at, notes)"
+          + " select * from claimed order by stored_at";
 
   private record Row(String id, List<AuditNote> notes) {
     Row(List<AuditNote> notes) {
       this(UUID.randomUUID().toString(), List.copyOf(notes));
     }
+  }
+
+  /**
+   * Stores an entry in the transaction of its change, so that both are committed or neither is. The
+   * elected node delivers it.
+   */
+  public static void store(Connection transaction, AuditNote note) throws SQLException {
+    Row row = new Row(List.of(note));
+    Sql.update(transaction, INSERT, row.id(), Json.tree(row.notes()).toString(), "", 0L);
   }
 
   /** Starts to deliver the entries that their own node has not delivered. */
