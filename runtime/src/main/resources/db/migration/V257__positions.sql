@@ -169,18 +169,5 @@ $$;
 
 select adopt_database();
 
--- Running nodes queue behind these locks, so each attempt is short.
-set local lock_timeout = '500ms';
-do $$
-begin
-  for attempt in 1..60 loop
-    begin
-      alter table event_journal alter column xid set default write_position();
-      alter table model_call alter column written_xid set default write_position();
-      return;
-    exception when lock_not_available or deadlock_detected then
-      perform pg_sleep(1);
-    end;
-  end loop;
-  raise 'A long transaction is using event_journal or model_call. Find it in pg_stat_activity, end it, and start this node again.';
-end $$;
+alter table event_journal alter column xid set default write_position();
+alter table model_call alter column written_xid set default write_position();
