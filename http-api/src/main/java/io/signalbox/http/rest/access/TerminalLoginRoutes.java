@@ -138,7 +138,8 @@ public final class TerminalLoginRoutes {
             .objectBody()
             .orElseThrow();
     if (!store.confirm(login.code(), key.toString())) {
-      throw unknownCode();
+      // The key has been stored, and a thrown refusal would leave no audit entry.
+      return unknownCode().toResponse(ApiCall.instance(call.request()));
     }
     return ApiResponse.ok(key.without("secret"));
   }
