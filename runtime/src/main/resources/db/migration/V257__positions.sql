@@ -130,18 +130,19 @@ $$;
 create or replace function settled_xid() returns xid8 stable language plpgsql as $$
 declare
   running xid8[] := array(select pg_snapshot_xip(pg_current_snapshot()));
-  writers xid[];
+  others xid[];
   oldest xid8;
 begin
   if running <> '{}' then
     with locks as materialized (select * from pg_locks where granted)
-    select array_agg(own.transactionid) into writers
-    from locks own join locks marker using (virtualtransaction)
-    where own.locktype = 'transactionid' and marker.relation = 'journal_epoch'::regclass and marker.mode = 'RowShareLock'
-      and marker.database = (select oid from pg_database where datname = current_database());
-    -- A transaction that has committed since the snapshot has no locks left, and may have been a writer.
+    select coalesce(array_agg(transactionid), '{}') into others from locks
+    where locktype = 'transactionid' and mode = 'ExclusiveLock' and virtualtransaction not in (
+      select virtualtransaction from locks where relation = 'journal_epoch'::regclass and mode = 'RowShareLock'
+        and database = (select oid from pg_database where datname = current_database()));
+    -- A transaction counts as a writer unless its locks prove otherwise. It appears in snapshots a moment before it
+    -- locks its id, and it releases its locks one by one after its commit.
     select id into oldest from unnest(running) id
-    where id::xid = any (writers) or pg_xact_status(id) = 'committed' order by id limit 1;
+    where id::xid <> all (others) or pg_xact_status(id) = 'committed' order by id limit 1;
   end if;
   return set_config('signalbox.settled_position', greatest(
     position_of(least(oldest, pg_snapshot_xmax(pg_current_snapshot()), pg_current_xact_id_if_assigned())),

@@ -313,14 +313,16 @@ class JournalReaderTest {
     assertThat(views.ids("t")).containsExactlyInAnyOrder("first", "late", "second");
   }
 
-  @Test
-  void aSnapshotDoesNotPassAWriterThatHasCommittedSince() throws Exception {
+  /** After a rollback, a writer looks like one that has not locked its id yet. */
+  @ParameterizedTest
+  @CsvSource({"commit", "rollback"})
+  void aSnapshotDoesNotPassAWriterThatShowsNoLocks(String end) throws Exception {
     try (Connection slow = open();
         Connection reader = open()) {
       TestJournalWriter.write(slow, "t|slow", 1, begin());
       commitRun("quick");
       Sql.execute(reader, "set transaction isolation level repeatable read; select 1");
-      slow.commit();
+      Sql.execute(slow, end);
       assertThat(Sql.exists(reader, "select from event_journal where xid < settled_xid()"))
           .isFalse();
     }
