@@ -18,6 +18,7 @@ record BackgroundDelayMeter(GatewayGroup gateways, int samples) {
   static final List<String> FLAGS =
       List.of("-Dsignalbox.runtime.runs.idle-timeout=2s", "-Dsignalbox.runtime.runs.keep-awake=1s");
 
+  private static final int WARM_UP_TIMERS = 6;
   private static final Duration TIMER = Duration.ofSeconds(8);
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
@@ -41,8 +42,14 @@ record BackgroundDelayMeter(GatewayGroup gateways, int samples) {
   /** Returns how late the timers of unloaded runs fire. */
   LatencyRecorder timers() throws IOException {
     deploy("timer", "{wait: " + TIMER + "}");
+    // A node's first recovery of a run loads many classes.
+    var _ = measureTimers(WARM_UP_TIMERS);
+    return measureTimers(samples);
+  }
+
+  private LatencyRecorder measureTimers(int count) throws IOException {
     List<String> runs = new ArrayList<>();
-    for (int i = 0; i < samples; i++) {
+    for (int i = 0; i < count; i++) {
       runs.add(start("timer", i));
       RetryPause.of(PAUSE);
     }
