@@ -46,7 +46,9 @@ public record WaitAnswerService(
                       (stored, to) ->
                           new RunCommand.Answer(waitId, stored, call.caller().owner(), to)));
     } catch (RuntimeException e) {
-      if (ProblemMapper.toProblem(e).status() != 409 || !wasGiven(run, waitId, json)) {
+      // A busy run may not reply in time, although it has stored this answer.
+      int status = ProblemMapper.toProblem(e).status();
+      if ((status != 409 && status != 503) || !wasGiven(run, waitId, json)) {
         throw e;
       }
     }
