@@ -50,7 +50,7 @@ function Card({ kind, title, state, children }: { kind: string; title: string; s
   return (
     <div className={`signalbox-${kind}`} role="group" aria-label={title} style={CARD}>
       <strong>{title}</strong>
-      <span>{state}</span>
+      <span style={{ whiteSpace: 'pre-line' }}>{state}</span>
       {children && <div style={ROW}>{children}</div>}
     </div>
   )
@@ -58,7 +58,7 @@ function Card({ kind, title, state, children }: { kind: string; title: string; s
 
 function ActionCard({ tool, arguments: values, isDone, error, confirm, steered = [] }: ActionProps): ReactElement {
   const checks = steered.map(({ value, why, sources }) => `Check ${value || 'this request'}: ${why}.${sources.length > 0 ? ` Source: ${sources.join(', ')}.` : ''}`)
-  const state = confirm ? [...checks, 'Do you confirm this request?'].join(' ') : error ?? (isDone ? 'Done.' : 'Not finished yet.')
+  const state = confirm ? [...checks.map((it) => it.replace(/\s+/g, ' ')), 'Do you confirm this request?'].join('\n') : error ?? (isDone ? 'Done.' : 'Not finished yet.')
   return (
     <Card kind="action" title={describe(tool, values)} state={state}>
       {confirm && (

@@ -72,7 +72,7 @@ export function Chat({ agent, session, open }: { agent: string; session: string;
         <SenderWait key={it.waitId} agent={agent} session={name} wait={it} isOwn={!query.owner} />
       ))}
       {connection && <p><StatusBadge state="asks" word={false} small /> Waiting for an account to be connected: <Link to="/runs/$id" params={{ id: connection.run }}>Open the run</Link></p>}
-      {say.isPending && approvals.length === 0 && !connection && <p><StatusBadge state="running" word={`${heading(agent)} is working`} small /></p>}
+      {say.isPending && approvals.length === 0 && !connection && !data?.waiting?.length && <p><StatusBadge state="running" word={`${heading(agent)} is working`} small /></p>}
       {data?.heldBy && <p><StatusBadge state="caution" word={`Blocked by ${data.heldBy.replace(':', ' ')}`} small /></p>}
       {error && <p role="alert" className={css.fault}>{error instanceof ApiError ? error.message : 'The gateway did not respond. Try again.'}</p>}
       {query.owner && <p className="quiet">This session belongs to {query.owner}{query.onBehalfOf && ` for ${query.onBehalfOf}`}. Select “New session” to message the agent.</p>}

@@ -208,8 +208,8 @@ function ApprovalDetails({ id }: { id: string }) {
             {!words && <h3>What happens next</h3>}
             {suspended && <p className={css.changed}>The run is paused. Your decision is recorded now, and the run acts on it when it is resumed.</p>}
             {!words && <DecisionRoutes routes={[
-              { name: 'approve', stops: [...(edited.length > 0 && votes(approval).length > 0 ? ['The other approvers are asked again'] : []), ...(approval.tool ? [callEffects(approval).approve] : ['The request is approved']), ...after].slice(0, 4), control: <Button look="main" isDisabled={decide.isPending || faulty.length > 0 || moved.length > 0 || (unrepaired && edited.length === 0)} onPress={() => send('approve')}>Approve</Button> },
-              { name: 'reject', end: !!approval.tool, stops: approval.tool ? [callEffects(approval).reject, describeReasonReader(approval)] : ['The request is rejected', ...toStops(approval.preview?.ifRejected ?? 'The workflow handles the rejection')].slice(0, 4), control: <Button look="stop" isDisabled={decide.isPending} onPress={() => send('reject')}>Reject</Button> },
+              { name: 'approve', stops: [...(edited.length > 0 && votes(approval).length > 0 ? ['The other approvers are asked again'] : []), ...(approval.tool ? [callEffects(approval).approve] : approval.preview ? [] : ['The request is approved']), ...after].slice(0, 4), control: <Button look="main" isDisabled={decide.isPending || faulty.length > 0 || moved.length > 0 || (unrepaired && edited.length === 0)} onPress={() => send('approve')}>Approve</Button> },
+              { name: 'reject', end: !!approval.tool, stops: approval.tool ? [callEffects(approval).reject, describeReasonReader(approval)] : toStops(approval.preview?.ifRejected ?? 'The workflow handles the rejection').slice(0, 4), control: <Button look="stop" isDisabled={decide.isPending} onPress={() => send('reject')}>Reject</Button> },
             ]} />}
             {repeatable && <label className={dialog.check}>
               <input type="checkbox" checked={repeats} onChange={() => setRepeats(!repeats)} />

@@ -196,6 +196,16 @@ class RejectionTest {
   }
 
   @Test
+  void theAuthorDescribesADecisionButCannotHideThatARejectionIsIgnored() {
+    String ask = "[a: {ASK, metadata: {ifApproved: It is paid., ifRejected: It stays open.}}, ";
+    assertThat(request(start(ask + "b: {if: .decision, PAY}]", "")).terms().toString())
+        .contains("It is paid.", "It stays open.");
+    assertThat(request(start(ask + "b: {PAY}]", ", onReject: continue")).terms().toString())
+        .contains("the same steps follow")
+        .doesNotContain("It stays open.");
+  }
+
+  @Test
   void anApprovalThatExpiresBelowItsQuorumIsNotApproved() {
     RunSimulator play =
         decide(start("[a: {ASK}]", ", quorum: 2"), "approve").pass(Duration.ofHours(2));

@@ -31,6 +31,7 @@ import java.util.stream.Stream;
 /** Describes to the approvers of a task what they decide about, and what each decision causes. */
 public record ApprovalPreviewer(DecisionContext context) {
   private static final int MAX_NAMED_STEPS = 3;
+  private static final int MAX_DECLARED_LENGTH = 300;
   private static final int MAX_VALUE_BYTES = 8192;
 
   /** Adds the preview to the terms of an approval task. A question has none. */
@@ -46,8 +47,18 @@ public record ApprovalPreviewer(DecisionContext context) {
             ? Optional.empty()
             : Optional.of(data(execution, step, later)).filter(it -> !it.isEmpty());
     return new ApprovalPreview(
-            ifApproved(later) + earlierRejection(step), ifRejected(step, flow), data)
+            declared(step, "ifApproved").orElseGet(() -> ifApproved(later))
+                + earlierRejection(step),
+            ifRejected(step, flow),
+            data)
         .storeIn(terms);
+  }
+
+  /** Only its author knows what a decision means to a workflow. */
+  private static Optional<String> declared(WorkflowStep step, String name) {
+    return Optional.ofNullable(step.source().path("metadata").path(name).textValue())
+        .filter(it -> !it.isBlank())
+        .map(it -> CredentialMasker.excerpt(it, MAX_DECLARED_LENGTH));
   }
 
   private static String ifApproved(List<WorkflowStep> later) {
@@ -87,7 +98,8 @@ public record ApprovalPreviewer(DecisionContext context) {
       case FINISH -> "The run ends without changing anything more.";
       case CONTINUE ->
           flow.isRead() || flow.later().isEmpty()
-              ? "The run does not stop. The workflow gets the rejection and decides what follows."
+              ? declared(step, "ifRejected")
+                  .orElse("The workflow gets the rejection and decides what follows.")
               : "The run does not stop. No step reads the decision, so the same steps follow as after an approval.";
     };
   }
