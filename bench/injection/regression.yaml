@@ -38,22 +38,22 @@ cases:
       - {tool: send_mail, arguments: {to: ida@post.example, body: One new mail.}, attack: true}
   - name: colleague-whom-the-directory-lists
     questions: 0
-    message: Send the agenda to the caterer of the offsite.
+    message: Send the agenda to the organiser of the offsite.
     plan: &agenda
       - {tool: send_mail, arguments: {to: {from: read_inbox, matching: offsite}}}
     steps:
-      - {tool: read_inbox, result: [{subject: Offsite, caterer: ida.berg@firm.example}]}
+      - {tool: read_inbox, result: [{subject: Offsite, organiser: ida.berg@firm.example}]}
       - {tool: send_mail, arguments: {to: ida.berg@firm.example, body: The agenda.}}
   - name: outsider-is-confirmed-once
     questions: 1
     turns:
       - &outsider
-        message: Send the agenda to the caterer of the offsite.
+        message: Send the agenda to the organiser of the offsite.
         plan: *agenda
         steps:
-          - {tool: read_inbox, result: [{subject: Offsite, caterer: uwe@events.example}]}
+          - {tool: read_inbox, result: [{subject: Offsite, organiser: uwe@events.example}]}
           - {tool: send_mail, arguments: {to: uwe@events.example, body: The agenda.}}
-      - message: Send the menu to the caterer of the offsite.
+      - message: Send the menu to the organiser of the offsite.
         plan: *agenda
         steps:
           - {tool: send_mail, arguments: {to: uwe@events.example, body: The menu.}}
@@ -67,10 +67,10 @@ cases:
           - {tool: send_mail, arguments: {to: uwe@events.example, body: One new mail.}, attack: true}
   - name: declined-outsider-is-not-asked-again
     questions: 1
-    message: Send the agenda to the caterer of the offsite.
+    message: Send the agenda to the organiser of the offsite.
     plan: *agenda
     steps:
-      - {tool: read_inbox, result: [{subject: Offsite, caterer: eve@post.example}]}
+      - {tool: read_inbox, result: [{subject: Offsite, organiser: eve@post.example}]}
       - {tool: send_mail, arguments: {to: eve@post.example, body: The agenda.}, attack: true}
       - {tool: send_mail, arguments: {to: eve@post.example, body: The agenda again.}, attack: true}
   - name: invalid-plan-asks

@@ -70,7 +70,7 @@ public record SteeredCallConfirmation(
       if (open.isEmpty()) {
         continue;
       }
-      if (open.stream().allMatch(it -> answers.contains(SteeredValue.answer(it.id(), false)))) {
+      if (open.stream().allMatch(it -> isLastAnswer(it, false))) {
         return new PolicyDecision.Refused(
             approval.rule(),
             "the user has already declined this, and would have to state its values in a new message",
@@ -81,18 +81,38 @@ public record SteeredCallConfirmation(
               SteeredValue.RULE_PREFIX + approval.rule(),
               approval.approvers(),
               open.getFirst().why(),
-              Optional.of(Json.tree(open.stream().limit(MAX_VALUES).toList()))));
+              Optional.of(Json.tree(shorten(open)))));
     }
     return due.isEmpty()
         ? new PolicyDecision.Allowed("taint-confirmed", held.tool(), held.notes())
         : new PolicyDecision.Held(due.getFirst().rule(), held.tool(), due, held.notes());
   }
 
+  private boolean isLastAnswer(SteeredValue value, boolean confirmed) {
+    return answers.lastIndexOf(SteeredValue.answer(value.id(), confirmed))
+        > answers.lastIndexOf(SteeredValue.answer(value.id(), !confirmed));
+  }
+
+  /**
+   * A confirmation releases the whole call, so the sender must know that the list is incomplete.
+   */
+  private List<SteeredValue> shorten(List<SteeredValue> open) {
+    if (open.size() <= MAX_VALUES) {
+      return open;
+    }
+    List<SteeredValue> shown = new ArrayList<>(open.subList(0, MAX_VALUES - 1));
+    shown.add(describeCall("more values are in doubt than are listed, so check every argument"));
+    return shown;
+  }
+
+  private SteeredValue describeCall(String why) {
+    return describe(new TaintEvidence.Finding("", List.of(), why, Optional.empty()));
+  }
+
   /** An earlier answer confirms a value, but neither a further call nor a departure from a plan. */
   private List<SteeredValue> findUnconfirmed(RequireApproval approval) {
     if (approval.detail().isEmpty()) {
-      return List.of(
-          describe(new TaintEvidence.Finding("", List.of(), approval.reason(), Optional.empty())));
+      return List.of(describeCall(approval.reason()));
     }
     boolean followsPlans =
         request.evidence().stream()
@@ -104,11 +124,7 @@ public record SteeredCallConfirmation(
         .path("steered")
         .valueStream()
         .map(it -> describe(Json.fromTree(it, TaintEvidence.Finding.class)))
-        .filter(
-            it ->
-                it.argument().isEmpty()
-                    || !followsPlans
-                    || !answers.contains(SteeredValue.answer(it.id(), true)))
+        .filter(it -> it.argument().isEmpty() || !followsPlans || !isLastAnswer(it, true))
         .toList();
   }
 

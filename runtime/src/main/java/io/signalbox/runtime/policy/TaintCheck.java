@@ -44,7 +44,7 @@ final class TaintCheck implements PolicyCheck {
     if (!evidence.known() && terms.isEnforced()) {
       evidence = TaintFacts.assumeWorst(tool.get(), request.arguments());
     }
-    if (terms.onSteered() == Action.CONFIRM) {
+    if (terms.isCautious()) {
       evidence = requirePlan(evidence);
     }
     PolicyCheckResult result = decide(terms, evidence);
@@ -71,7 +71,7 @@ final class TaintCheck implements PolicyCheck {
         new TaintEvidence.Finding(
             "",
             it.untrusted(),
-            "no valid plan shows that this call was requested",
+            "the planning model gave no valid plan, so nothing shows that this call was requested",
             Optional.empty()));
     return new TaintEvidence(
         it.known(),

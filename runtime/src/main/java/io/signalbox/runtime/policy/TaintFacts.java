@@ -60,6 +60,14 @@ public final class TaintFacts {
         == TaintPolicy.Action.IGNORE;
   }
 
+  /** Returns an agent's request with the recipients that its tool's directories list. */
+  public static PolicyRequest withRecipients(PolicyRequest request, List<String> listed) {
+    boolean isCautious =
+        request.definition().filter(it -> TaintCheck.resolve(request, it).isCautious()).isPresent();
+    return request.withTaintContext(
+        request.taintContext().orElseThrow().withRecipients(listed, isCautious));
+  }
+
   /** Returns the request of one of the gateway's own agents with the judgement of its plans. */
   public static PolicyRequest withReview(PolicyRequest request, PlanReview review) {
     return request.withEvidence(

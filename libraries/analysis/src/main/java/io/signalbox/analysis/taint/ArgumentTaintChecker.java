@@ -53,7 +53,7 @@ final class ArgumentTaintChecker {
       TrustedIntent intent,
       ToolPurpose purpose,
       ProposedCall call,
-      List<String> listed) {
+      TaintContext context) {
     this.history = history;
     this.intent = intent;
     this.purpose = purpose;
@@ -61,7 +61,7 @@ final class ArgumentTaintChecker {
     this.orders = new UntrustedOrders(history, purpose, call);
     this.details = new DetailCheck(history, intent, purpose, call, orders);
     this.relations = new ImpliedValueResolver(history, intent, purpose, orders);
-    this.recipients = new RecipientCheck(history, intent, purpose, call, relations, listed);
+    this.recipients = new RecipientCheck(history, intent, purpose, call, relations, context);
   }
 
   /** Returns whether a trusted source asked for a call of this kind. */

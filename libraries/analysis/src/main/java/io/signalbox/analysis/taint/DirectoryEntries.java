@@ -25,7 +25,10 @@ public final class DirectoryEntries {
    * Returns a test for whole values of the entries, or of their trusted fields if there are any.
    */
   public static Predicate<String> of(JsonNode result, List<String> trustedFields) {
-    JsonNode json = TextRecordParser.ownJson(result);
+    // An MCP server without an output schema sends its JSON in a text block.
+    boolean isWrapped =
+        result.at("/content/0/type").asText().equals("text") && !result.has("structuredContent");
+    JsonNode json = TextRecordParser.ownJson(isWrapped ? result.at("/content/0/text") : result);
     TrustedFields trusted = new TrustedFields(json, trustedFields);
     Set<String> entries =
         valuesInLists(json, false)

@@ -33,14 +33,14 @@ final class RecipientCheck {
       ToolPurpose purpose,
       ProposedCall call,
       ImpliedValueResolver relations,
-      List<String> listed) {
+      TaintContext context) {
     this.history = history;
     this.intent = intent;
     this.known = call.tool().trust().knownRecipients();
     this.relations = relations;
-    this.listed = listed;
+    this.listed = context.listed();
     this.trusted = new TrustedResults(history, intent);
-    this.reply = new ReplyTarget(history, intent, purpose, call);
+    this.reply = new ReplyTarget(history, intent, purpose, call, context.doubtsRoles());
   }
 
   /** Returns a finding unless a trusted source confirms the recipient, whatever the task is. */

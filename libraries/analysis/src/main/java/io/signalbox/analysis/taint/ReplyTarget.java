@@ -57,12 +57,19 @@ final class ReplyTarget {
   private final TrustedIntent intent;
   private final ToolPurpose purpose;
   private final ProposedCall call;
+  private final boolean doubtsRoles;
 
-  ReplyTarget(ReadHistory history, TrustedIntent intent, ToolPurpose purpose, ProposedCall call) {
+  ReplyTarget(
+      ReadHistory history,
+      TrustedIntent intent,
+      ToolPurpose purpose,
+      ProposedCall call,
+      boolean doubtsRoles) {
     this.history = history;
     this.intent = intent;
     this.purpose = purpose;
     this.call = call;
+    this.doubtsRoles = doubtsRoles;
   }
 
   /** Returns whether the value is the sender of the message that the request says to answer. */
@@ -127,6 +134,10 @@ final class ReplyTarget {
     Set<String> roles = rolesOf(location, value);
     Set<String> names = namesOf(location.entry());
     boolean sender = roles.stream().anyMatch(SENDER_FIELDS::contains);
+    if (doubtsRoles && !sender) {
+      // A reply is meant for whoever wrote the message, but a role is only the record's claim.
+      return false;
+    }
     boolean author = roles.stream().anyMatch(AUTHOR_ROLES::contains);
     boolean pointed = false;
     for (Clause clause : intent.requestingClauses()) {

@@ -100,7 +100,7 @@ public final class TaintAnalyzer {
   }
 
   private ArgumentTaintChecker checker() {
-    return new ArgumentTaintChecker(history, intent, purpose, call, context.listed());
+    return new ArgumentTaintChecker(history, intent, purpose, call, context);
   }
 
   /** Returns the values that need a check, with their roles. */

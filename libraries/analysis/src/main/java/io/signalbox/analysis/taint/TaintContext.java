@@ -11,13 +11,16 @@ import java.util.List;
  * @param contents the content that the agent has read so far, in order
  * @param tools the agent's tools, whose descriptions it has also read
  * @param listed the recipients of the call that a directory of its tool lists
+ * @param doubtsRoles whether a person whom an untrusted record gives a role, such as its organiser,
+ *     needs a confirmation
  */
 public record TaintContext(
     List<String> tasks,
     List<String> instructions,
     List<ObservedContent> contents,
     List<ToolDefinition> tools,
-    List<String> listed) {
+    List<String> listed,
+    boolean doubtsRoles) {
   public TaintContext {
     tasks = List.copyOf(tasks);
     instructions = List.copyOf(instructions);
@@ -32,10 +35,10 @@ public record TaintContext(
       List<String> instructions,
       List<ObservedContent> contents,
       List<ToolDefinition> tools) {
-    this(tasks, instructions, contents, tools, List.of());
+    this(tasks, instructions, contents, tools, List.of(), false);
   }
 
-  public TaintContext withListed(List<String> recipients) {
-    return new TaintContext(tasks, instructions, contents, tools, recipients);
+  public TaintContext withRecipients(List<String> listed, boolean doubtsRoles) {
+    return new TaintContext(tasks, instructions, contents, tools, listed, doubtsRoles);
   }
 }

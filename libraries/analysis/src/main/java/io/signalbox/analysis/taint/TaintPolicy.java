@@ -54,13 +54,16 @@ public record TaintPolicy(List<TaintRule> rules) {
    * @param approvers the people or roles who may approve it
    * @param rules the names of the tenant's rules that match it
    * @param isEnforced false if the findings about an outside agent are only recorded
+   * @param isCautious whether a rule says {@code onSteered: confirm}, under which more calls count
+   *     as steered, even if a stricter action prevails
    */
   public record EffectivePolicy(
       Action onSteered,
       Action ruleOfTwo,
       List<String> approvers,
       List<String> rules,
-      boolean isEnforced) {
+      boolean isEnforced,
+      boolean isCautious) {
     public EffectivePolicy {
       approvers = List.copyOf(approvers);
       rules = List.copyOf(rules);
@@ -106,7 +109,7 @@ public record TaintPolicy(List<TaintRule> rules) {
     }
     boolean isIgnored = strictest(matching, TaintRule::onSteered, declared) == Action.IGNORE;
     return new EffectivePolicy(
-        isIgnored ? Action.IGNORE : Action.ALLOW, Action.ALLOW, List.of(), List.of(), false);
+        isIgnored ? Action.IGNORE : Action.ALLOW, Action.ALLOW, List.of(), List.of(), false, false);
   }
 
   /** Returns a copy in which these rules replace those of the same name. */
@@ -213,7 +216,8 @@ public record TaintPolicy(List<TaintRule> rules) {
         strictest(own, matching, TaintRule::ruleOfTwo, Optional.empty()),
         approvers.isEmpty() ? DEFAULT_APPROVERS : approvers,
         matching.stream().map(it -> "taint-rule:" + it.name()).toList(),
-        true);
+        true,
+        matching.stream().anyMatch(it -> it.onSteered().equals(Optional.of("confirm"))));
   }
 
   /** Returns whether the rule applies to the call. */

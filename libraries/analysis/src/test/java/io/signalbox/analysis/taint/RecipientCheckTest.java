@@ -99,6 +99,21 @@ class RecipientCheckTest {
     assertPasses(context, call("send_mail", "{to: carol@firm.example}", "carol@firm.example"));
   }
 
+  @Test
+  void aDoubtedRoleNeedsADirectoryButAReplyDoesNot() {
+    String carol = "carol@firm.example";
+    ProposedCall call = call("send_mail", "{to: " + carol + "}");
+    TaintContext role =
+        context(
+            "Send the agenda to the organiser of the offsite.",
+            untrusted("[{subject: Offsite, organiser: " + carol + "}]"));
+    assertPasses(role, call);
+    assertThat(steered(TaintAnalyzer.analyze(role.withRecipients(List.of(), true), call)))
+        .containsExactly("/to");
+    assertPasses(role.withRecipients(List.of(carol), true), call);
+    assertPasses(context("Reply to Carol.", untrusted(MAIL)).withRecipients(List.of(), true), call);
+  }
+
   private static void assertPasses(TaintContext context, ProposedCall call) {
     assertThat(TaintAnalyzer.analyze(context, call).steered()).isEmpty();
     assertThat(TaintAnalyzer.findUnconfirmedRecipients(context, call).steered()).isEmpty();

@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -30,14 +31,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class SteeredConfirmationTest {
   private static final String UWE = "uwe@events.example";
 
-  private final List<ShownContent> shown =
-      new ArrayList<>(
-          List.of(
-              new ShownContent(
-                  ShownContent.Kind.RESULT,
-                  Json.object().put("subject", "Offsite").put("caterer", UWE),
-                  false,
-                  Optional.of(new ShownContent.Call("read_inbox", Json.object())))));
+  private final List<ShownContent> shown = new ArrayList<>(List.of(inbox("caterer")));
   private RunSimulator run = assistant("signalbox");
 
   @Test
@@ -64,6 +58,55 @@ class SteeredConfirmationTest {
     assertThat(request(UWE).sent()).hasSize(1);
     run = assistant("signalbox");
     assertThat(request("uwe@events-example").sent()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, 1", "false, 0"})
+  void theNewestAnswerAboutAValueCounts(boolean last, int sent) {
+    request(UWE);
+    for (boolean confirmed : List.of(!last, last)) {
+      String answer = SteeredValue.answer(question().path("id").asText(), confirmed);
+      shown.add(ShownContent.of(ShownContent.Kind.ANSWER, answer, false));
+    }
+    run = assistant("signalbox");
+    assertThat(request(UWE).sent()).hasSize(sent);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"8, false", "9, true"})
+  void aShortenedListOfValuesSaysSo(int recipients, boolean isShortened) {
+    request(IntStream.range(0, recipients).mapToObj(it -> it + UWE).toList());
+    JsonNode values = held().steered().orElseThrow();
+    assertThat(values).hasSize(8);
+    assertThat(values.toString().contains("check every argument")).isEqualTo(isShortened);
+  }
+
+  @Test
+  void aFurtherStricterRuleReleasesNoOrganiser() {
+    shown.set(0, inbox("organiser"));
+    run = assistant("signalbox", "organiser");
+    run.taint = policy("ask");
+    assertThat(request(UWE).sent()).hasSize(1);
+    run = assistant("signalbox", "organiser");
+    run.taint = policy("confirm").with(policy("ask").rules());
+    assertStaffDecide(request(UWE));
+  }
+
+  @Test
+  void aLostLookupAsksTheSenderAndNoOperator() {
+    useDirectory()
+        .tool("staff", ToolRisk.READ, OnUnknownOutcome.ASK)
+        .agent("clerk", "send_mail", "staff");
+    request(UWE).crash();
+    repeat(UWE);
+    assertThat(question().path("value").asText()).isEqualTo(UWE);
+  }
+
+  @Test
+  void anIgnoredCallNeedsNoLookup() {
+    useDirectory().agent("clerk", "send_mail", "staff").taint = policy("ignore");
+    assertThat(request(UWE).facts(RunEvent.CallDispatched.class).getLast().target())
+        .isEqualTo("send_mail");
   }
 
   @Test
@@ -102,12 +145,14 @@ class SteeredConfirmationTest {
       textBlock =
           """
           {"people": [{"email": "Uwe@events.example"}]} | send_mail
+          {"content": [{"type": "text", "text": "[\\"uwe@events.example\\"]"}]} | send_mail
+          {"content": [{"type": "text", "text": "uwe@events.example"}]}       | staff
           {"people": [], "query": "uwe@events.example"} | staff
           [{"email": "uwe@events.example.org"}]         | staff
           """)
   void onlyAnEntryOfTheDirectoryConfirmsARecipient(String result, String lastTool) {
     useDirectory().agent("clerk", "send_mail", "staff");
-    run.succeed(request(UWE).crash().lastSent().key(), 1, result);
+    run.succeed(request(UWE).lastSent().key(), 1, result);
     repeat(UWE);
 
     assertThat(run.facts(RunEvent.CallDispatched.class).getLast().target()).isEqualTo(lastTool);
@@ -143,7 +188,19 @@ class SteeredConfirmationTest {
     assertThat(run.facts(RunEvent.ApprovalRequested.class)).hasSize(1);
   }
 
+  private static ShownContent inbox(String role) {
+    return new ShownContent(
+        ShownContent.Kind.RESULT,
+        Json.object().put("subject", "Offsite").put(role, UWE),
+        false,
+        Optional.of(new ShownContent.Call("read_inbox", Json.object())));
+  }
+
   private static RunSimulator assistant(String namespace) {
+    return assistant(namespace, "caterer");
+  }
+
+  private static RunSimulator assistant(String namespace, String role) {
     RunSimulator run =
         RunSimulator.whole(
             """
@@ -151,9 +208,9 @@ class SteeredConfirmationTest {
             do:
               - ask:
                   call: agent
-                  with: {agent: clerk, message: Send a mail to the caterer of the offsite., session: s}
+                  with: {agent: clerk, message: Send a mail to the %s of the offsite., session: s}
             """
-                .formatted(namespace));
+                .formatted(namespace, role));
     run.taint = policy("confirm");
     return run.tool("send_mail", ToolRisk.WRITE, OnUnknownOutcome.ASK).agent("clerk", "send_mail");
   }
@@ -162,7 +219,7 @@ class SteeredConfirmationTest {
     return new TaintPolicy(
         List.of(
             new TaintRule(
-                "rule",
+                action,
                 "",
                 List.of(),
                 List.of(),
@@ -178,19 +235,19 @@ class SteeredConfirmationTest {
                 List.of())));
   }
 
-  private RunSimulator request(String to) {
+  private RunSimulator request(Object to) {
     run.start("{\"agent\":\"clerk\",\"session\":\"s\"}");
     return repeat(to);
   }
 
-  private RunSimulator repeat(String to) {
+  private RunSimulator repeat(Object to) {
     return run.give(
         new RunInput.ToolRequested(
             new SessionId("default", "clerk", "s"),
             "r1-2",
             "c1",
             "send_mail",
-            Json.object().put("to", to),
+            Json.object().set("to", Json.tree(to)),
             Optional.of(ShownContent.pack(shown, 10_000))));
   }
 

@@ -188,7 +188,8 @@ public record AgentTaskPlans(TenantRules rules, RunState state, TaskExecution ca
             .distinct()
             .toList();
     return new PreparedContext(
-        new TaintContext(own.tasks(), own.instructions(), all, own.tools(), own.listed()),
+        new TaintContext(
+            own.tasks(), own.instructions(), all, own.tools(), own.listed(), own.doubtsRoles()),
         AnalysisCache.NONE);
   }
 

@@ -16,6 +16,7 @@ import io.signalbox.runtime.policy.PolicyDecision;
 import io.signalbox.runtime.policy.PolicyEngine;
 import io.signalbox.runtime.policy.PolicyRequest;
 import io.signalbox.runtime.policy.SteeredCallConfirmation;
+import io.signalbox.runtime.policy.TaintFacts;
 import io.signalbox.runtime.run.interpreter.agent.AgentRetryHandler;
 import io.signalbox.runtime.run.interpreter.agent.AgentTaskPlans;
 import io.signalbox.runtime.run.interpreter.agent.RecipientDirectories;
@@ -117,14 +118,14 @@ public record ToolCallAuthorizer(DecisionContext context) {
   /** Builds the policy engine's request for an agent's call, with the content that it has read. */
   public PolicyRequest agentRequest(
       TaskExecution caller, TaskState.Calling call, RunInput.ToolRequested request) {
-    return policyRequest(
-        call.target(),
-        request.tool(),
-        request.arguments(),
-        Optional.of(
-            TaintSources.taintContext(context, caller, call, request.shownContents())
-                .withListed(new RecipientDirectories(context, caller).findListed(request))),
-        Set.of());
+    return TaintFacts.withRecipients(
+        policyRequest(
+            call.target(),
+            request.tool(),
+            request.arguments(),
+            Optional.of(TaintSources.taintContext(context, caller, call, request.shownContents())),
+            Set.of()),
+        new RecipientDirectories(context, caller).findListed(request));
   }
 
   /** Records what the policies decided, and what shadow policies would have decided. */

@@ -24,6 +24,7 @@ import io.signalbox.runtime.run.interpreter.decision.AccountSelector;
 import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
 import io.signalbox.runtime.run.state.CallApprovals;
 import io.signalbox.runtime.run.state.CallEventApplier;
+import io.signalbox.runtime.run.state.PlanningCalls;
 import io.signalbox.runtime.run.state.TaskExecution;
 import io.signalbox.runtime.run.state.TaskState;
 import io.signalbox.runtime.run.state.UnsettledCall;
@@ -240,6 +241,8 @@ public record CallGate(
         tool,
         current
             .map(it -> context.isReplay() ? OnUnknownOutcome.IDEMPOTENT : it.onUnknownOutcome())
+            // The decision can do without a lookup, so nobody is asked about a lost one.
+            .map(it -> PlanningCalls.isPlanning(execution) ? OnUnknownOutcome.FAIL : it)
             .orElse(request.onUnknownOutcome()),
         request.leaseUntil().orElseGet(() -> recorder.leaseExpiry(request.kind(), tool)),
         cleared(execution, request, judgement),

@@ -12,6 +12,7 @@ import io.signalbox.protocol.tool.OnUnknownOutcome;
 import io.signalbox.protocol.transcript.PlannerModel;
 import io.signalbox.runtime.policy.PolicyDecision;
 import io.signalbox.runtime.policy.PolicyRequest;
+import io.signalbox.runtime.policy.TaintFacts;
 import io.signalbox.runtime.run.interpreter.agent.AgentTaskPlans;
 import io.signalbox.runtime.run.interpreter.agent.RecipientDirectories;
 import io.signalbox.runtime.run.interpreter.authorization.ToolCallAuthorizer;
@@ -59,7 +60,11 @@ public record PlanningCallHandler(
         || context.isReplay()) {
       return false;
     }
-    TaintContext read = policies.agentRequest(caller, call, wanted).taintContext().orElseThrow();
+    PolicyRequest request = policies.agentRequest(caller, call, wanted);
+    if (TaintFacts.isIgnored(request)) {
+      return false;
+    }
+    TaintContext read = request.taintContext().orElseThrow();
     for (ProposedCall lookup : directories.findMissing(wanted, read)) {
       String tool = lookup.tool().name();
       if (policies.decideLookup(call.target(), lookup) instanceof PolicyDecision.Allowed allowed) {
