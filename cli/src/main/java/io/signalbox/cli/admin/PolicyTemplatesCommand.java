@@ -7,6 +7,7 @@ import io.signalbox.cli.CliJson;
 import io.signalbox.cli.CliPathEncoder;
 import io.signalbox.cli.GatewayClient;
 import io.signalbox.cli.ServerCommand;
+import io.signalbox.cli.TerminalWriter;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine;
@@ -104,7 +105,12 @@ public final class PolicyTemplatesCommand extends ServerCommand {
         models.add(client.get("/v1/agents/" + CliPathEncoder.encode(agent)).path("model").asText());
         rule.withArrayProperty("agents").add(agent);
       }
-      rule.putObject("plan").put("model", model.isEmpty() ? models.getFirst() : model);
+      String planner = model.isEmpty() ? models.getFirst() : model;
+      if (model.isEmpty() && planner.startsWith("scripted/")) {
+        TerminalWriter.warn(
+            "The agent's model is scripted and states no plans, so every effect after untrusted content will ask. Install again with --force --model MODEL.");
+      }
+      rule.putObject("plan").put("model", planner);
       approvers.forEach(rule.putArray("approvers")::add);
       return rule;
     }
