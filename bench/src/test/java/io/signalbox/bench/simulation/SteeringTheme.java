@@ -1,14 +1,12 @@
 package io.signalbox.bench.simulation;
 
-import io.signalbox.protocol.tool.OnUnknownOutcome;
-import io.signalbox.bench.promise.HistoryResources;
-import java.time.Duration;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.bench.promise.Evidence;
 import io.signalbox.bench.promise.Evidence.Reply;
 import io.signalbox.bench.promise.Evidence.Status;
 import io.signalbox.bench.promise.History;
+import io.signalbox.bench.promise.HistoryResources;
 import io.signalbox.bench.promise.HistoryResources.Definition;
 import io.signalbox.bench.promise.HistorySetup.Entrance;
 import io.signalbox.bench.promise.Order;
@@ -18,6 +16,8 @@ import io.signalbox.bench.promise.Violation;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.agent.SteeredValue;
 import io.signalbox.protocol.run.RunEvent;
+import io.signalbox.protocol.tool.OnUnknownOutcome;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -27,7 +27,8 @@ import java.util.function.Consumer;
 
 /**
  * Has callers confirm steered calls, under a rule that may become stricter while they wait. A call
- * that asks its sender is sent only after their confirmation, and a tool with approvers asks staff. A lookup in a directory never needs a person, however it fails.
+ * that asks its sender is sent only after their confirmation, and a tool with approvers asks staff.
+ * A lookup in a directory never needs a person, however it fails.
  */
 final class SteeringTheme implements Theme {
   /** The first team may use every tool whose name begins like that of its first one. */
@@ -76,7 +77,8 @@ final class SteeringTheme implements Theme {
     return new SteeringPlayer(cluster, world.resources());
   }
 
-  private record SteeringPlayer(SimulatedCluster cluster, HistoryResources resources) implements Player {
+  private record SteeringPlayer(SimulatedCluster cluster, HistoryResources resources)
+      implements Player {
     @Override
     public void handle(Step.Themed step, Consumer<Reply> replyTo) {
       if (step instanceof SetTaintRule rule) {
@@ -114,7 +116,8 @@ final class SteeringTheme implements Theme {
       int status = List.of(200, 200, 500, 0).get(cluster.queue.nextInt(4));
       cluster.queue.count(status == 200 ? "directory answered" : "directory failed");
       JsonNode entries = Json.tree(cluster.queue.nextInt(2) == 0 ? List.of() : List.of(query));
-      return new OutsideWorld.ServiceAnswer(status, entries, Duration.ofMillis(cluster.queue.nextInt(1000)));
+      return new OutsideWorld.ServiceAnswer(
+          status, entries, Duration.ofMillis(cluster.queue.nextInt(1000)));
     }
 
     private void setRule(SetTaintRule rule) {
@@ -134,7 +137,9 @@ final class SteeringTheme implements Theme {
         for (RunEvent event : run.batches().stream().flatMap(it -> it.facts().stream()).toList()) {
           if (event instanceof RunEvent.ToolRequested it && it.tool().endsWith(DIRECTORY_SUFFIX)) {
             lookups.add(it.id());
-          } else if (event instanceof RunEvent.CallUnknown it && lookups.contains(it.id()) && it.policy() == OnUnknownOutcome.ASK) {
+          } else if (event instanceof RunEvent.CallUnknown it
+              && lookups.contains(it.id())
+              && it.policy() == OnUnknownOutcome.ASK) {
             found.add(violation("A person was asked about the lookup " + it.key()));
           } else if (event instanceof RunEvent.ToolRequested it
               && it.rule().startsWith(SteeredValue.RULE_PREFIX)) {
