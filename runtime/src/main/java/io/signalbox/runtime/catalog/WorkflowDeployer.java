@@ -47,6 +47,7 @@ import java.util.stream.Stream;
 final class WorkflowDeployer {
   private static final int MAX_NAMED_FINDINGS = 10;
 
+  private static final String AUTO_VERSION = "0.0.0-auto";
   private static final String WRITE_PERMISSION = "workflow:write";
   private static final String NAMESPACE_POINTER = "/document/namespace";
   private static final ValidationError RESERVED =
@@ -240,7 +241,11 @@ final class WorkflowDeployer {
         by.tenant(),
         id,
         connection -> {
-          Saved saved = store(connection, by, text, definition, findings);
+          Saved saved =
+              definition.ref().version().equals(AUTO_VERSION)
+                  ? storeNumbered(
+                      connection, operation.node(), by, text, definition.ref(), findings)
+                  : store(connection, by, text, definition, findings);
           if (saved.created() && reserved.isPresent()) {
             throw new RefusalException(
                 new Refusal.NotAllowed(reserved.get().describe(), reserved.get().rule())
@@ -248,6 +253,31 @@ final class WorkflowDeployer {
           }
           return saved;
         });
+  }
+
+  /** Gives a text that differs from the latest version a number that was never used. */
+  private static Saved storeNumbered(
+      Connection connection,
+      NodeCatalog node,
+      Principal by,
+      String text,
+      WorkflowRef ref,
+      List<Finding> findings)
+      throws SQLException {
+    ResourceRepository.lock(connection, by.tenant(), "workflow", ref.namespace(), ref.name());
+    String sql =
+        "select max(substring(version from '^0[.]0[.]([0-9]{1,18})$')::bigint) as n from resource"
+            + " where tenant = ? and kind = 'workflow' and namespace = ? and name = ?";
+    long last =
+        Sql.single(
+            connection, sql, it -> it.getLong("n"), by.tenant(), ref.namespace(), ref.name());
+    String numbered =
+        ResourceRepository.findLatest(
+                connection, by.tenant(), "workflow", ref.namespace(), ref.name())
+            .map(it -> it.source())
+            .filter(text.replace(AUTO_VERSION, "0.0." + last)::equals)
+            .orElse(text.replace(AUTO_VERSION, "0.0." + (last + 1)));
+    return store(connection, by, numbered, readStorable(node, by, numbered), findings);
   }
 
   private static Saved store(
