@@ -22,9 +22,6 @@ public final class ScansBenchmark implements Benchmark {
   private static final int DIFF_BYTES = 6_000_000;
   private static final int PAUSE_MILLIS = 5;
 
-  /** The arguments of a direct tool call are the result of an expression, by default of 4 MiB. */
-  private static final String LARGE_ARGUMENTS = "-Dsignalbox.runtime.expressions.result=16MiB";
-
   @Override
   public int run(BenchmarkOptions options) throws IOException, InterruptedException {
     int rounds = options.quick() ? 2 : 6;
@@ -34,7 +31,7 @@ public final class ScansBenchmark implements Benchmark {
     long scanNanos = 0;
     try (ScratchDirectory scratch = ScratchDirectory.create();
         GatewayProcess gateway =
-            GatewayProcess.startAsUser(scratch.folder().resolve("data"), List.of(LARGE_ARGUMENTS));
+            GatewayProcess.startAsUser(scratch.folder().resolve("data"), List.of());
         BenchHttpConnection client = gateway.connect()) {
       for (int round = -warmUps; round < rounds; round++) {
         String first = scanRequest("first" + round);

@@ -25,7 +25,7 @@ public record ExpressionLimits(
     @SettingKey("result") @ByteSize long maxResultBytes,
     @SettingKey("depth") int maxDepth) {
   public static final ExpressionLimits DEFAULTS =
-      new ExpressionLimits(16 * 1024, 5_000_000, 100_000_000, 256L << 20, 16L << 20, 4L << 20, 500);
+      new ExpressionLimits(16 * 1024, 5_000_000, 100_000_000, 256L << 20, 16L << 20, 8L << 20, 500);
 
   public ExpressionLimits {
     if (maxLength < 1
