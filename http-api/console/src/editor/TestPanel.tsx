@@ -19,6 +19,20 @@ import type { useTestRun } from './useTestRun'
 type Asked = Schemas['Rehearsed']['asked'][number]
 interface Props { trial: ReturnType<typeof useTestRun>; workflow: Workflow; block: Block | null; /** A real run whose results can be reused. */ run?: string }
 
+/** A dry run stops after this many events, so it needs no later results. */
+const MAX_EVENTS = 5000
+
+async function readHistory(id: string): Promise<HistoryEvent[]> {
+  const events: HistoryEvent[] = []
+  while (events.length < MAX_EVENTS) {
+    const query = { after: events.at(-1)?.seq ?? 0, limit: 500 }
+    const { items } = await unwrap(gateway.GET('/v1/runs/{id}/history', { params: { path: { id }, query } })) as { items: HistoryEvent[] }
+    if (items.length === 0) break
+    events.push(...items)
+  }
+  return events
+}
+
 /** Tests the draft in a dry run. The run proceeds until it needs a mock result, and then asks for it. */
 export default function TestPanel({ trial: { given, give, played, current, play, isPending, error }, workflow, block, run }: Props) {
   const schema = (workflow.document.toJS() as { input?: { schema?: { document?: Schema } } } | null)?.input?.schema?.document
@@ -26,8 +40,8 @@ export default function TestPanel({ trial: { given, give, played, current, play,
   // The fields keep their own state, so they are remounted when results are loaded from a run.
   const [taken, setTaken] = useState(0)
   const take = useMutation({
-    mutationFn: () => unwrap(gateway.GET('/v1/runs/{id}/history', { params: { path: { id: run! }, query: { limit: 500 } } })),
-    onSuccess: (page) => { play(mocksFromHistory((page as { items: HistoryEvent[] }).items)); setTaken(taken + 1) },
+    mutationFn: () => readHistory(run!),
+    onSuccess: (events) => { play(mocksFromHistory(events)); setTaken(taken + 1) },
   })
   const step = block && current?.steps.get(pointer(block))
   const trouble = error ?? take.error
