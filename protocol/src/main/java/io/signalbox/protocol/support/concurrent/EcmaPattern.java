@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
+import java.util.stream.Stream;
 
 /**
  * A regular expression in the ECMA-262 dialect that JSON Schema uses. Syntax that ECMA-262 does not
@@ -92,7 +93,8 @@ public final class EcmaPattern {
   public List<MatchResult> findAll(String text, int start, int end) {
     var matcher = pattern.matcher(new ReadLimitedText(text)).region(start, end);
     try {
-      return matcher.useAnchoringBounds(false).useTransparentBounds(true).results().toList();
+      boolean found = matcher.useAnchoringBounds(false).useTransparentBounds(true).find();
+      return found ? Stream.concat(Stream.of(matcher.toMatchResult()), matcher.results()).toList() : List.of();
     } catch (StackOverflowError _) {
       throw new IllegalArgumentException("the text is too long for the pattern " + source);
     }
