@@ -17,6 +17,8 @@ input:
 
 use:
   functions:
+    # A deployment warns of a missing tool only if a call names it directly.
+    callOptional: { call: tool, with: { tool: '${ .tool }', arguments: '${ .arguments }' } }
     unavailable:
       set: { checks: [{ name: Reach the service, status: failed, detail: '${ .detail }' }] }
 
@@ -44,7 +46,7 @@ do:
         - inDatabase:
             if: ${ .rows == [] }
             try:
-              - lookUp: { call: tool, with: { tool: internal.repository-info, arguments: '${ { repo } }' } }
+              - lookUp: { call: callOptional, with: { tool: internal.repository-info, arguments: '${ { repo } }' } }
             catch: { when: '${ $error.code == "tool_not_found" }' }
         - check:
             set:

@@ -250,7 +250,8 @@ use:
     answerMergeQueue:
       try:
         - settings: { call: readSettings }
-        - read: { call: readPullRequest }
+        - read: { call: readPullRequest, export: { as: '${ $context | .pr = .latest }' } }
+        - register: { call: rememberQueued, timeout: { after: PT10M } }
         - recall: { call: readRecord }
         - verdict: { call: readVerdict }
         - answer:
@@ -267,6 +268,35 @@ use:
           - warn: { call: alert, with: { what: failed in the merge queue, why: '${ "\($error.detail) Queue the pull request again." }' } }
           - unblock: { call: setStatus, with: { status: '${ $context.request.queue + { state: "error", description: "The review failed" } }' } }
           - fault: { call: raiseFailure, with: { detail: '${ $error.detail }' } }
+
+    # This precedes reading the verdict, and a review changes the verdict before it reads this list. One of the two
+    # therefore sees the other's write, and a failure is never replaced by a late success.
+    rememberQueued:
+      do:
+        - lock: { call: write, with: { tool: run.lock, arguments: { name: '${ "compliance queue \($context.pr.sha)" }' } } }
+        - busy: { if: '${ .acquired | not }', wait: { seconds: 1 }, then: lock }
+        - list: { call: readQueued }
+        - add:
+            call: write
+            with: { tool: github.set-review-record, arguments: '${ [$context.request.queue] as $new | { subject, record: { queued: ($new + (.queued - $new))[:20] } } }' }
+        - unlock: { call: write, with: { tool: run.unlock, arguments: { name: '${ "compliance queue \($context.pr.sha)" }' } } }
+
+    readQueued:
+      input: { from: '${ $context.pr | { subject: "queue \(.repositoryId) \(.base) \(.sha)" } }' }
+      call: read
+      with: { tool: github.get-review-record, arguments: '${ . }' }
+      output: { as: '${ $input + { queued: (.queued // []) } }' }
+
+    revokeQueued:
+      do:
+        - list: { call: readQueued }
+        - eachCommit:
+            for: { each: queued, in: '${ .queued }' }
+            do:
+              - revoke:
+                  try:
+                    - fail: { call: setStatus, with: { status: '${ $queued + { state: "failure", description: "The pull request no longer passes its review" } }' } }
+                  catch: { do: [{ note: { call: noteProblem, with: { text: '${ "Remove the pull request from the merge queue. \($error.detail)" }' } } }] }
 
     # ---- Remembering earlier reviews
 
@@ -293,9 +323,10 @@ use:
       do:
         - stillCurrent: { call: requireCurrent }
         - open: { call: updateRecord, with: { open: true } }
-        - mark: { call: markChanges, input: { from: '${ $context.marks + { asked: $context.pr.sha } }' } }
+        - mark: { call: markChanges, input: { from: '${ $context.marks + { asked: true } }' } }
         # Another pull request with this commit may have passed in the meantime.
         - block: { call: setStatus, with: { status: { state: pending, description: Under review, again: true } } }
+        - dequeue: { call: revokeQueued }
 
     rememberDecision:
       do:
@@ -311,10 +342,6 @@ use:
                    else {} end }
             output: { as: '${ $task.input }' }
         - mark: { call: markChanges, with: { rejected: '${ .decision != "approve" }' } }
-        - noticeMerge:
-            try: [{ read: { call: readPullRequest } }]
-            catch: {}
-            export: { as: '${ $context + { mergedEarly: ($context.latest.state == "merged") } }' }
       output: { as: '${ $input }' }
 
     keepApproval:
@@ -340,7 +367,7 @@ use:
             export:
               as: >-
                 ${ $context as { $pr, $record, record: { $approved } }
-                 | ($record.open or $record.erased or .rejected or .erased or .asked == $pr.sha or $context.appeal != null) as $held
+                 | ($record.open or $record.erased or .rejected or .erased or .asked or $context.appeal != null) as $held
                  | ($context | del(.fetched)) + { marks: ., $held, approvedBefore: (
                      $approved.changes == $context.changes and $context.history - $approved.history == []
                      and ($held or ($context.byHand and $approved.sha == $pr.sha) | not)) } }
@@ -352,10 +379,10 @@ use:
         - pause:
             wait: { seconds: 1 }
             export: { as: '${ $context + { before: $context.latest.updated, readings: ($context.readings + 1) } }' }
-        # The result of an expression may have 4 MiB. Files beyond this size count as unread.
+        # The result of an expression may have 8 MiB. Files beyond this size count as unread.
         - getDiff:
             call: tool
-            with: { tool: github.get-diff, arguments: '${ $context.pr | { owner, repo, number, maxBytes: 3500000, digest: true } }' }
+            with: { tool: github.get-diff, arguments: '${ $context.pr | { owner, repo, number, maxBytes: 6000000, digest: true } }' }
             export:
               as: >-
                 ${ $context + { fetched: ., changes: "\($context.pr.repositoryId) \($context.pr.base) \(.digest // $context.pr.sha)",
@@ -369,10 +396,10 @@ use:
       do:
         - getPatches:
             call: tool
-            with: { tool: github.get-diff, arguments: '${ $context.pr | { owner, repo, number, maxBytes: 3500000, byCommit: true } }' }
+            with: { tool: github.get-diff, arguments: '${ $context.pr | { owner, repo, number, maxBytes: 6000000, byCommit: true } }' }
         - scanPatches:
             call: tool
-            with: { tool: policy.scan, arguments: '${ { diff } + ($context.settings | { policies, skip }) }' }
+            with: { tool: policy.scan, arguments: '${ { diff } + ($context.settings | { policies, rules, skip }) }' }
             output: { as: '${ { findings, incomplete: ($input.truncated or $context.pr.commits > 250 or (.truncated and .findings[-1].severity != "low")) } }' }
       export: { as: '${ $context * { fetched: { commits: . } } }' }
 
@@ -393,18 +420,18 @@ use:
     # SARIF comes with a start by hand, or from the team's tool, which answers 404 until its scanner has finished.
     readScanner:
       try:
-        - given: { set: { sarif: '${ [$workflow.input | select($context.byHand).sarif // empty] | flatten }' } }
+        - given: { set: '${ [$workflow.input | select($context.byHand).sarif // empty] | flatten }' }
         - askScanner:
-            if: ${ .sarif == [] and $context.settings.sarifTool != null }
+            if: ${ . == [] and $context.settings.sarifTool != null }
             call: tool
             with: { tool: '${ $context.settings.sarifTool }', arguments: '${ $context.pr | { owner, repo, number, sha } }' }
-            output: { as: '${ { sarif: ([.] | flatten) } }' }
       catch:
         retry: { when: '${ $error.code != "tool_not_found" and ($error.status == 404 or $error.status >= 500) }', delay: { seconds: 20 }, limit: { attempt: { count: 30 } } }
         do:
           - withoutScanner:
-              set: { sarif: [] }
-              export: { as: '${ $context | .unread += ["the results of your scanner"] | .problems += [$error.detail] }' }
+              set: ${ [] }
+              export: { as: '${ $context | .unread += ["the results of your scanner, because its tool failed"] | .problems += [$error.detail] }' }
+      output: { as: '${ { sarif: ([.] | flatten) } }' }
 
     # Returns {output} or {error} for each part.
     askReviewer:
@@ -455,7 +482,7 @@ use:
                  | ([$record.secrets[].finding] - .found | unique) as $pushed
                  | ([$scan.risk, .reviewer.risk, ($pushed[] | "high")] | max_by(rank)) as $risk
                  | ([.failures | select(. != []) | "\(length) of \($context.parts | length) parts, because the model failed"]
-                    + $context.unread + $scan.unread | map("Not read: \(.[-200:])") | few(20)) as $gaps
+                    + $context.unread + [$scan.unread[] | "\(.[-200:]), because \($scan.causes[.])"] | map("Not read: \(.)") | few(20)) as $gaps
                  | { $gaps, $pushed, risk: (if $gaps != [] and ($risk | rank) < 2 then "unknown" else $risk end),
                      harmless: ($gaps == [] and ($context.held | not)
                                 and ($risk | rank) < ($settings.askFrom | .[$repository.data_class] // .default | rank)),
@@ -579,13 +606,13 @@ use:
         branches:
           - ask:
               call: approval
+              metadata: { ifApproved: The pull request passes the compliance check., ifRejected: The compliance check fails until an officer approves. }
               with:
                 title: ${ "Merge \($context.pr.name) at \($context.pr.sha[:7])? \($context.risk) risk" }
                 details: >-
                   ${ $context | {
                        pullRequest: (.pr | { title, author, base, url }), requests, findings, warnings: .problems,
-                       yourDecision: "An approval passes the compliance check. A rejection fails it until an officer approves.",
-                       reviewer: (.reviewer | { risk, summary, by }), repository: (.repository | { owner_team, data_class }),
+                       reviewer: (.reviewer | if .read or .risk != "none" then { risk, summary, by } else { summary, by } end), repository: (.repository | { owner_team, data_class }),
                        ticket: (.ticket | if . then { key, url } end), skippedFiles: .scan.skipped,
                        reportedLines: [.scan.findings[] | select(.line > 0 and .severity != "low") | "\(.file | split("/")[-1]):\(.line)  \(.excerpt)"] }
                    | del(.requests, .warnings, .ticket | select(length == 0)) }
@@ -639,6 +666,11 @@ use:
     # Each step is tried even if another fails.
     recordOutcome:
       do:
+        - noticeMerge:
+            if: ${ $context.outcome.state == "success" }
+            try: [{ read: { call: readPullRequest } }]
+            catch: {}
+            export: { as: '${ $context + { mergedEarly: ($context.latest.state == "merged") } }' }
         - status:
             if: ${ $context.outcome.state != null }
             try:
@@ -697,6 +729,8 @@ use:
             export: { as: '${ $context * { outcome: { overruled: (.state == "failure" and $context.outcome.state == "success"), standing: .description } } }' }
         # An approval that a rejection overrules must not pass after a rebase either.
         - stayRejected: { if: '${ $context.outcome.overruled }', call: markChanges, with: { rejected: true } }
+        # Another pull request with this commit may have been approved and queued while the officer was asked.
+        - dequeue: { if: '${ $context.outcome.state == "failure" }', call: revokeQueued }
 
     reportResult:
       do:

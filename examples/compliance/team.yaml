@@ -1,6 +1,6 @@
 # Your repositories, policies and channels. README.md describes each setting.
-# After a change, raise the version and run `./signalbox deploy team.yaml`. The next review uses it.
-document: { dsl: '1.0.3', namespace: compliance, name: team, version: '1.0.0', title: Settings of the compliance review }
+# After a change, run `./signalbox deploy team.yaml`. The next review uses it.
+document: { dsl: '1.0.3', namespace: compliance, name: team, version: '0.0.0-auto', title: Settings of the compliance review }
 
 do:
   - settings:

@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.nio.file.Files;
+import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -15,8 +18,6 @@ import org.junit.jupiter.api.Test;
 class OfficerAuthorityJourney extends ComplianceReviewFixture {
   private static final String SECRET = "key = AKIA" + "IOSFODNN7EXAMPLE";
   private static final String RISKY = "requests.get(url, verify=False)";
-
-  private int teamVersion;
 
   @BeforeEach
   void restoreTheShippedFiles() throws Exception {
@@ -104,6 +105,79 @@ class OfficerAuthorityJourney extends ComplianceReviewFixture {
   }
 
   @Test
+  void aLaterRequestOrRejectionRevokesTheStatusOfTheQueue() throws Exception {
+    JsonNode push = commit(1, RISKY);
+    String first = deliver(push);
+    approvalOf(first);
+    var twin = Map.of("diff", diff(1, RISKY), "sha", push.path("after").asText());
+    settle(deliver(sandbox.open(twin)), "approve");
+    String queued = queueCommit();
+    assertThat(sandbox.state(queued, "main")).isEqualTo("success");
+    String again = startByHand();
+    approvalOf(again);
+    assertThat(sandbox.state(queued, "main")).isEqualTo("failure");
+
+    settle(again, "approve");
+    queued = queueCommit();
+    assertThat(sandbox.state(queued, "main")).isEqualTo("success");
+    settle(first, "reject");
+    assertThat(sandbox.state(queued, "main")).isEqualTo("failure");
+  }
+
+  @Test
+  void anotherPullRequestDoesNotTakeUndecidedChangesPastTheOfficer() throws Exception {
+    deployTeam("default: medium", "default: none");
+    String run = deliver(commit(1, "fine"));
+    approvalOf(run);
+    send(sandbox.change("closed", Map.of()));
+    assertThat(decisionOf(run)).isEqualTo("closed");
+    deployTeam("", "");
+    assertThat(settle(deliver(sandbox.open(Map.of("diff", diff(9, "fine")))), "approve"))
+        .contains("asked before")
+        .doesNotContain("\"risk\"");
+  }
+
+  @Test
+  void aMergeWhileTheScannerIsAskedIsReportedAlthoughTheChangesPass() throws Exception {
+    try (var scanner = RecordingService.open()) {
+      var merged = new CompletableFuture<RecordingService.Said>();
+      scanner.on("/sarif", _ -> merged.join());
+      admin
+          .put(
+              "/v1/tools/ci.sarif",
+              "{kind: http, description: Scans, risk: read, config: {method: get, url: '%s/sarif'}}"
+                  .formatted(scanner.url()))
+          .expect(201);
+      deployTeam("policies: []", "sarifTool: ci.sarif");
+      String run = deliver(commit(1, "fine"));
+      Eventually.get("the scanner is asked", () -> scanner.received("/sarif"), it -> !it.isEmpty());
+      merge();
+      merged.complete(
+          RecordingService.Said.json(
+              200, "{\"version\": \"2.1.0\", \"runs\": [{\"results\": []}]}"));
+      assertThat(admin.completed(run).at("/output/bypassed").asBoolean()).isTrue();
+      assertThat(lastStatus()).contains("No risk found");
+    }
+  }
+
+  @Test
+  void theExampleDeploysWithoutWarningsAndOnlyAChangeGetsANewVersion() throws Exception {
+    for (String file : List.of("team.yaml", "check-access.yaml", "review.yaml")) {
+      String text =
+          read(file)
+              .replace("internal.repository-info", "internal.absent")
+              .replaceFirst("namespace: compliance", "namespace: copy")
+              .replaceFirst("(?s)\nschedule:.*?\n\n", "\n");
+      var reply = admin.send("POST", "/v1/workflows", text, "Content-Type", "application/yaml");
+      assertThat(reply.expect(201).json().path("warnings")).isEmpty();
+    }
+    String first = deployTeam("", "");
+    assertThat(deployTeam("", "")).isEqualTo(first);
+    assertThat(List.of(first, deployTeam("PT1H", "PT2H"), deployTeam("", "")))
+        .doesNotHaveDuplicates();
+  }
+
+  @Test
   void aFailureOfTheModelOrTheScannerCountsAsUnreadContent() throws Exception {
     deployTeam("policies: []", "sarifTool: ci.missing");
     try (var model = RecordingService.open()) {
@@ -118,15 +192,18 @@ class OfficerAuthorityJourney extends ComplianceReviewFixture {
   }
 
   @Test
-  void aDiffBeyondTheLimitOfExpressionsReachesTheOfficer() throws Exception {
+  void sixMegabytesAreReadAndTheRestReachesTheOfficer() throws Exception {
     var diff = new StringBuilder();
-    for (int i = 0; i < 50; i++) {
+    for (int i = 0; i < 58; i++) {
       diff.append("diff --git a/%1$d.txt b/%1$d.txt\n@@ -0,0 +1,2000 @@\n".formatted(i));
       diff.repeat("+" + "some words".repeat(5) + "\n", 2000);
     }
-    assertThat(settle(deliver(sandbox.open(Map.of("diff", diff.toString()))), "approve"))
-        .contains("Not read: 49.txt")
-        .doesNotContain("model failed");
+    String run = deliver(sandbox.open(Map.of("diff", diff.toString())));
+    Eventually.get("the agent has read every part", Duration.ofMinutes(5), () -> admin.run(run),
+        it -> it.has("error") || it.path("waitingFor").findValuesAsText("kind").contains("approval"));
+    assertThat(settle(run, "approve"))
+        .contains("Not read: 57.txt, because", "too large")
+        .doesNotContain("model failed", "56.txt");
   }
 
   @Test
@@ -207,14 +284,18 @@ class OfficerAuthorityJourney extends ComplianceReviewFixture {
   }
 
   private String enqueue() throws Exception {
+    return sandbox.state(queueCommit(), "main");
+  }
+
+  private String queueCommit() throws Exception {
     JsonNode group = sandbox.change("enqueued", Map.of());
     admin.ended(deliver(group));
-    return sandbox.state(group.at("/merge_group/head_sha").asText(), "main");
+    return group.at("/merge_group/head_sha").asText();
   }
 
   private void useModel(RecordingService model, RecordingService.Said answer) throws Exception {
     model.on("/chat", _ -> answer);
-    String name = "stub" + teamVersion;
+    String name = "stub" + sandbox.number();
     admin
         .put("/v1/providers/" + name, "{kind: openai, baseUrl: '%s'}".formatted(model.url()))
         .expect(201);
@@ -223,10 +304,12 @@ class OfficerAuthorityJourney extends ComplianceReviewFixture {
     assertThat(admin.put("/v1/agents/reviewer", agent.toString()).status()).isLessThan(300);
   }
 
-  private void deployTeam(String text, String replacement) throws Exception {
-    String file =
-        read("team.yaml").replace("1.0.0", "1.0." + teamVersion++).replace(text, replacement);
-    admin.send("POST", "/v1/workflows", file, "Content-Type", "application/yaml").expect(201);
+  /** Returns the version that the gateway has given the file. */
+  private String deployTeam(String text, String replacement) throws Exception {
+    String file = read("team.yaml").replace(text, replacement);
+    var reply = admin.send("POST", "/v1/workflows", file, "Content-Type", "application/yaml");
+    assertThat(reply.status()).as(reply.response().body()).isLessThan(300);
+    return reply.json().path("version").asText();
   }
 
   private static String read(String file) throws Exception {

@@ -337,7 +337,9 @@ class ReviewSequencesJourney {
                     .filter(it -> it.changes().equals(entry.pull().changes()))
                     .count()
                 == 1;
-    if (!state.matches(settled ? entry.state() : permitted ? "success|failure" : "failure")) {
+    boolean revoked = later.isEmpty() && rejected.contains(entry.pull().changes());
+    if (!state.matches(
+        settled ? entry.state() : permitted && !revoked ? "success|failure" : "failure")) {
       found.add(entry + " has the status " + state);
     }
   }

@@ -25,6 +25,7 @@ import java.util.stream.IntStream;
  */
 public final class RetriedWrites {
   private static final int MAX_WARNINGS = 20;
+  private static final Optional<String> NEVER = Optional.of("${ false }");
   private static final Pattern LIST_INDEX = Pattern.compile("(?<=/)\\d{1,6}(?=/)");
 
   private RetriedWrites() {}
@@ -45,7 +46,7 @@ public final class RetriedWrites {
     List<ValidationError> warnings = new ArrayList<>();
     for (WorkflowStep step : inOrder.values()) {
       if (step.task() instanceof WorkflowTask.Try(StepList list, CatchClause caught)
-          && caught.retry().isPresent()
+          && caught.retry().filter(it -> !it.when().equals(NEVER)).isPresent()
           && !definition.ref().namespace().equals(InternalTools.CREWS)) {
         List<WorkflowStep> body =
             inOrder.values().stream()

@@ -158,6 +158,9 @@ final class SqlToolDatasource implements AutoCloseable {
   }
 
   private void runScript(Path script) throws SQLException, IOException {
+    if (!Files.isReadable(script)) {
+      throw new IOException("Its init-script " + script + " is missing or unreadable.");
+    }
     var text = Files.readString(script);
     try (var connection = connectAsOwner();
         var statement = connection.createStatement()) {
