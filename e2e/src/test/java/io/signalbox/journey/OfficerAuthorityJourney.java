@@ -199,8 +199,12 @@ class OfficerAuthorityJourney extends ComplianceReviewFixture {
       diff.repeat("+" + "some words".repeat(5) + "\n", 2000);
     }
     String run = deliver(sandbox.open(Map.of("diff", diff.toString())));
-    Eventually.get("the agent has read every part", Duration.ofMinutes(5), () -> admin.run(run),
-        it -> it.has("error") || it.path("waitingFor").findValuesAsText("kind").contains("approval"));
+    Eventually.get(
+        "the agent has read every part",
+        Duration.ofMinutes(5),
+        () -> admin.run(run),
+        it ->
+            it.has("error") || it.path("waitingFor").findValuesAsText("kind").contains("approval"));
     assertThat(settle(run, "approve"))
         .contains("Not read: 57.txt, because", "too large")
         .doesNotContain("model failed", "56.txt");

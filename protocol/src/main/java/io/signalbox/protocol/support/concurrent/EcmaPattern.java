@@ -94,7 +94,9 @@ public final class EcmaPattern {
     var matcher = pattern.matcher(new ReadLimitedText(text)).region(start, end);
     try {
       boolean found = matcher.useAnchoringBounds(false).useTransparentBounds(true).find();
-      return found ? Stream.concat(Stream.of(matcher.toMatchResult()), matcher.results()).toList() : List.of();
+      return found
+          ? Stream.concat(Stream.of(matcher.toMatchResult()), matcher.results()).toList()
+          : List.of();
     } catch (StackOverflowError _) {
       throw new IllegalArgumentException("the text is too long for the pattern " + source);
     }
