@@ -108,22 +108,7 @@ record ActionNote(String id, String turn, Stage stage, String text, boolean own,
   /** Returns the note that the event adds or changes. */
   private static Optional<ActionNote> after(SessionState state, SessionEvent event) {
     return switch (event) {
-      case SessionEvent.WaitStarted(SessionWait held, long _) ->
-          held.arguments()
-              .filter(
-                  _ ->
-                      !held.sent()
-                          && state
-                              .open(held.key())
-                              .filter(it -> it.isDirect() && it.delegates(held.callId()))
-                              .isPresent())
-              .map(
-                  it ->
-                      "%s %s: It still waits, with the waitId %s."
-                          .formatted(held.tool(), excerpt(it), held.waitId()))
-              .map(
-                  it ->
-                      new ActionNote(held.subject(), held.key(), Stage.WAITING, it, false, false));
+      case SessionEvent.WaitStarted(SessionWait held, long _) -> ofWait(state, held);
       case SessionEvent.WaitEnded ended ->
           find(state, SessionWait.subjectOf(ended.waitId()))
               .filter(it -> it.stage == Stage.WAITING)
@@ -131,6 +116,16 @@ record ActionNote(String id, String turn, Stage stage, String text, boolean own,
       case SessionEvent.WaitSettled settled -> settled.action().map(it -> of(state, settled, it));
       default -> Optional.empty(); // Other events change at most whether a note is shown.
     };
+  }
+
+  private static Optional<ActionNote> ofWait(SessionState state, SessionWait held) {
+    return state
+        .open(held.key())
+        .filter(it -> !held.sent() && it.isDirect() && it.delegates(held.callId()))
+        .flatMap(_ -> held.arguments())
+        .map(it -> held.tool() + " " + excerpt(it))
+        .map(call -> call + ": It still waits, with the waitId " + held.waitId() + ".")
+        .map(it -> new ActionNote(held.subject(), held.key(), Stage.WAITING, it, false, false));
   }
 
   private static ActionNote of(
@@ -160,17 +155,13 @@ record ActionNote(String id, String turn, Stage stage, String text, boolean own,
     if (event instanceof SessionEvent.MessageReceived it && it.replaces(turn)) {
       return true;
     }
-    return before
-        .open(turn)
-        .map(it -> state.open(turn).orElse(it))
-        .map(
-            it ->
-                it.isReplaced()
-                    || (!own
-                        && (state.hasFailed(turn)
-                            || it.hasFailedDelegation()
-                            || (it.setAsideAt() > 0 && state.open(turn).isPresent()))))
-        .orElse(shown);
+    if (before.open(turn).isEmpty()) {
+      return shown;
+    }
+    AgentExchange it = state.open(turn).or(() -> before.open(turn)).orElseThrow();
+    boolean isSetAside = it.setAsideAt() > 0 && state.open(turn).isPresent();
+    return it.isReplaced()
+        || (!own && (state.hasFailed(turn) || it.hasFailedDelegation() || isSetAside));
   }
 
   private static String excerpt(JsonNode value) {

@@ -271,18 +271,21 @@ record AgentExchange(
   }
 
   /** A tool call, its outcome, and the arguments that an approver substituted, if any. */
-  record Settled(ModelAnswer.Call call, Outcome outcome, Optional<JsonNode> edited) {}
+  record Settled(ModelAnswer.Call call, Outcome outcome, Optional<JsonNode> edited) {
+    /** Returns the call's result, if it has succeeded. */
+    Stream<JsonNode> result() {
+      return outcome instanceof Outcome.Succeeded ok ? Stream.of(ok.result()) : Stream.empty();
+    }
+  }
 
   List<Settled> settled() {
     List<ModelAnswer.Call> all = calls();
-    return steps.stream()
+    return steps(ToolSettled.class)
         .flatMap(
-            step ->
-                step instanceof ToolSettled it
-                    ? all.stream()
-                        .filter(call -> call.id().equals(it.callId()))
-                        .map(call -> new Settled(call, it.outcome(), it.edited()))
-                    : Stream.empty())
+            it ->
+                all.stream()
+                    .filter(call -> call.id().equals(it.callId()))
+                    .map(call -> new Settled(call, it.outcome(), it.edited())))
         .toList();
   }
 
@@ -310,11 +313,6 @@ record AgentExchange(
   /** Returns the tool calls of the model's latest answer. */
   List<ModelAnswer.Call> lastCalls() {
     return lastAnswer().orElse(null) instanceof ModelAnswer.ToolCalls it ? it.calls() : List.of();
-  }
-
-  boolean hasFailed(ModelAnswer.Call call) {
-    return steps(ToolSettled.class)
-        .anyMatch(it -> it.callId().equals(call.id()) && it.outcome() instanceof Outcome.Failed);
   }
 
   /** Returns every tool call that the model requested, in order. */

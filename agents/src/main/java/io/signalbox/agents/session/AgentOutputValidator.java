@@ -269,11 +269,8 @@ final class AgentOutputValidator {
       if (end.find()) {
         boolean isInValue =
             candidates(reply).stream()
-                .anyMatch(
-                    it ->
-                        it.value().isContainerNode()
-                            && it.start() < end.start()
-                            && end.end() < it.end());
+                .filter(it -> it.value().isContainerNode())
+                .anyMatch(it -> it.start() < end.start() && end.end() < it.end());
         return isInValue ? reply : reply.substring(end.end()).stripLeading();
       }
       return REASONING_START.matcher(reply).lookingAt() ? "" : reply;

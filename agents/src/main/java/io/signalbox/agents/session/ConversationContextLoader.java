@@ -2,6 +2,7 @@ package io.signalbox.agents.session;
 
 import io.signalbox.agents.session.HandoffLoader.HandedConversation;
 import io.signalbox.agents.session.PromptTokens.TokenShares;
+import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.agent.Attachment;
 import io.signalbox.protocol.agent.MessageContext;
@@ -48,23 +49,15 @@ record ConversationContextLoader(SharedAgentServices services, HandoffLoader han
       return ConversationContext.EMPTY;
     }
     List<ConversationStore.Entry> entries = new ArrayList<>();
+    var access = exchange.messageContext().conversationAccess();
+    RunId run = exchange.received().run();
     long leftOut =
-        exchange
-            .messageContext()
-            .conversationAccess()
-            .map(
-                it ->
-                    readConversation(
-                        new ConversationId(exchange.received().run(), it.conversation()),
-                        it,
-                        entries))
+        access
+            .map(it -> readConversation(new ConversationId(run, it.conversation()), it, entries))
             .orElse(0L);
     boolean sensitive = entries.stream().anyMatch(it -> it.remark().sensitive());
     Optional<List<Long>> visiblePositions =
-        exchange
-            .messageContext()
-            .conversationAccess()
-            .flatMap(MessageContext.ConversationAccess::hears);
+        access.flatMap(MessageContext.ConversationAccess::hears);
     entries.removeIf(
         it ->
             it.remark().privateExchange()

@@ -49,16 +49,7 @@ record DeletedMemoryFilter(SharedAgentServices services) {
                 .memories()
                 .find(new MemoryScope(tenant, scope), wanted)
                 .forEach(it -> times.put(new Key(scope, it.id()), Json.tree(it.note().at()))));
-    return turns.stream()
-        .map(
-            it ->
-                new RememberedTurn(
-                    it.message(),
-                    it.reply(),
-                    it.vouched(),
-                    it.calls(),
-                    it.work().map(work -> filter(work, times))))
-        .toList();
+    return turns.stream().map(it -> it.mapWork(work -> filter(work, times))).toList();
   }
 
   private static Stream<JsonNode> results(TurnRecord turn) {

@@ -1,12 +1,14 @@
 package io.signalbox.agents.session;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.agent.EarlierCall;
+import io.signalbox.protocol.agent.ModelAnswer;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.tool.InternalTools;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** Describes the tool calls of earlier turns as plain text, which every provider accepts. */
 final class EarlierCallsText {
@@ -17,13 +19,17 @@ final class EarlierCallsText {
     return calls.stream()
         .map(
             it ->
-                it.tool()
-                    + " "
-                    + it.arguments()
-                    + (it.edited() ? " (an approver changed the arguments to these)" : "")
-                    + ": "
-                    + SessionText.describe(it.tool(), it.outcome()))
+                line(
+                    it.tool(),
+                    it.arguments(),
+                    it.edited(),
+                    SessionText.describe(it.tool(), it.outcome())))
         .collect(Collectors.joining("\n"));
+  }
+
+  static String line(String tool, Object arguments, boolean isEdited, Object result) {
+    String note = isEdited ? " (an approver changed the arguments to these)" : "";
+    return tool + " " + arguments + note + ": " + result;
   }
 
   /**
@@ -36,24 +42,17 @@ final class EarlierCallsText {
         SessionStepPlanner.isInterruption(outcome)
             ? new Outcome.Absent()
             : new Outcome.Unknown("the turn ended before the call did");
-    List<EarlierCall> calls =
-        Stream.concat(
-                exchange.settled().stream()
-                    .map(
-                        it ->
-                            new EarlierCall(
-                                exchange.key(),
-                                it.call().tool(),
-                                it.edited().orElse(it.call().arguments()),
-                                it.edited().isPresent(),
-                                it.outcome())),
-                exchange.pending().stream()
-                    .map(
-                        it ->
-                            new EarlierCall(
-                                exchange.key(), it.tool(), it.arguments(), false, unsettled)))
-            .filter(it -> it.edited() || !(outcome instanceof Outcome.Succeeded))
-            .toList();
+    String key = exchange.key();
+    List<EarlierCall> calls = new ArrayList<>();
+    for (AgentExchange.Settled it : exchange.settled()) {
+      JsonNode sent = it.edited().orElse(it.call().arguments());
+      calls.add(
+          new EarlierCall(key, it.call().tool(), sent, it.edited().isPresent(), it.outcome()));
+    }
+    for (ModelAnswer.Call it : exchange.pending()) {
+      calls.add(new EarlierCall(key, it.tool(), it.arguments(), false, unsettled));
+    }
+    calls.removeIf(it -> !it.edited() && outcome instanceof Outcome.Succeeded);
     return Optional.of(of(EarlierCall.excerpts(calls, MAX_REMEMBERED_LENGTH)))
         .filter(it -> !it.isEmpty());
   }

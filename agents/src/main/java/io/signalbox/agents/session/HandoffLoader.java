@@ -68,11 +68,8 @@ record HandoffLoader(
     if (links.isEmpty()) {
       return HandedConversation.NONE;
     }
-    String work =
-        String.join(
-            "",
-            TokenShares.shorten(
-                links.stream().map(HandoffLoader::describe).toList(), maxTokens / 2));
+    List<String> parts = links.stream().map(HandoffLoader::describe).toList();
+    String work = String.join("", TokenShares.shorten(parts, maxTokens / 2));
     List<Attachment> files =
         links.stream()
             .flatMap(HandoffLoader::files)
@@ -112,13 +109,10 @@ record HandoffLoader(
       boolean isOwnTurn = first.session().agent().equals(agent);
       String own = age < MAX_OWN_TURNS && !isOwnTurn ? ownCalls(receiver, loaded, shown) : "";
       String ownTitle = own.isBlank() ? "" : "\nThe tool calls of the agent " + agent + ":\n";
+      String calls = ((first.filter().tools() ? plain.calls() : "") + ownTitle + own).strip();
+      int room = Math.max(0, left) + (i == 0 ? reserved : 0);
       plain =
-          plain
-              .withCalls(((first.filter().tools() ? plain.calls() : "") + ownTitle + own).strip())
-              .limitedTo(
-                  Math.max(
-                      RememberedTurn.OVERSIZED_EXCERPT_TOKENS,
-                      Math.max(0, left) + (i == 0 ? reserved : 0)));
+          plain.withCalls(calls).limitedTo(Math.max(RememberedTurn.OVERSIZED_EXCERPT_TOKENS, room));
       left -= plain.tokens();
       turns.addFirst(plain);
       shown.addAll(1, ShownContents.of(loaded, first.filter().tools()).toList());

@@ -53,12 +53,9 @@ final class HandoffResults {
     Stream<String> successors =
         exchange.settled().stream()
             .filter(it -> it.call().tool().equals(InternalTools.HANDOFF))
-            .flatMap(
-                it ->
-                    it.outcome() instanceof Outcome.Succeeded ok
-                            && ok.result().path(CALLS).isArray()
-                        ? ok.result().path(CALLS).valueStream().map(JsonNode::asText)
-                        : Stream.empty());
+            .flatMap(AgentExchange.Settled::result)
+            .filter(it -> it.path(CALLS).isArray())
+            .flatMap(it -> it.path(CALLS).valueStream().map(JsonNode::asText));
     List<String> all = Stream.concat(own, successors).toList();
     return all.size() <= MAX_CALLS
         ? all

@@ -1,11 +1,12 @@
 package io.signalbox.agents.session;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.agents.session.PromptTokens.TokenShares;
 import io.signalbox.protocol.agent.Attachment;
 import io.signalbox.protocol.tool.InternalTools;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
 
 /**
  * An earlier turn as plain text, for a model that has none of its tools: after a handoff, for a
@@ -64,22 +65,17 @@ record PlainTurn(String message, String input, String calls, String reply, List<
 
   /** Returns one line for each call. */
   static String describe(List<ModelRound> rounds) {
-    return rounds.stream()
-        .flatMap(
-            round ->
-                round.calls().stream()
-                    .filter(it -> !it.endsTurn())
-                    .map(
-                        it ->
-                            it.tool()
-                                + " "
-                                + it.edited().orElse(it.arguments())
-                                + it.edited()
-                                    .map(_ -> " (an approver changed the arguments to these)")
-                                    .orElse("")
-                                + ": "
-                                + ShownValue.ofResult(it, round.maxTokens()).text()))
-        .collect(Collectors.joining("\n"));
+    List<String> lines = new ArrayList<>();
+    for (ModelRound round : rounds) {
+      for (RecordedCall it : round.calls()) {
+        if (!it.endsTurn()) {
+          JsonNode sent = it.edited().orElse(it.arguments());
+          String result = ShownValue.ofResult(it, round.maxTokens()).text();
+          lines.add(EarlierCallsText.line(it.tool(), sent, it.edited().isPresent(), result));
+        }
+      }
+    }
+    return String.join("\n", lines);
   }
 
   List<String> texts() {

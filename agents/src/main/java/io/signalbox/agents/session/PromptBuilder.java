@@ -191,32 +191,25 @@ record PromptBuilder(
             .filter(it -> !(it.answer() instanceof ModelAnswer.Failed) && !isSummary(it.call()))
             .count());
     context.messages().forEach(it -> inputs.put("heard", it.text()));
-    exchange
-        .settled()
-        .forEach(
-            it ->
-                inputs.set(
-                    "result",
-                    it.outcome() instanceof Outcome.Succeeded ok
-                        ? ok.result()
-                        : Json.tree(SessionText.describe(it.call().tool(), it.outcome()))));
-    if (exchange.isRemote()
-        && !exchange.settled().isEmpty()
-        && exchange.settled().getLast().outcome() instanceof Outcome.Failed failed) {
-      inputs.put("failure", failed.detail());
+    List<AgentExchange.Settled> settled = exchange.settled();
+    String code = "";
+    if (!settled.isEmpty()) {
+      Outcome last = settled.getLast().outcome();
+      inputs.set(
+          "result",
+          last instanceof Outcome.Succeeded ok
+              ? ok.result()
+              : Json.tree(SessionText.describe(settled.getLast().call().tool(), last)));
+      if (last instanceof Outcome.Failed failed) {
+        code = failed.errorCode().asField().orElse("");
+        if (exchange.isRemote()) {
+          inputs.put("failure", failed.detail());
+        }
+      }
     }
     // The proxy for a remote agent continues the remote conversation with these.
     remoteReply.ifPresent(it -> inputs.set("previous", it));
-    exchange
-        .settled()
-        .forEach(
-            it ->
-                inputs.put(
-                    "code",
-                    it.outcome() instanceof Outcome.Failed failed
-                        ? failed.errorCode().asField().orElse("")
-                        : ""));
-    return inputs;
+    return settled.isEmpty() ? inputs : inputs.put("code", code);
   }
 
   /**
@@ -274,21 +267,14 @@ record PromptBuilder(
         - State only facts that the message or a tool result supports.
         """
             .formatted(UntrustedText.RULE));
-    agent
-        .outputSchema()
-        .ifPresent(
-            schema ->
-                text.append(
-                        "- Your final reply is one JSON value and nothing else. It must satisfy ")
-                    .append("this JSON Schema: ")
-                    .append(schema)
-                    .append('\n'));
+    if (agent.outputSchema().isPresent()) {
+      text.append("- Your final reply is one JSON value and nothing else. It must satisfy ");
+      text.append("this JSON Schema: ").append(agent.outputSchema().get()).append('\n');
+    }
     firstDate()
-        .ifPresent(
-            it ->
-                text.append(
-                    "- %s A later message may begin with a newer date.\n"
-                        .formatted(TurnRenderer.dateSentence(it))));
+        .map(TurnRenderer::dateSentence)
+        .map("- %s A later message may begin with a newer date.\n"::formatted)
+        .ifPresent(text::append);
     return text.toString();
   }
 

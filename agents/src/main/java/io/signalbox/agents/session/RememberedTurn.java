@@ -8,6 +8,7 @@ import io.signalbox.protocol.run.Outcome;
 import java.time.LocalDate;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 
 /**
  * An earlier message and the agent's final reply to it, or a note that there was none.
@@ -157,7 +158,11 @@ record RememberedTurn(
   }
 
   RememberedTurn trim() {
-    return new RememberedTurn(message, reply, vouched, calls, work.map(TurnRecord::trim));
+    return mapWork(TurnRecord::trim);
+  }
+
+  RememberedTurn mapWork(UnaryOperator<TurnRecord> change) {
+    return new RememberedTurn(message, reply, vouched, calls, work.map(change));
   }
 
   /** Returns the beginnings of the turn's parts, which needs no blobs. */

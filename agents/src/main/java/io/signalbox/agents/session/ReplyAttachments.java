@@ -9,7 +9,6 @@ import io.signalbox.protocol.agent.Attachment;
 import io.signalbox.protocol.agent.CrewAgent;
 import io.signalbox.protocol.blob.BlobExternalizer;
 import io.signalbox.protocol.guardrail.GuardrailStage;
-import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.tool.InternalTools;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,11 +40,7 @@ record ReplyAttachments(GuardrailEnforcer guardrails, AgentExchange exchange) {
                 exchange.received().tools().stream()
                     .noneMatch(
                         it -> it.name().equals(settled.call().tool()) && it.trust().sensitive()))
-        .flatMap(
-            it ->
-                it.outcome() instanceof Outcome.Succeeded ok
-                    ? Stream.of(ok.result())
-                    : Stream.empty());
+        .flatMap(AgentExchange.Settled::result);
   }
 
   /** An end user's page sees only the results that are listed for it, and also reads old turns. */

@@ -30,6 +30,7 @@ import io.signalbox.text.conversation.EndWordMatcher;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Stores a reply in its conversation and in memory. Repeating it is harmless. It blocks, so call it
@@ -86,24 +87,17 @@ record ReplyRecorder(SharedAgentServices services, BlobStore blobs, GuardrailEnf
               Optional.empty(),
               "A guardrail holds the reply, so it is not added to the conversation."));
     }
-    return exchange
-        .received()
-        .guards()
-        .filter(_ -> result.has("finished") || result.has("handoff") || result.has("answeredBy"))
-        .flatMap(
-            guards -> {
-              var inspection =
-                  guardrails.inspect(
-                      exchange.received().run(),
-                      GuardrailStage.OUTPUT,
-                      guards,
-                      result.deepCopy().retain("message", "data", AgentReplyText.EARLIER));
-              result.setAll((ObjectNode) inspection.content());
-              return inspection.passed()
-                  ? Optional.empty()
-                  : Optional.of(
-                      GuardrailRefusals.toOutcome(inspection.report(), inspection.reason()));
-            });
+    var guards = exchange.received().guards();
+    if (guards.isEmpty() || Stream.of("finished", "handoff", "answeredBy").noneMatch(result::has)) {
+      return Optional.empty();
+    }
+    ObjectNode shown = result.deepCopy().retain("message", "data", AgentReplyText.EARLIER);
+    var inspection =
+        guardrails.inspect(exchange.received().run(), GuardrailStage.OUTPUT, guards.get(), shown);
+    result.setAll((ObjectNode) inspection.content());
+    return inspection.passed()
+        ? Optional.empty()
+        : Optional.of(GuardrailRefusals.toOutcome(inspection.report(), inspection.reason()));
   }
 
   private void appendToConversation(
@@ -113,27 +107,22 @@ record ReplyRecorder(SharedAgentServices services, BlobStore blobs, GuardrailEnf
       ObjectNode result,
       boolean hasSensitiveHistory) {
     var id = new ConversationId(exchange.received().run(), floor.conversation());
-    exchange
-        .messageContext()
-        .hop()
-        .ifPresent(
-            hop ->
-                services
-                    .conversations()
-                    .append(
-                        id,
-                        new Remark(
-                            exchange.key() + "/sent",
-                            exchange.oneWay() ? "tell" : "ask",
-                            hop.from().session().agent(),
-                            Optional.of(session.agent()),
-                            exchange.received().message(),
-                            Optional.empty(),
-                            "",
-                            Optional.empty(),
-                            false,
-                            Optional.empty()),
-                        ""));
+    Optional<MessageContext.Hop> hop = exchange.messageContext().hop();
+    if (hop.isPresent()) {
+      Remark sent =
+          new Remark(
+              exchange.key() + "/sent",
+              exchange.oneWay() ? "tell" : "ask",
+              hop.get().from().session().agent(),
+              Optional.of(session.agent()),
+              exchange.received().message(),
+              Optional.empty(),
+              "",
+              Optional.empty(),
+              false,
+              Optional.empty());
+      services.conversations().append(id, sent, "");
+    }
     Remark entry = toRemark(session, exchange, result, hasSensitiveHistory);
     ConversationStore.AppendResult placed =
         services.conversations().append(id, entry, EarlierCallsText.results(exchange));

@@ -68,18 +68,15 @@ record SessionCheckpoint(
         }
       }
     }
+    if (state.erased() || checkpointState.isEmpty()) {
+      return Optional.empty();
+    }
+    SessionState it = checkpointState.get();
     Optional<String> replay = ReplaySessionGuard.ownerOf(state);
-    return state.erased()
-        ? Optional.empty()
-        : checkpointState.map(
-            it ->
-                Json.tree(
-                    new SessionCheckpoint(
-                        memoryWithoutWaits(it),
-                        it.history(),
-                        SessionTranscript.limitForTransfer(it.transcript()),
-                        it.home(),
-                        replay)));
+    var transcript = SessionTranscript.limitForTransfer(it.transcript());
+    var checkpoint =
+        new SessionCheckpoint(memoryWithoutWaits(it), it.history(), transcript, it.home(), replay);
+    return Optional.of(Json.tree(checkpoint));
   }
 
   /** The open turns stay behind, so none of their calls waits in the session that continues. */

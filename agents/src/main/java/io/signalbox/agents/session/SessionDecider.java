@@ -2,7 +2,6 @@ package io.signalbox.agents.session;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.ErrorCode;
-import io.signalbox.protocol.JsonDigest;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.access.OwnedNames;
 import io.signalbox.protocol.access.Owner;
@@ -13,24 +12,20 @@ import io.signalbox.protocol.agent.SessionCommand;
 import io.signalbox.protocol.agent.SessionEvent;
 import io.signalbox.protocol.agent.SessionOwners;
 import io.signalbox.protocol.run.Outcome;
-import io.signalbox.protocol.tool.ToolRisk;
 import io.signalbox.text.conversation.ReasoningMarkup;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
  * Decides the next step of a session's loop of message, model call, tool calls and reply, without
  * performing it. Once an input is recorded, the rest of the turn follows from the state alone.
- *
- * @param isFinalized whether the upgrade is finalized, so that no node of release 0.4 can serve
  */
-record SessionDecider(int maxQueue, BooleanSupplier isFinalized) {
+record SessionDecider(int maxQueue) {
   static final int MAX_PARALLEL_CALLS = 32;
 
   /** The events to store and the effects to perform. */
@@ -48,16 +43,11 @@ record SessionDecider(int maxQueue, BooleanSupplier isFinalized) {
     }
     if (state.erased()) {
       String reason = "Session " + state.id().session() + " was erased; use another one.";
-      Outcome erased =
-          new Outcome.Failed("runtime", 409, reason, Optional.empty())
-              .withCode(ErrorCode.CONTENT_ERASED);
-      return reply(message, erased);
+      return reply(message, SessionStepPlanner.conflict(ErrorCode.CONTENT_ERASED, reason));
     }
     Optional<String> foreign = ReplaySessionGuard.findRefusal(state, message);
     if (foreign.isPresent()) {
-      return reply(
-          message,
-          SessionStepPlanner.failed("runtime", 409, foreign.get()).withCode(ErrorCode.CONFLICT));
+      return reply(message, SessionStepPlanner.conflict(ErrorCode.CONFLICT, foreign.get()));
     }
     boolean isForeign =
         message
@@ -115,19 +105,17 @@ record SessionDecider(int maxQueue, BooleanSupplier isFinalized) {
         && SessionStepPlanner.whenBusy(message.agent(), message.brief()).equals("reject")) {
       return reply(
           message,
-          SessionStepPlanner.failed("runtime", 409, "The agent is processing another message.")
-              .withCode(ErrorCode.SESSION_BUSY));
+          SessionStepPlanner.conflict(
+              ErrorCode.SESSION_BUSY, "The agent is processing another message."));
     }
     if (state.open().size() > maxQueue) {
+      String reason =
+          maxQueue
+              + " messages already wait in session "
+              + state.id().session()
+              + ". Retry in 5 s.";
       Outcome queueFull =
-          new Outcome.Failed(
-                  "communication",
-                  503,
-                  maxQueue
-                      + " messages already wait in session "
-                      + state.id().session()
-                      + ". Retry in 5 s.",
-                  Optional.of(Duration.ofSeconds(5)))
+          new Outcome.Failed("communication", 503, reason, Optional.of(Duration.ofSeconds(5)))
               .withCode(ErrorCode.SESSION_BUSY);
       return reply(message, queueFull);
     }
@@ -163,39 +151,17 @@ record SessionDecider(int maxQueue, BooleanSupplier isFinalized) {
     boolean unread =
         exchange.isLastCall()
             && requested.calls().stream().noneMatch(it -> exchange.endsTurn(it.tool()));
+    if (!unread) {
+      return advance(state, at, replied);
+    }
     Outcome refusal =
-        unread
-            ? SessionStepPlanner.failed(
-                    "runtime", 409, "The agent has reached its limit of model calls.")
-                .withCode(ErrorCode.LIMIT_EXCEEDED)
-            : WaitingTurnText.notDone(
-                "An earlier message has requested the same call, and gets its result.");
-    return advance(
-        state,
-        at,
-        Stream.<SessionEvent>concat(
-                Stream.of(replied),
-                requested.calls().stream()
-                    .filter(it -> unread || (!isFinalized.getAsBoolean() && repeats(state, it)))
-                    .map(it -> new SessionEvent.ToolSettled(reply.key(), it.id(), refusal)))
-            .toArray(SessionEvent[]::new));
-  }
-
-  /**
-   * Returns whether another open turn has requested this write. A run of release 0.4 does not check
-   * the record of actions, and relies on the session to stop a repetition.
-   */
-  private static boolean repeats(SessionState state, ModelAnswer.Call call) {
-    AgentExchange turn = state.active().orElseThrow();
-    boolean onlyReads =
-        turn.received().tools().stream()
-            .anyMatch(it -> it.name().equals(call.tool()) && it.risk() == ToolRisk.READ);
-    return (!onlyReads || AgentExchange.sendsMessage(call))
-        && state.started().stream()
-            .filter(other -> !other.key().equals(turn.key()))
-            .flatMap(other -> other.lastCalls().stream().filter(it -> !other.hasFailed(it)))
-            .filter(it -> it.tool().equals(call.tool()))
-            .anyMatch(it -> JsonDigest.of(it.arguments()).equals(JsonDigest.of(call.arguments())));
+        SessionStepPlanner.conflict(
+            ErrorCode.LIMIT_EXCEEDED, "The agent has reached its limit of model calls.");
+    List<SessionEvent> events = new ArrayList<>(List.of(replied));
+    for (ModelAnswer.Call call : requested.calls()) {
+      events.add(new SessionEvent.ToolSettled(reply.key(), call.id(), refusal));
+    }
+    return advance(state, at, events.toArray(SessionEvent[]::new));
   }
 
   /** Handles recovery. A model call that was in flight is journalled as repeated. */
@@ -203,13 +169,8 @@ record SessionDecider(int maxQueue, BooleanSupplier isFinalized) {
     return state
         .active()
         .filter(it -> it.phase() instanceof TurnPhase.Asking)
-        .map(
-            it ->
-                advance(
-                    state,
-                    at,
-                    new SessionEvent.ModelAsked(
-                        it.key(), it.asked(), it.purpose(it.asked()), true)))
+        .map(it -> new SessionEvent.ModelAsked(it.key(), it.asked(), it.purpose(it.asked()), true))
+        .map(it -> advance(state, at, it))
         .orElseGet(() -> new Decision(List.of(), SessionEffectPlanner.inFlight(state)));
   }
 
@@ -220,12 +181,10 @@ record SessionDecider(int maxQueue, BooleanSupplier isFinalized) {
         .filter(it -> it.phase() instanceof TurnPhase.Concluding)
         .map(
             it ->
-                advance(
-                    state,
-                    at,
-                    outcome instanceof Outcome.Succeeded
-                        ? new SessionEvent.Replied(key, outcome)
-                        : new SessionStepPlanner(state, it).fail(outcome)))
+                outcome instanceof Outcome.Succeeded
+                    ? new SessionEvent.Replied(key, outcome)
+                    : new SessionStepPlanner(state, it).fail(outcome))
+        .map(it -> advance(state, at, it))
         .orElse(Decision.NOTHING);
   }
 
@@ -238,13 +197,10 @@ record SessionDecider(int maxQueue, BooleanSupplier isFinalized) {
                         ? MemoryRecall.isPending(exchange)
                         : exchange.pending().stream()
                             .anyMatch(it -> it.id().equals(settled.callId())));
-    return awaited
-        ? advance(
-            state,
-            at,
-            new SessionEvent.ToolSettled(
-                settled.key(), settled.callId(), settled.outcome(), settled.edited()))
-        : Decision.NOTHING;
+    var event =
+        new SessionEvent.ToolSettled(
+            settled.key(), settled.callId(), settled.outcome(), settled.edited());
+    return awaited ? advance(state, at, event) : Decision.NOTHING;
   }
 
   Decision abandon(SessionState state, SessionCommand.Abandon abandon, Instant at) {
@@ -327,19 +283,15 @@ record SessionDecider(int maxQueue, BooleanSupplier isFinalized) {
         return !key.get().equals(OwnedNames.key(origin.owner()));
       }
       boolean isNamedAfterRun = SessionOwners.isNamedAfter(run, state.id().session());
-      return state
-          .owner()
-          .map(
-              it ->
-                  (isNamedAfterRun
-                          || (SessionOwners.isDirect(origin.namespaces())
-                              && !it.equals(Owner.ADMINISTRATORS)))
-                      && !OwnedNames.isSame(it, origin.owner()))
-          .orElseGet(
-              () ->
-                  isNamedAfterRun
-                      && !state.answered().isEmpty()
-                      && state.answered().stream().noneMatch(it -> it.run().equals(run)));
+      if (state.owner().isEmpty()) {
+        return isNamedAfterRun
+            && !state.answered().isEmpty()
+            && state.answered().stream().noneMatch(it -> it.run().equals(run));
+      }
+      Owner owner = state.owner().get();
+      boolean isPersonal =
+          SessionOwners.isDirect(origin.namespaces()) && !owner.equals(Owner.ADMINISTRATORS);
+      return (isNamedAfterRun || isPersonal) && !OwnedNames.isSame(owner, origin.owner());
     }
   }
 

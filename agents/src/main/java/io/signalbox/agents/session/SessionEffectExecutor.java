@@ -11,6 +11,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.slf4j.Logger;
 
 /**
  * Starts the effects of a session's decisions. It runs on the actor's thread, and leaves everything
@@ -54,24 +55,23 @@ record SessionEffectExecutor(
   }
 
   private void storeReply(SessionState state, String key) {
+    ReplyRecorder recorder = dependencies.replyRecorder();
     context.pipeToSelf(
         Blocking.runOnVirtualThread(
             () ->
-                dependencies
-                    .replyRecorder()
-                    .store(
-                        state.id(),
-                        state.open(key).orElseThrow(),
-                        state.shownHistory().sensitive())),
+                recorder.store(
+                    state.id(), state.open(key).orElseThrow(), state.shownHistory().sensitive())),
         (outcome, failure) -> {
           if (failure != null) {
-            context
-                .getSystem()
-                .log()
-                .warn("Could not store the reply to {}. It will be retried.", key, failure);
+            log().warn("Could not store the reply to {}. It will be retried.", key, failure);
           }
           return new ReplyStored(key, Optional.ofNullable(outcome));
         });
+  }
+
+  /** Unlike the actor's own logger, this one may be used on any thread. */
+  private Logger log() {
+    return context.getSystem().log();
   }
 
   private void requestTool(SessionState state, SessionEffect.RequestTool request) {
@@ -85,9 +85,7 @@ record SessionEffectExecutor(
             .thenAccept(it -> dependencies.runs().tell(request.run(), it))
             .exceptionally(
                 failure -> {
-                  context
-                      .getSystem()
-                      .log()
+                  log()
                       .warn(
                           "Could not request a tool for {}. It will be retried.",
                           request.key(),

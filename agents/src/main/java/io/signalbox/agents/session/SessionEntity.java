@@ -12,9 +12,9 @@ import io.signalbox.protocol.agent.ModelAnswer;
 import io.signalbox.protocol.agent.SessionCommand;
 import io.signalbox.protocol.agent.SessionEvent;
 import io.signalbox.protocol.agent.SessionEventBatch;
-import io.signalbox.protocol.cluster.FormatLevel;
 import io.signalbox.protocol.journal.JournalRow;
 import io.signalbox.protocol.outage.NodeClock;
+import io.signalbox.protocol.policy.Policy.Effect;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.protocol.support.cluster.RecoveryGuard;
@@ -132,8 +132,7 @@ public final class SessionEntity
     this.actions = dependencies.services().actions();
     this.id = id;
     this.settings = dependencies.settings();
-    FormatLevel level = FormatLevel.of(context.getSystem());
-    this.decider = new SessionDecider(settings.maxQueue(), () -> level.atLeast(8));
+    this.decider = new SessionDecider(settings.maxQueue());
     this.runs = dependencies.runs();
     this.shard = shard;
     this.cipher =
@@ -405,22 +404,13 @@ public final class SessionEntity
       return Effect().reply(it.replyTo(), new SessionCommand.Erased(refusal));
     }
     // An erased or unreadable session may have no key with which it could start again.
-    SessionEvent ended =
-        new SessionEvent.SessionErased(
-            it.by(),
-            it.reason(),
-            it.deletion()
-                .map(
-                    kind ->
-                        state.erased() || unreadableHead.isPresent()
-                            ? JournalDeletion.FINAL
-                            : kind));
+    boolean isFinal = state.erased() || unreadableHead.isPresent();
+    var deletion = it.deletion().map(kind -> isFinal ? JournalDeletion.FINAL : kind);
+    SessionEvent ended = new SessionEvent.SessionErased(it.by(), it.reason(), deletion);
+    var batch =
+        new SessionEventBatch(now, unreadableHead.orElse(state.digest()), List.of(ended), false);
     return Effect()
-        .persist(
-            cipher.encrypt(
-                new SessionEventBatch(
-                    now, unreadableHead.orElse(state.digest()), List.of(ended), false),
-                false))
+        .persist(cipher.encrypt(batch, false))
         .thenRun(_ -> recovery.onHistoryDiscarded())
         .thenRun(_ -> shard.tell(new Passivate<>(context.getSelf())))
         .thenReply(it.replyTo(), _ -> new SessionCommand.Erased(Optional.empty()));
@@ -516,14 +506,11 @@ public final class SessionEntity
 
     static void refuse(SessionCommand command, Refusal refusal, RunCommandSender runs) {
       switch (command) {
-        case SessionCommand.Converse it ->
-            runs.tell(
-                it.run(),
-                new RunCommand.Performed(
-                    it.key(),
-                    it.attempt(),
-                    new Outcome.Failed("runtime", 409, refusal.detail(), Optional.empty())
-                        .withCode(ErrorCode.ENTITY_UNREADABLE)));
+        case SessionCommand.Converse it -> {
+          Outcome failed =
+              SessionStepPlanner.conflict(ErrorCode.ENTITY_UNREADABLE, refusal.detail());
+          runs.tell(it.run(), new RunCommand.Performed(it.key(), it.attempt(), failed));
+        }
         case SessionCommand.Steer it -> it.replyTo().tell(heeded(refusal));
         case SessionCommand.Withdraw it -> it.replyTo().tell(heeded(refusal));
         case SessionCommand.Interrupt it -> it.replyTo().tell(heeded(refusal));

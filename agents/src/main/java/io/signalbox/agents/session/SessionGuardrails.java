@@ -81,28 +81,22 @@ record SessionGuardrails(GuardrailEnforcer guardrails, BlobStore blobs) {
     var inspection = ofMessage.withFindingsOf(ofSchemas);
     if (!inspection.passed()) {
       var refused = GuardrailRefusals.toOutcome(inspection.report(), inspection.reason());
-      return new CheckedMessage(
-          Optional.empty(),
-          Optional.of(
-              new RunCommand.Performed(
-                  message.key(), message.attempt(), refused, inspection.report())));
+      RunCommand answer =
+          new RunCommand.Performed(message.key(), message.attempt(), refused, inspection.report());
+      return new CheckedMessage(Optional.empty(), Optional.of(answer));
     }
     JsonNode allowed = inspection.content();
     Optional<RunCommand> noticed =
         inspection.report().map(it -> new RunCommand.Noticed(message.key(), it));
-    return new CheckedMessage(
-        Optional.of(
-            allowed == content && ofSchemas.content() == schemas
-                ? message
-                : Blocking.await(
-                    blobs.externalize(
-                        tenant,
-                        MessageSchemas.replace(message, ofSchemas.content())
-                            .withCheckedContent(
-                                allowed.path("message").asText(),
-                                allowed.path("data"),
-                                Optional.ofNullable(allowed.get(Attachment.FIELD)))))),
-        noticed);
+    if (allowed == content && ofSchemas.content() == schemas) {
+      return new CheckedMessage(Optional.of(message), noticed);
+    }
+    Optional<JsonNode> files = Optional.ofNullable(allowed.get(Attachment.FIELD));
+    Converse checked =
+        MessageSchemas.replace(message, ofSchemas.content())
+            .withCheckedContent(allowed.path("message").asText(), allowed.path("data"), files);
+    Converse stored = Blocking.await(blobs.externalize(tenant, checked));
+    return new CheckedMessage(Optional.of(stored), noticed);
   }
 
   /**

@@ -3,9 +3,9 @@ package io.signalbox.agents.session;
 import io.signalbox.protocol.agent.AgentCapabilities;
 import io.signalbox.protocol.agent.AgentDefinition;
 import io.signalbox.protocol.agent.ContextCompaction;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -33,16 +33,11 @@ record SessionHistory(List<RememberedTurn> turns, CompactedHistory earlier) {
   /** Applies a compaction. Turns that its call summarises stay until the summary arrives. */
   SessionHistory after(ContextCompaction compaction, int limit) {
     int firstKept = turns.size() - compaction.keptTurns();
-    SessionHistory trimmed =
-        new SessionHistory(
-            IntStream.range(0, turns.size())
-                .mapToObj(
-                    i ->
-                        i >= firstKept && i < compaction.trimmedTurns()
-                            ? turns.get(i).trim()
-                            : turns.get(i))
-                .toList(),
-            earlier);
+    List<RememberedTurn> all = new ArrayList<>(turns);
+    for (int i = Math.max(0, firstKept); i < Math.min(all.size(), compaction.trimmedTurns()); i++) {
+      all.set(i, all.get(i).trim());
+    }
+    SessionHistory trimmed = new SessionHistory(List.copyOf(all), earlier);
     return compaction.summarisedTurns() > 0 || firstKept <= 0
         ? trimmed
         : trimmed.keeping(

@@ -349,24 +349,16 @@ final class SessionModelCaller {
         return context;
       }
       HandedConversation handed = context.handed();
-      Iterator<String> remarks =
-          texts(
-                  context.messages().stream().map(ConversationContext.ShownMessage::text).toList(),
-                  true)
-              .iterator();
-      Iterator<String> earlier =
-          texts(
-                  Stream.concat(
-                          Stream.of(handed.notes()),
-                          handed.turns().stream().flatMap(it -> it.texts().stream()))
-                      .toList(),
-                  false)
-              .iterator();
+      List<String> said =
+          context.messages().stream().map(ConversationContext.ShownMessage::text).toList();
+      Iterator<String> remarks = texts(said, true).iterator();
+      List<String> history = new ArrayList<>(List.of(handed.notes()));
+      handed.turns().forEach(it -> history.addAll(it.texts()));
+      Iterator<String> earlier = texts(history, false).iterator();
       boolean isRemote =
-          Stream.concat(
-                  Stream.of(message.agent().model()),
-                  message.agent().abilities().fallbacks().stream())
-              .anyMatch(it -> it.startsWith("a2a/"));
+          message.agent().model().startsWith("a2a/")
+              || message.agent().abilities().fallbacks().stream()
+                  .anyMatch(it -> it.startsWith("a2a/"));
       String notes = earlier.next();
       List<PlainTurn> turns = new ArrayList<>();
       for (PlainTurn turn : handed.turns()) {
@@ -378,17 +370,14 @@ final class SessionModelCaller {
                 earlier.next(),
                 files(turn.media(), false)));
       }
+      List<ConversationContext.ShownMessage> shown = new ArrayList<>();
+      for (ConversationContext.ShownMessage it : context.messages()) {
+        var files = it.files().stream().flatMap(file -> files(List.of(file), false).stream());
+        shown.add(
+            new ConversationContext.ShownMessage(it.remark(), remarks.next(), files.toList()));
+      }
       return new ConversationContext(
-          context.messages().stream()
-              .map(
-                  it ->
-                      new ConversationContext.ShownMessage(
-                          it.remark(),
-                          remarks.next(),
-                          it.files().stream()
-                              .flatMap(file -> files(List.of(file), false).stream())
-                              .toList()))
-              .toList(),
+          List.copyOf(shown),
           context.leftOut(),
           new HandedConversation(
               handed.origin(),

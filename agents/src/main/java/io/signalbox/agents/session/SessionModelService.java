@@ -58,16 +58,14 @@ record SessionModelService(
       Supplier<ModelRequest> prompt,
       BiFunction<ModelRequest, ModelAnswer, ModelAnswer> finish) {
     CompletableFuture<ModelAnswer> result = new CompletableFuture<>();
-    Thread thread =
-        Thread.ofVirtual()
-            .name("model")
-            .start(
-                () -> {
-                  try (var _ =
-                      Traces.enter(message.run(), message.origin().flatMap(MessageOrigin::trace))) {
-                    call(key, message, spans, stop, prompt, finish, result);
-                  }
-                });
+    Runnable work =
+        () -> {
+          try (var _ =
+              Traces.enter(message.run(), message.origin().flatMap(MessageOrigin::trace))) {
+            call(key, message, spans, stop, prompt, finish, result);
+          }
+        };
+    Thread thread = Thread.ofVirtual().name("model").start(work);
     var _ =
         result
             .orTimeout(settings.modelTimeout().toMillis(), TimeUnit.MILLISECONDS)

@@ -303,8 +303,7 @@ record SessionState(
   private static final class SessionEventApplier {
     private static final int MAX_ENDED_WAITS = 32;
     private static final Outcome ABANDONED =
-        SessionStepPlanner.failed("runtime", 409, "The run abandoned this message.")
-            .withCode(ErrorCode.RUN_CANCELLED);
+        SessionStepPlanner.conflict(ErrorCode.RUN_CANCELLED, "The run abandoned this message.");
 
     static SessionState apply(SessionState before, SessionEvent event, Instant at) {
       return ActionNote.update(
@@ -381,17 +380,12 @@ record SessionState(
           (isOrdinary ? before : withStep(before, asked))
               .withExchange(asked.key(), it -> it.withModelCall(asked.call()))
               .plusUsage(asked.consumedUsage());
-      return state
-          .open(asked.key())
-          .flatMap(
-              exchange ->
-                  asked
-                      .compaction()
-                      .map(
-                          it ->
-                              state.shownHistory().after(it, ContextWindow.limit(state, exchange))))
-          .map(state::withHistory)
-          .orElse(state);
+      Optional<AgentExchange> exchange = state.open(asked.key());
+      if (exchange.isEmpty() || asked.compaction().isEmpty()) {
+        return state;
+      }
+      int limit = ContextWindow.limit(state, exchange.get());
+      return state.withHistory(state.shownHistory().after(asked.compaction().get(), limit));
     }
 
     private static SessionState withLearnedLimit(
@@ -420,17 +414,11 @@ record SessionState(
     }
 
     private static SessionState withSummary(SessionState state, SessionEvent.ModelReplied replied) {
-      return state
-          .open(replied.key())
-          .filter(it -> it.purpose(replied.call()).equals(Optional.of(SessionStepPlanner.SUMMARY)))
-          .flatMap(
-              exchange ->
-                  SessionStepPlanner.summaryOf(replied.answer())
-                      .map(
-                          it ->
-                              state
-                                  .shownHistory()
-                                  .withSummary(it, exchange.compaction(replied.call()))))
+      Optional<AgentExchange> turn = state.open(replied.key());
+      return turn.filter(
+              it -> it.purpose(replied.call()).equals(Optional.of(SessionStepPlanner.SUMMARY)))
+          .flatMap(_ -> SessionStepPlanner.summaryOf(replied.answer()))
+          .map(it -> state.shownHistory().withSummary(it, turn.get().compaction(replied.call())))
           .map(state::withHistory)
           .orElse(state);
     }

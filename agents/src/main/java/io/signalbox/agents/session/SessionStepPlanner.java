@@ -75,15 +75,13 @@ record SessionStepPlanner(SessionState state, AgentExchange exchange) {
   private Optional<SessionEvent> next() {
     List<ModelAnswer.Call> pending = exchange.pending();
     if (!pending.isEmpty()) {
-      return pending.stream()
-          .flatMap(
-              call ->
-                  new SessionToolResponder(state, exchange)
-                          .answer(call)
-                          .<SessionEvent>map(
-                              it -> new SessionEvent.ToolSettled(exchange.key(), call.id(), it))
-                          .stream())
-          .findFirst();
+      for (ModelAnswer.Call call : pending) {
+        Optional<Outcome> answer = new SessionToolResponder(state, exchange).answer(call);
+        if (answer.isPresent()) {
+          return answer.map(it -> new SessionEvent.ToolSettled(exchange.key(), call.id(), it));
+        }
+      }
+      return Optional.empty();
     }
     List<SessionEvent.ModelReplied> answers = exchange.repliesSinceResume();
     if (answers.isEmpty() || exchange.purpose(answers.getLast().call()).isPresent()) {
@@ -228,14 +226,11 @@ record SessionStepPlanner(SessionState state, AgentExchange exchange) {
       }
       case Verdict.Invalid _ when limits().hasRepairLeft() && limits().exceededLimit().isEmpty() ->
           nextModelCall();
-      case Verdict.Invalid invalid ->
-          fail(
-              failed(
-                      "validation",
-                      422,
-                      TurnFailureMessages.invalidReply(
-                          exchange, invalid.reason(), limits().limitOnRepairs()))
-                  .withCode(ErrorCode.RESULT_INVALID));
+      case Verdict.Invalid invalid -> {
+        String reason =
+            TurnFailureMessages.invalidReply(exchange, invalid.reason(), limits().limitOnRepairs());
+        yield fail(failed("validation", 422, reason).withCode(ErrorCode.RESULT_INVALID));
+      }
     };
   }
 
@@ -308,6 +303,10 @@ record SessionStepPlanner(SessionState state, AgentExchange exchange) {
 
   static Outcome.Failed failed(String kind, int status, String detail) {
     return new Outcome.Failed(kind, status, detail, Optional.empty());
+  }
+
+  static Outcome.Failed conflict(ErrorCode code, String detail) {
+    return failed("runtime", 409, detail).withCode(code);
   }
 
   private static String errorKind(int status) {
@@ -472,9 +471,8 @@ record SessionStepPlanner(SessionState state, AgentExchange exchange) {
       }
       List<ModelAnswer.Call> started = exchange.readyCalls();
       Outcome notMade =
-          SessionStepPlanner.failed(
-                  "runtime", 409, "The turn was stopped, so this call was not made.")
-              .withCode(ErrorCode.INTERRUPTED);
+          SessionStepPlanner.conflict(
+              ErrorCode.INTERRUPTED, "The turn was stopped, so this call was not made.");
       Outcome stopped =
           new Outcome.Unknown("It was stopped, and its actions so far were not undone.");
       // These go first, because the end of a started call would let them start.

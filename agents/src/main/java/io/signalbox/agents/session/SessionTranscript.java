@@ -35,48 +35,29 @@ final class SessionTranscript {
     context.put("run", exchange.received().run().id());
     exchange.sender().ifPresent(it -> context.put("from", it));
     switch (event) {
-      case SessionEvent.MessageReceived received ->
-          updated.add(
-              entry(
-                  at,
-                  "user",
-                  received.message(),
-                  Optional.empty(),
-                  withFiles(context, exchange.messageContext().attachments())));
+      case SessionEvent.MessageReceived received -> {
+        JsonNode metadata = withFiles(context, exchange.messageContext().attachments());
+        updated.add(entry(at, "user", received.message(), Optional.empty(), metadata));
+      }
       case SessionEvent.ModelReplied replied -> {
         exchange.purpose(replied.call()).ifPresent(it -> context.put("purpose", it));
         updated.addAll(modelEntries(replied.answer(), at, withUsage(context, replied)));
       }
-      case SessionEvent.ToolSettled settled ->
-          updated.add(
-              entry(
-                  at,
-                  "tool",
-                  SessionText.describeWithoutFiles(
-                      tool(exchange, settled.callId()).orElse(""), settled.outcome()),
-                  tool(exchange, settled.callId()),
-                  resultMetadata(context, settled)));
+      case SessionEvent.ToolSettled settled -> {
+        Optional<String> tool = tool(exchange, settled.callId());
+        String text = SessionText.describeWithoutFiles(tool.orElse(""), settled.outcome());
+        updated.add(entry(at, "tool", text, tool, resultMetadata(context, settled)));
+      }
       case SessionEvent.Replied(String _, Outcome.Failed failed, boolean _) ->
-          updated.add(
-              entry(
-                  at,
-                  "agent",
-                  failed.detail(),
-                  Optional.empty(),
-                  context.put("failed", true).put("status", failed.status())));
+          updated.add(failure(at, failed.detail(), failed.status(), context));
       case SessionEvent.Replied(String _, Outcome.Succeeded done, boolean _) ->
           addReply(updated, done.result(), at, context);
       case SessionEvent.Steered it ->
           it.message()
-              .ifPresent(
+              .map(
                   text ->
-                      updated.add(
-                          entry(
-                              at,
-                              "user",
-                              text,
-                              Optional.empty(),
-                              context.put("editedBy", it.by()))));
+                      entry(at, "user", text, Optional.empty(), context.put("editedBy", it.by())))
+              .ifPresent(updated::add);
       case SessionEvent.Undelivered it ->
           updated.add(entry(at, "agent", it.why(), Optional.empty(), context.put("failed", true)));
       case SessionEvent.Concluded _, SessionEvent.Continued _ -> {}
@@ -86,15 +67,14 @@ final class SessionTranscript {
           SessionEvent.WaitEnded _,
           SessionEvent.Interrupted _ -> {}
       case SessionEvent.Abandoned _ ->
-          updated.add(
-              entry(
-                  at,
-                  "agent",
-                  "The run abandoned this message.",
-                  Optional.empty(),
-                  context.put("failed", true).put("status", 409)));
+          updated.add(failure(at, "The run abandoned this message.", 409, context));
     }
     return updated.subList(Math.max(0, updated.size() - MAX_ENTRIES), updated.size());
+  }
+
+  private static Entry failure(Instant at, String text, int status, ObjectNode context) {
+    context.put("failed", true).put("status", status);
+    return entry(at, "agent", text, Optional.empty(), context);
   }
 
   /** Returns the newest entries that fit into one message between nodes. */
@@ -144,15 +124,11 @@ final class SessionTranscript {
         attachments.stream()
             .flatMap(list -> list.isArray() ? list.valueStream() : Stream.of(list))
             .toList()) {
+      String name = SessionText.truncate(it.path("name").asText("a file"), 255);
+      String file = name + " (" + it.path("mediaType").asText() + ")";
       metadata
           .withArrayProperty(Attachment.FIELD)
-          .add(
-              it.has("mediaType")
-                  ? SessionText.truncate(it.path("name").asText("a file"), 255)
-                      + " ("
-                      + it.path("mediaType").asText()
-                      + ")"
-                  : "several files");
+          .add(it.has("mediaType") ? file : "several files");
     }
     return metadata;
   }
@@ -176,14 +152,10 @@ final class SessionTranscript {
 
   private static List<Entry> modelEntries(ModelAnswer answer, Instant at, ObjectNode context) {
     return switch (answer) {
-      case ModelAnswer.Text text ->
-          List.of(
-              entry(
-                  at,
-                  "agent",
-                  text.content(),
-                  Optional.empty(),
-                  withFiles(merge(context, text.metadata()), text.attachments())));
+      case ModelAnswer.Text text -> {
+        JsonNode metadata = withFiles(merge(context, text.metadata()), text.attachments());
+        yield List.of(entry(at, "agent", text.content(), Optional.empty(), metadata));
+      }
       case ModelAnswer.ToolCalls requested -> {
         List<Entry> entries = new ArrayList<>();
         JsonNode metadata = merge(context, requested.metadata());

@@ -55,12 +55,9 @@ record TurnRecord(
     int maxTokens = ContextWindow.maxValueTokens(exchange.received().agent());
     Map<String, AgentExchange.Settled> settled = new HashMap<>();
     exchange.settled().forEach(it -> settled.put(it.call().id(), it));
-    exchange
-        .pending()
-        .forEach(
-            it ->
-                settled.put(
-                    it.id(), new AgentExchange.Settled(it, open.apply(it), Optional.empty())));
+    for (ModelAnswer.Call it : exchange.pending()) {
+      settled.put(it.id(), new AgentExchange.Settled(it, open.apply(it), Optional.empty()));
+    }
     TurnRecord turn =
         new TurnRecord(
             exchange.key(),
@@ -91,11 +88,9 @@ record TurnRecord(
       if (step instanceof SessionEvent.ModelAsked it && it.compaction().isPresent()) {
         turn = turn.after(it.compaction().get().current());
       } else if (step instanceof SessionEvent.ModelReplied it) {
-        turn =
-            turn.withRounds(
-                Stream.concat(
-                    turn.rounds.stream().filter(_ -> it.call() != exchange.setAsideAt()),
-                    round(exchange, it, settled, maxTokens)));
+        Stream<ModelRound> kept =
+            turn.rounds.stream().filter(_ -> it.call() != exchange.setAsideAt());
+        turn = turn.withRounds(Stream.concat(kept, round(exchange, it, settled, maxTokens)));
       }
     }
     return turn;

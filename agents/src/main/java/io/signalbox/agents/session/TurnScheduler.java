@@ -37,16 +37,11 @@ record TurnScheduler(SessionState state) {
    * sender.
    */
   private Stream<AgentExchange> startable() {
+    var undelivered =
+        state.open().stream().filter(it -> it.phase() instanceof TurnPhase.Undelivered).toList();
     return state.open().stream()
-        .filter(
-            it ->
-                !state.paused()
-                    && it.asked() == 0
-                    && state.open().stream()
-                        .noneMatch(
-                            other ->
-                                other.phase() instanceof TurnPhase.Undelivered
-                                    && other.sender().equals(it.sender())));
+        .filter(it -> !state.paused() && it.asked() == 0)
+        .filter(it -> undelivered.stream().noneMatch(other -> other.sender().equals(it.sender())));
   }
 
   private boolean mayOvertake(AgentExchange message, List<AgentExchange> waiting) {

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Describes a turn that a later one has overtaken to the model. The history keeps the order in
@@ -76,25 +77,22 @@ final class WaitingTurnText {
   static String endedWaits(SessionState state, AgentExchange current) {
     return state.started().stream()
         .filter(turn -> !turn.key().equals(current.key()) && !turn.isReplaced())
-        .flatMap(
-            turn ->
-                turn.waits()
-                    .all()
-                    .filter(
-                        it ->
-                            turn.lastCalls().stream()
-                                .anyMatch(call -> call.id().equals(it.callId())))
-                    .filter(
-                        it ->
-                            turn.waits().open().stream()
-                                .noneMatch(
-                                    open -> !open.sent() && open.subject().equals(it.subject())))
-                    .map(
-                        it ->
-                            "[The %s (%s) no longer waits. %s]"
-                                .formatted(name(it), it.subject(), describeEnd(turn, it))))
+        .flatMap(WaitingTurnText::endedWaits)
         .distinct()
         .collect(Collectors.joining("\n"));
+  }
+
+  private static Stream<String> endedWaits(AgentExchange turn) {
+    List<String> open =
+        turn.waits().open().stream().filter(it -> !it.sent()).map(SessionWait::subject).toList();
+    return turn.waits()
+        .all()
+        .filter(it -> turn.lastCalls().stream().anyMatch(call -> call.id().equals(it.callId())))
+        .filter(it -> !open.contains(it.subject()))
+        .map(
+            it ->
+                "[The %s (%s) no longer waits. %s]"
+                    .formatted(name(it), it.subject(), describeEnd(turn, it)));
   }
 
   private static String describeEnd(AgentExchange turn, SessionWait ended) {
