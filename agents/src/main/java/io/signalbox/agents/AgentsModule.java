@@ -7,15 +7,17 @@ import io.signalbox.agents.model.call.ConfiguredModelDirectory;
 import io.signalbox.agents.model.call.MemoryCallGuard;
 import io.signalbox.agents.model.call.ModelCallExecutor;
 import io.signalbox.agents.model.call.ModelCallServices;
+import io.signalbox.agents.model.pipeline.CachedPromptTracker;
 import io.signalbox.agents.model.pipeline.ModelPipeline;
 import io.signalbox.agents.model.pipeline.ThreadStoreRecorder;
 import io.signalbox.agents.model.provider.ModelDispatcher;
 import io.signalbox.agents.model.provider.NodeConnectionDirectory;
 import io.signalbox.agents.model.routing.ModelFallbackRouter;
-import io.signalbox.agents.notify.NotificationDispatcher;
+import io.signalbox.agents.notify.NotificationChannels;
 import io.signalbox.agents.notify.SlackResponseClient;
 import io.signalbox.agents.session.SessionDependencies;
 import io.signalbox.agents.session.SessionEntity;
+import io.signalbox.agents.session.SessionReplayCache;
 import io.signalbox.agents.tool.BlobOffloadingRunClient;
 import io.signalbox.agents.tool.CallDispatcher;
 import io.signalbox.agents.tool.InlineExecutor;
@@ -27,7 +29,6 @@ import io.signalbox.agents.tool.egress.EgressGuard;
 import io.signalbox.agents.tool.http.OutboundHttpTransport;
 import io.signalbox.agents.tool.mcp.McpConnectionPool;
 import io.signalbox.agents.tool.mcp.McpQueryService;
-import io.signalbox.agents.tool.mcp.McpServerMonitor;
 import io.signalbox.agents.tool.mcp.McpSessionClient;
 import io.signalbox.agents.tool.quota.ModelCallRulesSource;
 import io.signalbox.agents.tool.quota.QuotaAccounting;
@@ -41,7 +42,6 @@ import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.agent.SessionCommand;
 import io.signalbox.protocol.agent.SharedAgentServices;
 import io.signalbox.protocol.blob.BlobStore;
-import io.signalbox.protocol.catalog.McpServerCatalog;
 import io.signalbox.protocol.connection.ConnectionDirectory;
 import io.signalbox.protocol.guardrail.DetectorCatalog;
 import io.signalbox.protocol.guardrail.PseudonymStore;
@@ -134,20 +134,16 @@ public final class AgentsModule {
   /** Creates the client that tells people in Slack the outcome of their clicks. */
   public static SlackResponder slackResponder(AgentsSettings settings) {
     return new SlackResponseClient(
-        () ->
-            new OutboundHttpTransport(
-                settings.tools().http(), settings.tools().egress(), NodeClock.SOURCE),
-        settings.notifications().timeout());
+        settings.tools()::openTransport, settings.notifications().timeout());
   }
 
   /** Creates the sender of notifications, whose connections are closed with the system. */
   public static NotificationSender notificationSender(
       ActorSystem<?> system, AgentsSettings settings) {
     InstantSource clock = NodeClock.SOURCE;
-    OutboundHttpTransport transport =
-        new OutboundHttpTransport(settings.tools().http(), settings.tools().egress(), clock);
+    OutboundHttpTransport transport = settings.tools().openTransport();
     var _ = system.getWhenTerminated().thenRun(transport::close);
-    return new NotificationDispatcher(
+    return new NotificationChannels(
         settings.notifications(),
         transport,
         new SecretStore(settings.tools().secrets(), clock),
@@ -172,12 +168,12 @@ public final class AgentsModule {
       SharedAgentServices sharedServices,
       TranscriptAnalyzer transcripts,
       Function<DetectorDescriptor.Context, List<DetectorDescriptor>> detectors) {
+    ToolSettings tools = settings.tools();
     QuotaAccounting accounts =
         new QuotaAccounting(QuotaEntityClient.sharded(system), settings.quota(), NodeClock.SOURCE);
-    SecretStore secrets = new SecretStore(settings.tools().secrets(), NodeClock.SOURCE);
+    SecretStore secrets = new SecretStore(tools.secrets(), NodeClock.SOURCE);
     var _ = secrets.has(""); // Starts the first read, before which every name seems to exist.
-    ModelDispatcher models =
-        ModelDispatcher.of(settings.models(), settings.tools().egress(), secrets);
+    ModelDispatcher models = ModelDispatcher.of(settings.models(), tools.egress(), secrets);
     ModelPipeline pipeline =
         new ModelPipeline(
             limits,
@@ -185,15 +181,13 @@ public final class AgentsModule {
             models.providers().prices(),
             new ModelFallbackRouter(NodeClock.SOURCE),
             new ThreadStoreRecorder(sharedServices.threads(), DatabaseOutage.of(system)::isAway),
-            NodeClock.SOURCE);
+            NodeClock.SOURCE,
+            new CachedPromptTracker());
+    var context =
+        new DetectorDescriptor.Context(new EgressGuard(tools.egress()), secrets, pipeline);
     GuardrailEnforcer guardrails =
         GuardrailEnforcer.create(
-            settings.guardrails(),
-            detectors.apply(
-                new DetectorDescriptor.Context(
-                    new EgressGuard(settings.tools().egress()), secrets, pipeline)),
-            pseudonyms,
-            DatabaseOutage.of(system));
+            settings.guardrails(), detectors.apply(context), pseudonyms, DatabaseOutage.of(system));
     ClusterSharding sharding = ClusterSharding.get(system);
 
     ModelCallServices modelCalls =
@@ -219,7 +213,8 @@ public final class AgentsModule {
             runs,
             guardrails,
             blobs,
-            sharedServices);
+            sharedServices,
+            new SessionReplayCache());
     sharding.init(
         Entity.of(
                 SessionCommand.KEY,
@@ -231,33 +226,34 @@ public final class AgentsModule {
             .withSettings(ClusterShardingSettings.create(system).withNoPassivationStrategy())
             .withRole(NodeRole.AGENTS.text()));
     McpConnectionPool servers =
-        openMcpServers(
-            settings.tools(), McpSessionClient.sharded(system, sharedServices.actions()));
+        McpConnectionPool.open(
+            tools.mcp(),
+            tools.secrets(),
+            tools.tokens(),
+            tools.http(),
+            tools.egress(),
+            McpSessionClient.sharded(system, sharedServices.actions()));
     McpDirectRequest.Sender mcp = McpQueryService.start(system, servers);
     InlineExecutor inlineExecutor = new InlineExecutor();
-    FairConcurrencyLimiter permits = new FairConcurrencyLimiter(settings.tools().maxInFlight());
+    FairConcurrencyLimiter permits = new FairConcurrencyLimiter(tools.maxInFlight());
     ToolCircuitBreakers circuitBreakers =
-        new ToolCircuitBreakers(
-            settings.tools().circuitBreaker(), system.classicSystem().scheduler());
+        new ToolCircuitBreakers(tools.circuitBreaker(), system.classicSystem().scheduler());
+    ToolExecutor shared = new SharedServiceExecutor(sharedServices, sharding);
+    var callServices =
+        new CallDispatcher.Services(
+            tools,
+            servers,
+            builtinOrConnector(shared, new ConnectorExecutor(system, blobs)),
+            modelExecutor::executeForRun,
+            runs,
+            accounts,
+            guardrails,
+            circuitBreakers,
+            inlineExecutor,
+            permits);
     ActorRef<Perform> dispatcher =
         system.systemActorOf(
-            Behaviors.supervise(
-                    CallDispatcher.create(
-                        new CallDispatcher.Services(
-                            settings.tools(),
-                            servers,
-                            builtinOrConnector(
-                                new SharedServiceExecutor(
-                                    sharedServices, ClusterSharding.get(system)),
-                                new ConnectorExecutor(system, blobs)),
-                            modelExecutor::executeForRun,
-                            runs,
-                            accounts,
-                            guardrails,
-                            circuitBreakers,
-                            inlineExecutor,
-                            permits)))
-                .onFailure(RESTART),
+            Behaviors.supervise(CallDispatcher.create(callServices)).onFailure(RESTART),
             "signalbox-hands",
             Props.empty());
     return new Services(
@@ -266,8 +262,8 @@ public final class AgentsModule {
         dispatcher,
         mcp,
         servers,
-        CallDispatcher.builtins(settings.tools()),
-        settings.tools().processes().kinds(),
+        CallDispatcher.builtins(tools),
+        tools.processes().kinds(),
         circuitBreakers,
         permits,
         accounts::whenSettled,
@@ -277,30 +273,7 @@ public final class AgentsModule {
         modelExecutor::execute,
         new MemoryCallGuard(pipeline, guardrails),
         new NodeConnectionDirectory(
-            settings.models(),
-            models.providers(),
-            secrets,
-            new EgressGuard(settings.tools().egress())));
-  }
-
-  /** Starts monitoring the MCP servers in the catalog. The monitor runs on one node. */
-  public static void startMcpMonitor(
-      ActorSystem<?> system,
-      AgentsSettings settings,
-      McpConnectionPool servers,
-      McpServerCatalog catalog) {
-    McpServerMonitor.start(system, settings.tools().mcp(), servers, catalog);
-  }
-
-  private static McpConnectionPool openMcpServers(
-      ToolSettings dispatcher, McpSessionClient sessions) {
-    return McpConnectionPool.open(
-        dispatcher.mcp(),
-        dispatcher.secrets(),
-        dispatcher.tokens(),
-        dispatcher.http(),
-        dispatcher.egress(),
-        sessions);
+            settings.models(), models.providers(), secrets, new EgressGuard(tools.egress())));
   }
 
   private static ToolExecutor builtinOrConnector(ToolExecutor builtin, ToolExecutor connector) {

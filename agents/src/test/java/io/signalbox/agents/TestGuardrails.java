@@ -4,6 +4,7 @@ import com.typesafe.config.ConfigFactory;
 import io.signalbox.agents.guardrail.DetectorDescriptor;
 import io.signalbox.agents.guardrail.enforcement.GuardrailEnforcer;
 import io.signalbox.agents.guardrail.enforcement.GuardrailSettings;
+import io.signalbox.agents.model.pipeline.CachedPromptTracker;
 import io.signalbox.agents.model.pipeline.ModelPipeline;
 import io.signalbox.agents.model.provider.ModelPrice;
 import io.signalbox.agents.model.provider.ModelPriceTable;
@@ -111,6 +112,7 @@ public final class TestGuardrails {
         new ModelPriceTable(prices),
         new ModelFallbackRouter(InstantSource.system()),
         (attempts, _) -> attempts.forEach(log),
-        InstantSource.system());
+        InstantSource.system(),
+        new CachedPromptTracker());
   }
 }

@@ -8,6 +8,7 @@ import io.signalbox.agents.model.call.MemoryCallGuard;
 import io.signalbox.agents.model.provider.StoredProviderPrices;
 import io.signalbox.agents.tool.ToolSourceAssembly;
 import io.signalbox.agents.tool.http.ClientDocumentFetcher;
+import io.signalbox.agents.tool.mcp.McpServerMonitor;
 import io.signalbox.agents.tool.quota.ModelCallRulesSource;
 import io.signalbox.agents.tool.sql.GatewayDatabase;
 import io.signalbox.boot.config.InvalidConfigurationException;
@@ -205,8 +206,11 @@ final class NodeAssembly implements AutoCloseable {
     transcripts.complete(runtime.transcripts());
     memoryCalls.complete(agents.memoryCalls());
     extensions.all().forEach(it -> it.start(node));
-    AgentsModule.startMcpMonitor(
-        system, settings.agents(), agents.openMcpServers(), runtime.catalog().mcpServers());
+    McpServerMonitor.start(
+        system,
+        settings.agents().tools().mcp(),
+        agents.openMcpServers(),
+        runtime.catalog().mcpServers());
     CallDrain calls = new CallDrain(system, agents.permits(), agents.whenSettled());
     CoordinatedShutdown.get(system).addTask("settle-calls", "last-calls", calls::finishCalls);
     drain = Optional.of(calls);

@@ -54,21 +54,16 @@ public record SharedServiceExecutor(SharedAgentServices services, ClusterShardin
     return switch (call.tool().orElseThrow().name()) {
       case InternalTools.SAY -> conversation.say(call.key(), arguments);
       case InternalTools.READ -> conversation.read(arguments);
-      case InternalTools.SEARCH ->
-          Json.object()
-              .set(
-                  "items",
-                  Json.tree(
-                      services
-                          .memories()
-                          .search(
-                              scopes,
-                              new MemoryService.Query(
-                                  arguments.path("query").asText(),
-                                  arguments.path("limit").asInt(5),
-                                  arguments.path("recency").asDouble(),
-                                  arguments.path(InternalTools.IN_REPLAY).asBoolean(),
-                                  arguments.path(InternalTools.ANSWERS_FIRST).asBoolean()))));
+      case InternalTools.SEARCH -> {
+        var query =
+            new MemoryService.Query(
+                arguments.path("query").asText(),
+                arguments.path("limit").asInt(5),
+                arguments.path("recency").asDouble(),
+                arguments.path(InternalTools.IN_REPLAY).asBoolean(),
+                arguments.path(InternalTools.ANSWERS_FIRST).asBoolean());
+        yield Json.object().set("items", Json.tree(services.memories().search(scopes, query)));
+      }
       case InternalTools.WITHDRAW -> new WithdrawalTool(sharding).withdraw(arguments);
       case InternalTools.ADD -> addMemory(scopes.getFirst(), call, arguments);
       default ->

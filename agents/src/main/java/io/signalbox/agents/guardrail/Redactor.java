@@ -33,11 +33,9 @@ public final class Redactor {
     redactions.forEach(
         (pointer, hits) -> {
           String text = JsonTextExtractor.textAt(content, pointer);
-          spans(new JsonLiterals(text), hits)
-              .forEach(
-                  hit ->
-                      values.add(
-                          new SensitiveValue(hit.kind(), text.substring(hit.start(), hit.end()))));
+          for (DetectorMatch hit : spans(new JsonLiterals(text), hits)) {
+            values.add(new SensitiveValue(hit.kind(), text.substring(hit.start(), hit.end())));
+          }
         });
     return values;
   }

@@ -20,8 +20,11 @@ import io.signalbox.protocol.notify.BudgetNotification;
 import io.signalbox.protocol.notify.ConsentNotification;
 import io.signalbox.protocol.notify.Notification;
 import io.signalbox.protocol.notify.NotificationRequest;
+import io.signalbox.protocol.notify.NotificationRequest.DeliveryResult;
+import io.signalbox.protocol.notify.NotificationSender;
 import io.signalbox.protocol.quota.BudgetNotice;
 import io.signalbox.protocol.run.ApprovalText;
+import io.signalbox.protocol.run.Outcome;
 import jakarta.mail.AuthenticationFailedException;
 import jakarta.mail.Authenticator;
 import jakarta.mail.Message;
@@ -44,24 +47,49 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.Set;
 import org.apache.pekko.util.ByteString;
 
 /**
  * Delivers a notification through its kind of channel. It blocks, so call it on a virtual thread.
  */
-record NotificationChannels(
+public record NotificationChannels(
     NotificationSettings settings,
     OutboundHttpTransport transport,
     SecretStore secretStore,
     OAuthTokenCache tokens,
-    InstantSource clock) {
+    InstantSource clock)
+    implements NotificationSender {
   private static final String PREFIX = "whsec_";
+
+  /** The statuses with which the receiver would reject the notification again. */
+  private static final Set<Integer> PERMANENT_STATUSES = Set.of(400, 404, 410, 413, 422);
+
+  @Override
+  public DeliveryResult deliver(Notification notification) {
+    try {
+      return new DeliveryResult.Delivered(send(notification));
+    } catch (CallException e) {
+      return switch (e.outcome()) {
+        case Outcome.Failed f ->
+            new DeliveryResult.Failed(
+                f.detail(),
+                !f.kind().equals("configuration") && PERMANENT_STATUSES.contains(f.status()),
+                f.retryAfter());
+        case Outcome.Unknown u -> new DeliveryResult.Failed(u.detail());
+        case Outcome.Absent _, Outcome.Succeeded _ ->
+            new DeliveryResult.Failed("The delivery was not attempted, and nothing was sent.");
+      };
+    } catch (RuntimeException e) {
+      return new DeliveryResult.Failed("The delivery failed unexpectedly: " + e);
+    }
+  }
 
   /**
    * Delivers the notification and returns a reference to the posted message, if the channel
    * provides one.
    */
-  Optional<JsonNode> deliver(Notification notification) throws CallException {
+  private Optional<JsonNode> send(Notification notification) throws CallException {
     return switch (notification.channel().kind()) {
       case SLACK -> new SlackNotifier(this, settings.slack()).deliver(notification);
       case TEAMS -> {
@@ -420,25 +448,14 @@ record NotificationChannels(
       ApprovalSummary.fields(notification.approval())
           .forEach((name, value) -> text.append(name).append(": ").append(value).append('\n'));
       ApprovalText.userRequest(notification.approval())
-          .ifPresent(
-              it ->
-                  text.append(
-                      "\n" + it.label() + ":\n| " + it.text().replace("\n", "\n| ") + "\n"));
+          .map(it -> "\n" + it.label() + ":\n| " + it.text().replace("\n", "\n| ") + "\n")
+          .ifPresent(text::append);
       text.append('\n').append(notification.shown()).append("\n\n");
-      notification
-          .link()
-          .ifPresent(
-              link ->
-                  text.append(
-                          "Review and decide (this link is personal and works once; opening it"
-                              + " decides nothing):")
-                      .append('\n')
-                      .append(link)
-                      .append('\n'));
-      return text.append("\nOpen the approval in the console:\n")
-          .append(notification.page())
-          .append('\n')
-          .toString();
+      if (notification.link().isPresent()) {
+        text.append("Review and decide (this link is personal and works once; opening it");
+        text.append(" decides nothing):\n").append(notification.link().get()).append('\n');
+      }
+      return text + "\nOpen the approval in the console:\n" + notification.page() + "\n";
     }
   }
 

@@ -21,18 +21,6 @@ public record SessionDependencies(
     SharedAgentServices services,
     SessionReplayCache sessions) {
 
-  /** Creates the dependencies with an empty cache of sessions. */
-  public SessionDependencies(
-      SessionSettings settings,
-      Function<ModelRequest, ProviderResult<ModelAnswer>> model,
-      ModelCallServices modelCalls,
-      RunCommandSender runs,
-      GuardrailEnforcer guardrails,
-      BlobStore blobs,
-      SharedAgentServices services) {
-    this(settings, model, modelCalls, runs, guardrails, blobs, services, new SessionReplayCache());
-  }
-
   ConversationContextLoader contextLoader() {
     return new ConversationContextLoader(
         services, new HandoffLoader(services.journals(), blobs, sessions, deletedMemories()));

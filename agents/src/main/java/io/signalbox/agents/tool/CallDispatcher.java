@@ -75,7 +75,7 @@ public final class CallDispatcher extends AbstractBehavior<Perform> {
     super(context);
     this.node = node;
     this.executors =
-        ToolExecutorRegistry.open(
+        new ToolExecutorRegistry(
             node.settings(), node.servers(), node.clusterExecutor(), NodeClock.SOURCE);
     executors.warmUp();
     node.inlineExecutor().setExecutors(Optional.of(executors));

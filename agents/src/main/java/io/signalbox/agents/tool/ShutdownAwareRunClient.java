@@ -32,14 +32,11 @@ final class ShutdownAwareRunClient implements RunCommandSender {
   static RunCommandSender wrap(RunCommandSender local, ActorSystem<?> system) {
     ActorRef<RunMail> forwarder =
         system.systemActorOf(
-            Behaviors.receive(RunMail.class)
-                .onMessage(
-                    RunMail.class,
-                    mail -> {
-                      local.tell(mail.run(), mail.command());
-                      return Behaviors.same();
-                    })
-                .build(),
+            Behaviors.receiveMessage(
+                mail -> {
+                  local.tell(mail.run(), mail.command());
+                  return Behaviors.same();
+                }),
             "signalbox-run-mail",
             Props.empty());
     system.receptionist().tell(Receptionist.register(RunMail.KEY, forwarder));

@@ -79,7 +79,14 @@ public final class ToolExecutorRegistry implements AutoCloseable {
   private final Map<String, ToolExecutor> extensionExecutors;
   private final ToolExecutor clusterExecutor;
 
-  private ToolExecutorRegistry(
+  /**
+   * Opens a registry that can reach MCP servers and private networks. Closing it does not close the
+   * MCP servers.
+   *
+   * @param clusterExecutor the executor for tools that need the cluster: the gateway's own tools
+   *     and connector tools
+   */
+  ToolExecutorRegistry(
       ToolSettings settings,
       McpConnectionPool servers,
       ToolExecutor clusterExecutor,
@@ -120,23 +127,8 @@ public final class ToolExecutorRegistry implements AutoCloseable {
 
   /** Opens a registry without MCP servers and connectors. */
   public static ToolExecutorRegistry open(ToolSettings settings, InstantSource clock) {
-    return open(
+    return new ToolExecutorRegistry(
         settings, McpConnectionPool.none(), ToolExecutorRegistry::rejectWithoutCluster, clock);
-  }
-
-  /**
-   * Opens a registry that can reach MCP servers and private networks. Closing it does not close the
-   * MCP servers.
-   *
-   * @param clusterExecutor the executor for tools that need the cluster: the gateway's own tools
-   *     and connector tools
-   */
-  static ToolExecutorRegistry open(
-      ToolSettings settings,
-      McpConnectionPool servers,
-      ToolExecutor clusterExecutor,
-      InstantSource clock) {
-    return new ToolExecutorRegistry(settings, servers, clusterExecutor, clock);
   }
 
   private static Outcome rejectWithoutCluster(Perform call) throws CallException {

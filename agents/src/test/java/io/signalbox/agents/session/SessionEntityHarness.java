@@ -107,7 +107,8 @@ final class SessionEntityHarness implements AutoCloseable {
             (_, command) -> run.getRef().tell(command),
             TestGuardrails.standard(),
             new InMemoryBlobStore(),
-            services),
+            services,
+            new SessionReplayCache()),
         shard.getRef());
   }
 

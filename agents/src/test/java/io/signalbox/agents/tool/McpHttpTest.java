@@ -97,7 +97,7 @@ class McpHttpTest {
                 settings.egress(),
                 withChatActions());
         ToolExecutorRegistry toolbox =
-            ToolExecutorRegistry.open(
+            new ToolExecutorRegistry(
                 settings, servers, _ -> new Outcome.Unknown(""), InstantSource.system())) {
       ObjectNode config = Json.object().put("server", "test").put("tool", "do");
       config.put("pin", McpPins.digest(offered())).put("session", sessionScope);
@@ -212,7 +212,7 @@ class McpHttpTest {
                 settings.egress(),
                 McpSessionClient.none());
         ToolExecutorRegistry toolbox =
-            ToolExecutorRegistry.open(
+            new ToolExecutorRegistry(
                 settings, servers, _ -> new Outcome.Unknown(""), InstantSource.system())) {
       ObjectNode config = Json.object().put("server", "test").put("tool", "do");
       config.put("pin", McpPins.digest(offered()));

@@ -2,11 +2,13 @@ package io.signalbox.bench.simulation;
 
 import io.signalbox.agents.model.call.ModelCallServices;
 import io.signalbox.agents.model.call.TokenEstimateSettings;
+import io.signalbox.agents.model.pipeline.CachedPromptTracker;
 import io.signalbox.agents.model.pipeline.ModelPipeline;
 import io.signalbox.agents.model.provider.ModelPriceTable;
 import io.signalbox.agents.model.provider.SimulatedProvider;
 import io.signalbox.agents.model.routing.ModelFallbackRouter;
 import io.signalbox.agents.session.SessionDependencies;
+import io.signalbox.agents.session.SessionReplayCache;
 import io.signalbox.agents.session.SessionSettings;
 import io.signalbox.agents.session.SimulatedSession;
 import io.signalbox.agents.tool.quota.QuotaAccounting;
@@ -106,7 +108,8 @@ public final class SimulatedCluster {
             PRICES,
             new ModelFallbackRouter(queue),
             (attempts, _) -> callLog.addAll(attempts),
-            queue);
+            queue,
+            new CachedPromptTracker());
     this.dependencies =
         new SessionDependencies(
             SESSIONS,
@@ -128,7 +131,8 @@ public final class SimulatedCluster {
                 null,
                 null,
                 null,
-                actions));
+                actions),
+            new SessionReplayCache());
     this.executor = new SimulatedExecutor(this, world, quotas, conversations);
   }
 

@@ -47,21 +47,6 @@ record ClientDemand(
   /** A request is refused instead of being limited to less than this. */
   private static final int SMALLEST_IMPOSED_LIMIT = 4_096;
 
-  ClientDemand(
-      ModelCallServices services,
-      ClientRequest request,
-      PromptProfile size,
-      ModelPriceTable prices,
-      Supplier<Long> heldInputTokens) {
-    this(
-        services,
-        request,
-        size,
-        prices,
-        heldInputTokens,
-        Suppliers.memoize(new OutputDemand(request)::limit));
-  }
-
   private Optional<Integer> requestedLimit() {
     return request.api().isConversation() || request.api() == ModelApi.COMPLETIONS
         ? clientLimit.get()

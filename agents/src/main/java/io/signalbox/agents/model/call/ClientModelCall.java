@@ -115,13 +115,9 @@ final class ClientModelCall implements ModelCall<ObjectNode, RunCommand.Performe
     PromptProfile size = PromptProfile.of(request.body());
     ModelPriceTable prices = node.services().pipeline().prices().forTenant(context.tenant());
     String name = modelName(context);
-    ModelRoute route =
-        rules
-            .findRoute(name)
-            .orElseGet(
-                () ->
-                    ModelRoute.direct(
-                        node.models().qualify(context.tenant(), request.api(), name)));
+    Supplier<ModelRoute> direct =
+        () -> ModelRoute.direct(node.models().qualify(context.tenant(), request.api(), name));
+    ModelRoute route = rules.findRoute(name).orElseGet(direct);
     this.routing =
         new RoutingRequest(
             context.tenant(),
@@ -139,9 +135,9 @@ final class ClientModelCall implements ModelCall<ObjectNode, RunCommand.Performe
                 || request.callerKey().isPresent()
             ? Optional.empty()
             : ModelResponseCache.keyOf(routing, rules, context.origin().owner(), request);
-    this.demand =
-        new ClientDemand(
-            node.services(), request, size, prices, Suppliers.memoize(this::heldInputTokens));
+    Supplier<Long> held = Suppliers.memoize(this::heldInputTokens);
+    Supplier<Optional<Integer>> limit = Suppliers.memoize(new OutputDemand(request)::limit);
+    this.demand = new ClientDemand(node.services(), request, size, prices, held, limit);
     this.attempts = new ClientAttempts(checked, node.models(), node.services().now());
     this.taint =
         Suppliers.memoize(
@@ -411,13 +407,12 @@ final class ClientModelCall implements ModelCall<ObjectNode, RunCommand.Performe
       String previous = request.body().field("previous_response_id").asText();
       Map<String, Long> tokensByCall = new HashMap<>();
       for (String id : ResponsesHistory.referencedIds(request.body())) {
-        find.apply(id)
-            .ifPresent(
-                call ->
-                    tokensByCall.merge(
-                        call.id(),
-                        call.usage().output() + (id.equals(previous) ? call.usage().input() : 0),
-                        Math::max));
+        Optional<ModelCallRecord> found = find.apply(id);
+        if (found.isPresent()) {
+          ModelCallRecord call = found.get();
+          long input = id.equals(previous) ? call.usage().input() : 0;
+          tokensByCall.merge(call.id(), call.usage().output() + input, Math::max);
+        }
       }
       return tokensByCall.values().stream().mapToLong(Long::longValue).sum();
     }
@@ -443,24 +438,14 @@ final class ClientModelCall implements ModelCall<ObjectNode, RunCommand.Performe
     // The endpoint leaves a reference in place only if the gateway lacks its content.
     boolean mayRefer =
         request.api() == ModelApi.RESPONSES
-            && context
-                .reference()
-                .filter(
-                    it ->
-                        !it.keepResponse()
-                            || request.body().field("previous_response_id").isTextual())
-                .isPresent();
+            && context.reference().isPresent()
+            && (!context.reference().get().keepResponse()
+                || request.body().field("previous_response_id").isTextual());
+    Optional<String> installation = request.hints().installation().map(id -> "installation " + id);
+    Optional<String> thread =
+        context.reference().map(it -> installation.orElse(it.stored().thread()));
     return new RouteAffinity(
-        context
-            .reference()
-            .filter(_ -> !isShortQuestion)
-            .map(
-                it ->
-                    request
-                        .hints()
-                        .installation()
-                        .map(id -> "installation " + id)
-                        .orElse(it.stored().thread())),
+        thread.filter(_ -> !isShortQuestion),
         mayRefer
             ? ResponsesHistory.referencedIds(request.body()).stream()
                 .findFirst()
@@ -650,7 +635,7 @@ final class ClientModelCall implements ModelCall<ObjectNode, RunCommand.Performe
      *     schema
      */
     Outcome addTo(Outcome outcome, LocalCallGuardrails.GuardedReply reply, boolean mayBeHeld) {
-      if (hasClient()
+      if (context.hasClient()
           && outcome instanceof Outcome.Succeeded ok
           && ok.result() instanceof ObjectNode result) {
         new LocalCallReport(
@@ -667,16 +652,10 @@ final class ClientModelCall implements ModelCall<ObjectNode, RunCommand.Performe
     /** Returns the response with bytes from which the client can read only the reported calls. */
     Optional<ProviderResult.Answered<ObjectNode>> align(
         ProviderResult.Answered<ObjectNode> response) {
-      return !hasClient() || response.remainder().isEmpty()
+      return !context.hasClient() || response.remainder().isEmpty()
           ? Optional.of(response)
           : ReplyAligner.align(context.request(), response.body(), response.remainder().get())
               .map(it -> response.withBody(response.body(), Optional.of(it)));
-    }
-
-    private boolean hasClient() {
-      return context.reference().isPresent()
-          && !context.countsTokens()
-          && context.request().api().isConversation();
     }
 
     private List<LocalToolCall> calls(JsonNode body, boolean mayBeHeld) {

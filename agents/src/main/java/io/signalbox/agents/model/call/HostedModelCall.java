@@ -36,11 +36,13 @@ import io.signalbox.protocol.quota.TenantLimits;
 import io.signalbox.protocol.run.Usage;
 import io.signalbox.protocol.thread.ModelCallRecord;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import kamon.trace.Span;
 import org.apache.pekko.Done;
 
@@ -71,26 +73,14 @@ public final class HostedModelCall implements ModelCall<ModelAnswer, ModelAnswer
     this.message = message;
     this.request = request;
     ModelCallRecord.Origin origin = message.callOrigin();
+    String principal = origin.owner().principal();
     ModelCaller.BudgetScopes scopes =
-        message
-            .origin()
-            .map(it -> ModelCaller.BudgetScopes.of(it, origin.agent()))
-            .orElseGet(
-                () ->
-                    new ModelCaller.BudgetScopes(
-                        origin.owner().principal(),
-                        origin.agent(),
-                        List.of(),
-                        Optional.empty(),
-                        false));
-    this.caller =
-        new ModelCaller(
-            origin,
-            ModelApi.CHAT,
-            Optional.empty(),
-            scopes,
-            key,
-            services.now().plus(services.maxCallDuration()));
+        message.origin().isPresent()
+            ? ModelCaller.BudgetScopes.of(message.origin().get(), origin.agent())
+            : new ModelCaller.BudgetScopes(
+                principal, origin.agent(), List.of(), Optional.empty(), false);
+    Instant leaseUntil = services.now().plus(services.maxCallDuration());
+    this.caller = new ModelCaller(origin, ModelApi.CHAT, Optional.empty(), scopes, key, leaseUntil);
   }
 
   /** Makes the signal end the call with a failure that states what the provider may bill. */
@@ -155,21 +145,16 @@ public final class HostedModelCall implements ModelCall<ModelAnswer, ModelAnswer
   }
 
   private static Optional<Freeze> findFreeze(TenantLimits limits, MessageReceived message) {
+    Optional<MessageOrigin> origin = message.origin();
+    Optional<Caller> caller = origin.map(it -> Caller.named(it.startedBy()).withOwner(it.owner()));
+    Stream<Freeze> ofNamespaces =
+        origin.stream()
+            .flatMap(it -> it.namespaces().stream())
+            .flatMap(it -> limits.findFreeze(Freeze.NAMESPACE, it).stream());
     return limits
         .findFreeze(Freeze.AGENT, message.agent().name())
-        .or(
-            () ->
-                message
-                    .origin()
-                    .flatMap(
-                        it ->
-                            limits.findFreeze(Caller.named(it.startedBy()).withOwner(it.owner()))))
-        .or(
-            () ->
-                message.origin().stream()
-                    .flatMap(it -> it.namespaces().stream())
-                    .flatMap(it -> limits.findFreeze(Freeze.NAMESPACE, it).stream())
-                    .findFirst());
+        .or(() -> caller.flatMap(limits::findFreeze))
+        .or(ofNamespaces::findFirst);
   }
 
   private Optional<ModelAnswer> findMissingRoute() {

@@ -200,14 +200,11 @@ public record MemoryCallGuard(ModelPipeline pipeline, GuardrailEnforcer guardrai
     GuardrailEnforcer.Inspection inspection =
         guardrails.inspectOutsideRun(
             scope.tenant(), new AppliedGuardrails(where, rules, false), Json.tree(texts));
-    inspection
-        .report()
-        .ifPresent(
-            it ->
-                LOG.info(
-                    "Guardrails of tenant {} have findings in texts to embed: {}",
-                    scope.tenant(),
-                    it.findings()));
+    if (inspection.report().isPresent()) {
+      var found = inspection.report().get().findings();
+      LOG.info(
+          "Guardrails of tenant {} have findings in texts to embed: {}", scope.tenant(), found);
+    }
     if (!inspection.passed()) {
       throw new RefusalException(
           new Refusal.NotAllowed(

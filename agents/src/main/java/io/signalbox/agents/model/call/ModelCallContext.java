@@ -36,6 +36,11 @@ record ModelCallContext(
     return reference.filter(ModelCallReference::countsTokens).isPresent();
   }
 
+  /** Returns whether a client gets the reply, and may run the tool calls in it. */
+  boolean hasClient() {
+    return reference.isPresent() && !countsTokens() && request.api().isConversation();
+  }
+
   /** Returns whether a guardrail must see the whole response before the client gets any of it. */
   boolean inspectsOutput() {
     return call.guards()

@@ -108,12 +108,8 @@ public final class ModelCallExecutor {
               .withCode(ErrorCode.NODE_LOST);
     } catch (RuntimeException e) {
       LOG.error("Model call {} in run {} failed unexpectedly.", call.key(), call.run(), e);
-      outcome =
-          CallException.error(
-                  "runtime",
-                  500,
-                  "The model call failed unexpectedly. See the gateway's log for the cause.")
-              .withCode(ErrorCode.INTERNAL_ERROR);
+      String detail = "The model call failed unexpectedly. See the gateway's log for the cause.";
+      outcome = CallException.error("runtime", 500, detail).withCode(ErrorCode.INTERNAL_ERROR);
     }
     return new RunCommand.Performed(call.key(), call.attempt(), outcome);
   }
@@ -145,12 +141,10 @@ public final class ModelCallExecutor {
               "communication", 499, "The model was not called, because no client waits any more.")
           .withCode(ErrorCode.CLIENT_DISCONNECTED);
     }
+    String tenant = call.run().tenant();
     ClientRequest request =
         attached
-            .or(
-                () ->
-                    threads.loadRequest(
-                        call.run().tenant(), origin.owner(), reference.get().stored()))
+            .or(() -> threads.loadRequest(tenant, origin.owner(), reference.get().stored()))
             .flatMap(it -> addressTo(model, reference.get().api(), it))
             .orElseThrow(
                 () ->

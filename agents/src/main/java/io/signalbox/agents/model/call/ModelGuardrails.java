@@ -150,20 +150,14 @@ final class ModelGuardrails {
   Optional<LocalCallGuardrails> forLocalCalls(
       ModelCallContext context, Checked<ClientRequest> input) {
     boolean isRewritten = !input.content().equals(context.request());
-    return context
-        .call()
-        .guards()
-        .filter(
+    Optional<AppliedGuardrails> guards =
+        context.call().guards().filter(_ -> !context.countsTokens());
+    return guards
+        .filter(it -> it.redacts() || it.inspects(GuardrailStage.ARGUMENTS) || isRewritten)
+        .flatMap(_ -> localClient(context))
+        .map(
             it ->
-                !context.countsTokens()
-                    && (it.redacts() || it.inspects(GuardrailStage.ARGUMENTS) || isRewritten))
-        .flatMap(
-            guards ->
-                localClient(context)
-                    .map(
-                        it ->
-                            new LocalCallGuardrails(
-                                localCalls, context, guards, it, input.originals())));
+                new LocalCallGuardrails(localCalls, context, guards.get(), it, input.originals()));
   }
 
   /** Returns whether a guardrail reads the call's response. */

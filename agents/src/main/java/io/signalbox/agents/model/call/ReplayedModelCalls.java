@@ -68,17 +68,14 @@ record ReplayedModelCalls(ReplayStore replays) {
 
   /** Each run of a trial sends the recorded message with the same index. */
   private Optional<RecordedFailure> findFailure(RunId replay, MessageReceived message) {
-    return message.brief().flatMap(MessageContext::hop).isPresent()
-        ? Optional.empty()
-        : replays
-            .find(replay)
-            .map(
-                it ->
-                    it.recording()
-                        .input()
-                        .path("messages")
-                        .path(it.runs().indexOf(message.run().id())))
-            .flatMap(RecordedFailure::in);
+    if (message.brief().flatMap(MessageContext::hop).isPresent()) {
+      return Optional.empty();
+    }
+    String run = message.run().id();
+    return replays
+        .find(replay)
+        .map(it -> it.recording().input().path("messages").path(it.runs().indexOf(run)))
+        .flatMap(RecordedFailure::in);
   }
 
   /** The status is one that no session retries. */

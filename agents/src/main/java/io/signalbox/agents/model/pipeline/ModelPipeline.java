@@ -61,16 +61,6 @@ public record ModelPipeline(
   /** A judge is called from deep within a guardrail, on the thread of the call that it judges. */
   private static final ScopedValue<CallBudget> ACCOUNT = ScopedValue.newInstance();
 
-  public ModelPipeline(
-      ModelCallRulesSource rulesSource,
-      QuotaAccounting quotas,
-      TenantPrices prices,
-      ModelFallbackRouter router,
-      ModelCallRecorder callLog,
-      InstantSource clock) {
-    this(rulesSource, quotas, prices, router, callLog, clock, new CachedPromptTracker());
-  }
-
   /** Charges all calls that the work makes on this thread to the recorder's account, if any. */
   public <R> R withAccountOf(ModelCallRecorder recorder, Supplier<R> work) {
     return ScopedValue.where(ACCOUNT, recorder.budget().orElse(quotas)).call(work::get);
@@ -290,16 +280,9 @@ public record ModelPipeline(
           ; ) {
         Step step = steps.next();
         limit = step.limit();
-        Bill bill =
-            bill(
-                limit.isEmpty() ? whole : call.demand(attempt, limit),
-                whole
-                    .request()
-                    .filter(_ -> step.isMeasured())
-                    .map(it -> it.measure().get())
-                    .orElse(AttemptDemand.Measure.WORST),
-                table,
-                hasTokenRate);
+        AttemptDemand demand = limit.isEmpty() ? whole : call.demand(attempt, limit);
+        var measure = whole.request().filter(_ -> step.isMeasured()).map(it -> it.measure().get());
+        Bill bill = bill(demand, measure.orElse(AttemptDemand.Measure.WORST), table, hasTokenRate);
         if (!limits.hasBudgetFor(bill)) {
           return Optional.empty();
         }
@@ -345,37 +328,25 @@ public record ModelPipeline(
         options.add(PriceOption.LONG_CACHE);
       }
       long input = demand.inputTokens() - measure.spareTokens();
-      QuotaAmounts most =
-          new QuotaAmounts(
-              1,
-              input + demand.outputTokens(),
-              demand
-                  .fixedCostMicros()
-                  .orElseGet(() -> tariff.maxCostMicros(input, demand.outputTokens(), options)),
-              demand.time().toMillis());
+      long output = demand.outputTokens();
+      long millis = demand.time().toMillis();
+      Optional<Long> fixed = demand.fixedCostMicros();
+      long maxCost = fixed.orElseGet(() -> tariff.maxCostMicros(input, output, options));
+      QuotaAmounts most = new QuotaAmounts(1, input + output, maxCost, millis);
       // A reservation assumes about twice the usual input.
       TokenUsage likely =
           TokenUsage.of(
-              Math.ceilDiv(demand.inputTokens(), 2),
-              Math.min(demand.outputTokens(), LIKELY_OUTPUT_TOKENS));
+              Math.ceilDiv(demand.inputTokens(), 2), Math.min(output, LIKELY_OUTPUT_TOKENS));
       if (hasTokenRate) {
         long cached = cachedPrompts.expectedTokens(call.caller(), model());
         most = most.withRateTokens(Math.max(1, likely.input() - cached) + likely.output());
       }
-      Bill bill =
-          call.caller()
-              .bill(attempt.number(), model(), most)
-              .withEstimate(
-                  new QuotaAmounts(
-                      1,
-                      likely.input() + likely.output(),
-                      demand
-                          .fixedCostMicros()
-                          .or(() -> table.costMicros(model(), likely.withOptions(options)))
-                          .orElse(0L),
-                      Math.min(demand.time().toMillis(), LOST_MILLIS)));
-      boolean isPriced =
-          tariff.hasPrice() ? !tariff.isEstimate() : demand.fixedCostMicros().isPresent();
+      long cost = fixed.or(() -> table.costMicros(model(), likely.withOptions(options))).orElse(0L);
+      var estimate =
+          new QuotaAmounts(
+              1, likely.input() + likely.output(), cost, Math.min(millis, LOST_MILLIS));
+      Bill bill = call.caller().bill(attempt.number(), model(), most).withEstimate(estimate);
+      boolean isPriced = tariff.hasPrice() ? !tariff.isEstimate() : fixed.isPresent();
       return isPriced ? bill : bill.withUnpricedModel(model());
     }
 

@@ -291,15 +291,7 @@ final class AgentRequester implements ProviderRequester {
             ? incomplete.get().asMalformedCall()
             : incomplete.get();
       }
-      List<ModelAnswer.Call> calls =
-          reply.toolCalls().stream()
-              .map(
-                  it ->
-                      new ModelAnswer.Call(
-                          "",
-                          names.toolName(it.name()),
-                          ChatFormat.arguments(TextNode.valueOf(it.arguments()))))
-              .toList();
+      List<ModelAnswer.Call> calls = reply.toolCalls().stream().map(this::toCall).toList();
       // A block that is the whole reply stays its text, because a reply must not be empty.
       Optional<ThinkBlock> block =
           ThinkBlock.find(reply.text())
@@ -331,6 +323,11 @@ final class AgentRequester implements ProviderRequester {
           usage,
           request.agent().outputSchema().flatMap(_ -> AgentAttachments.extract(response)),
           Optional.<JsonNode>of(Attachment.toJson(files)).filter(it -> !it.isEmpty()));
+    }
+
+    private ModelAnswer.Call toCall(ContentBlock.ToolCall call) {
+      JsonNode arguments = ChatFormat.arguments(TextNode.valueOf(call.arguments()));
+      return new ModelAnswer.Call("", names.toolName(call.name()), arguments);
     }
 
     private Optional<ModelAnswer.Failed> incomplete(ModelReply.Finish finish, Usage usage) {
@@ -416,6 +413,9 @@ final class AgentRequester implements ProviderRequester {
           Optional.of(CacheMarker.STANDARD)
               .filter(_ -> cachesOnRequest && options.promptCaching().orElse(true));
       Set<Attachment> files = features.sentFiles(request);
+      var thinking =
+          new GenerationOptions.Thinking(
+              options.reasoningEffort(), options.reasoningTokens(), request.live().isPresent());
       return new Prompt(
           // The system prompt has its own marker, because all sessions of the agent share it.
           List.of(new ContentBlock.Text(request.system(), cache)),
@@ -431,12 +431,7 @@ final class AgentRequester implements ProviderRequester {
                   options.topP().map(BigDecimal::doubleValue),
                   Optional.empty(),
                   List.of()),
-              Optional.of(
-                      new GenerationOptions.Thinking(
-                          options.reasoningEffort(),
-                          options.reasoningTokens(),
-                          request.live().isPresent()))
-                  .filter(it -> it.asEffort().isPresent()),
+              Optional.of(thinking).filter(it -> it.asEffort().isPresent()),
               format,
               cache,
               Map.of()));

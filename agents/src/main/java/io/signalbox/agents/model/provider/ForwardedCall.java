@@ -80,13 +80,10 @@ final class ForwardedCall implements ProviderRequester {
     this.call = call;
     this.request = call.request();
     this.deployment = call.deployment();
+    boolean hasTools = !request.body().elements(ModelApi.TOOLS_FIELD).isEmpty();
     this.refusals =
         refusalCache.find(
-            call.tenant(),
-            deployment,
-            provider,
-            Optional.of(request.api()),
-            !request.body().elements(ModelApi.TOOLS_FIELD).isEmpty());
+            call.tenant(), deployment, provider, Optional.of(request.api()), hasTools);
     this.connection = new ProviderConnection(provider, call.timeouts());
     this.live =
         call.live()
@@ -115,14 +112,11 @@ final class ForwardedCall implements ProviderRequester {
     // Bedrock's Messages API lacks the fields of Converse, and must not skip a route's guardrail.
     boolean needsConverse =
         !Collections.disjoint(deployment.parameters().values().keySet(), CONVERSE_FIELDS);
-    ModelApi api =
-        provider
-            .config()
-            .apiFor(
-                needsConverse && provider.config().apis(model).contains(ModelApi.BEDROCK)
-                    ? ModelApi.BEDROCK
-                    : needsGeminiApi() ? ModelApi.GEMINI : request.api(),
-                model);
+    ModelApi wanted =
+        needsConverse && provider.config().apis(model).contains(ModelApi.BEDROCK)
+            ? ModelApi.BEDROCK
+            : needsGeminiApi() ? ModelApi.GEMINI : request.api();
+    ModelApi api = provider.config().apiFor(wanted, model);
     boolean streams =
         request.stream()
             || (api != request.api()
@@ -501,13 +495,10 @@ final class ForwardedCall implements ProviderRequester {
       if (discarded) {
         return Optional.empty();
       }
-      return Optional.of(
-          repairedEnd
-              .map(
-                  it ->
-                      Bytes.concat(
-                          Arrays.copyOf(frames, releasable), it.getBytes(StandardCharsets.UTF_8)))
-              .orElseGet(() -> Arrays.copyOf(frames, length)));
+      return repairedEnd
+          .map(it -> it.getBytes(StandardCharsets.UTF_8))
+          .map(end -> Bytes.concat(Arrays.copyOf(frames, releasable), end))
+          .or(() -> Optional.of(Arrays.copyOf(frames, length)));
     }
   }
 }

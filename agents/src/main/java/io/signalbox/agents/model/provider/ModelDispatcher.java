@@ -229,15 +229,13 @@ public final class ModelDispatcher {
     String kind = providerName(name);
     ModelClient client = builtIn.get(kind);
     if (client == null) {
+      Set<String> known =
+          new TreeSet<>(Sets.union(builtIn.keySet(), providers.names(request.tenant())));
+      String detail =
+          "'%s' names no model. Write provider/model, where the provider is one of %s."
+              .formatted(name, known);
       return ProviderResult.unsent(
-          new ModelAnswer.Failed(
-                  422,
-                  "'%s' names no model. Write provider/model, where the provider is one of %s."
-                      .formatted(
-                          name,
-                          new TreeSet<>(
-                              Sets.union(builtIn.keySet(), providers.names(request.tenant())))))
-              .withCode(ErrorCode.MODEL_NOT_FOUND));
+          new ModelAnswer.Failed(422, detail).withCode(ErrorCode.MODEL_NOT_FOUND));
     }
     return withPermit(
         request.tenant(),

@@ -87,6 +87,11 @@ public record ModelsSettings(
     Set<String> publicHosts = new TreeSet<>();
     Map<String, ProviderConfig> providers = providers(config, registry, environment, publicHosts);
     Map<String, String> configured = findConfigured(config, registry, providers);
+    Map<String, ProviderBilling> billing =
+        Maps.transformEntries(
+            providers,
+            (name, it) ->
+                ProviderBilling.of(name, configured.getOrDefault(name, name), it.settings()));
     return new ModelsSettings(
         config.getInt("max-in-flight"),
         config.getBytes("max-answer-bytes"),
@@ -96,14 +101,7 @@ public record ModelsSettings(
         publicHosts,
         StoredProviderConfigurer.from(config.getConfig("stored-identity"), registry),
         new ModelPriceTable(ModelPrice.readAll(config.getConfig("prices")))
-            .plus(
-                Map.of(),
-                Map.of(),
-                Maps.transformEntries(
-                    providers,
-                    (name, it) ->
-                        ProviderBilling.of(
-                            name, configured.getOrDefault(name, name), it.settings()))));
+            .plus(Map.of(), Map.of(), billing));
   }
 
   /** A built-in provider is set up if it has credentials, or needs none and has another address. */
@@ -167,10 +165,8 @@ public record ModelsSettings(
           || RESERVED_NAMES.contains(name)
           || registry.find(name).isPresent()) {
         throw new IllegalArgumentException(
-            "providers."
-                + name
-                + ": needs a name of its own that consists of lowercase letters, digits and"
-                + " dashes");
+            "providers.%s: needs a name of its own that consists of lowercase letters, digits and dashes"
+                .formatted(name));
       }
       Config providerConfig = config.getConfig("providers." + name);
       String kind = kindOf(providerConfig);
@@ -182,12 +178,8 @@ public record ModelsSettings(
                       new IllegalArgumentException(
                           "providers." + name + ".kind must be one of " + registry.kinds()));
       Config defaults = settingsOf(descriptor, config, environment);
-      for (var setting :
-          providerConfig
-              .withoutPath("kind")
-              .withoutPath("models")
-              .withoutPath("identity")
-              .entrySet()) {
+      Config own = providerConfig.withoutPath("kind").withoutPath("models").withoutPath("identity");
+      for (var setting : own.entrySet()) {
         if (!defaults.hasPath(setting.getKey())) {
           throw new IllegalArgumentException(
               "providers." + name + "." + setting.getKey() + ": unknown key");

@@ -34,16 +34,13 @@ public record PassThroughUsage(PassThroughEndpoint endpoint, RawJson request) {
         JsonNode billed = response.at("/meta/billed_units/search_units");
         yield List.of(Quantity.of("search", billed.asDouble(Math.max(1, searches))));
       }
-      case IMAGES ->
-          List.of(
-              Quantity.of(
-                  "image",
-                  response.path("quality").asText(request.field("quality").asText(""))
-                      + "/"
-                      + response.path("size").asText(request.field("size").asText("")),
-                  response.path("data").isEmpty()
-                      ? request.field("n").asInt(1)
-                      : response.path("data").size()));
+      case IMAGES -> {
+        String quality = response.path("quality").asText(request.field("quality").asText(""));
+        String size = response.path("size").asText(request.field("size").asText(""));
+        JsonNode data = response.path("data");
+        int count = data.isEmpty() ? request.field("n").asInt(1) : data.size();
+        yield List.of(Quantity.of("image", quality + "/" + size, count));
+      }
       case AUDIO -> List.of(Quantity.of("character", (double) text("input").codePoints().count()));
       case TRANSCRIPT ->
           List.of(

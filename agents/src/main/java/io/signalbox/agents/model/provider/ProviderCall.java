@@ -21,17 +21,6 @@ public record ProviderCall(
     ModelTimeouts timeouts,
     Optional<LiveReceiver> live) {
 
-  /** Creates a call of {@code provider/model} without a route. */
-  public ProviderCall(
-      String tenant,
-      String model,
-      ClientRequest request,
-      ResponseIdentity identity,
-      ModelTimeouts timeouts,
-      Optional<LiveReceiver> live) {
-    this(tenant, Deployment.direct(model), request, identity, timeouts, live);
-  }
-
   /** Returns the model as {@code provider/model}. */
   public String model() {
     return deployment.target().model();

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.agent.ModelAnswer;
 import io.signalbox.protocol.llm.TokenUsage;
 import io.signalbox.protocol.llm.wire.ProviderFailure;
+import io.signalbox.protocol.run.Usage;
 import java.util.Optional;
 import java.util.Set;
 
@@ -72,6 +73,12 @@ final class ProviderCallException extends Exception {
 
   ModelAnswer.Failed failure() {
     return failure;
+  }
+
+  /** Returns the failure with the usage that is billed for it. */
+  static ModelAnswer.Failed billed(ModelAnswer.Failed it, Optional<Usage> usage) {
+    return new ModelAnswer.Failed(
+        it.status(), it.detail(), it.retryAfter(), it.limited(), usage, it.code());
   }
 
   Optional<ProviderFailure> details() {

@@ -30,6 +30,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
@@ -286,14 +287,11 @@ final class ProviderConnection {
               .withCode(ErrorCode.LIMIT_EXCEEDED);
       case MalformedStreamException _ ->
           new ModelAnswer.Failed(502, name + ": the stream ended before the answer did");
-      case IOException _ ->
-          new ModelAnswer.Failed(
-              503,
-              "The connection to %s was interrupted: %s"
-                  .formatted(
-                      name,
-                      failures.mask(
-                          Optional.ofNullable(cause.getMessage()).orElse("no cause was given"))));
+      case IOException _ -> {
+        String reason = Objects.requireNonNullElse(cause.getMessage(), "no cause was given");
+        yield new ModelAnswer.Failed(
+            503, "The connection to " + name + " was interrupted: " + failures.mask(reason));
+      }
       default -> {
         LoggerFactory.getLogger(ProviderConnection.class)
             .error("A call to {} failed unexpectedly.", name, cause);

@@ -9,11 +9,11 @@ import io.signalbox.formats.Prompt;
 import io.signalbox.formats.TranslationLosses;
 import io.signalbox.formats.wire.ProviderCodec;
 import io.signalbox.formats.wire.ProviderTarget;
-import io.signalbox.protocol.agent.ModelAnswer;
 import io.signalbox.protocol.llm.ModelApi;
 import io.signalbox.protocol.llm.TokenUsage;
 import io.signalbox.protocol.llm.wire.CallerKey;
 import io.signalbox.protocol.llm.wire.RawJson;
+import io.signalbox.protocol.run.Usage;
 import java.net.URI;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -96,15 +96,9 @@ record ProviderEndpoint(
       ProviderCallException e,
       Optional<ProviderResult.Consumption> consumption,
       ProviderContact contact) {
-    ModelAnswer.Failed failure = e.failure();
+    Optional<Usage> usage = consumption.map(ProviderResult.Consumption::toUsage);
     return new ProviderResult.Failed<>(
-        new ModelAnswer.Failed(
-            failure.status(),
-            failure.detail(),
-            failure.retryAfter(),
-            failure.limited(),
-            consumption.map(ProviderResult.Consumption::toUsage),
-            failure.code()),
+        ProviderCallException.billed(e.failure(), usage),
         e.details(),
         consumption.map(it -> e.isUnfinished() ? it.asEstimate() : it),
         contact);

@@ -1,6 +1,7 @@
 package io.signalbox.agents.model.provider;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.collect.Maps;
 import io.signalbox.agents.model.provider.transport.ProviderError;
 import io.signalbox.agents.model.provider.transport.ProviderJson;
 import io.signalbox.agents.tool.http.RetryAfterHeader;
@@ -17,7 +18,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -44,15 +44,10 @@ record ProviderFailures(String provider, Map<String, String> requestHeaders, Set
     // Serializing again removes any escapes inside a repeated key.
     String text = mask(parsed.isContainerNode() ? parsed.toString() : body);
     String message = ProviderError.extractMessage(text);
-    Optional<Duration> retryAfter =
-        RetryAfterHeader.of(
-            HttpHeaders.of(
-                Stream.of("retry-after", "retry-after-ms")
-                    .filter(headers::containsKey)
-                    .collect(
-                        Collectors.toMap(it -> it, it -> List.of(headers.getOrDefault(it, "")))),
-                (_, _) -> true),
-            NodeClock.now());
+    Map<String, String> delays =
+        Maps.filterKeys(headers, Set.of("retry-after", "retry-after-ms")::contains);
+    HttpHeaders given = HttpHeaders.of(Maps.transformValues(delays, List::of), (_, _) -> true);
+    Optional<Duration> retryAfter = RetryAfterHeader.of(given, NodeClock.now());
     return failure(
         new ModelAnswer.Failed(
             status, "%s answered %d: %s".formatted(provider, status, message), retryAfter),
@@ -91,20 +86,17 @@ record ProviderFailures(String provider, Map<String, String> requestHeaders, Set
             general.status(),
             general.detail(),
             general.retryAfter().or(() -> ProviderErrorCodes.retryDelay(error)));
+    var param =
+        Optional.ofNullable(error.path("param").textValue()).filter(it -> it.length() < 200);
+    Optional<JsonNode> kept =
+        Optional.of(body).filter(it -> it.isObject() && text.length() <= MAX_BODY_LENGTH);
     return new ProviderCallException(
         code.equals(Optional.of(ProviderErrorCodes.NO_CREDIT))
             ? failure.withCode(ErrorCode.PROVIDER_QUOTA_EXHAUSTED)
             : ProviderErrorCodes.exceedsWholeRate(failure.status(), failure.detail())
                 ? failure.withCode(ErrorCode.REQUEST_TOO_LARGE)
                 : failure,
-        Optional.of(
-            new ProviderFailure(
-                api,
-                general.status(),
-                code,
-                Optional.ofNullable(error.path("param").textValue())
-                    .filter(it -> it.length() < 200),
-                Optional.of(body).filter(it -> it.isObject() && text.length() <= MAX_BODY_LENGTH))),
+        Optional.of(new ProviderFailure(api, general.status(), code, param, kept)),
         tokens);
   }
 

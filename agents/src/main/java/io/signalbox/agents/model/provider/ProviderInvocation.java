@@ -247,14 +247,12 @@ final class ProviderInvocation {
       if (ReasoningRejections.isMissing(error.errorText())
           || (known.isRouted() && ReasoningRejections.isUnreadable(error.errorText()))) {
         // The error does not say which reasoning another deployment wrote.
-        return RawJson.of(
-            withoutReasoning(
-                    tree,
-                    digest -> {
-                      unreadable.add(digest);
-                      return true;
-                    })
-                .orElseThrow(() -> error));
+        Predicate<String> dropsAll =
+            digest -> {
+              unreadable.add(digest);
+              return true;
+            };
+        return RawJson.of(withoutReasoning(tree, dropsAll).orElseThrow(() -> error));
       }
       ObjectNode adjusted = adjust(tree, error.errorText()).orElseThrow(() -> error);
       if (rejected.contains(adjusted)) {

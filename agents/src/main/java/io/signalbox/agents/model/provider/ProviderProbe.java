@@ -72,7 +72,7 @@ record ProviderProbe(
     ProviderCall call =
         new ProviderCall(
             tenant,
-            provider.name() + "/" + model,
+            Deployment.direct(provider.name() + "/" + model),
             new ClientRequest(ModelApi.CHAT, model, false, RawJson.of(body), Map.of()),
             new ResponseIdentity("test", model, now),
             new ModelTimeouts(
@@ -156,14 +156,12 @@ record ProviderProbe(
     int status = response.status();
     String answered = settings().displayAddress() + " answered " + status;
     if (status < 400 || status == 404 || status == 405) {
-      return Finding.failed(
-          answered
-              + " without a list of models. "
-              + betterAddress
-                  .get()
-                  .map(it -> "The API is at another path: set baseUrl to " + it + ".")
-                  .orElse(
-                      addressAdvice() + " If the server lists no models, give a model to test."));
+      String advice =
+          betterAddress
+              .get()
+              .map(it -> "The API is at another path: set baseUrl to " + it + ".")
+              .orElse(addressAdvice() + " If the server lists no models, give a model to test.");
+      return Finding.failed(answered + " without a list of models. " + advice);
     }
     String detail =
         failures.ofResponse(ModelApi.CHAT, status, Map.of(), response.body()).failure().detail();

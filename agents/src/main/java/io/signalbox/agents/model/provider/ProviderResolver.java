@@ -74,18 +74,11 @@ public final class ProviderResolver {
     this.prices = new StoredProviderPrices(settings, secrets.source());
     this.untrustedTransport = Suppliers.memoize(() -> transport(settings, egress));
     ProviderHttpClient trusting = transport(settings, settings.withTrustedProviders(egress));
-    settings
-        .providers()
-        .forEach(
-            (name, it) ->
-                fromSettings.put(
-                    name,
-                    endpoint(
-                        name,
-                        settings.configured().getOrDefault(name, name),
-                        it,
-                        trusting,
-                        settings.prices())));
+    for (var it : settings.providers().entrySet()) {
+      String name = it.getKey();
+      String kind = settings.configured().getOrDefault(name, name);
+      fromSettings.put(name, endpoint(name, kind, it.getValue(), trusting, settings.prices()));
+    }
   }
 
   private static ProviderHttpClient transport(ModelsSettings settings, EgressSettings egress) {

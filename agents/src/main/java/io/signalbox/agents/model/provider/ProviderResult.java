@@ -146,13 +146,7 @@ public sealed interface ProviderResult<T> {
     /** Returns the same failure with a better estimate of what it consumed. */
     public Failed<T> withConsumption(Consumption consumed) {
       ModelAnswer.Failed charged =
-          new ModelAnswer.Failed(
-              failure.status(),
-              failure.detail(),
-              failure.retryAfter(),
-              failure.limited(),
-              failure.drew().map(_ -> consumed.toUsage()),
-              failure.code());
+          ProviderCallException.billed(failure, failure.drew().map(_ -> consumed.toUsage()));
       return new Failed<>(charged, details, Optional.of(consumed), contact);
     }
 

@@ -133,14 +133,11 @@ public final class ModelFallbackRouter {
     List<ModelRoute.Target> targets =
         selectTargets(routingRequest, before, ThreadLocalRandom.current());
     if (targets.isEmpty()) {
+      String detail =
+          "No model of route %s takes such a request. Check the conditions of its models."
+              .formatted(route.name());
       return new RoutedResult<>(
-          ProviderResult.unsent(
-              new ModelAnswer.Failed(
-                  400,
-                  "No model of route "
-                      + route.name()
-                      + " takes such a request. Check the conditions of its models.")),
-          List.of());
+          ProviderResult.unsent(new ModelAnswer.Failed(400, detail)), List.of());
     }
     Map<ModelRoute.Target, ProviderResult<T>> latest = new LinkedHashMap<>();
     RoutedResult<T> result = callInRounds(routingRequest, targets, latest, modelCall, isFinal);

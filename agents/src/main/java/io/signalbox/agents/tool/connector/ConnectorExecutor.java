@@ -281,10 +281,8 @@ public final class ConnectorExecutor implements ToolExecutor {
       var unknown =
           new Ended(
               new Outcome.Unknown(
-                  "The connection to connector "
-                      + connectorName
-                      + " was lost with the call in flight: "
-                      + reason));
+                  "The connection to connector %s was lost with the call in flight: %s"
+                      .formatted(connectorName, reason)));
       currentConnection.ifPresent(getContext()::unwatch);
       boolean safeToRepeat =
           request.mode() == Perform.Mode.PROBE

@@ -59,8 +59,7 @@ public record EgressGuard(EgressSettings settings) {
     } catch (UnknownHostException e) {
       EgressResolverProvider.release(name);
       if (e instanceof EgressResolverProvider.BlockedAddressException blocked) {
-        throw CallException.failed("authorization", 403, blocked.reason())
-            .withCode(ErrorCode.EGRESS_DENIED);
+        throw CallException.forbidden(blocked.reason()).withCode(ErrorCode.EGRESS_DENIED);
       }
       if (OutboundProxy.isProxied(uri) && !LOCAL_TO_PROXY.matcher(name).matches()) {
         // Only the proxy knows the name, so the proxy's own rules decide about its addresses.
@@ -134,7 +133,6 @@ public record EgressGuard(EgressSettings settings) {
   }
 
   private static CallException refused(String reason) {
-    return CallException.failed("authorization", 403, REFUSAL_PREFIX + reason)
-        .withCode(ErrorCode.EGRESS_DENIED);
+    return CallException.forbidden(REFUSAL_PREFIX + reason).withCode(ErrorCode.EGRESS_DENIED);
   }
 }

@@ -74,17 +74,12 @@ public record EgressSettings(
 
   /** Returns the reason why the address may not be called, or empty if it is allowed. */
   Optional<String> denialReason(InetAddress address) {
+    String setting = AddressClassifier.isLoopback(address) ? "loopback" : "networks";
+    String remedy = "signalbox.agents.tools.egress." + setting + " can allow it";
     return AddressClassifier.nonPublicCategory(address)
         .filter(_ -> !(loopback && AddressClassifier.isLoopback(address)))
         .filter(_ -> networks.stream().noneMatch(it -> it.contains(address)))
-        .map(
-            category ->
-                address.getHostAddress()
-                    + " is "
-                    + category
-                    + "; signalbox.agents.tools.egress."
-                    + (AddressClassifier.isLoopback(address) ? "loopback" : "networks")
-                    + " can allow it");
+        .map(category -> address.getHostAddress() + " is " + category + "; " + remedy);
   }
 
   /** Returns the same rules with other services that are allowed at any address. */

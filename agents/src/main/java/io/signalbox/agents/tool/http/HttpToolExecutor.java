@@ -290,26 +290,22 @@ public record HttpToolExecutor(
       }
       if (template.isObject()) {
         var filled = JsonNodeFactory.instance.objectNode();
-        template
-            .properties()
-            .forEach(
-                member -> {
-                  var value = fillNode(member.getValue());
-                  if (!value.isMissingNode()) {
-                    filled.set(member.getKey(), value);
-                  }
-                });
+        for (var member : template.properties()) {
+          var value = fillNode(member.getValue());
+          if (!value.isMissingNode()) {
+            filled.set(member.getKey(), value);
+          }
+        }
         return filled;
       }
       if (template.isArray()) {
         var filled = JsonNodeFactory.instance.arrayNode();
-        template.forEach(
-            member -> {
-              var value = fillNode(member);
-              if (!value.isMissingNode()) {
-                filled.add(value);
-              }
-            });
+        for (JsonNode member : template) {
+          var value = fillNode(member);
+          if (!value.isMissingNode()) {
+            filled.add(value);
+          }
+        }
         return filled;
       }
       return template;

@@ -193,20 +193,13 @@ public final class OutboundHttpTransport implements AutoCloseable {
 
   private static CallException classifyFailure(OutboundRequest outbound, Throwable cause) {
     if (cause.getMessage() != null && EgressGuard.isDenial(cause)) {
-      return CallException.failed("authorization", 403, cause.getMessage())
-          .withCode(ErrorCode.EGRESS_DENIED);
+      return CallException.forbidden(cause.getMessage()).withCode(ErrorCode.EGRESS_DENIED);
     }
     if (failedBeforeSending(cause)) {
-      return CallException.failed(
-              "communication",
-              503,
-              safeAddress(outbound)
-                  + " is not reachable"
-                  + OutboundProxy.serverFor(outbound.uri())
-                      .map(it -> " through the proxy " + it)
-                      .orElse("")
-                  + ": "
-                  + describe(cause))
+      String proxy =
+          OutboundProxy.serverFor(outbound.uri()).map(it -> " through the proxy " + it).orElse("");
+      String detail = safeAddress(outbound) + " is not reachable" + proxy + ": " + describe(cause);
+      return CallException.failed("communication", 503, detail)
           .withCode(ErrorCode.SERVICE_UNREACHABLE);
     }
     return noResponse(outbound, "communication", 502, "connection lost: " + describe(cause));

@@ -37,9 +37,7 @@ public record ToolCredential(
   /** Returns the value if the target has the credential's origin, and throws otherwise. */
   public String valueFor(URI target) throws CallException {
     if (!RedirectFollower.sameOrigin(origin, target)) {
-      throw CallException.failed(
-          "authorization",
-          403,
+      throw CallException.forbidden(
           "The tool's credential is for " + origin + ", not for this address.");
     }
     return value.value();

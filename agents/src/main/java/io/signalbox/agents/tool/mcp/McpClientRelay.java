@@ -94,12 +94,9 @@ final class McpClientRelay {
         }
       }
       case "notifications/resources/updated" ->
-          subscribed.ifPresent(
-              it ->
-                  tell(
-                      Optional.empty(),
-                      method,
-                      params.put("uri", it.toGateway(params.path("uri").asText()))));
+          subscribed
+              .map(it -> it.toGateway(params.path("uri").asText()))
+              .ifPresent(uri -> tell(Optional.empty(), method, params.put("uri", uri)));
       case "notifications/message", "notifications/elicitation/complete" ->
           tell(run.or(this::latestRun), method, params);
       default -> {} // The others concern only the server's exchange with the gateway.
@@ -144,13 +141,9 @@ final class McpClientRelay {
       throw new McpRpcException(McpRpcException.INTERNAL_ERROR, "The client did not answer.");
     }
     JsonNode error = reply.error().orElseGet(Json::object);
-    return reply
-        .result()
-        .orElseThrow(
-            () ->
-                new McpRpcException(
-                    error.path("code").asInt(McpRpcException.INTERNAL_ERROR),
-                    error.path("message").asText()));
+    int code = error.path("code").asInt(McpRpcException.INTERNAL_ERROR);
+    String message = error.path("message").asText();
+    return reply.result().orElseThrow(() -> new McpRpcException(code, message));
   }
 
   /** Guesses the cause of a message, unless the calls in flight may be those of several callers. */

@@ -41,18 +41,14 @@ record McpConnectionKey(
 
   /** Returns the key for the secrets as they are now. */
   McpConnectionKey withSecrets(TenantConnections connections) {
-    return new McpConnectionKey(
-        tenant,
-        server,
-        reach,
-        owner,
-        credential,
+    List<String> versions =
         reach.secretReferences().stream()
             .sorted()
             .map(it -> connections.secrets().get(SecretMarker.of(it, "").secret()))
             .filter(Objects::nonNull)
             .map(StoredSecret::version)
-            .toList());
+            .toList();
+    return new McpConnectionKey(tenant, server, reach, owner, credential, versions);
   }
 
   McpConnectionKey withOwner(McpSessionOwner other) {

@@ -31,6 +31,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 
 /**
@@ -316,19 +317,14 @@ public final class McpConnectionPool implements AutoCloseable {
       int limit,
       List<McpConnection> evicted)
       throws CallException {
-    McpPoolShares<McpConnectionKey> shares =
-        new McpPoolShares<>(
-            slots.entrySet().stream()
-                .filter(it -> isCounted.test(it.getKey()))
-                .map(
-                    it ->
-                        new McpPoolShares.Use<>(
-                            it.getKey(),
-                            it.getValue().holder,
-                            it.getValue().isFree(),
-                            usedAt(it.getValue())))
-                .toList(),
-            limit);
+    List<McpPoolShares.Use<McpConnectionKey>> uses = new ArrayList<>();
+    slots.forEach(
+        (key, slot) -> {
+          if (isCounted.test(key)) {
+            uses.add(new McpPoolShares.Use<>(key, slot.holder, slot.isFree(), usedAt(slot)));
+          }
+        });
+    McpPoolShares<McpConnectionKey> shares = new McpPoolShares<>(uses, limit);
     if (shares.fits(added)) {
       return;
     }
@@ -396,22 +392,14 @@ public final class McpConnectionPool implements AutoCloseable {
           uses.stream().collect(Collectors.groupingBy(Use::holder, Collectors.counting()));
       long own = count(holder);
       boolean onlyOwn = exceedsShare(holder);
+      // A connection without a holder goes first, and then one of the holder who has the most.
+      ToLongFunction<Use<K>> weight =
+          it -> it.holder().isEmpty() ? Long.MAX_VALUE : counts.getOrDefault(it.holder(), 0L);
+      Predicate<Use<K>> yields = it -> holder.isEmpty() || weight.applyAsLong(it) >= own;
       return uses.stream()
           .filter(it -> it.isFree() && !it.key().equals(added))
-          .filter(
-              it ->
-                  it.holder().equals(holder)
-                      || (!onlyOwn
-                          && (holder.isEmpty()
-                              || it.holder().isEmpty()
-                              || counts.getOrDefault(it.holder(), 0L) >= own)))
-          .min(
-              Comparator.<Use<K>>comparingLong(
-                      it ->
-                          it.holder().isEmpty()
-                              ? Long.MIN_VALUE
-                              : -counts.getOrDefault(it.holder(), 0L))
-                  .thenComparing(Use::usedAt))
+          .filter(it -> it.holder().equals(holder) || (!onlyOwn && yields.test(it)))
+          .min(Comparator.comparingLong(weight).reversed().thenComparing(Use::usedAt))
           .map(Use::key);
     }
 

@@ -1,5 +1,7 @@
 package io.signalbox.agents.tool.mcp;
 
+import static io.signalbox.agents.tool.support.CallException.error;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.NullNode;
 import io.signalbox.agents.tool.mcp.wire.McpConnectionLostException;
@@ -23,6 +25,7 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
 
 /** Maps the exceptions of a connection to call outcomes. */
 final class McpErrorMapper {
@@ -46,14 +49,10 @@ final class McpErrorMapper {
       return new CallException(connectionKey.mask(toFailure(connectionKey, rejection.get())));
     }
     String reason = jsonRpcError(e).map(McpErrorText::ofError).orElseGet(() -> describe(e));
-    CallException unreachable =
-        CallException.failed(
-                "communication",
-                503,
-                describeUnreachable(connectionKey, reason)
-                    + (processOutput.isEmpty() ? "" : "; its output was: " + processOutput))
-            .withCode(ErrorCode.SERVICE_UNREACHABLE);
-    return new CallException(connectionKey.mask(unreachable.outcome()));
+    String output = processOutput.isEmpty() ? "" : "; its output was: " + processOutput;
+    Failed failure =
+        error("communication", 503, describeUnreachable(connectionKey, reason) + output);
+    return new CallException(connectionKey.mask(failure.withCode(ErrorCode.SERVICE_UNREACHABLE)));
   }
 
   /** Maps the failure of a call to the outcome that is reported to the run. */
@@ -72,19 +71,19 @@ final class McpErrorMapper {
       String detail = McpErrorText.ofError(error.get());
       switch (error.get().path("code").asInt()) {
         case INVALID_PARAMS -> {
-          return new CallEnding.Declined(failed("validation", 422, detail));
+          return new CallEnding.Declined(error("validation", 422, detail));
         }
         case McpRpcException.METHOD_NOT_FOUND, RESOURCE_NOT_FOUND -> {
-          return new CallEnding.Declined(failed("validation", 404, detail));
+          return new CallEnding.Declined(error("validation", 404, detail));
         }
         case URL_ELICITATION_REQUIRED -> {
           JsonNode response = Json.object().set("error", error.get());
           return new CallEnding.TemporarilyDeclined(
-              failed("authorization", 403, detail).withErrorResponse(Optional.of(response)));
+              error("authorization", 403, detail).withErrorResponse(Optional.of(response)));
         }
         default -> {
           if (refusal.isEmpty()) {
-            return new CallEnding.ServerError(failed("runtime", 502, detail));
+            return new CallEnding.ServerError(error("runtime", 502, detail));
           }
         }
       }
@@ -100,20 +99,15 @@ final class McpErrorMapper {
     }
     if (isUnsent(e)) {
       return new CallEnding.NotSent(
-          failed("communication", 503, describeUnreachable(connectionKey, describe(e))));
+          error("communication", 503, describeUnreachable(connectionKey, describe(e))));
     }
     if (findCause(e, TimeoutException.class).isPresent()) {
-      return new CallEnding.NoResponse(
-          failed(
-              "timeout",
-              408,
-              "MCP server '%s' did not answer in time.".formatted(connectionKey.server())));
+      String detail = "MCP server '%s' did not answer in time.".formatted(connectionKey.server());
+      return new CallEnding.NoResponse(error("timeout", 408, detail));
     }
-    return new CallEnding.NoResponse(
-        failed(
-            "communication",
-            502,
-            "The connection to '%s' was lost: %s".formatted(connectionKey.server(), describe(e))));
+    String lost =
+        "The connection to '%s' was lost: %s".formatted(connectionKey.server(), describe(e));
+    return new CallEnding.NoResponse(error("communication", 502, lost));
   }
 
   private static String describeUnreachable(McpConnectionKey connectionKey, String reason) {
@@ -141,13 +135,13 @@ final class McpErrorMapper {
     String detail =
         "MCP server '%s' answered %s".formatted(connectionKey.server(), rejection.getMessage());
     return switch (rejection.status()) {
-      case 401 -> failed("authentication", 401, describeUnauthorized(connectionKey, rejection));
-      case 403 -> failed("authorization", 403, detail);
+      case 401 -> error("authentication", 401, describeUnauthorized(connectionKey, rejection));
+      case 403 -> error("authorization", 403, detail);
       case 408, 425, 429, 503 ->
           new Failed("communication", rejection.status(), detail, rejection.retryAfter());
       default ->
           rejection.status() / 100 == 4
-              ? failed("validation", rejection.status(), detail)
+              ? error("validation", rejection.status(), detail)
               : new Failed("communication", 502, detail, rejection.retryAfter());
     };
   }
@@ -169,10 +163,6 @@ final class McpErrorMapper {
             : "requires a credential, but its definition names no secret. Add one under"
                 + " `authentication`. The server answered";
     return "MCP server '%s' %s %s".formatted(connectionKey.server(), cause, rejection.getMessage());
-  }
-
-  private static Failed failed(String kind, int status, String detail) {
-    return new Failed(kind, status, detail, Optional.empty());
   }
 
   /**
@@ -222,17 +212,12 @@ final class McpErrorMapper {
   }
 
   static <T extends Throwable> Optional<T> findCause(Throwable e, Class<T> type) {
-    Throwable current = e;
-    for (int depth = 0; depth < 10; depth++) {
-      if (type.isInstance(current)) {
-        return Optional.of(type.cast(current));
-      }
-      if (current.getCause() == null) {
-        return Optional.empty();
-      }
-      current = current.getCause();
-    }
-    return Optional.empty();
+    return causes(e).limit(10).filter(type::isInstance).map(type::cast).findFirst();
+  }
+
+  private static Stream<Throwable> causes(Throwable e) {
+    return Stream.iterate(Optional.of(e), Optional::isPresent, it -> it.map(Throwable::getCause))
+        .map(Optional::orElseThrow);
   }
 
   /** Describes the root cause of a failure. */
@@ -240,17 +225,13 @@ final class McpErrorMapper {
     if (findCause(e, TimeoutException.class).isPresent()) {
       return "it did not answer in time";
     }
-    Throwable root = e;
-    for (int depth = 0; depth < 10 && root.getCause() != null; depth++) {
-      root = root.getCause();
-    }
+    Throwable root = causes(e).limit(11).toList().getLast();
     if (root instanceof ClosedChannelException
         && findCause(e, ConnectException.class).isPresent()) {
       return "it does not accept connections";
     }
-    Throwable cause = root;
     return ErrorExcerpt.of(
-        Objects.requireNonNullElseGet(root.getMessage(), () -> describeType(cause)));
+        Objects.requireNonNullElseGet(root.getMessage(), () -> describeType(root)));
   }
 
   /**

@@ -82,20 +82,15 @@ record McpOwnerResolver(McpConnectionPool pool, McpSessionClient sessions) {
         pool.keysByLastUse().stream()
             .filter(it -> it.tenant().equals(tenant) && it.server().equals(server))
             .map(McpConnectionKey::owner)
+            .filter(it -> it.user().equals(user))
             .toList();
-    return Stream.concat(
-            owners.stream()
-                .filter(
-                    it ->
-                        it instanceof McpSessionOwner.OfClient client
-                            && client.user().equals(user)
-                            && session.equals(Optional.of(client.session()))),
-            owners.stream()
-                .filter(
-                    it ->
-                        it instanceof McpSessionOwner.OfCaller caller
-                            && caller.user().equals(user)))
+    return owners.stream()
+        .filter(
+            it ->
+                it instanceof McpSessionOwner.OfClient client
+                    && session.equals(Optional.of(client.session())))
         .findFirst()
+        .or(() -> owners.stream().filter(McpSessionOwner.OfCaller.class::isInstance).findFirst())
         .orElseGet(() -> new McpSessionOwner.OfCaller(user, Json.object()));
   }
 

@@ -62,12 +62,10 @@ public final class McpQueryService implements McpDirectRequest.Sender {
 
   private Answer execute(McpDirectRequest request, boolean mayReconnect) {
     try {
+      var server = request.server();
+      McpSessionOwner owner = servers.owners().resolve(request);
       McpConnectionKey connectionKey =
-          new McpConnectionKey(
-                  request.tenant(),
-                  request.server().name(),
-                  request.server().reach(),
-                  servers.owners().resolve(request))
+          new McpConnectionKey(request.tenant(), server.name(), server.reach(), owner)
               .withCredential(servers.users().find(request));
       McpConnection connection =
           servers.get(
@@ -91,11 +89,9 @@ public final class McpQueryService implements McpDirectRequest.Sender {
         if (mayReconnect && McpErrorMapper.isSessionExpired(e)) {
           return execute(request, false);
         }
-        return new Answer.Failure(
-            McpErrorMapper.code(e),
-            servers.describeMasked(
-                request.tenant(),
-                McpErrorMapper.callFailure(connectionKey, e, OutcomeClassifier.READ)));
+        var failure = McpErrorMapper.callFailure(connectionKey, e, OutcomeClassifier.READ);
+        String detail = servers.describeMasked(request.tenant(), failure);
+        return new Answer.Failure(McpErrorMapper.code(e), detail);
       }
     } catch (CallException e) {
       return new Answer.Failure(UNAVAILABLE, servers.describeMasked(request.tenant(), e));

@@ -99,16 +99,11 @@ public final class McpServerMonitor {
       McpConnectionPool servers,
       McpServerCatalog catalog) {
     servers.onUnacceptedOffer(
-        (key, items) ->
-            Blocking.awaitDone(
-                catalog
-                    .recordAccountOffer(
-                        key.tenant(),
-                        key.server(),
-                        key.credential().orElseThrow().principal(),
-                        items)
-                    .toCompletableFuture(),
-                RECORD_TIMEOUT));
+        (key, items) -> {
+          String principal = key.credential().orElseThrow().principal();
+          var recorded = catalog.recordAccountOffer(key.tenant(), key.server(), principal, items);
+          Blocking.awaitDone(recorded.toCompletableFuture(), RECORD_TIMEOUT);
+        });
     new McpConnectionReaper(servers, catalog).start(system);
     Behavior<Message> monitor =
         Behaviors.setup(
@@ -118,16 +113,11 @@ public final class McpServerMonitor {
                       timers.startTimerWithFixedDelay(new Message.Tick(), TICK);
                       return new McpServerMonitor(context, settings, servers, catalog).behavior();
                     }));
-    ClusterSingleton.get(system)
-        .init(
-            SingletonActor.of(
-                    Behaviors.supervise(monitor)
-                        .onFailure(
-                            SupervisorStrategy.restartWithBackoff(
-                                settings.minBackoff(), settings.maxBackoff(), 0.2)),
-                    "mcp-watch")
-                .withSettings(
-                    ClusterSingletonSettings.create(system).withRole(NodeRole.AGENTS.text())));
+    var restart =
+        SupervisorStrategy.restartWithBackoff(settings.minBackoff(), settings.maxBackoff(), 0.2);
+    var placement = ClusterSingletonSettings.create(system).withRole(NodeRole.AGENTS.text());
+    var singleton = SingletonActor.of(Behaviors.supervise(monitor).onFailure(restart), "mcp-watch");
+    ClusterSingleton.get(system).init(singleton.withSettings(placement));
   }
 
   private Behavior<Message> behavior() {
@@ -359,12 +349,9 @@ public final class McpServerMonitor {
             } else if (item instanceof ObjectNode fields) {
               String kind = key.substring(0, key.indexOf('/'));
               JsonNode metadata = McpToolMetadata.find(offer, kind, item.path("name").asText());
-              merged
-                  .withArrayProperty(kind)
-                  .add(
-                      metadata.isObject()
-                          ? fields.deepCopy().<JsonNode>set("_meta", metadata)
-                          : item);
+              JsonNode whole =
+                  metadata.isObject() ? fields.deepCopy().<JsonNode>set("_meta", metadata) : item;
+              merged.withArrayProperty(kind).add(whole);
               if (kind.equals("tools")) {
                 addDifferences(merged, key, item);
               }
@@ -378,10 +365,7 @@ public final class McpServerMonitor {
       lacking.forEach(
           (capability, items) -> {
             if (!plain.containsKey(key) && !items.containsKey(key)) {
-              merged
-                  .withObjectProperty(McpToolMetadata.NEEDS)
-                  .withArrayProperty(name)
-                  .add(capability);
+              annotate(merged, McpToolMetadata.NEEDS, name, capability);
             }
           });
       Stream.concat(Stream.of(capable), lacking.values().stream())
@@ -389,12 +373,11 @@ public final class McpServerMonitor {
           .filter(it -> !it.equals(tool))
           .map(McpPins::digest)
           .distinct()
-          .forEach(
-              it ->
-                  merged
-                      .withObjectProperty(McpToolMetadata.VARIANTS)
-                      .withArrayProperty(name)
-                      .add(it));
+          .forEach(it -> annotate(merged, McpToolMetadata.VARIANTS, name, it));
+    }
+
+    private static void annotate(ObjectNode offer, String field, String tool, String value) {
+      offer.withObjectProperty(field).withArrayProperty(tool).add(value);
     }
   }
 }

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 
 /**
  * Remembers the session in which each caller last called a server from this node, so that a write
@@ -77,19 +78,16 @@ final class McpSessionTracker {
    *     it
    */
   boolean isNewTo(McpConnectionKey key, Perform call, Session session, BooleanSupplier hasCalled) {
-    return Party.of(key, call)
-        .map(
-            party ->
-                visits.merge(
-                    party,
-                    new Visit(session, !visits.containsKey(party) && hasCalled.getAsBoolean()),
-                    (last, _) ->
-                        new Visit(
-                            session,
-                            last.isNew
-                                || (!last.session.equals(session) && last.session.mayHaveState))))
-        .filter(Visit::isNew)
-        .isPresent();
+    Optional<Party> party = Party.of(key, call);
+    if (party.isEmpty()) {
+      return false;
+    }
+    Visit first = new Visit(session, !visits.containsKey(party.get()) && hasCalled.getAsBoolean());
+    Predicate<Visit> hasLostState =
+        last -> last.isNew || (!last.session.equals(session) && last.session.mayHaveState);
+    return visits
+        .merge(party.get(), first, (last, _) -> new Visit(session, hasLostState.test(last)))
+        .isNew();
   }
 
   /** Notes that the call uses this session, and returns what its caller has yet to learn. */

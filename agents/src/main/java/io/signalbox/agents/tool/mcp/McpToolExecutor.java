@@ -309,9 +309,7 @@ public final class McpToolExecutor implements ToolExecutor {
   }
 
   private static CallException notOffered(String tool, JsonNode config) {
-    return CallException.failed(
-            "authorization",
-            403,
+    return CallException.forbidden(
             ("mcp-pin: the server '%s' does not offer '%s' to this caller. The tool was withdrawn,"
                     + " or it needs another account or a client capability such as elicitation.")
                 .formatted(config.path("server").asText(), tool))
@@ -320,9 +318,7 @@ public final class McpToolExecutor implements ToolExecutor {
 
   private static CallException pinMismatch(String item, JsonNode config) {
     String server = config.path("server").asText();
-    return CallException.failed(
-            "authorization",
-            403,
+    return CallException.forbidden(
             ("mcp-pin: the server '%s' has changed '%s' since it was accepted%s. Review and accept"
                     + " the change at /v1/mcp-servers/%s.")
                 .formatted(

@@ -158,8 +158,8 @@ final class McpTransports implements AutoCloseable {
     if (key.credential().isPresent()
         && !sent.method().equals("POST")
         && sent.headers().firstValue("Mcp-Protocol-Version").isPresent()) {
-      return Optional
-          .empty(); // A refusal of the optional requests must not end a person's connection.
+      // A refusal of the optional requests must not end a person's connection.
+      return Optional.empty();
     }
     var rejected =
         new OutboundRequest(

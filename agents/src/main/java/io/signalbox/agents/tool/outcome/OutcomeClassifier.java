@@ -50,47 +50,27 @@ public enum OutcomeClassifier {
                         "The resource is gone, perhaps by an earlier attempt: "
                             + it.error().detail()));
           };
-      case CallEnding.Conflict it ->
-          switch (this) {
-            case READ, WRITE -> it.error();
-            case WRITE_AGAIN ->
-                unknown(
-                    "The call was perhaps done by an earlier attempt: ",
-                    it.error(),
-                    Optional.of(it.error()),
-                    true);
-          };
-      case CallEnding.ServerError it ->
-          switch (this) {
-            case READ -> it.error();
-            case WRITE, WRITE_AGAIN -> unknown("", it.error(), Optional.of(it.error()), false);
-          };
-      case CallEnding.NoResponse it ->
-          switch (this) {
-            case READ -> it.error();
-            case WRITE, WRITE_AGAIN -> unknown("", it.error(), Optional.empty(), false);
-          };
+      case CallEnding.Conflict(var error) ->
+          this == WRITE_AGAIN
+              ? unknown(
+                  "The call was perhaps done by an earlier attempt: ",
+                  error,
+                  Optional.of(error),
+                  true)
+              : error;
+      case CallEnding.ServerError(var error) ->
+          this == READ ? error : unknown("", error, Optional.of(error), false);
+      case CallEnding.NoResponse it -> unanswered("", it.error(), false);
       case CallEnding.ResponseUnreadable it ->
-          switch (this) {
-            case READ -> it.error();
-            case WRITE, WRITE_AGAIN ->
-                unknown(
-                    "The call was done, but its answer cannot be read: ",
-                    it.error(),
-                    Optional.empty(),
-                    false);
-          };
+          unanswered("The call was done, but its answer cannot be read: ", it.error(), false);
       case CallEnding.ResultInvalid it ->
-          switch (this) {
-            case READ -> it.error();
-            case WRITE, WRITE_AGAIN ->
-                unknown(
-                    "The call was done, but its result cannot be used: ",
-                    it.error(),
-                    Optional.empty(),
-                    true);
-          };
+          unanswered("The call was done, but its result cannot be used: ", it.error(), true);
     };
+  }
+
+  /** Without a usable answer a read has failed, but a write may have taken effect. */
+  private Outcome unanswered(String prefix, Outcome.Failed error, boolean repeats) {
+    return this == READ ? error : unknown(prefix, error, Optional.empty(), repeats);
   }
 
   private static Outcome unknown(

@@ -87,11 +87,14 @@ public final class ProcessExecutor implements ToolExecutor {
       return toOutcome(
           call, ProcessRunner.execute(platform, settings, spec, directory, timeout), timeout);
     } catch (IOException e) {
-      throw CallException.failed("runtime", 500, "The process cannot be started: " + e.getMessage())
-          .withCode(ErrorCode.PROCESS_FAILED);
+      throw failure("The process cannot be started: " + e.getMessage());
     } finally {
       permits.release();
     }
+  }
+
+  private static CallException failure(String detail) {
+    return CallException.failed("runtime", 500, detail).withCode(ErrorCode.PROCESS_FAILED);
   }
 
   /** Tests the sandbox once, so that a broken sandbox is not reported as a failing command. */
@@ -112,13 +115,10 @@ public final class ProcessExecutor implements ToolExecutor {
       ProcessRunner.Result result =
           ProcessRunner.execute(platform, settings, noOp, directory, LEASE_MARGIN);
       if (result.code() != 0) {
-        throw CallException.failed(
-                "runtime",
-                500,
-                "Processes cannot be sandboxed on this node. Check"
-                    + " signalbox.agents.tools.processes. The error was: "
-                    + tail(result.stderr()))
-            .withCode(ErrorCode.PROCESS_FAILED);
+        throw failure(
+            "Processes cannot be sandboxed on this node. Check"
+                + " signalbox.agents.tools.processes. The error was: "
+                + tail(result.stderr()));
       }
       sandboxVerified.set(true);
     }
@@ -142,11 +142,7 @@ public final class ProcessExecutor implements ToolExecutor {
       }
     }
     if (result.code() != 0 && !returnsExitCode) {
-      throw CallException.failed(
-              "runtime",
-              500,
-              "The process ended with " + result.code() + ": " + tail(result.stderr()))
-          .withCode(ErrorCode.PROCESS_FAILED);
+      throw failure("The process ended with " + result.code() + ": " + tail(result.stderr()));
     }
     return ToolOutcomes.succeeded(
         switch (returns) {
@@ -192,11 +188,18 @@ public final class ProcessExecutor implements ToolExecutor {
         throws CallException {
       String kind = options.path("process").asText();
       if (!settings.kinds().contains(kind)) {
-        throw CallException.failed(
-            "authorization", 403, "Processes of kind '" + kind + "' are not allowed on this node.");
+        throw CallException.forbidden(
+            "Processes of kind '" + kind + "' are not allowed on this node.");
       }
       return switch (kind) {
-        case "shell" -> shell(settings, options);
+        case "shell" ->
+            new ProcessSpec(
+                shell(options),
+                environment(settings, options),
+                Map.of(),
+                stdin(options),
+                ProcessSpec.LimitScope.ALL,
+                List.of());
         case "script:python" ->
             script(settings, options, "python", "script.py", List.of("-I", "-c", PYTHON_BOOTSTRAP));
         case "script:js" ->
@@ -213,21 +216,9 @@ public final class ProcessExecutor implements ToolExecutor {
     private static ProcessSettings.ContainerEngine engine(ProcessSettings settings)
         throws CallException {
       if (settings.container().isEmpty()) {
-        throw CallException.failed(
-            "authorization", 403, "Containers are not allowed on this node.");
+        throw CallException.forbidden("Containers are not allowed on this node.");
       }
       return settings.container().get();
-    }
-
-    private static ProcessSpec shell(ProcessSettings settings, JsonNode options)
-        throws CallException {
-      return new ProcessSpec(
-          shell(options),
-          environment(settings, options),
-          Map.of(),
-          stdin(options),
-          ProcessSpec.LimitScope.ALL,
-          List.of());
     }
 
     /**
@@ -282,14 +273,8 @@ public final class ProcessExecutor implements ToolExecutor {
       if (values.isArray()) {
         values.forEach(it -> arguments.add(text(it)));
       } else {
-        values
-            .properties()
-            .forEach(
-                it ->
-                    arguments.add(
-                        it.getValue().isNull()
-                            ? it.getKey()
-                            : it.getKey() + "=" + text(it.getValue())));
+        values.forEachEntry(
+            (name, it) -> arguments.add(it.isNull() ? name : name + "=" + text(it)));
       }
       return arguments;
     }
@@ -392,13 +377,9 @@ public final class ProcessExecutor implements ToolExecutor {
               host.isAbsolute()
                   && engine.volumes().stream().map(Path::of).anyMatch(host::startsWith);
           if (!allowed || it.getKey().indexOf(':') >= 0) {
-            throw CallException.failed(
-                "authorization",
-                403,
-                "/volumes: "
-                    + it.getKey()
-                    + " is not below a folder that may be mounted"
-                    + " (signalbox.agents.tools.processes.container.volumes)");
+            throw CallException.forbidden(
+                "/volumes: %s is not below a folder that may be mounted (signalbox.agents.tools.processes.container.volumes)"
+                    .formatted(it.getKey()));
           }
           line.addAll(List.of("--volume", host + ":" + it.getValue().asText()));
         }
@@ -408,9 +389,7 @@ public final class ProcessExecutor implements ToolExecutor {
           ProcessSettings.ContainerEngine engine, JsonNode ports, List<String> line)
           throws CallException {
         if (!ports.isEmpty() && !engine.ports()) {
-          throw CallException.failed(
-              "authorization",
-              403,
+          throw CallException.forbidden(
               "/ports: containers may not open ports"
                   + " (signalbox.agents.tools.processes.container.ports)");
         }

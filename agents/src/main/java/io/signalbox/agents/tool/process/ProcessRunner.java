@@ -216,13 +216,10 @@ final class ProcessRunner {
       settings.user().ifPresent(_ -> line.add("--nproc=" + limits.processes()));
       line.add("--core=0");
       line.addAll(List.of("setpriv", "--no-new-privs"));
-      settings
-          .user()
-          .map(user -> user.split(":", 2))
-          .ifPresent(
-              user ->
-                  line.addAll(
-                      List.of("--reuid=" + user[0], "--regid=" + user[1], "--clear-groups")));
+      if (settings.user().isPresent()) {
+        String[] user = settings.user().get().split(":", 2);
+        line.addAll(List.of("--reuid=" + user[0], "--regid=" + user[1], "--clear-groups"));
+      }
       line.add("--");
       line.addAll(command);
       return List.copyOf(line);

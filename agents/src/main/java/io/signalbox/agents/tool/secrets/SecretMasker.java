@@ -1,11 +1,9 @@
 package io.signalbox.agents.tool.secrets;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.signalbox.agents.tool.support.CallException;
+import io.signalbox.protocol.Json;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Perform;
 import io.signalbox.protocol.run.SecretMarker;
@@ -146,23 +144,9 @@ public final class SecretMasker {
   }
 
   public JsonNode resolve(JsonNode node) {
-    if (valuesByMarker.isEmpty()) {
-      return node;
-    }
-    return switch (node) {
-      case ObjectNode object -> {
-        var copy = JsonNodeFactory.instance.objectNode();
-        object.properties().forEach(it -> copy.set(it.getKey(), resolve(it.getValue())));
-        yield copy;
-      }
-      case ArrayNode array -> {
-        var copy = JsonNodeFactory.instance.arrayNode();
-        array.forEach(it -> copy.add(resolve(it)));
-        yield copy;
-      }
-      case TextNode text -> TextNode.valueOf(resolve(text.textValue()));
-      default -> node;
-    };
+    return valuesByMarker.isEmpty()
+        ? node
+        : Json.mapTexts(node, it -> TextNode.valueOf(resolve(it.textValue())));
   }
 
   private String resolve(String text) {

@@ -196,9 +196,7 @@ public final class SecretStore {
         && !secret.origins().isEmpty()
         && !secret.origins().contains(destination)
         && !isAmong(name, configuredNames())) {
-      throw CallException.failed(
-              "authorization",
-              403,
+      throw CallException.forbidden(
               "The secret '%s' may be sent only to %s, not to %s. Correct the address, or store the secret with other origins."
                   .formatted(name, String.join(", ", secret.origins()), destination))
           .withCode(ErrorCode.PERMISSION_DENIED);
@@ -208,9 +206,7 @@ public final class SecretStore {
   private Map<String, String> storedFields(String name) throws CallException {
     StoredSecret secret = stored.get(name);
     if (secret == null) {
-      throw CallException.failed(
-              "authorization",
-              403,
+      throw CallException.forbidden(
               "The call cannot be made because the secret '%s' is not configured: store it with PUT /v1/secrets/%s, set the environment variable %s%s, put it under"
                       .formatted(name, name, settings.prefix(), StoredSecret.environmentName(name))
                   + " signalbox.agents.tools.secrets.values"
@@ -221,9 +217,7 @@ public final class SecretStore {
           .withCode(ErrorCode.SECRET_MISSING);
     }
     if (!isPermitted.test(name)) {
-      throw CallException.failed(
-              "authorization",
-              403,
+      throw CallException.forbidden(
               "The call may not send the stored secret '%s'. The workflow must declare it in use.secrets, and either belong to the secret's team or have an author with the permission %s. Grant it, or have an administrator deploy a new version."
                   .formatted(name, StoredSecret.permission(name)))
           .withCode(ErrorCode.PERMISSION_DENIED);
@@ -376,14 +370,8 @@ public final class SecretStore {
         try {
           var tree = Json.MAPPER.readTree(value);
           var fields = new TreeMap<String, String>();
-          tree.properties()
-              .forEach(
-                  it ->
-                      fields.put(
-                          it.getKey(),
-                          it.getValue().isTextual()
-                              ? it.getValue().textValue()
-                              : it.getValue().toString()));
+          tree.forEachEntry(
+              (name, it) -> fields.put(name, it.isTextual() ? it.textValue() : it.toString()));
           return fields.isEmpty() ? Map.of(SINGLE_VALUE, value) : fields;
         } catch (JsonProcessingException _) {
           // A secret that is not JSON may still begin with a brace.

@@ -27,6 +27,7 @@ import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
 import java.util.Base64;
 import java.util.List;
+import java.util.function.Function;
 import java.util.stream.StreamSupport;
 
 /**
@@ -115,7 +116,7 @@ public record SqlToolExecutor(SqlDatasourceRegistry datasources, InstantSource c
     }
     return switch (state) {
       case "57014" -> CallException.failed("timeout", 408, detail);
-      case "25006", "42501" -> CallException.failed("authorization", 403, detail);
+      case "25006", "42501" -> CallException.forbidden(detail);
       case "57P01", "57P02", "57P03", "53300" ->
           CallException.failed("communication", 503, detail)
               .withCode(ErrorCode.DATASOURCE_UNAVAILABLE);
@@ -159,16 +160,9 @@ public record SqlToolExecutor(SqlDatasourceRegistry datasources, InstantSource c
   private static java.sql.Array toArray(PreparedStatement query, JsonNode values)
       throws SQLException {
     boolean integral = !values.isEmpty() && elements(values).allMatch(JsonNode::isIntegralNumber);
-    var elements =
-        elements(values)
-            .map(
-                it ->
-                    it.isNull()
-                        ? null
-                        : integral
-                            ? (Object) it.asLong()
-                            : it.isValueNode() ? it.asText() : it.toString())
-            .toArray();
+    Function<JsonNode, Object> convert =
+        integral ? JsonNode::asLong : it -> it.isValueNode() ? it.asText() : it.toString();
+    var elements = elements(values).map(it -> it.isNull() ? null : convert.apply(it)).toArray();
     return query.getConnection().createArrayOf(integral ? "int8" : "text", elements);
   }
 

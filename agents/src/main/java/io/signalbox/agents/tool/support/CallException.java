@@ -71,6 +71,16 @@ public final class CallException extends Exception {
     return failed("validation", 422, detail);
   }
 
+  /** The call is not allowed, and did not take effect. */
+  public static CallException forbidden(String detail) {
+    return failed("authorization", 403, detail);
+  }
+
+  /** The call has no accepted credential, and did not take effect. */
+  public static CallException unauthenticated(String detail) {
+    return failed("authentication", 401, detail);
+  }
+
   /** The call was sent, but it is unknown whether it took effect. */
   public static CallException unknown(String detail) {
     return new CallException(new Outcome.Unknown(detail));

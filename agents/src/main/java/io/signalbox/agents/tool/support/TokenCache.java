@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 
 /**
  * Keeps tokens in this node's memory while they are valid. Each is requested once, however many
@@ -60,15 +61,9 @@ public final class TokenCache<T> {
   public void expire(String key, Predicate<T> isRejected) {
     Entry<T> entry = entries.get(key);
     if (entry != null) {
-      entry
-          .current()
-          .updateAndGet(
-              known ->
-                  known.map(
-                      it ->
-                          isRejected.test(it.token())
-                              ? new Cached<>(it.token(), Instant.MIN)
-                              : it));
+      UnaryOperator<Cached<T>> expire =
+          it -> isRejected.test(it.token()) ? new Cached<>(it.token(), Instant.MIN) : it;
+      entry.current().updateAndGet(known -> known.map(expire));
     }
   }
 }

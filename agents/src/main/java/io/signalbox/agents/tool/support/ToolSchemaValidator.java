@@ -12,6 +12,7 @@ import io.signalbox.protocol.support.schema.BoundedSchemaValidator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 
 /** Validates JSON against JSON Schema 2020-12 and reports up to 100 errors at once. */
 public final class ToolSchemaValidator {
@@ -62,10 +63,8 @@ public final class ToolSchemaValidator {
 
   /** Formats the errors as one line, each as a location followed by a message. */
   public static String describe(List<ValidationError> errors) {
-    return String.join(
-        "; ",
-        errors.stream()
-            .map(f -> (f.pointer().isEmpty() ? "/" : f.pointer()) + ": " + f.message())
-            .toList());
+    return errors.stream()
+        .map(f -> (f.pointer().isEmpty() ? "/" : f.pointer()) + ": " + f.message())
+        .collect(Collectors.joining("; "));
   }
 }

@@ -47,12 +47,9 @@ class RouteDemandTest {
             new TokenEstimateSettings(2, 8, 0, 0),
             UnavailableAgentServices.ONE.replays(),
             Duration.ofSeconds(20));
+    ClientRequest sent = new ClientRequest(api, "m", false, body, Map.of());
     return new ClientDemand(
-        services,
-        new ClientRequest(api, "m", false, body, Map.of()),
-        PromptProfile.of(body),
-        PRICES,
-        () -> 0L);
+        services, sent, PromptProfile.of(body), PRICES, () -> 0L, new OutputDemand(sent)::limit);
   }
 
   @Test

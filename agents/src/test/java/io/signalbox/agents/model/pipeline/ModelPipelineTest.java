@@ -128,7 +128,8 @@ class ModelPipelineTest {
             new ModelPriceTable(Map.of()),
             new ModelFallbackRouter(clock),
             call,
-            clock)
+            clock,
+            new CachedPromptTracker())
         .execute(call, LIMITS, call);
   }
 

@@ -64,7 +64,7 @@ final class ProviderCalls {
       Optional<ProviderCall.LiveReceiver> live) {
     return new ProviderCall(
         "tenant",
-        model,
+        Deployment.direct(model),
         request,
         new ResponseIdentity("id1", "alias", Instant.EPOCH),
         timeouts,

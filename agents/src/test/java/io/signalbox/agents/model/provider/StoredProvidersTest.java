@@ -94,7 +94,12 @@ class StoredProvidersTest {
             model, ModelApi.CHAT, "{'messages': [{'role': 'user', 'content': 'hi'}]}");
     return models.forward(
         new ProviderCall(
-            tenant, model, call.request(), call.identity(), call.timeouts(), call.live()));
+            tenant,
+            Deployment.direct(model),
+            call.request(),
+            call.identity(),
+            call.timeouts(),
+            call.live()));
   }
 
   private static ModelAnswer.Failed failure(ProviderResult<ObjectNode> result) {

@@ -56,13 +56,11 @@ public record CallerKeyAuthenticator(Optional<CallerKey> key) implements Provide
   public Map<String, String> headers(
       ProviderOperation operation, URI target, byte[] body, ProviderHttpClient transport)
       throws CallException {
-    return key.map(CallerKey::headers)
-        .orElseThrow(
-            () ->
-                CallException.failed(
-                        "authentication",
-                        401,
-                        "This provider uses each caller's own key, and the request has none for it. Call it in its own API, with your key in the usual header and the gateway's key in the header Signalbox-Key.")
-                    .withCode(ErrorCode.CALLER_KEY_REFUSED));
+    if (key.isEmpty()) {
+      throw CallException.unauthenticated(
+              "This provider uses each caller's own key, and the request has none for it. Call it in its own API, with your key in the usual header and the gateway's key in the header Signalbox-Key.")
+          .withCode(ErrorCode.CALLER_KEY_REFUSED);
+    }
+    return key.get().headers();
   }
 }

@@ -61,7 +61,7 @@ final class CloudAuthenticators {
       String detail = String.valueOf(e.getMessage());
       throw e.isTemporary()
           ? CallException.failed("communication", 503, detail)
-          : CallException.failed("authentication", 401, detail);
+          : CallException.unauthenticated(detail);
     }
   }
 }

@@ -222,9 +222,7 @@ record VertexDescriptor(Supplier<CloudEnvironment> cloud) implements ProviderDes
           .map(TokenForm::assertion)
           .orElseThrow(
               () ->
-                  CallException.failed(
-                      "authentication",
-                      401,
+                  CallException.unauthenticated(
                       "The service account has no valid private key. Use its key file as Google issued it."));
     }
   }

@@ -210,7 +210,7 @@ public final class ProviderHttpClient {
           // The library throws IllegalStateException if it is aborted while it connects.
           exchange.close();
           if (EgressGuard.isDenial(e)) {
-            throw CallException.failed("authorization", 403, String.valueOf(e.getMessage()))
+            throw CallException.forbidden(String.valueOf(e.getMessage()))
                 .withCode(ErrorCode.EGRESS_DENIED);
           }
           if (!first || exchange.isAborted() || !wasStale(context, startedAt)) {
@@ -228,16 +228,12 @@ public final class ProviderHttpClient {
 
   /** Sends the proxy's login with the first request, because a body cannot always be repeated. */
   private static void logIn(ProxyServer proxy, HttpClientContext context) {
-    proxy
-        .login()
-        .map(it -> it.split(":", 2))
-        .ifPresent(
-            login -> {
-              BasicScheme scheme = new BasicScheme();
-              scheme.initPreemptive(
-                  new UsernamePasswordCredentials(login[0], login[1].toCharArray()));
-              context.resetAuthExchange(new HttpHost(proxy.host(), proxy.port()), scheme);
-            });
+    if (proxy.login().isPresent()) {
+      String[] login = proxy.login().get().split(":", 2);
+      BasicScheme scheme = new BasicScheme();
+      scheme.initPreemptive(new UsernamePasswordCredentials(login[0], login[1].toCharArray()));
+      context.resetAuthExchange(new HttpHost(proxy.host(), proxy.port()), scheme);
+    }
   }
 
   private static HttpUriRequestBase newRequest(
