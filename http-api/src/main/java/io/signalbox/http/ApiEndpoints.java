@@ -30,13 +30,13 @@ import io.signalbox.http.rest.ops.UnsafeStateRoutes;
 import io.signalbox.http.rest.ops.UpgradeRoutes;
 import io.signalbox.http.rest.support.FeedFollower;
 import io.signalbox.http.rest.support.RequestTimeouts;
-import io.signalbox.http.runs.AgentSessionClient;
 import io.signalbox.http.runs.ApprovalDecisionService;
 import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.http.runs.RunStarter;
 import io.signalbox.http.runs.SessionLocator;
 import io.signalbox.protocol.access.AccessServices;
 import io.signalbox.protocol.access.ClientDocumentSource;
+import io.signalbox.protocol.agent.SharedAgentServices;
 import io.signalbox.protocol.audit.AuditTrail;
 import java.time.InstantSource;
 import java.util.List;
@@ -55,13 +55,10 @@ final class ApiEndpoints {
     ModuleClients modules = dependencies.moduleClients(system, settings);
     LongLivedConnectionLimiter streamLimiter =
         new LongLivedConnectionLimiter(settings.maxLongLivedConnections());
+    SharedAgentServices shared = dependencies.sharedServices();
+    SessionLocator sessions = new SessionLocator(shared.journals());
     RunStarter starter =
-        new RunStarter(
-            modules,
-            clock,
-            streamLimiter,
-            dependencies.models(),
-            new SessionLocator(dependencies.sharedServices().journals()));
+        new RunStarter(modules, clock, streamLimiter, dependencies.models(), sessions);
     ApprovalDecisionService decisions = new ApprovalDecisionService(modules, AuditTrail.of(system));
     McpEndpoints mcp =
         new McpEndpoints(
@@ -73,16 +70,14 @@ final class ApiEndpoints {
             settings.heartbeat(),
             dependencies.mcp(),
             dependencies.missingCredentials().keySet());
-    JobService jobs =
-        new JobService(
-            modules, starter, ClientConnections.of(system), dependencies.sharedServices());
+    JobService jobs = new JobService(modules, starter, ClientConnections.of(system), shared);
     ModelRequestService models =
         new ModelRequestService(
             system,
             jobs,
             streamLimiter,
             dependencies.models(),
-            dependencies.sharedServices().threads(),
+            shared.threads(),
             dependencies.directCalls(),
             clock);
     RequestTimeouts timeouts =
@@ -93,15 +88,8 @@ final class ApiEndpoints {
             settings.heartbeat(),
             settings.minPollInterval(),
             settings.maxPollInterval());
-    ChatSessions chats =
-        new ChatSessions(
-            new SessionFeed.Sources(
-                modules,
-                new AgentSessionClient(system, timeouts.askTimeout()),
-                dependencies.sharedServices().journals()),
-            starter,
-            streamLimiter,
-            timeouts.callWait());
+    var feeds = new SessionFeed.Sources(modules, modules.runs().sessions(), shared.journals());
+    ChatSessions chats = new ChatSessions(feeds, starter, streamLimiter, timeouts.callWait());
     FeedFollower follower = new FeedFollower(system, streamLimiter, timeouts);
     ConsoleSessionCookie cookie = new ConsoleSessionCookie(settings.publicUrl());
     McpOriginPolicy origins = new McpOriginPolicy(settings.host(), settings.mcp());
@@ -117,49 +105,48 @@ final class ApiEndpoints {
             new RequestAuthenticator(modules.access().authenticator())::hasAccess,
             clock);
     ApiParts extensions = dependencies.extensions().apply(context);
+    ModelRunAuthorizer modelRuns =
+        new ModelRunAuthorizer(dependencies.models(), shared.threads(), dependencies.blobs());
     RestEndpoints rest =
         new RestEndpoints(
             system,
             clock,
             timeouts,
             dependencies.blobs(),
-            dependencies.sharedServices(),
+            shared,
             dependencies.audit(),
             dependencies.externalResources(),
             dependencies.resourceKinds().withPermissionsOf(extensions.routes()),
             chats,
             follower,
-            extensions);
-    ModelRunAuthorizer modelRuns =
-        new ModelRunAuthorizer(
-            dependencies.models(), dependencies.sharedServices().threads(), dependencies.blobs());
+            extensions,
+            starter,
+            modelRuns,
+            decisions,
+            streamLimiter);
 
+    SlackInbox slack = slackInbox(system, modules, dependencies, clock);
     PersonalKeyRoutes personalKeys =
         new PersonalKeyRoutes(modules, RequestAuthenticator::credentialOf);
     return Stream.of(
-            rest.endpoints(modules, starter, modelRuns, decisions, streamLimiter),
+            rest.endpoints(modules),
             mcp.endpoints(modules, starter, jobs, decisions, streamLimiter, cookie::publicUrl),
             new JobRoutes(jobs, extensions.replayer().orElse(JobReplayer.ABSENT)).endpoints(),
             new WebhookRoutes(
-                    settings.hooks(),
-                    new WebhookPublisher(modules.events()),
-                    clock,
-                    slackInbox(system, modules, dependencies, clock))
+                    settings.hooks(), new WebhookPublisher(modules.events()), clock, slack)
                 .endpoints(),
             models.endpoints(),
             new UpgradeRoutes(dependencies.upgrade(), AuditTrail.of(system)).endpoints(),
-            new UnsafeStateRoutes(
-                    modules, dependencies.sharedServices().people(), dependencies.unsafeStates())
+            new UnsafeStateRoutes(modules, shared.people(), dependencies.unsafeStates())
                 .endpoints(),
             personalKeys.endpoints(),
             new BrowserTokenRoutes(
                     modules, AuditTrail.of(system), RequestAuthenticator::credentialOf)
                 .endpoints(),
-            new ConnectionLoanRoutes(modules, dependencies.sharedServices().connections(), clock)
-                .endpoints(),
+            new ConnectionLoanRoutes(modules, shared.connections(), clock).endpoints(),
             new UserConnectionRoutes(
                     modules,
-                    dependencies.sharedServices().connections(),
+                    shared.connections(),
                     mcp.accountOffers(modules)::review,
                     cookie::publicUrl)
                 .endpoints(),

@@ -77,14 +77,14 @@ public record HttpDependencies(
     ClientPolicy policy = new ClientPolicy(settings.askTimeout(), ProblemMapper::toProblem);
     return new ModuleClients(
         catalog.withPolicy(policy),
-        client(
-            events(),
+        new ModuleClient<>(
+            events,
             reply ->
                 reply instanceof EventCommand.Reply.Refused(Refusal reason)
                     ? Optional.of(reason)
                     : Optional.empty(),
-            system,
-            settings),
+            settings.askTimeout(),
+            system.scheduler()),
         views.withPolicy(policy),
         access,
         links,
@@ -92,13 +92,5 @@ public record HttpDependencies(
         new QuotaQueryClient(system, settings.askTimeout()),
         new BlobInliner(
             blobs(), settings.maxInlineBytes(), CpuScheduler.of(system.classicSystem())));
-  }
-
-  private static <Q, A> ModuleClient<Q, A> client(
-      ActorRef<Q> actor,
-      Function<A, Optional<Refusal>> refusal,
-      ActorSystem<?> system,
-      HttpSettings settings) {
-    return new ModuleClient<>(actor, refusal, settings.askTimeout(), system.scheduler());
   }
 }

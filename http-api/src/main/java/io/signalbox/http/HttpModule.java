@@ -7,10 +7,12 @@ import io.signalbox.http.admission.AdmissionController;
 import io.signalbox.http.connector.ConnectorEndpoint;
 import io.signalbox.http.core.ClientConnections;
 import io.signalbox.http.core.HttpEndpoint;
+import io.signalbox.http.hooks.SlackInbox;
 import io.signalbox.http.hooks.SlackSocketClient;
 import io.signalbox.http.hooks.WebhookSettings;
 import io.signalbox.http.llm.error.ModelPaths;
 import io.signalbox.http.mcp.McpSessionActor;
+import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.protocol.outage.NodeClock;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -19,7 +21,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.BooleanSupplier;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -43,11 +44,12 @@ public final class HttpModule {
   private static final Duration SHUTDOWN_GRACE = Duration.ofSeconds(1);
 
   private final ActorSystem<?> system;
-  private final long bodyLimit;
+  private final HttpSettings settings;
+  private final List<HttpEndpoint> siteEndpoints = new ArrayList<>();
   private final RequestRouter site;
   private final ConsoleRoute console;
   private final AcceptBacklog backlog = new AcceptBacklog();
-  private final AtomicBoolean ready;
+  private final AtomicBoolean ready = new AtomicBoolean();
   private final AtomicReference<ServingMode> serving;
   private final CompletableFuture<List<HttpEndpoint>> routes = new CompletableFuture<>();
 
@@ -61,17 +63,24 @@ public final class HttpModule {
 
   private HttpModule(
       ActorSystem<?> system,
-      long bodyLimit,
-      List<HttpEndpoint> site,
-      ConsoleRoute console,
-      AtomicBoolean ready,
-      String reason) {
-    this.bodyLimit = bodyLimit;
+      HttpSettings settings,
+      Supplier<String> prometheus,
+      Supplier<List<HealthCheck>> health,
+      boolean hasApi) {
     this.system = system;
-    this.console = console;
-    this.site = new RequestRouter(site, console::find);
-    this.ready = ready;
+    this.settings = settings;
+    // The console would have no API to call on a node that does not serve it.
+    this.console = new ConsoleRoute(hasApi ? ConsoleAssets.bundled() : ConsoleAssets.empty());
+    boolean openMetrics = hasApi ? settings.openMetrics() : settings.openMetricsWithoutApi();
+    siteEndpoints.addAll(new HealthRoutes(health, ready::get).endpoints());
+    siteEndpoints.addAll(new SiteRoutes(prometheus, openMetrics, console).endpoints());
+    this.site = new RequestRouter(siteEndpoints, console::find);
+    String reason =
+        hasApi
+            ? "The gateway is starting. See /health/ready."
+            : "This node does not serve the API.";
     this.serving = new AtomicReference<>(new ServingMode.Closed(reason));
+    ready.set(!hasApi);
   }
 
   /** A bound HTTP module and its port. */
@@ -91,24 +100,11 @@ public final class HttpModule {
       Supplier<String> prometheus,
       Supplier<List<HealthCheck>> health,
       CompletionStage<HttpDependencies> dependencies) {
-    AtomicBoolean ready = new AtomicBoolean();
-    ConsoleRoute console = new ConsoleRoute(ConsoleAssets.bundled());
-    List<HttpEndpoint> site =
-        siteEndpoints(settings.openMetrics(), prometheus, health, ready::get, console);
-    HttpModule module =
-        new HttpModule(
-            system,
-            settings.bodyLimit(),
-            site,
-            console,
-            ready,
-            "The gateway is starting. See /health/ready.");
-    var _ = dependencies.thenAccept(available -> module.open(settings, site, available));
+    HttpModule module = new HttpModule(system, settings, prometheus, health, true);
+    var _ = dependencies.thenAccept(module::open);
     return module
-        .bind(settings)
-        .thenCompose(
-            listening ->
-                startConnectorListener(system, settings, dependencies).thenApply(_ -> listening));
+        .bind()
+        .thenCompose(it -> module.startConnectorListener(dependencies).thenApply(_ -> it));
   }
 
   /** Serves only health checks and metrics, for a node that does not serve the API. */
@@ -119,23 +115,16 @@ public final class HttpModule {
       Supplier<List<HealthCheck>> health) {
     // MCP sessions run on other nodes, but must be reachable from this one.
     McpSessionActor.initSharding(system, settings.mcp());
-    AtomicBoolean ready = new AtomicBoolean(true);
-    // The console would have no API to call on this node.
-    ConsoleRoute console = new ConsoleRoute(ConsoleAssets.empty());
-    List<HttpEndpoint> site =
-        siteEndpoints(settings.openMetricsWithoutApi(), prometheus, health, ready::get, console);
-    return new HttpModule(
-            system, settings.bodyLimit(), site, console, ready, "This node does not serve the API.")
-        .bind(settings);
+    return new HttpModule(system, settings, prometheus, health, false).bind();
   }
 
-  private void open(HttpSettings settings, List<HttpEndpoint> site, HttpDependencies dependencies) {
+  private void open(HttpDependencies dependencies) {
     try {
       List<HttpEndpoint> api =
           ApiEndpoints.endpoints(system, settings, dependencies, NodeClock.SOURCE);
-      List<HttpEndpoint> all = Stream.concat(site.stream(), api.stream()).toList();
-      serving.set(new ServingMode.Open(pipeline(settings, all, dependencies)));
-      connectToSlack(settings, dependencies);
+      List<HttpEndpoint> all = Stream.concat(siteEndpoints.stream(), api.stream()).toList();
+      serving.set(new ServingMode.Open(pipeline(all, dependencies)));
+      connectToSlack(dependencies);
       ready.set(true);
       routes.complete(all);
     } catch (RuntimeException | LinkageError e) {
@@ -144,18 +133,13 @@ public final class HttpModule {
   }
 
   /** Starts the Socket Mode clients of the tenants whose home is this cluster. */
-  private void connectToSlack(HttpSettings settings, HttpDependencies dependencies) {
+  private void connectToSlack(HttpDependencies dependencies) {
     for (WebhookSettings hook : settings.hooks().values()) {
       if (hook.socketMode().isPresent()
           && settings.homeClusters().findRemoteHome(hook.tenant()).isEmpty()) {
-        SlackSocketClient client =
-            SlackSocketClient.start(
-                hook,
-                ApiEndpoints.slackInbox(
-                    system,
-                    dependencies.moduleClients(system, settings),
-                    dependencies,
-                    NodeClock.SOURCE));
+        ModuleClients modules = dependencies.moduleClients(system, settings);
+        SlackInbox inbox = ApiEndpoints.slackInbox(system, modules, dependencies, NodeClock.SOURCE);
+        SlackSocketClient client = SlackSocketClient.start(hook, inbox);
         CoordinatedShutdown.get(system)
             .addTask(
                 CoordinatedShutdown.PhaseBeforeServiceUnbind(),
@@ -168,10 +152,10 @@ public final class HttpModule {
     }
   }
 
-  private CompletionStage<Listening> bind(HttpSettings settings) {
+  private CompletionStage<Listening> bind() {
     PathPrefixFilter prefixFilter = PathPrefixFilter.forPublicUrl(settings.publicUrl());
     int listeners = AcceptBacklog.countListeners(settings.connections());
-    ServerSettings server = serverSettings(settings, settings.connections() / listeners);
+    ServerSettings server = serverSettings(settings.connections() / listeners);
     IntFunction<CompletionStage<ServerBinding>> listen =
         port ->
             Http.get(system)
@@ -186,9 +170,7 @@ public final class HttpModule {
     return bound.thenApply(it -> new Listening(this, it));
   }
 
-  private static CompletionStage<?> startConnectorListener(
-      ActorSystem<?> system,
-      HttpSettings settings,
+  private CompletionStage<?> startConnectorListener(
       CompletionStage<HttpDependencies> dependencies) {
     return settings.connectors().isEmpty()
         ? CompletableFuture.completedStage(Done.getInstance())
@@ -218,20 +200,7 @@ public final class HttpModule {
     serving.set(new ServingMode.Closed("This node is leaving the cluster. Retry on another node."));
   }
 
-  private static List<HttpEndpoint> siteEndpoints(
-      boolean openMetrics,
-      Supplier<String> prometheus,
-      Supplier<List<HealthCheck>> health,
-      BooleanSupplier ready,
-      ConsoleRoute console) {
-    return Stream.concat(
-            new HealthRoutes(health, ready).endpoints().stream(),
-            new SiteRoutes(prometheus, openMetrics, console).endpoints().stream())
-        .toList();
-  }
-
-  private RequestPipeline pipeline(
-      HttpSettings settings, List<HttpEndpoint> endpoints, HttpDependencies dependencies) {
+  private RequestPipeline pipeline(List<HttpEndpoint> endpoints, HttpDependencies dependencies) {
     return new RequestPipeline(
         system,
         settings,
@@ -246,11 +215,12 @@ public final class HttpModule {
     return switch (serving.get()) {
       case ServingMode.Open(RequestPipeline pipeline) -> pipeline.handle(request);
       case ServingMode.Closed(String reason) ->
-          RequestPipeline.handleWhileUnavailable(site, request, bodyLimit, reason, system);
+          RequestPipeline.handleWhileUnavailable(
+              site, request, settings.bodyLimit(), reason, system);
     };
   }
 
-  private ServerSettings serverSettings(HttpSettings settings, int maxConnections) {
+  private ServerSettings serverSettings(int maxConnections) {
     // This exceeds every timeout of the HTTP module, so that the module's own error responses come
     // first.
     long request = settings.maxRequestDuration().toSeconds() + 15;

@@ -56,7 +56,6 @@ import io.signalbox.http.runs.ApprovalDecisionService;
 import io.signalbox.http.runs.ModelContentInliner;
 import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.http.runs.RunStarter;
-import io.signalbox.http.runs.SessionLocator;
 import io.signalbox.http.runs.SingleTaskRunner;
 import io.signalbox.protocol.agent.SharedAgentServices;
 import io.signalbox.protocol.audit.AuditArchive;
@@ -80,21 +79,19 @@ public record RestEndpoints(
     ResourceKindRegistry resourceKinds,
     ChatSessions chats,
     FeedFollower follower,
-    ApiParts extensions) {
+    ApiParts extensions,
+    RunStarter starter,
+    ModelRunAuthorizer modelRuns,
+    ApprovalDecisionService decisions,
+    LongLivedConnectionLimiter streamLimiter) {
 
   /** Returns all REST endpoints below {@code /v1}. */
-  public List<HttpEndpoint> endpoints(
-      ModuleClients modules,
-      RunStarter starter,
-      ModelRunAuthorizer modelRuns,
-      ApprovalDecisionService decisions,
-      LongLivedConnectionLimiter streamLimiter) {
+  public List<HttpEndpoint> endpoints(ModuleClients modules) {
     ModelContentInliner modelContent =
         new ModelContentInliner(sharedServices.callLog(), modules.blobInliner());
     ReferenceChecker references = referenceChecker(modules);
     Function<ModuleClients, List<HttpEndpoint>> build =
-        clients ->
-            featureEndpoints(clients, starter, modelRuns, decisions, streamLimiter, modelContent);
+        clients -> featureEndpoints(clients, modelContent);
     List<HttpEndpoint> features =
         Stream.of(
                 build.apply(modules),
@@ -133,12 +130,7 @@ public record RestEndpoints(
   }
 
   private List<HttpEndpoint> featureEndpoints(
-      ModuleClients modules,
-      RunStarter starter,
-      ModelRunAuthorizer modelRuns,
-      ApprovalDecisionService decisions,
-      LongLivedConnectionLimiter streamLimiter,
-      ModelContentInliner modelContent) {
+      ModuleClients modules, ModelContentInliner modelContent) {
     SingleTaskRunner taskRunner = new SingleTaskRunner(modules, starter, timeouts.callWait());
     AgentSessionClient sessions = new AgentSessionClient(system, timeouts.askTimeout());
 
@@ -167,13 +159,7 @@ public record RestEndpoints(
             new ApprovalRoutes(modules, decisions, sharedServices.actions(), clock).endpoints(),
             new ApprovalLinkRoutes(modules, decisions, modelContent).endpoints(),
             new ToolRoutes(modules, taskRunner).endpoints(),
-            new AgentRoutes(
-                    modules,
-                    sessions,
-                    new SessionLocator(sharedServices.journals()),
-                    taskRunner,
-                    chats)
-                .endpoints(),
+            new AgentRoutes(modules, sessions, starter.sessions(), taskRunner, chats).endpoints(),
             new AgentSessionRoutes(modules, sessions, sharedServices.journals(), follower)
                 .endpoints(),
             new WaitRoutes(chats).endpoints(),
@@ -190,8 +176,7 @@ public record RestEndpoints(
             resourceEndpoints(modules),
             new AuditRoutes(modules, audit, extensions.eraser().orElse(ValueEraser.ABSENT), clock)
                 .endpoints(),
-            new JournalDeletionRoutes(modules, new SessionLocator(sharedServices.journals()), audit)
-                .endpoints(),
+            new JournalDeletionRoutes(modules, starter.sessions(), audit).endpoints(),
             new FreezeRoutes(modules, clock).endpoints())
         .flatMap(List::stream)
         .toList();
