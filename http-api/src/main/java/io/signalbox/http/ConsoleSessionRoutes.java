@@ -50,21 +50,13 @@ record ConsoleSessionRoutes(ConsoleSignIn access, ConsoleSessionCookie cookie)
   }
 
   private CompletionStage<ApiResponse> listSignInMethods(ApiCall call) {
-    String prefix = PathPrefix.of(call.request());
+    String start = PathPrefix.of(call.request()) + "/v1/session/start?issuer=";
     ObjectNode methods = Json.object().put("key", true);
     ArrayNode issuers = methods.putArray("oidc");
-    new TreeMap<>(access.issuers())
-        .forEach(
-            (name, label) ->
-                issuers
-                    .addObject()
-                    .put("name", name)
-                    .put("label", label)
-                    .put(
-                        "start",
-                        prefix
-                            + "/v1/session/start?issuer="
-                            + URLEncoder.encode(name, StandardCharsets.UTF_8)));
+    for (var it : new TreeMap<>(access.issuers()).entrySet()) {
+      ObjectNode issuer = issuers.addObject().put("name", it.getKey()).put("label", it.getValue());
+      issuer.put("start", start + URLEncoder.encode(it.getKey(), StandardCharsets.UTF_8));
+    }
     return completedStage(ApiResponse.ok(methods));
   }
 

@@ -233,11 +233,8 @@ final class RequestPipeline {
         .thenCompose(
             body -> {
               boolean isUrgent = urgency.test(body);
-              ApiCall read =
-                  call.withRequest(
-                      request
-                          .withEntity(request.entity().getContentType(), body)
-                          .addAttribute(Urgency.KEY, isUrgent));
+              HttpRequest strict = request.withEntity(request.entity().getContentType(), body);
+              ApiCall read = call.withRequest(strict).withAttribute(Urgency.KEY, isUrgent);
               return admit(
                   read, isUrgent ? Kind.URGENT : Kind.ORDINARY, () -> execute(read, reservation));
             });

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.scaladsl.model.Uri;
 
@@ -93,16 +94,14 @@ final class RequestRouter {
       }
     }
     if (allowed.isEmpty()) {
+      Supplier<ProblemException> missing =
+          () ->
+              ProblemException.notFound("No endpoint exists at this path.")
+                  .withCode(ErrorCode.ENDPOINT_NOT_FOUND);
       return fallback
           .apply(request)
           .map(endpoint -> ApiCall.routed(request, endpoint, Map.of()))
-          .orElseThrow(
-              () ->
-                  ModelPaths.findUnsupported(request)
-                      .orElseGet(
-                          () ->
-                              ProblemException.notFound("No endpoint exists at this path.")
-                                  .withCode(ErrorCode.ENDPOINT_NOT_FOUND)));
+          .orElseThrow(() -> ModelPaths.findUnsupported(request).orElseGet(missing));
     }
     String methods = String.join(", ", allowed);
     throw ProblemException.of(

@@ -15,6 +15,7 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.apache.pekko.http.javadsl.model.ContentType;
@@ -71,16 +72,12 @@ final class SiteRoutes {
   }
 
   private CompletionStage<ApiResponse> frontPage(ApiCall call) {
-    return console
-        .indexForBrowser(call.request())
-        .<CompletionStage<ApiResponse>>map(
-            page -> completedStage(new ApiResponse.RawResponse(page)))
-        .orElseGet(
-            () ->
-                completedStage(
-                    text(
-                        ContentTypes.TEXT_HTML_UTF8,
-                        ConsoleAssets.prefixLinks(frontPage, PathPrefix.of(call.request())))));
+    Optional<HttpResponse> index = console.indexForBrowser(call.request());
+    if (index.isPresent()) {
+      return completedStage(new ApiResponse.RawResponse(index.get()));
+    }
+    String page = ConsoleAssets.prefixLinks(frontPage, PathPrefix.of(call.request()));
+    return completedStage(text(ContentTypes.TEXT_HTML_UTF8, page));
   }
 
   /**

@@ -267,13 +267,13 @@ public final class AdmissionController {
       overdue =
           queues.removeExpired(it -> now - it.enqueuedNanos() > timeout(it, isCrowded).toNanos());
     }
-    overdue.forEach(
-        it ->
-            dispatcher.execute(
-                () ->
-                    it.admitted()
-                        .completeExceptionally(
-                            reject("The gateway is busy. Retry later.", Duration.ofSeconds(1)))));
+    for (var it : overdue) {
+      dispatcher.execute(
+          () ->
+              it.admitted()
+                  .completeExceptionally(
+                      reject("The gateway is busy. Retry later.", Duration.ofSeconds(1))));
+    }
   }
 
   /** While the rate is unlimited, only model calls wait, and their rounds add to the minimum. */

@@ -244,18 +244,13 @@ final class AgentSessionEventCursor {
       case SessionEvent.WaitStarted it -> Optional.of(waiting(at, it.held()));
       case SessionEvent.WaitEnded it ->
           Optional.of(new FeedEvent.WaitEnded(at, key, it.callId(), it.waitId(), it.withdrawn()));
-      case SessionEvent.WaitSettled it when it.action().isPresent() ->
-          it.action()
-              .map(
-                  call ->
-                      new FeedEvent.Action(
-                          at,
-                          key,
-                          it.waitId(),
-                          call.tool(),
-                          CredentialMasker.mask(call.arguments()),
-                          call.own(),
-                          mask(it.outcome())));
+      case SessionEvent.WaitSettled it when it.action().isPresent() -> {
+        SessionEvent.ActionCall call = it.action().get();
+        JsonNode arguments = CredentialMasker.mask(call.arguments());
+        yield Optional.of(
+            new FeedEvent.Action(
+                at, key, it.waitId(), call.tool(), arguments, call.own(), mask(it.outcome())));
+      }
       case SessionEvent.WaitSettled it ->
           earlier
               .turn(key)
@@ -273,40 +268,29 @@ final class AgentSessionEventCursor {
       case SessionEvent.ToolSettled it -> {
         FeedTurn turn = earlier.turn(key);
         String tool = turn.toolOf(it.callId());
+        Outcome shown = mask(it.outcome());
         yield Optional.of(
             new FeedEvent.ToolResult(
-                at,
-                key,
-                it.callId(),
-                tool,
-                turn.isBuiltIn(tool),
-                turn.isClient(tool),
-                mask(it.outcome())));
+                at, key, it.callId(), tool, turn.isBuiltIn(tool), turn.isClient(tool), shown));
       }
       case SessionEvent.Replied it -> {
         boolean isHeld =
             isChat
                 && it.outcome() instanceof Outcome.Succeeded ok
                 && FeedTurn.isWithheld(ok.result());
-        yield Optional.of(
-            new FeedEvent.Reply(
-                at,
-                key,
-                isHeld ? HELD_REPLY : isOwn ? it.reportedOutcome() : mask(it.reportedOutcome())));
+        Outcome shown =
+            isHeld ? HELD_REPLY : isOwn ? it.reportedOutcome() : mask(it.reportedOutcome());
+        yield Optional.of(new FeedEvent.Reply(at, key, shown));
       }
       case SessionEvent.Undelivered it ->
           Optional.of(new FeedEvent.Undelivered(at, key, CredentialMasker.mask(it.why())));
       case SessionEvent.Abandoned _ -> Optional.of(new FeedEvent.Abandoned(at, key));
-      case SessionEvent.Continued it ->
-          it.more()
-              ? Optional.empty()
-              : Optional.of(
-                  new FeedEvent.Continued(
-                      at,
-                      it.through(),
-                      isOwn
-                          ? CopiedTranscript.toEvents(at, it.past().path("transcript"))
-                          : List.of()));
+      case SessionEvent.Continued it when it.more() -> Optional.empty();
+      case SessionEvent.Continued it -> {
+        List<FeedEvent> copied =
+            isOwn ? CopiedTranscript.toEvents(at, it.past().path("transcript")) : List.of();
+        yield Optional.of(new FeedEvent.Continued(at, it.through(), copied));
+      }
       case SessionEvent.SessionErased _ -> Optional.of(new FeedEvent.Erased(at));
       case SessionEvent.Concluded _, SessionEvent.Steered _, SessionEvent.Interrupted _ ->
           Optional.empty();
@@ -355,34 +339,24 @@ final class AgentSessionEventCursor {
   private static final class CopiedTranscript {
     static List<FeedEvent> toEvents(String cursor, JsonNode transcript) {
       Map<String, List<JsonNode>> turns = new LinkedHashMap<>();
-      transcript.forEach(
-          it ->
-              turns
-                  .computeIfAbsent(it.at("/metadata/key").asText(), _ -> new ArrayList<>())
-                  .add(it));
+      for (JsonNode it : transcript) {
+        turns.computeIfAbsent(it.at("/metadata/key").asText(), _ -> new ArrayList<>()).add(it);
+      }
       List<FeedEvent> events = new ArrayList<>();
-      turns.forEach(
-          (key, entries) -> {
-            if (entries.getFirst().path("role").asText().equals("user")) {
-              String message = CredentialMasker.mask(entries.getFirst().path("content").asText());
-              String words = AgentReplyText.join(words(entries).stream());
-              events.add(
-                  new FeedEvent.Message(
-                      cursor,
-                      key,
-                      Optional.empty(),
-                      Optional.empty(),
-                      message,
-                      List.of(),
-                      List.of()));
-              events.add(new FeedEvent.Words(cursor, key, words));
-              events.add(
-                  new FeedEvent.Reply(
-                      cursor,
-                      key,
-                      new Outcome.Succeeded(Json.object().put("message", words), Usage.NONE)));
-            }
-          });
+      for (var turn : turns.entrySet()) {
+        String key = turn.getKey();
+        List<JsonNode> entries = turn.getValue();
+        if (entries.getFirst().path("role").asText().equals("user")) {
+          String message = CredentialMasker.mask(entries.getFirst().path("content").asText());
+          String words = AgentReplyText.join(words(entries).stream());
+          events.add(
+              new FeedEvent.Message(
+                  cursor, key, Optional.empty(), Optional.empty(), message, List.of(), List.of()));
+          events.add(new FeedEvent.Words(cursor, key, words));
+          Outcome reply = new Outcome.Succeeded(Json.object().put("message", words), Usage.NONE);
+          events.add(new FeedEvent.Reply(cursor, key, reply));
+        }
+      }
       return events;
     }
 

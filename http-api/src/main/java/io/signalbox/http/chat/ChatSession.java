@@ -91,13 +91,11 @@ public final class ChatSession {
         Blocking.await(chats.sources.sessions().get(session)).waiting().stream()
             .filter(it -> it.key().startsWith(id.id() + "-"))
             .map(
-                it ->
-                    new RunView.WaitingFor(
-                        Json.tree(it.kind()).asText(),
-                        "",
-                        it.approvalId(),
-                        Optional.empty(),
-                        it.tool()))
+                it -> {
+                  String kind = Json.tree(it.kind()).asText();
+                  return new RunView.WaitingFor(
+                      kind, "", it.approvalId(), Optional.empty(), it.tool());
+                })
             .toList();
     return waits.isEmpty() ? run : run.waitingFor(waits);
   }

@@ -56,36 +56,22 @@ public record EndUserView(BrowserAccess access) {
       case FeedEvent.Waiting it -> Stream.of(waiting(it));
       case FeedEvent.WaitEnded it ->
           Stream.of(new FeedEvent.WaitEnded(at, key, it.callId(), it.waitId(), it.withdrawn()));
-      case FeedEvent.ToolResult it ->
-          it.builtIn()
-              ? Stream.empty()
-              : Stream.of(
-                  new FeedEvent.ToolResult(
-                      at,
-                      key,
-                      it.callId(),
-                      it.tool(),
-                      false,
-                      it.client(),
-                      result(it.tool(), it.client(), it.outcome())));
-      case FeedEvent.Action it ->
+      case FeedEvent.ToolResult it when it.builtIn() -> Stream.empty();
+      case FeedEvent.ToolResult it -> {
+        Outcome shown = result(it.tool(), it.client(), it.outcome());
+        yield Stream.of(
+            new FeedEvent.ToolResult(at, key, it.callId(), it.tool(), false, it.client(), shown));
+      }
+      case FeedEvent.Action it -> {
+        Outcome shown = result(it.tool(), false, it.outcome());
+        yield Stream.of(
+            new FeedEvent.Action(
+                at, key, it.actionId(), it.tool(), it.arguments(), it.own(), shown));
+      }
+      case FeedEvent.Reply it when it.outcome() instanceof Outcome.Succeeded ok ->
           Stream.of(
-              new FeedEvent.Action(
-                  at,
-                  key,
-                  it.actionId(),
-                  it.tool(),
-                  it.arguments(),
-                  it.own(),
-                  result(it.tool(), false, it.outcome())));
-      case FeedEvent.Reply it ->
-          Stream.of(
-              new FeedEvent.Reply(
-                  at,
-                  key,
-                  it.outcome() instanceof Outcome.Succeeded ok
-                      ? new Outcome.Succeeded(reply(ok.result()), Usage.NONE)
-                      : failure(it.outcome())));
+              new FeedEvent.Reply(at, key, new Outcome.Succeeded(reply(ok.result()), Usage.NONE)));
+      case FeedEvent.Reply it -> Stream.of(new FeedEvent.Reply(at, key, failure(it.outcome())));
       case FeedEvent.Undelivered _ -> Stream.of(new FeedEvent.Undelivered(at, key, FAILED));
       case FeedEvent.Abandoned _ -> Stream.of(new FeedEvent.Abandoned(at, key));
       case FeedEvent.Continued it ->

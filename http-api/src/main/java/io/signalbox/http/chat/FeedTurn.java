@@ -12,6 +12,7 @@ import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.tool.InternalTools;
 import io.signalbox.text.conversation.ReasoningMarkup;
 import io.signalbox.text.credential.CredentialMasker;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
@@ -95,30 +96,22 @@ record FeedTurn(List<SessionEvent> events) {
         next instanceof SessionEvent.WaitSettled it
             ? Stream.of(it).filter(_ -> openMessage().isEmpty())
             : ofType(SessionEvent.WaitSettled.class);
-    return actions
-        .filter(
-            it ->
-                it.outcome() instanceof Outcome.Succeeded
-                    || (it.outcome() instanceof Outcome.Failed failure
-                        && failure.errorCode() != ErrorCode.CALL_WITHDRAWN))
-        .flatMap(
-            it ->
-                it
-                    .action()
-                    .filter(SessionEvent.ActionCall::own)
-                    .flatMap(action -> findDoubtedCall(action, it.outcome()))
-                    .stream()
-                    .map(
-                        call ->
-                            new FeedEvent.ToolResult(
-                                cursor,
-                                it.key(),
-                                call.id(),
-                                call.tool(),
-                                false,
-                                false,
-                                mask.apply(it.outcome()))))
-        .toList();
+    List<FeedEvent.ToolResult> results = new ArrayList<>();
+    for (SessionEvent.WaitSettled it : actions.toList()) {
+      boolean isKnown =
+          it.outcome() instanceof Outcome.Succeeded
+              || (it.outcome() instanceof Outcome.Failed failure
+                  && failure.errorCode() != ErrorCode.CALL_WITHDRAWN);
+      Optional<ModelAnswer.Call> doubted =
+          it.action()
+              .filter(action -> isKnown && action.own())
+              .flatMap(action -> findDoubtedCall(action, it.outcome()));
+      if (doubted.orElse(null) instanceof ModelAnswer.Call(String id, String tool, _)) {
+        Outcome shown = mask.apply(it.outcome());
+        results.add(new FeedEvent.ToolResult(cursor, it.key(), id, tool, false, false, shown));
+      }
+    }
+    return results;
   }
 
   /** An action does not name the model's call, so one of several equal calls stays in doubt. */

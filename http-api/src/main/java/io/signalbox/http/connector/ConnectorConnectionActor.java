@@ -8,13 +8,13 @@ import io.signalbox.protocol.connector.ConnectorView;
 import io.signalbox.protocol.outage.NodeClock;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Perform;
+import io.signalbox.protocol.support.concurrent.Blocking;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
 import kamon.Kamon;
 import kamon.metric.Metric;
 import org.apache.pekko.Done;
@@ -257,8 +257,7 @@ final class ConnectorConnectionActor extends AbstractBehavior<ConnectorConnectio
       checkingCertificate = true;
       getContext()
           .pipeToSelf(
-              CompletableFuture.supplyAsync(
-                  transport.certificateCheck(), Thread::startVirtualThread),
+              Blocking.runOnVirtualThread(transport.certificateCheck()),
               (reason, failure) ->
                   new CertificateChecked(
                       failure == null

@@ -229,12 +229,8 @@ public final class ConnectorEndpoint {
 
   private static X509Certificate[] peerCertificates(HttpRequest request) {
     try {
-      return request
-                  .getAttribute(AttributeKeys.sslSession)
-                  .map(it -> it.getSession())
-                  .orElseThrow(() -> new SSLPeerUnverifiedException("no TLS"))
-                  .getPeerCertificates()
-              instanceof X509Certificate[] chain
+      var tls = request.getAttribute(AttributeKeys.sslSession).map(it -> it.getSession());
+      return tls.isPresent() && tls.get().getPeerCertificates() instanceof X509Certificate[] chain
           ? chain
           : new X509Certificate[0];
     } catch (SSLPeerUnverifiedException _) {
@@ -271,20 +267,16 @@ public final class ConnectorEndpoint {
     return Flow.fromSinkAndSourceCoupledMat(
             frames.inbound(frame -> deliver(link, frame)), frames.outbound(), Keep.left())
         .mapMaterializedValue(
-            done -> {
-              var _ =
-                  done.whenComplete(
-                      (_, failure) -> {
-                        frames.releaseAll();
-                        links.remove(link);
-                        link.tell(
-                            new ConnectorConnectionActor.Disconnected(
-                                failure == null
-                                    ? "the connection was closed"
-                                    : "the connection failed: " + failure.getMessage()));
-                      });
-              return NotUsed.getInstance();
-            });
+            done ->
+                done.whenComplete(
+                    (_, failure) -> {
+                      frames.releaseAll();
+                      links.remove(link);
+                      String end =
+                          failure == null ? "was closed" : "failed: " + failure.getMessage();
+                      link.tell(new ConnectorConnectionActor.Disconnected("the connection " + end));
+                    }))
+        .mapMaterializedValue(_ -> NotUsed.getInstance());
   }
 
   private CompletionStage<Done> deliver(
@@ -365,11 +357,8 @@ public final class ConnectorEndpoint {
      */
     ProblemException tooManyConnections(AuthenticatedConnector connector, int maxConnections) {
       String reason =
-          "Connector "
-              + connector.id().name()
-              + " already has "
-              + maxConnections
-              + " connections to this node, which is the limit.";
+          "Connector %s already has %s connections to this node, which is the limit."
+              .formatted(connector.id().name(), maxConnections);
       auditTrail.record(
           refusalNote(Optional.of(connector.id()), actor(connector.id()), "connections")
               .with("address", connector.address())

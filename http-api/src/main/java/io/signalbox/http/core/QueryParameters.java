@@ -18,22 +18,18 @@ public final class QueryParameters {
 
   /** Refuses a parameter that the route would ignore, because it is unknown or repeated. */
   public static void requireOnly(ApiCall call, String... known) {
-    call.request()
-        .getUri()
-        .query()
-        .toMultiMap()
-        .forEach(
-            (name, values) -> {
-              if (!List.of(known).contains(name)) {
-                throw ProblemException.invalid(
-                    "The query parameter '%s' is not known here. Use only %s."
-                        .formatted(name, String.join(", ", known)));
-              }
-              if (values.size() > 1) {
-                throw ProblemException.invalid(
-                    "The query parameter " + name + " is repeated. Send it once.");
-              }
-            });
+    for (var parameter : call.request().getUri().query().toMultiMap().entrySet()) {
+      String name = parameter.getKey();
+      if (!List.of(known).contains(name)) {
+        throw ProblemException.invalid(
+            "The query parameter '%s' is not known here. Use only %s."
+                .formatted(name, String.join(", ", known)));
+      }
+      if (parameter.getValue().size() > 1) {
+        throw ProblemException.invalid(
+            "The query parameter " + name + " is repeated. Send it once.");
+      }
+    }
   }
 
   public static int limit(ApiCall call) {
@@ -62,36 +58,28 @@ public final class QueryParameters {
   }
 
   public static Optional<Instant> time(ApiCall call, String name) {
-    return call.query(name)
-        .map(
-            text -> {
-              try {
-                return Instant.parse(text);
-              } catch (DateTimeException _) {
-                throw ProblemException.invalid(
-                    "The query parameter "
-                        + name
-                        + " must be an RFC 3339 time such as 2026-01-31T12:00:00Z.");
-              }
-            });
+    try {
+      return call.query(name).map(Instant::parse);
+    } catch (DateTimeException _) {
+      throw ProblemException.invalid(
+          "The query parameter "
+              + name
+              + " must be an RFC 3339 time such as 2026-01-31T12:00:00Z.");
+    }
   }
 
   /** Parses a duration and caps it at {@code max}. */
   public static Optional<Duration> duration(ApiCall call, String name, Duration max) {
-    return call.query(name)
-        .map(
-            text -> {
-              try {
-                Duration requested = Duration.parse(text);
-                if (!requested.isNegative()) {
-                  return requested.compareTo(max) > 0 ? max : requested;
-                }
-              } catch (DateTimeException _) {
-                // This is reported below, like a negative duration.
-              }
-              throw ProblemException.invalid(
-                  "The query parameter " + name + " must be an ISO 8601 duration such as PT30S.");
-            });
+    try {
+      Optional<Duration> requested = call.query(name).map(Duration::parse);
+      if (requested.filter(Duration::isNegative).isEmpty()) {
+        return requested.map(it -> it.compareTo(max) > 0 ? max : it);
+      }
+    } catch (DateTimeException _) {
+      // This is reported below, like a negative duration.
+    }
+    throw ProblemException.invalid(
+        "The query parameter " + name + " must be an ISO 8601 duration such as PT30S.");
   }
 
   /** Returns one of the given options, or fails with an error that lists them. */

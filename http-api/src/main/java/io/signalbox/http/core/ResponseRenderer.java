@@ -10,7 +10,6 @@ import java.util.Map;
 import org.apache.pekko.http.javadsl.model.ContentType;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpCharsets;
-import org.apache.pekko.http.javadsl.model.HttpEntities;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.MediaTypes;
@@ -68,17 +67,8 @@ public final class ResponseRenderer {
             .withStatus(document.status())
             .addHeaders(toHeaders(document.headers()))
             .addHeaders(DEFAULT_HEADERS);
-    return document
-        .body()
-        .map(
-            body ->
-                response.withEntity(
-                    HttpEntities.create(contentType(document.status()), serialize(body))))
-        .orElse(response);
-  }
-
-  private static ContentType contentType(int status) {
-    return status >= 400 ? PROBLEM_JSON : ContentTypes.APPLICATION_JSON;
+    ContentType type = document.status() >= 400 ? PROBLEM_JSON : ContentTypes.APPLICATION_JSON;
+    return document.body().map(it -> response.withEntity(type, serialize(it))).orElse(response);
   }
 
   /** Serializes to UTF-8 JSON in chunks, so that a large page is held in memory only once. */

@@ -60,11 +60,9 @@ public record CrewRoutes(ModuleClients modules) {
 
   private Catalog.Page listWorkflows(
       ApiCall call, Optional<String> name, int limit, Optional<String> cursor) {
+    WorkflowCatalog workflows = modules.catalogFor(call).workflows();
     return Blocking.await(
-        modules
-            .catalogFor(call)
-            .workflows()
-            .list(call.tenant(), Optional.of(InternalTools.CREWS), name, limit, cursor));
+        workflows.list(call.tenant(), Optional.of(InternalTools.CREWS), name, limit, cursor));
   }
 
   private Optional<CatalogResource> findLatest(ApiCall call, String name) {

@@ -1,6 +1,7 @@
 package io.signalbox.http.hooks;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.core.ProblemMapper;
 import io.signalbox.protocol.Json;
@@ -79,21 +80,15 @@ public record SlackInbox(
       CompletableFuture<Optional<JsonNode>> receipt) {
     try {
       Optional<ApprovalView> decided = buttons.handle(tenant, payload).map(Blocking::await);
-      receipt.complete(
-          Optional.of(
-              decided
-                  .<JsonNode>map(it -> Json.object().put("status", it.status()))
-                  .orElseGet(() -> Blocking.await(publish.get()))));
+      Optional<JsonNode> status = decided.map(it -> Json.object().put("status", it.status()));
+      receipt.complete(Optional.of(status.orElseGet(() -> Blocking.await(publish.get()))));
       return decided.map(SlackInbox::describe);
     } catch (RuntimeException e) {
       ProblemException problem = ProblemMapper.toProblem(e);
       if (problem.status() < 500) {
-        receipt.complete(
-            Optional.of(
-                Json.object()
-                    .put("status", "refused")
-                    .put("code", problem.errorCodeId())
-                    .put("detail", problem.detail())));
+        ObjectNode refusal = Json.object().put("status", "refused");
+        refusal.put("code", problem.errorCodeId()).put("detail", problem.detail());
+        receipt.complete(Optional.of(refusal));
         return Optional.of("Signalbox did not accept this. " + problem.detail());
       }
       receipt.complete(Optional.empty());

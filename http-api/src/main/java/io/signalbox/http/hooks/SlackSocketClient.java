@@ -82,12 +82,8 @@ public final class SlackSocketClient implements AutoCloseable {
 
   /** Starts to connect in the background, for a hook that has an app-level token. */
   public static SlackSocketClient start(WebhookSettings hook, SlackInbox inbox) {
-    return start(
-        hook,
-        inbox::receive,
-        new Timing(
-            Duration.ofSeconds(10),
-            new ExponentialBackoff(Duration.ofSeconds(1), Duration.ofMinutes(1))));
+    var backoff = new ExponentialBackoff(Duration.ofSeconds(1), Duration.ofMinutes(1));
+    return start(hook, inbox::receive, new Timing(Duration.ofSeconds(10), backoff));
   }
 
   /** Starts a client with other intervals. */

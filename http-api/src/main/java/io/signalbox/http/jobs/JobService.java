@@ -16,6 +16,7 @@ import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.access.AccessLevel;
+import io.signalbox.protocol.access.Caller;
 import io.signalbox.protocol.access.Permissions;
 import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.agent.SharedAgentServices;
@@ -35,8 +36,10 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.StreamSupport;
+import org.apache.pekko.actor.typed.ActorRef;
 
 /**
  * Opens and ends jobs, and submits requests to them. Methods block, so call them on a virtual
@@ -204,20 +207,8 @@ public record JobService(
   /** Ends the caller's job, unless it has ended already. */
   public ApiResponse end(ApiCall call) {
     if (!requireOwned(call).status().ended()) {
-      Blocking.await(
-          modules
-              .runs()
-              .ask(
-                  runId(call),
-                  replyTo ->
-                      new RunCommand.Drive(
-                          new JobRequest.End(),
-                          call.caller().id(),
-                          processId(call),
-                          "",
-                          Optional.empty(),
-                          ReplayAddress.isUsedBy(call),
-                          replyTo)));
+      var end = drive(call, new JobRequest.End(), "", Optional.empty());
+      Blocking.await(modules.runs().ask(runId(call), end));
     }
     return ApiResponse.noContent();
   }
@@ -238,21 +229,8 @@ public record JobService(
             modules.blobInliner().blobs().externalize(call.tenant(), request.sentBy(sender(call))));
     do {
       try {
-        Optional<RunReply.IsCall> accepted =
-            modules
-                .runs()
-                .askCall(
-                    runId(call),
-                    timeout,
-                    replyTo ->
-                        new RunCommand.Drive(
-                            stored,
-                            call.caller().id(),
-                            processId(call),
-                            ticket,
-                            Optional.of(call.caller().caller()),
-                            ReplayAddress.isUsedBy(call),
-                            replyTo));
+        var command = drive(call, stored, ticket, Optional.of(call.caller().caller()));
+        Optional<RunReply.IsCall> accepted = modules.runs().askCall(runId(call), timeout, command);
         if (accepted.isPresent()) {
           return accepted.get();
         }
@@ -268,6 +246,13 @@ public record JobService(
     } while (System.nanoTime() < deadline);
     throw ProblemException.notReady(
         "The job is temporarily unreachable. Retry in a moment.", Duration.ofSeconds(1));
+  }
+
+  private Function<ActorRef<RunReply>, RunCommand> drive(
+      ApiCall call, JobRequest request, String ticket, Optional<Caller> caller) {
+    String by = call.caller().id();
+    boolean isReplay = ReplayAddress.isUsedBy(call);
+    return to -> new RunCommand.Drive(request, by, processId(call), ticket, caller, isReplay, to);
   }
 
   private JobRequest.Sender sender(ApiCall call) {
@@ -299,21 +284,19 @@ public record JobService(
    * seconds or in ISO 8601 format.
    */
   public static Optional<Duration> durationParameter(ApiCall call, String name, Duration max) {
-    return parameter(call, name)
-        .map(
-            text -> {
-              ProblemException invalid =
-                  ProblemException.invalid(
-                      "%s must be from 1 to %d seconds, given as a number or as a duration such as PT1M."
-                          .formatted(name, max.toSeconds()));
-              try {
-                return Optional.of(Duration.parse(text.startsWith("P") ? text : "PT" + text + "S"))
-                    .filter(it -> it.toSeconds() >= 1 && it.compareTo(max) <= 0)
-                    .orElseThrow(() -> invalid);
-              } catch (DateTimeException _) {
-                throw invalid;
-              }
-            });
+    try {
+      Optional<Duration> given =
+          parameter(call, name)
+              .map(it -> Duration.parse(it.startsWith("P") ? it : "PT" + it + "S"));
+      if (given.stream().allMatch(it -> it.toSeconds() >= 1 && it.compareTo(max) <= 0)) {
+        return given;
+      }
+    } catch (DateTimeException _) {
+      // This is reported below, like a duration that is out of range.
+    }
+    throw ProblemException.invalid(
+        "%s must be from 1 to %d seconds, given as a number or as a duration such as PT1M."
+            .formatted(name, max.toSeconds()));
   }
 
   /**
@@ -372,15 +355,12 @@ public record JobService(
   /** Returns the stored replay whose first run has this id. */
   public ReplayStore.Replay requireReplay(String tenant, String id) {
     RunId run = new RunId(tenant, id);
-    return services
-        .replays()
-        .find(run)
-        .orElseThrow(
-            () ->
-                services.replays().exists(run)
-                    ? ProblemException.conflict("The recording of this replay was erased.")
-                        .withCode(ErrorCode.CONTENT_ERASED)
-                    : ProblemException.notFound(
-                        "Run " + id + " is not the first run of a replay."));
+    Optional<ReplayStore.Replay> replay = services.replays().find(run);
+    if (replay.isEmpty() && services.replays().exists(run)) {
+      throw ProblemException.conflict("The recording of this replay was erased.")
+          .withCode(ErrorCode.CONTENT_ERASED);
+    }
+    return replay.orElseThrow(
+        () -> ProblemException.notFound("Run " + id + " is not the first run of a replay."));
   }
 }

@@ -114,14 +114,11 @@ public record ModelRequestFingerprint(
         }
         continue;
       }
-      Map<String, String> results =
-          messages.subList(i + 1, messages.size()).stream()
-              .takeWhile(ModelRequestFingerprint::isToolResult)
-              .collect(
-                  Collectors.toMap(
-                      it -> it.path("tool_call_id").asText(),
-                      it -> ChatFormat.text(it.path("content")),
-                      (first, _) -> first));
+      Map<String, String> results = new HashMap<>();
+      for (int j = i + 1; j < messages.size() && isToolResult(messages.get(j)); j++) {
+        JsonNode it = messages.get(j);
+        results.putIfAbsent(it.path("tool_call_id").asText(), ChatFormat.text(it.path("content")));
+      }
       int before = lines.size();
       recentCalls.addAll(addToolRound(toolCalls, results, lines, awaited));
       lastRound = toolCalls;

@@ -34,17 +34,13 @@ record ModelEndpointRequest(ClientRequest request, AdmittedRequest.Form form) {
     if (route.isEmpty() && !name.matches("[!-~]+")) {
       throw ModelRequestParser.invalidModel();
     }
-    return route
-        .map(
-            it ->
-                request
-                    .withModel(it)
-                    .withBody(
-                        request.body().span("model").isEmpty()
-                            ? request.body()
-                            : request.body().with("model", TextNode.valueOf(it))))
-        .map(it -> new ModelEndpointRequest(it, form))
-        .orElse(this);
+    if (route.isEmpty()) {
+      return this;
+    }
+    RawJson body = request.body();
+    RawJson renamed =
+        body.span("model").isEmpty() ? body : body.with("model", TextNode.valueOf(route.get()));
+    return new ModelEndpointRequest(request.withModel(route.get()).withBody(renamed), form);
   }
 
   /**

@@ -20,6 +20,7 @@ import io.signalbox.protocol.llm.ModelApi;
 import io.signalbox.protocol.model.ModelRoute;
 import io.signalbox.protocol.model.RouteNames;
 import io.signalbox.protocol.quota.ModelCallRules;
+import io.signalbox.protocol.quota.ModelFacts;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -138,19 +139,14 @@ record ModelListing(ModuleClients modules, ModelAuthorizer authorizer) {
                         .filter(it -> authorizer.qualify(call, rules, api, it).equals(model))
                         .filter(allowed)
                         .limit(1));
-    return Stream.concat(
-        Stream.concat(
-                catalog.listAll(ModelRoute.KIND).stream()
-                    .map(CatalogResource::name)
-                    .flatMap(
-                        it ->
-                            RouteNames.isPattern(it)
-                                ? expand(call, rules, it, priced)
-                                : Stream.of(it)),
-                catalog.listAll("agent").stream()
-                    .map(it -> AdmittedRequest.AGENT_PREFIX + it.name()))
-            .filter(allowed),
-        models);
+    Stream<String> routes =
+        catalog.listAll(ModelRoute.KIND).stream()
+            .map(CatalogResource::name)
+            .flatMap(
+                it -> RouteNames.isPattern(it) ? expand(call, rules, it, priced) : Stream.of(it));
+    Stream<String> agents =
+        catalog.listAll("agent").stream().map(it -> AdmittedRequest.AGENT_PREFIX + it.name());
+    return Stream.concat(Stream.concat(routes, agents).filter(allowed), models);
   }
 
   /**
@@ -223,20 +219,15 @@ record ModelListing(ModuleClients modules, ModelAuthorizer authorizer) {
         .findOtherPayer(call, rules, name, qualified)
         .or(call.caller().owner()::team)
         .ifPresent(it -> entry.put("team", it));
-    authorizer
-        .directory()
-        .describe(call.tenant(), targets.isEmpty() ? qualified : targets.getFirst())
-        .ifPresent(
-            facts -> {
-              entry.set("pricing", Json.tree(facts.pricing()));
-              facts
-                  .maxInputTokens()
-                  .ifPresent(
-                      it -> entry.put(isGemini ? "inputTokenLimit" : "max_input_tokens", it));
-              facts
-                  .maxOutputTokens()
-                  .ifPresent(it -> entry.put(isGemini ? "outputTokenLimit" : "max_tokens", it));
-            });
+    Optional<ModelFacts> facts =
+        authorizer
+            .directory()
+            .describe(call.tenant(), targets.isEmpty() ? qualified : targets.getFirst());
+    String inputField = isGemini ? "inputTokenLimit" : "max_input_tokens";
+    String outputField = isGemini ? "outputTokenLimit" : "max_tokens";
+    facts.ifPresent(it -> entry.set("pricing", Json.tree(it.pricing())));
+    facts.flatMap(ModelFacts::maxInputTokens).ifPresent(it -> entry.put(inputField, it));
+    facts.flatMap(ModelFacts::maxOutputTokens).ifPresent(it -> entry.put(outputField, it));
     return entry;
   }
 

@@ -40,6 +40,7 @@ import io.signalbox.protocol.quota.ModelDirectory;
 import io.signalbox.protocol.thread.ThreadStore;
 import java.nio.charset.StandardCharsets;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -107,29 +108,26 @@ public final class ModelRequestService {
   /** Returns the APIs of OpenAI, Anthropic and Gemini, at the root and below each job. */
   public List<HttpEndpoint> endpoints() {
     ModelListing listing = new ModelListing(exchanges.jobs().modules(), authorizer);
-    Stream<HttpEndpoint> served =
-        Stream.of("", JobService.PATH)
-            .flatMap(
-                root ->
-                    Stream.concat(
-                        passedThrough(root),
-                        Stream.of(
-                            post(root + "/v1/chat/completions", ModelApi.CHAT),
-                            post(root + "/v1/responses", ModelApi.RESPONSES),
-                            get(root + "/v1/responses", _ -> refuseWebSocket()),
-                            post(root + "/v1/embeddings", ModelApi.EMBEDDINGS),
-                            post(root + "/v1/messages", ModelApi.ANTHROPIC),
-                            post(
-                                root + "/v1/messages/count_tokens",
-                                parsedBy(ModelRequestParser::countTokens)),
-                            gemini(root + "/v1beta/models/{model}"),
-                            gemini(root + "/v1/models/{model}"),
-                            get(root + "/v1/models", listing::list),
-                            get(root + "/v1/models/{model}", listing::find),
-                            get(root + "/v1beta/models", listing::list),
-                            get(root + "/v1beta/models/{model}", listing::find))));
-    return Stream.concat(served, Stream.of(get("/v1/model/info", listing::listForLiteLlm)))
-        .toList();
+    List<HttpEndpoint> all = new ArrayList<>();
+    for (String root : List.of("", JobService.PATH)) {
+      passedThrough(root).forEach(all::add);
+      all.addAll(
+          List.of(
+              post(root + "/v1/chat/completions", ModelApi.CHAT),
+              post(root + "/v1/responses", ModelApi.RESPONSES),
+              get(root + "/v1/responses", _ -> refuseWebSocket()),
+              post(root + "/v1/embeddings", ModelApi.EMBEDDINGS),
+              post(root + "/v1/messages", ModelApi.ANTHROPIC),
+              post(root + "/v1/messages/count_tokens", parsedBy(ModelRequestParser::countTokens)),
+              gemini(root + "/v1beta/models/{model}"),
+              gemini(root + "/v1/models/{model}"),
+              get(root + "/v1/models", listing::list),
+              get(root + "/v1/models/{model}", listing::find),
+              get(root + "/v1beta/models", listing::list),
+              get(root + "/v1beta/models/{model}", listing::find)));
+    }
+    all.add(get("/v1/model/info", listing::listForLiteLlm));
+    return List.copyOf(all);
   }
 
   private Stream<HttpEndpoint> passedThrough(String root) {
@@ -266,17 +264,14 @@ public final class ModelRequestService {
   private CompletionStage<ApiResponse> embed(ApiCall call, GeminiEmbeddings format) {
     Supplier<byte[]> json =
         () -> RawJson.serialize(format.toRequest(call.json()).put("model", format.model()));
-    return serve(call, () -> ModelRequestParser.parse(ModelApi.EMBEDDINGS, call, json.get()))
-        .thenApply(ResponseRenderer::render)
-        .thenCompose(
-            response ->
-                readReply(response)
-                    .thenApply(
-                        it ->
-                            new ApiResponse.RawResponse(
-                                response.withEntity(
-                                    ContentTypes.APPLICATION_JSON,
-                                    RawJson.serialize(format.toResponse(it))))));
+    CompletionStage<HttpResponse> response =
+        serve(call, () -> ModelRequestParser.parse(ModelApi.EMBEDDINGS, call, json.get()))
+            .thenApply(ResponseRenderer::render);
+    return response
+        .thenCompose(it -> readReply(it))
+        .thenApply(it -> RawJson.serialize(format.toResponse(it)))
+        .thenCombine(response, (body, it) -> it.withEntity(ContentTypes.APPLICATION_JSON, body))
+        .thenApply(ApiResponse.RawResponse::new);
   }
 
   private CompletionStage<JsonNode> readReply(HttpResponse response) {

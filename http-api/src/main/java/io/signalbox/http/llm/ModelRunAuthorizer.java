@@ -26,17 +26,7 @@ import java.util.concurrent.CompletionStage;
  * API. The run checks its starter's rights too, but it cannot read a stored request, and a fork can
  * continue behind that check.
  */
-public final class ModelRunAuthorizer {
-
-  private final ModelAuthorizer authorizer;
-  private final ThreadStore threads;
-  private final BlobStore blobs;
-
-  public ModelRunAuthorizer(ModelDirectory directory, ThreadStore threads, BlobStore blobs) {
-    this.authorizer = new ModelAuthorizer(directory);
-    this.threads = threads;
-    this.blobs = blobs;
-  }
+public record ModelRunAuthorizer(ModelDirectory directory, ThreadStore threads, BlobStore blobs) {
 
   /**
    * Fails with 403 if the workflow is {@code ask-model} and one of the inputs needs a model or a
@@ -62,6 +52,7 @@ public final class ModelRunAuthorizer {
     JsonNode request = input.path("request");
     Optional<ModelCallReference> reference = ModelCallReference.find(request);
     ModelApi api = reference.map(ModelCallReference::api).orElse(ModelApi.CHAT);
+    ModelAuthorizer authorizer = new ModelAuthorizer(directory);
     ModelCallRules rules = authorizer.rules(call);
     String qualified = authorizer.qualify(call, rules, api, model);
     if (!ModelPermissions.allows(call.caller().rights(), model, qualified)) {

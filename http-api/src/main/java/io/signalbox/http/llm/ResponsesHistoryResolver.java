@@ -70,14 +70,12 @@ record ResponsesHistoryResolver(
             Suppliers.memoize(() -> new String(request.body().bytes(), StandardCharsets.UTF_8)),
             rules.governsLocalCalls());
     Map<String, Optional<JsonNode>> changes = new HashMap<>();
-    Function<String, Optional<JsonNode>> findChanged =
+    Function<String, Optional<JsonNode>> loadChanged =
         id ->
-            changes.computeIfAbsent(
-                id,
-                _ ->
-                    find.apply(id)
-                        .flatMap(
-                            it -> delivered.findChanged(it, ids.contains(id) && hasCalls(id))));
+            find.apply(id)
+                .flatMap(it -> delivered.findChanged(it, ids.contains(id) && hasCalls(id)));
+    Function<String, Optional<JsonNode>> findChanged =
+        id -> changes.computeIfAbsent(id, loadChanged);
     // A route may choose any provider, so it gets the content if the gateway has kept it.
     Optional<ModelRoute> route =
         rules.findRoute(qualifiedModel).filter(_ -> qualifiedModel.startsWith(ModelRoute.PREFIX));
@@ -241,14 +239,11 @@ record ResponsesHistoryResolver(
                       ProblemException.notReady(
                           "The earlier response is not available yet. Retry in a moment.",
                           TIMEOUT));
-      return state
-          .outcome()
-          .flatMap(
-              it ->
-                  it instanceof Outcome.Succeeded ok
-                      ? LocalCallDecisions.find(ok.result())
-                      : Optional.empty())
-          .orElseThrow(ModelProblems::previousResponseNotFound);
+      if (state.outcome().orElse(null) instanceof Outcome.Succeeded ok) {
+        return LocalCallDecisions.find(ok.result())
+            .orElseThrow(ModelProblems::previousResponseNotFound);
+      }
+      throw ModelProblems.previousResponseNotFound();
     }
   }
 }

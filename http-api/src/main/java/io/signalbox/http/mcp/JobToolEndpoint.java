@@ -104,39 +104,33 @@ record JobToolEndpoint(
                 ? McpStatelessProtocol.adaptResponse(McpJsonRpc.result(id, result), method)
                 : McpJsonRpc.result(id, result);
     try {
-      return switch (method) {
-        case "initialize" ->
-            ApiResponse.rawJson(
-                    200,
-                    toRpcResult.apply(
-                        serverDescription(call)
-                            .put(
-                                "protocolVersion",
-                                McpJsonRpc.negotiateVersion(
-                                    message.at("/params/protocolVersion").asText()))))
-                .withHeaders(Map.of(SESSION_HEADER, McpServerSessions.newSessionId(call)));
-        case "server/discover" ->
-            McpResponse.negotiated(
-                call,
-                toRpcResult.apply(
-                    serverDescription(call)
-                        .set(
-                            "supportedVersions",
-                            Json.tree(McpStatelessProtocol.supportedVersions()))));
-        case "ping" -> McpResponse.negotiated(call, toRpcResult.apply(Json.object()));
-        case "tools/list" -> McpResponse.negotiated(call, toRpcResult.apply(listTools(call)));
-        // Some clients request these lists regardless of the server's capabilities.
-        case "prompts/list", "resources/list" ->
-            McpResponse.negotiated(
-                call,
-                toRpcResult.apply(
-                    Json.object().set(method.replace("/list", ""), Json.MAPPER.createArrayNode())));
-        case "tools/call" -> callTool(call, id, message.path("params"), toRpcResult);
-        default -> throw McpRequestException.methodNotFound(method);
-      };
+      if (method.equals("initialize")) {
+        String version =
+            McpJsonRpc.negotiateVersion(message.at("/params/protocolVersion").asText());
+        JsonNode description = serverDescription(call).put("protocolVersion", version);
+        return ApiResponse.rawJson(200, toRpcResult.apply(description))
+            .withHeaders(Map.of(SESSION_HEADER, McpServerSessions.newSessionId(call)));
+      }
+      return method.equals("tools/call")
+          ? callTool(call, id, message.path("params"), toRpcResult)
+          : McpResponse.negotiated(call, toRpcResult.apply(immediateResult(call, method)));
     } catch (McpRequestException | ProblemException | RefusalException e) {
       return ApiResponse.rawJson(200, McpRequestException.of(e).toRpcError(id));
     }
+  }
+
+  private JsonNode immediateResult(ApiCall call, String method) {
+    return switch (method) {
+      case "server/discover" ->
+          serverDescription(call)
+              .set("supportedVersions", Json.tree(McpStatelessProtocol.supportedVersions()));
+      case "ping" -> Json.object();
+      case "tools/list" -> listTools(call);
+      // Some clients request these lists regardless of the server's capabilities.
+      case "prompts/list", "resources/list" ->
+          Json.object().set(method.replace("/list", ""), Json.MAPPER.createArrayNode());
+      default -> throw McpRequestException.methodNotFound(method);
+    };
   }
 
   private ObjectNode serverDescription(ApiCall call) {
@@ -212,26 +206,21 @@ record JobToolEndpoint(
       UnaryOperator<JsonNode> toRpcResult) {
     AtomicInteger polls = new AtomicInteger();
     return StreamingResponses.sse(
-        () ->
-            pending.isFinished()
-                ? Optional.empty()
-                : Optional.of(
-                    (polls.getAndIncrement() == 0
-                            ? Optional.<JsonNode>empty()
-                            : pending.await(PROGRESS_INTERVAL, hasLeft))
-                        .map(toRpcResult)
-                        .map(StreamingResponses::sseData)
-                        .orElseGet(
-                            () ->
-                                token.isMissingNode()
-                                    ? ": still here\n\n"
-                                    : StreamingResponses.sseData(
-                                        McpJsonRpc.notification(
-                                            "notifications/progress",
-                                            Json.object()
-                                                .put("progress", polls.get())
-                                                .put("message", pending.statusMessage())
-                                                .set("progressToken", token))))));
+        () -> {
+          if (pending.isFinished()) {
+            return Optional.empty();
+          }
+          Optional<JsonNode> result =
+              polls.getAndIncrement() == 0
+                  ? Optional.empty()
+                  : pending.await(PROGRESS_INTERVAL, hasLeft).map(toRpcResult);
+          if (result.isEmpty() && !token.isMissingNode()) {
+            ObjectNode progress = Json.object().put("progress", polls.get());
+            progress.put("message", pending.statusMessage()).set("progressToken", token);
+            result = Optional.of(McpJsonRpc.notification("notifications/progress", progress));
+          }
+          return Optional.of(result.map(StreamingResponses::sseData).orElse(": still here\n\n"));
+        });
   }
 
   /** The Python SDK sends a hold of one second, and its key field, if an approval interrupts it. */

@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Lists and calls the tools of a job. A replay also has the tools of its recording, so it works on
@@ -131,32 +132,22 @@ public record JobToolService(McpCatalog catalog, JobService jobs) {
       boolean isDirect =
           request.namespace().equals(MessageOrigin.SYSTEM_NAMESPACE)
               && request.name().equals("call-tool");
-      return new Target(
-          name,
-          isDirect
-              ? Optional.empty()
-              : Optional.of(
-                  Blocking.await(
-                          new SessionLocator(jobs.services().journals())
-                              .withOwnSession(call, request))
-                      .toChildWorkflowJson()),
-          McpTasks.isRaw(request.labels()));
+      SessionLocator sessions = new SessionLocator(jobs.services().journals());
+      Optional<JsonNode> workflow =
+          Optional.of(request)
+              .filter(_ -> !isDirect)
+              .map(it -> Blocking.await(sessions.withOwnSession(call, it)).toChildWorkflowJson());
+      return new Target(name, workflow, McpTasks.isRaw(request.labels()));
     } catch (McpRequestException unknown) {
       // A replay journals even a call of an unknown tool, so that its comparison shows the attempt.
       Recording recording =
           jobs.findRecording(call).filter(_ -> isName(name)).orElseThrow(() -> unknown);
       Optional<Recording.Tool> tool =
           recording.tools().stream().filter(it -> isCalled(it.name(), name)).findFirst();
+      Stream<String> called =
+          recording.toolSteps().map(RecordedStep.ToolStep::tool).filter(it -> isCalled(it, name));
       return new Target(
-          tool.map(Recording.Tool::name)
-              .or(
-                  () ->
-                      recording
-                          .toolSteps()
-                          .map(RecordedStep.ToolStep::tool)
-                          .filter(it -> isCalled(it, name))
-                          .findFirst())
-              .orElse(name),
+          tool.map(Recording.Tool::name).or(called::findFirst).orElse(name),
           Optional.empty(),
           tool.filter(Recording.Tool::raw).isPresent());
     }

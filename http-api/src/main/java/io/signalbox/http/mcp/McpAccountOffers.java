@@ -35,16 +35,14 @@ public record McpAccountOffers(McpDirectRequest.Sender servers, ModuleClients mo
   CompletionStage<McpCatalogView> personalize(
       McpCatalogView view, Predicate<McpServerStatus> isSelected) {
     Map<String, McpServerStatus> own = new ConcurrentHashMap<>();
-    return CompletableFuture.allOf(
-            view.visibleServers().stream()
-                .filter(isSelected.and(McpServerStatus::hasAccounts))
-                .map(
-                    it ->
-                        personalize(it, view.caller().owner())
-                            .thenAccept(status -> own.put(it.server().name(), status))
-                            .toCompletableFuture())
-                .toArray(CompletableFuture<?>[]::new))
-        .thenApply(_ -> view.withServers(own));
+    CompletionStage<?> all = CompletableFuture.completedStage(own);
+    for (McpServerStatus it : view.visibleServers()) {
+      if (isSelected.test(it) && it.hasAccounts()) {
+        var asked = personalize(it, view.caller().owner());
+        all = all.thenAcceptBoth(asked, (_, status) -> own.put(it.server().name(), status));
+      }
+    }
+    return all.thenApply(_ -> view.withServers(own));
   }
 
   /** Keeps the items that the account has in an accepted form, and reports its other items. */
@@ -70,16 +68,13 @@ public record McpAccountOffers(McpDirectRequest.Sender servers, ModuleClients mo
   /** Returns the answers to a method that lists resources, by the name of the server. */
   CompletionStage<Map<String, JsonNode>> listResources(McpCatalogView view, String method) {
     Map<String, JsonNode> lists = new ConcurrentHashMap<>();
-    return CompletableFuture.allOf(
-            view.offers().serversWithResources().stream()
-                .map(
-                    it ->
-                        ask(it, view.caller().owner(), method, RESOURCES_TIMEOUT)
-                            .thenAccept(
-                                own -> own.ifPresent(items -> lists.put(it.server().name(), items)))
-                            .toCompletableFuture())
-                .toArray(CompletableFuture<?>[]::new))
-        .thenApply(_ -> lists);
+    CompletionStage<?> all = CompletableFuture.completedStage(lists);
+    for (McpServerStatus it : view.offers().serversWithResources()) {
+      String name = it.server().name();
+      var asked = ask(it, view.caller().owner(), method, RESOURCES_TIMEOUT);
+      all = all.thenAcceptBoth(asked, (_, own) -> own.ifPresent(items -> lists.put(name, items)));
+    }
+    return all.thenApply(_ -> lists);
   }
 
   private CompletionStage<Optional<JsonNode>> ask(
@@ -87,17 +82,17 @@ public record McpAccountOffers(McpDirectRequest.Sender servers, ModuleClients mo
     if (!status.hasAccounts()) {
       return CompletableFuture.completedStage(Optional.empty());
     }
+    var request =
+        new McpDirectRequest(
+            status.tenant(),
+            status.server(),
+            owner,
+            Optional.empty(),
+            method,
+            Json.object(),
+            timeout);
     return servers
-        .send(
-            new McpDirectRequest(
-                status.tenant(),
-                status.server(),
-                owner,
-                Optional.empty(),
-                method,
-                Json.object(),
-                timeout),
-            timeout)
+        .send(request, timeout)
         .handle(
             (answer, _) ->
                 answer instanceof McpDirectRequest.Answer.Result(JsonNode own)

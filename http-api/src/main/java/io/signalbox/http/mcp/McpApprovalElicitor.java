@@ -60,14 +60,11 @@ record McpApprovalElicitor(ModuleClients modules, ApprovalDecisionService decisi
   /** Builds the parameters of {@code elicitation/create}. */
   static ObjectNode elicitationParams(ApprovalView approval) {
     ObjectNode form = Json.object();
+    JsonNode arguments = approval.arguments().orElseGet(Json::object);
     String summary =
-        approval
-            .tool()
-            .map(
-                tool ->
-                    "The tool %s will be called with %s."
-                        .formatted(tool, approval.arguments().orElseGet(Json::object)))
-            .orElse(approval.title());
+        approval.tool().isEmpty()
+            ? approval.title()
+            : "The tool %s will be called with %s.".formatted(approval.tool().get(), arguments);
     String account =
         ActingAccount.of(approval).map(it -> " It will use " + it.describe() + ".").orElse("");
     form.put("message", summary + account + " Approve it? (" + approval.id() + ")");

@@ -71,13 +71,12 @@ record McpCallHandler(
         Optional.of(params.at("/_meta/progressToken")).filter(it -> !it.isMissingNode());
     long deadline = System.nanoTime() + settings.maxRequestDuration().toNanos();
     Optional<JsonNode> identity = Optional.of(McpStatelessProtocol.identifyingParams(params));
+    McpServerSessions.CommandBuilder begin =
+        to ->
+            new McpSessionCommand.Begin(
+                call.caller(), id, progress, identity, findMeta(params), stream.sink(), to);
     return sessions
-        .ask(
-            call,
-            session,
-            to ->
-                new McpSessionCommand.Begin(
-                    call.caller(), id, progress, identity, findMeta(params), stream.sink(), to))
+        .ask(call, session, begin)
         .thenCompose(
             reply ->
                 switch (reply) {
@@ -391,20 +390,14 @@ record McpCallHandler(
     String run = state.replaceFirst("~\\d+$", "");
     McpServerSessions.ResponseStream stream = resumedStream(call, run);
     int dot = run.indexOf('.');
+    JsonNode identity = McpStatelessProtocol.identifyingParams(params);
+    JsonNode inputs = params.path("inputResponses");
+    McpServerSessions.CommandBuilder resume =
+        to ->
+            new McpSessionCommand.Resume(
+                call.caller(), run, state, id, identity, inputs, stream.sink(), to);
     return sessions
-        .ask(
-            call,
-            dot < 0 ? "" : run.substring(0, dot),
-            replyTo ->
-                new McpSessionCommand.Resume(
-                    call.caller(),
-                    run,
-                    state,
-                    id,
-                    McpStatelessProtocol.identifyingParams(params),
-                    params.path("inputResponses"),
-                    stream.sink(),
-                    replyTo))
+        .ask(call, dot < 0 ? "" : run.substring(0, dot), resume)
         .thenCompose(
             reply -> {
               if (reply instanceof Reply.Begun) {

@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.pekko.http.javadsl.model.AttributeKey;
@@ -46,29 +47,21 @@ record McpCatalog(ModuleClients modules, McpAccountOffers accounts, Set<String> 
       return false;
     }
     McpCatalogView view = Blocking.join(view(call));
+    var workflows = modules.catalog().workflows();
     return view.includes(tool)
         && view.definitions().stream()
-            .filter(
-                it ->
-                    tool.startsWith(WORKFLOW_PREFIX)
-                        && McpCatalogView.canonicalName(it).equals(tool))
-            .allMatch(
-                it ->
-                    Blocking.join(
-                        modules.catalog().workflows().mayWrite(call.tenant(), it.digest())));
+            .filter(_ -> tool.startsWith(WORKFLOW_PREFIX))
+            .filter(it -> McpCatalogView.canonicalName(it).equals(tool))
+            .allMatch(it -> Blocking.join(workflows.mayWrite(call.tenant(), it.digest())));
   }
 
   CompletionStage<McpCatalogView> view(ApiCall call) {
-    return call.request()
-        .getAttribute(VIEW)
-        .map(CompletableFuture::completedStage)
-        .orElseGet(
-            () ->
-                modules
-                    .catalogFor(call)
-                    .mcpServers()
-                    .listing(call.tenant())
-                    .thenApply(it -> McpCatalogView.of(call, it)));
+    Optional<McpCatalogView> known = call.request().getAttribute(VIEW);
+    if (known.isPresent()) {
+      return CompletableFuture.completedStage(known.get());
+    }
+    McpServerCatalog servers = modules.catalogFor(call).mcpServers();
+    return servers.listing(call.tenant()).thenApply(it -> McpCatalogView.of(call, it));
   }
 
   /** Returns the request with its view, so that all its steps share one look at the catalog. */
@@ -109,14 +102,11 @@ record McpCatalog(ModuleClients modules, McpAccountOffers accounts, Set<String> 
    * Returns the view in which the items under these keys have the forms of the caller's accounts.
    */
   CompletionStage<McpCatalogView> personalView(ApiCall call, String keyPrefix) {
-    return view(call)
-        .thenCompose(
-            view ->
-                accounts.personalize(
-                    view,
-                    it ->
-                        it.accepted().orElseGet(Json::object).properties().stream()
-                            .anyMatch(item -> item.getKey().startsWith(keyPrefix))));
+    Predicate<McpServerStatus> hasItem =
+        it ->
+            it.accepted().orElseGet(Json::object).properties().stream()
+                .anyMatch(item -> item.getKey().startsWith(keyPrefix));
+    return view(call).thenCompose(view -> accounts.personalize(view, hasItem));
   }
 
   /** Returns the accepted instructions of the federated servers. */

@@ -120,11 +120,8 @@ record McpConsentElicitor(
             .put("mode", "url")
             .put(
                 "message",
-                "Connect your account of "
-                    + wait.server()
-                    + ". The waiting call is then sent, unless you cancel run "
-                    + run.id()
-                    + ".")
+                "Connect your account of %s. The waiting call is then sent, unless you cancel run %s."
+                    .formatted(wait.server(), run.id()))
             .put("url", wait.link(call.tenant(), publicUrl.apply(call.request())));
     if (request.isStateless()) {
       return McpJsonRpc.result(

@@ -94,18 +94,14 @@ public record McpFederatedOffers(List<McpServerStatus> serverStatuses, Predicate
     ArrayNode items = Json.object().putArray("prompts");
     for (McpServerStatus it : serversAllowing("get-prompt")) {
       Set<String> changed = changedItems(it);
-      it.accepted()
-          .orElseGet(Json::object)
-          .properties()
-          .forEach(
-              item -> {
-                if (item.getKey().startsWith("prompts/")
-                    && !changed.contains(item.getKey())
-                    && item.getValue() instanceof ObjectNode prompt) {
-                  String name = it.server().prefix() + prompt.path("name").asText();
-                  items.add(withMetadata(it, "prompts", prompt).put("name", name));
-                }
-              });
+      for (var item : it.accepted().orElseGet(Json::object).properties()) {
+        if (item.getKey().startsWith("prompts/")
+            && !changed.contains(item.getKey())
+            && item.getValue() instanceof ObjectNode prompt) {
+          String name = it.server().prefix() + prompt.path("name").asText();
+          items.add(withMetadata(it, "prompts", prompt).put("name", name));
+        }
+      }
     }
     return items;
   }

@@ -61,17 +61,11 @@ public record McpOriginPolicy(String host, McpHttpSettings settings) {
 
   /** Returns the URL of {@code /mcp} as the client sees it. */
   public String resourceUrl(HttpRequest request) {
-    return settings
-        .resource()
-        .orElseGet(
-            () ->
-                header(request, "X-Forwarded-Proto")
-                        .filter("https"::equals)
-                        .orElse(request.getUri().getScheme().equals("https") ? "https" : "http")
-                    + "://"
-                    + header(request, "Host").orElse(host)
-                    + PathPrefix.of(request)
-                    + "/mcp");
+    boolean isSecure =
+        header(request, "X-Forwarded-Proto").equals(Optional.of("https"))
+            || request.getUri().getScheme().equals("https");
+    String origin = (isSecure ? "https://" : "http://") + header(request, "Host").orElse(host);
+    return settings.resource().orElseGet(() -> origin + PathPrefix.of(request) + "/mcp");
   }
 
   private static Optional<String> header(HttpRequest request, String name) {

@@ -18,6 +18,8 @@ import io.signalbox.http.core.ResponseRenderer;
 import io.signalbox.http.core.StreamingResponses;
 import io.signalbox.http.core.Urgency;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.access.Principal;
+import io.signalbox.protocol.catalog.CatalogResource;
 import io.signalbox.protocol.mcp.McpSessionCommand;
 import io.signalbox.protocol.mcp.McpSessionCommand.Reply;
 import io.signalbox.protocol.support.concurrent.Blocking;
@@ -153,8 +155,7 @@ record McpRoutes(
   private CompletionStage<ApiResponse> dispatch(ApiCall call, JsonNode message) {
     JsonNode id = message.path("id");
     if (!message.path("jsonrpc").asText().equals("2.0")) {
-      return McpResponse.error(
-          400, id, McpJsonRpc.INVALID_REQUEST, "The body must be a single JSON-RPC 2.0 message.");
+      return invalid(id, "The body must be a single JSON-RPC 2.0 message.");
     }
     if (McpStatelessProtocol.isStatelessMessage(
         message, call.header(VERSION_HEADER), call.header(SESSION_HEADER).isPresent())) {
@@ -171,25 +172,21 @@ record McpRoutes(
     }
     Optional<String> session = call.header(SESSION_HEADER);
     if (session.isEmpty()) {
-      return McpResponse.error(
-          400,
-          id,
-          McpJsonRpc.INVALID_REQUEST,
-          "Send the " + SESSION_HEADER + " header, or initialize first.");
+      return invalid(id, "Send the " + SESSION_HEADER + " header, or initialize first.");
     }
     Optional<String> version = call.header(VERSION_HEADER);
     if (version.isPresent() && !McpJsonRpc.VERSIONS.contains(version.get())) {
-      return McpResponse.error(
-          400,
-          id,
-          McpJsonRpc.INVALID_REQUEST,
-          "unsupported " + VERSION_HEADER + " " + version.get());
+      return invalid(id, "unsupported " + VERSION_HEADER + " " + version.get());
     }
     return message.has("method")
         ? id.isMissingNode() || id.isNull()
             ? handleNotification(call, session.get(), message)
             : handleRequest(call, session.get(), id, message)
         : handleResponse(call, session.get(), message);
+  }
+
+  private static CompletionStage<ApiResponse> invalid(JsonNode id, String detail) {
+    return McpResponse.error(400, id, McpJsonRpc.INVALID_REQUEST, detail);
   }
 
   private CompletionStage<ApiResponse> handleStateless(ApiCall call, JsonNode message) {
@@ -271,18 +268,14 @@ record McpRoutes(
   private CompletionStage<ApiResponse> validateAndStart(
       ApiCall call, JsonNode id, JsonNode params) {
     String name = params.path("name").asText();
+    JsonNode arguments = params.path("arguments");
+    Function<CatalogResource, Optional<ObjectNode>> validate =
+        tool ->
+            McpStatelessProtocol.validateMirroredHeaders(
+                id, tool.body().path("parameters"), arguments, call::header);
     return catalog
         .view(call)
-        .thenApply(view -> view.tool(name).filter(_ -> view.includes(name)))
-        .thenApply(
-            tool ->
-                tool.flatMap(
-                    it ->
-                        McpStatelessProtocol.validateMirroredHeaders(
-                            id,
-                            it.body().path("parameters"),
-                            params.path("arguments"),
-                            call::header)))
+        .thenApply(view -> view.tool(name).filter(_ -> view.includes(name)).flatMap(validate))
         .thenCompose(
             error ->
                 error.isPresent()
@@ -296,12 +289,7 @@ record McpRoutes(
     JsonNode capabilities = McpStatelessProtocol.capabilities(params);
     JsonNode client = McpStatelessProtocol.clientInfo(params);
     CompletionStage<Reply> opened =
-        sessions.ask(
-            call,
-            session,
-            to ->
-                new McpSessionCommand.Open(
-                    call.caller(), McpStatelessProtocol.VERSION, capabilities, client, to));
+        open(call, session, McpStatelessProtocol.VERSION, capabilities, client);
     JsonNode level = params.path("_meta").path("io.modelcontextprotocol/logLevel");
     if (level.isTextual()) {
       McpServerSessions.CommandBuilder setLevel =
@@ -330,17 +318,19 @@ record McpRoutes(
         params.path("capabilities").isObject() ? params.path("capabilities") : Json.object();
     JsonNode client =
         params.path("clientInfo").isObject() ? params.path("clientInfo") : Json.object();
-    return sessions
-        .ask(
-            call,
-            session,
-            replyTo ->
-                new McpSessionCommand.Open(call.caller(), version, capabilities, client, replyTo))
+    return open(call, session, version, capabilities, client)
         .thenApplyAsync(_ -> methods.initializeResult(call, version), Thread::startVirtualThread)
         .thenApply(
             description ->
                 ApiResponse.rawJson(200, McpJsonRpc.result(id, description))
                     .withHeaders(Map.of(SESSION_HEADER, session)));
+  }
+
+  private CompletionStage<Reply> open(
+      ApiCall call, String session, String version, JsonNode capabilities, JsonNode client) {
+    Principal by = call.caller();
+    return sessions.ask(
+        call, session, to -> new McpSessionCommand.Open(by, version, capabilities, client, to));
   }
 
   /** Handles a notification from the client. */
@@ -481,32 +471,19 @@ record McpRoutes(
   private static CompletionStage<ApiResponse> answerBatch(
       JsonNode batch, Function<JsonNode, CompletionStage<ApiResponse>> messageHandler) {
     List<Source<ByteString, NotUsed>> responses = new ArrayList<>();
-    CompletionStage<Boolean> done = completedStage(false);
+    CompletionStage<?> done = completedStage(batch);
     for (JsonNode message : batch) {
-      done =
-          done.thenCompose(
-              hasResponses ->
-                  messageHandler
-                      .apply(message)
-                      .thenApply(
-                          answer -> {
-                            HttpResponse response = ResponseRenderer.render(answer);
-                            boolean isRequest = message.has("id") && message.has("method");
-                            if (isRequest) {
-                              responses.add(toEventStream(response));
-                            }
-                            return hasResponses || isRequest;
-                          }));
+      var answered =
+          done.thenCompose(_ -> messageHandler.apply(message)).thenApply(ResponseRenderer::render);
+      boolean isRequest = message.has("id") && message.has("method");
+      done = isRequest ? answered.thenAccept(it -> responses.add(toEventStream(it))) : answered;
     }
     return done.thenApply(
-        hasResponses -> {
-          if (!hasResponses) {
-            return McpResponse.accepted();
-          }
-          Source<ByteString, NotUsed> merged =
-              responses.stream().reduce((a, b) -> a.merge(b, false)).orElseThrow();
-          return StreamingResponses.sse(merged);
-        });
+        _ ->
+            responses.stream()
+                .reduce((a, b) -> a.merge(b, false))
+                .<ApiResponse>map(StreamingResponses::sse)
+                .orElseGet(McpResponse::accepted));
   }
 
   private static Source<ByteString, NotUsed> toEventStream(HttpResponse response) {

@@ -28,11 +28,8 @@ record McpServerResponses(ModuleClients modules, McpCatalog catalog) {
     if (run.waitingFor().stream().anyMatch(it -> it.kind().equals("outcome"))
         && response.at("/result/content/0") instanceof ObjectNode first) {
       findLast(request.call(), run, it -> it.type().equals("tool.unknown"))
-          .map(it -> it.path("why").asText())
-          .ifPresent(
-              it ->
-                  first.put(
-                      "text", first.path("text").asText() + "\nIt may have taken effect: " + it));
+          .map(it -> "\nIt may have taken effect: " + it.path("why").asText())
+          .ifPresent(it -> first.put("text", first.path("text").asText() + it));
     }
     JsonNode original = loadErrorResponse(request.call(), run);
     return original.has("error") && mayOpenUrl(request)

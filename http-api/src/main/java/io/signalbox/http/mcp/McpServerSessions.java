@@ -6,7 +6,6 @@ import static java.util.concurrent.CompletableFuture.completedStage;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ApiResponse;
-import io.signalbox.http.core.ResponseRenderer;
 import io.signalbox.http.core.StreamingResponses;
 import io.signalbox.protocol.Sha256;
 import io.signalbox.protocol.mcp.McpRunIds;
@@ -14,7 +13,6 @@ import io.signalbox.protocol.mcp.McpSessionCommand;
 import io.signalbox.protocol.mcp.McpSessionCommand.Frame;
 import io.signalbox.protocol.mcp.McpSessionCommand.Reply;
 import io.signalbox.protocol.support.concurrent.Blocking;
-import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.HexFormat;
@@ -193,10 +191,7 @@ record McpServerSessions(
               Optional<JsonNode> singleResponse =
                   parts.first().stream()
                       .flatMap(
-                          it ->
-                              it instanceof Frame.Event e
-                                  ? e.data().stream()
-                                  : Stream.<JsonNode>empty())
+                          it -> it instanceof Frame.Event e ? e.data().stream() : Stream.empty())
                       .filter(it -> !it.has("method"))
                       .findFirst();
               if (singleResponse.isPresent()) {
@@ -245,16 +240,9 @@ record McpServerSessions(
 
   private static ByteString encodeEvent(Frame.Event event, long retry) {
     String head = "id: " + event.id() + "\n";
-    return ByteString.fromString(
-        event
-            .data()
-            .map(
-                it ->
-                    "event: message\n"
-                        + head
-                        + "data: "
-                        + new String(ResponseRenderer.toJsonBytes(it), StandardCharsets.UTF_8)
-                        + "\n\n")
-            .orElseGet(() -> head + "retry: " + retry + "\ndata: \n\n"));
+    return event
+        .data()
+        .map(it -> ByteString.fromString("event: message\n" + head).concat(McpResponse.event(it)))
+        .orElseGet(() -> ByteString.fromString(head + "retry: " + retry + "\ndata: \n\n"));
   }
 }

@@ -352,12 +352,7 @@ public final class McpSessionActor {
                       LOG_LEVELS.indexOf(p.path("level").asText()) >= LOG_LEVELS.indexOf(logLevel));
       case "notifications/progress" ->
           call.flatMap(ActiveCall::progress)
-              .map(
-                  token -> {
-                    ObjectNode params = it.params().deepCopy();
-                    params.set("progressToken", token);
-                    return params;
-                  });
+              .map(token -> it.params().<ObjectNode>deepCopy().set("progressToken", token));
       default -> Optional.of(it.params());
     };
   }

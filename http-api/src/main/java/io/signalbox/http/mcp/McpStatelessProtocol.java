@@ -81,15 +81,9 @@ public final class McpStatelessProtocol {
   }
 
   public static ObjectNode missingTasksError(JsonNode id) {
-    ObjectNode errorObject =
-        McpJsonRpc.error(
-            id, MISSING_CAPABILITY, "The client has not declared the extension " + TASKS + ".");
-    declareTasks(
-        errorObject
-            .withObjectProperty("error")
-            .withObjectProperty("data")
-            .putObject("requiredCapabilities"));
-    return errorObject;
+    ObjectNode required = Json.object();
+    declareTasks(required);
+    return undeclared(id, "extension " + TASKS, required);
   }
 
   public static JsonNode clientInfo(JsonNode params) {
@@ -231,17 +225,14 @@ public final class McpStatelessProtocol {
   }
 
   public static ObjectNode missingCapabilityError(JsonNode id, String capability) {
-    ObjectNode errorObject =
-        McpJsonRpc.error(
-            id,
-            MISSING_CAPABILITY,
-            "The client has not declared the capability " + capability + ".");
-    errorObject
-        .withObjectProperty("error")
-        .withObjectProperty("data")
-        .putObject("requiredCapabilities")
-        .putObject(capability);
-    return errorObject;
+    return undeclared(id, "capability " + capability, Json.object().set(capability, Json.object()));
+  }
+
+  private static ObjectNode undeclared(JsonNode id, String name, JsonNode required) {
+    ObjectNode error =
+        McpJsonRpc.error(id, MISSING_CAPABILITY, "The client has not declared the " + name + ".");
+    error.withObject("/error/data").set("requiredCapabilities", required);
+    return error;
   }
 
   /**

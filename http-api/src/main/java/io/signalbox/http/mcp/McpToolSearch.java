@@ -120,11 +120,8 @@ final class McpToolSearch {
     // A model reads this result, so it leaves out the metadata, which has no pin.
     matches.stream()
         .limit(Math.clamp(params.at("/arguments/limit").asInt(DEFAULT_LIMIT), 1, MAX_LIMIT))
-        .forEach(
-            it ->
-                found.add(
-                    it.<ObjectNode>deepCopy()
-                        .retain("name", "description", "inputSchema", "annotations")));
+        .map(it -> it.<ObjectNode>deepCopy())
+        .forEach(it -> found.add(it.retain("name", "description", "inputSchema", "annotations")));
     return McpResults.toToolResult(result);
   }
 

@@ -21,6 +21,8 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import org.apache.pekko.actor.typed.ActorRef;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -128,18 +130,13 @@ final class PendingJobToolCall {
       notice = Optional.empty();
     }
     callState = Optional.of(current);
-    current
-        .delivery()
-        .ifPresent(
-            it -> {
-              confirmSince = it.confirmSince();
-              // A notice in the text is not replaced by one in the metadata.
-              notice =
-                  notice
-                      .filter(old -> old != JobDelivery.Notice.METADATA)
-                      .or(it::notice)
-                      .or(() -> notice);
-            });
+    if (current.delivery().isPresent()) {
+      JobDelivery it = current.delivery().get();
+      confirmSince = it.confirmSince();
+      // A notice in the text is not replaced by one in the metadata.
+      notice =
+          notice.filter(old -> old != JobDelivery.Notice.METADATA).or(it::notice).or(() -> notice);
+    }
   }
 
   /** Tells the job that the result is handed over. The job may answer with another call instead. */
@@ -167,17 +164,7 @@ final class PendingJobToolCall {
     try {
       RunReply.IsCall current =
           callState
-              .map(
-                  previous ->
-                      jobs.modules()
-                          .runs()
-                          .askCall(
-                              JobService.runId(call),
-                              remaining,
-                              replyTo ->
-                                  new RunCommand.Follow(
-                                      previous.call(), 0, previous.waitsFor().isPresent(), replyTo))
-                          .orElse(previous))
+              .map(it -> follow(it, remaining))
               .orElseGet(() -> jobs.submit(call, request, ticket, remaining));
       accept(current);
       current.waitsFor().ifPresent(it -> statusMessage = describe(it));
@@ -188,6 +175,15 @@ final class PendingJobToolCall {
       statusMessage = "It is waiting: " + e.getMessage();
       Blocking.pause(Duration.ofMillis(200));
     }
+  }
+
+  private RunReply.IsCall follow(RunReply.IsCall previous, Duration remaining) {
+    Function<ActorRef<RunReply>, RunCommand> follow =
+        to -> new RunCommand.Follow(previous.call(), 0, previous.waitsFor().isPresent(), to);
+    return jobs.modules()
+        .runs()
+        .askCall(JobService.runId(call), remaining, follow)
+        .orElse(previous);
   }
 
   /** A marker's status cannot hold a link, so it names the page. The metadata has the link. */
@@ -202,12 +198,11 @@ final class PendingJobToolCall {
   }
 
   private JsonNode pendingResult() {
+    var waitsFor = callState.flatMap(RunReply.IsCall::waitsFor);
+    boolean needsApproval = waitsFor.filter(it -> it.kind().equals("approval")).isPresent();
     String text =
         callState
-            .filter(
-                state ->
-                    !interrupts
-                        || state.waitsFor().filter(it -> it.kind().equals("approval")).isEmpty())
+            .filter(_ -> !interrupts || !needsApproval)
             .flatMap(
                 state ->
                     state
@@ -218,9 +213,7 @@ final class PendingJobToolCall {
     ObjectNode result = McpResults.failure(text).put("isError", false);
     result
         .putObject("_meta")
-        .set(
-            "io.signalbox/pending",
-            callState.flatMap(RunReply.IsCall::waitsFor).map(Json::tree).orElseGet(Json::object));
+        .set("io.signalbox/pending", waitsFor.map(Json::tree).orElseGet(Json::object));
     // The model endpoint may supply the result, so this can be the client's only answer.
     return notice.isPresent()
         ? JobToolResults.withNotice(result, JobDelivery.Notice.METADATA)

@@ -75,15 +75,12 @@ public final class JobIds {
       RunEntityClient runs, ApiCall call, String name, String principal) {
     RunId shared = shared(call.tenant(), name);
     RunId own = ofPrincipal(call, name, principal);
-    return own.equals(shared)
-        ? CompletableFuture.completedStage(shared)
-        : findRun(runs, shared)
-            .thenApply(
-                run ->
-                    run.filter(it -> it.input().path("owner").asText().equals(principal))
-                            .isPresent()
-                        ? shared
-                        : own);
+    if (own.equals(shared)) {
+      return CompletableFuture.completedStage(shared);
+    }
+    return findRun(runs, shared)
+        .thenApply(run -> run.filter(it -> it.input().path("owner").asText().equals(principal)))
+        .thenApply(run -> run.isPresent() ? shared : own);
   }
 
   /** Returns the caller's own job for {@code NAME.job}, which is the ID that a user can know. */

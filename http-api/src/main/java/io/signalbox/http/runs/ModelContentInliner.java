@@ -30,6 +30,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -183,17 +184,12 @@ public record ModelContentInliner(CallLog log, BlobInliner blobs) {
     }
 
     private Optional<JsonNode> response(RunId run, JsonNode summary, boolean forReview) {
+      Function<StoredResponse, Optional<JsonNode>> read =
+          it ->
+              (forReview ? log.loadResponseForReview(run, it) : log.loadResponseOf(run, it))
+                  .map(past -> toChat(it, past));
       return StoredResponse.find(summary)
-          .flatMap(
-              it ->
-                  load(
-                      run,
-                      List.of(it, forReview),
-                      () ->
-                          (forReview
-                                  ? log.loadResponseForReview(run, it)
-                                  : log.loadResponseOf(run, it))
-                              .map(past -> toChat(it, past))))
+          .flatMap(it -> load(run, List.of(it, forReview), () -> read.apply(it)))
           .map(
               body -> {
                 ObjectNode completion = Json.object().setAll((ObjectNode) body);

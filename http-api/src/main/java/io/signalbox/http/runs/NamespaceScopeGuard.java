@@ -2,13 +2,13 @@ package io.signalbox.http.runs;
 
 import static java.util.concurrent.CompletableFuture.completedStage;
 
+import com.google.common.collect.Maps;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.HttpEndpoint;
 import io.signalbox.http.core.OwnerRule;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.RunId;
-import io.signalbox.protocol.WorkflowRef;
 import io.signalbox.protocol.access.Permissions;
 import io.signalbox.protocol.job.JobRequest;
 import io.signalbox.protocol.tool.InternalTools;
@@ -104,10 +104,8 @@ public record NamespaceScopeGuard(ModuleClients modules) {
       ApiCall call, String namespace, Optional<String> workflowName) {
     if (!call.caller().rights().allowsIn(namespace, "run:start")) {
       throw ProblemException.notFound(
-              "There is no workflow "
-                  + namespace
-                  + workflowName.map(it -> "/" + it).orElse("")
-                  + ".")
+              "There is no workflow %s%s."
+                  .formatted(namespace, workflowName.map(it -> "/" + it).orElse("")))
           .withCode(ErrorCode.WORKFLOW_NOT_FOUND);
     }
   }
@@ -133,13 +131,7 @@ public record NamespaceScopeGuard(ModuleClients modules) {
         .views()
         .findNamespaces(call.tenant(), runs)
         .thenApply(
-            reply ->
-                items.stream()
-                    .filter(
-                        it -> {
-                          WorkflowRef workflow = reply.workflows().get(run.apply(it));
-                          return workflow != null && canSee(call, workflow.namespace());
-                        })
-                    .toList());
+            reply -> Maps.filterValues(reply.workflows(), it -> canSee(call, it.namespace())))
+        .thenApply(seen -> items.stream().filter(it -> seen.containsKey(run.apply(it))).toList());
   }
 }

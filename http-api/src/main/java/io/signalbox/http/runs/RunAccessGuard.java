@@ -40,18 +40,14 @@ public record RunAccessGuard(ModuleClients modules) {
   private CompletionStage<ApiCall> checkRun(ApiCall call, String id) {
     Map<String, String> path = new HashMap<>(call.path());
     path.put("id", id);
+    AccessLevel needed = neededFor(call.endpoint().owners());
     return find(call, id)
         .thenApply(
             run -> {
               if (!NamespaceScopeGuard.canSee(call, run.namespace())) {
                 throw missing(call.path("id"));
               }
-              call.require(
-                  run.owner(),
-                  neededFor(call.endpoint().owners()),
-                  "run",
-                  id,
-                  () -> missing(call.path("id")));
+              call.require(run.owner(), needed, "run", id, () -> missing(call.path("id")));
               return call.withPath(path);
             });
   }
@@ -75,15 +71,13 @@ public record RunAccessGuard(ModuleClients modules) {
         .runs()
         .get(new RunId(call.tenant(), id))
         .thenCompose(
-            run ->
-                run.owner().isPresent()
-                    ? CompletableFuture.completedStage(
-                        new Origin(run.workflow().namespace(), run.owner().get()))
-                    : findListed(call, id)
-                        .thenApply(
-                            it ->
-                                it.orElse(
-                                    new Origin(run.workflow().namespace(), Owner.ADMINISTRATORS))))
+            run -> {
+              Owner owner = run.owner().orElse(Owner.ADMINISTRATORS);
+              Origin stated = new Origin(run.workflow().namespace(), owner);
+              return run.owner().isPresent()
+                  ? CompletableFuture.completedStage(stated)
+                  : findListed(call, id).thenApply(it -> it.orElse(stated));
+            })
         .exceptionallyCompose(
             failure ->
                 findListed(call, id)
@@ -101,13 +95,11 @@ public record RunAccessGuard(ModuleClients modules) {
         .views()
         .findNamespaces(call.tenant(), List.of(id))
         .thenApply(
-            found ->
-                Optional.ofNullable(found.workflows().get(id))
-                    .map(
-                        it ->
-                            new Origin(
-                                it.namespace(),
-                                found.owners().getOrDefault(id, Owner.ADMINISTRATORS))));
+            found -> {
+              Owner owner = found.owners().getOrDefault(id, Owner.ADMINISTRATORS);
+              return Optional.ofNullable(found.workflows().get(id))
+                  .map(it -> new Origin(it.namespace(), owner));
+            });
   }
 
   /** Returns whether a run that the caller's principal started is also visible for its end user. */

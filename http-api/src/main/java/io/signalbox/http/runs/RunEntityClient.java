@@ -162,15 +162,13 @@ public record RunEntityClient(ActorSystem<?> system, BlobStore blobs, Duration t
   /** Starts a run and returns it once it has settled, or its current state when the time is up. */
   public CompletionStage<RunView> awaitSettled(RunId run, StartRun start, Duration maxWait) {
     long deadline = System.nanoTime() + maxWait.toNanos();
+    Duration limit = maxWait.compareTo(timeout) < 0 ? maxWait : timeout;
     return blobs
         .externalize(run.tenant(), start)
         .thenCompose(
-            stored ->
+            it ->
                 clientFor(run)
-                    .ask(
-                        RunReply.Is.class,
-                        maxWait.compareTo(timeout) < 0 ? maxWait : timeout,
-                        replyTo -> new RunCommand.Start(stored, true, replyTo)))
+                    .ask(RunReply.Is.class, limit, to -> new RunCommand.Start(it, true, to)))
         .thenApply(RunReply.Is::run)
         .exceptionallyCompose(
             failure -> {

@@ -186,12 +186,9 @@ public record RunStarter(
   /** A repeated start returns the existing run, which must not be another owner's. */
   private static RunView requireOwn(ApiCall call, RunView run) {
     if (!call.visibility().ignoresOwners()
-        && run.owner()
-            .filter(
-                it ->
-                    !it.principal().equals(call.caller().id())
-                        || !RunAccessGuard.isOfEndUser(call, run))
-            .isPresent()) {
+        && run.owner().isPresent()
+        && (!run.owner().get().principal().equals(call.caller().id())
+            || !RunAccessGuard.isOfEndUser(call, run))) {
       throw ProblemException.conflict("The ID " + run.id() + " is in use. Choose another one.");
     }
     return run;
@@ -209,14 +206,8 @@ public record RunStarter(
   public CompletionStage<RunView> startReplay(
       ApiCall call, RunId run, StartRequest startRequest, ReplayMode mode) {
     return findWorkflow(call, startRequest)
-        .thenCompose(
-            found ->
-                modules
-                    .runs()
-                    .ask(
-                        run,
-                        command(call, startRequest, found).inReplay(mode),
-                        RunCommand.Start::new));
+        .thenApply(found -> command(call, startRequest, found).inReplay(mode))
+        .thenCompose(start -> modules.runs().ask(run, start, RunCommand.Start::new));
   }
 
   private CompletionStage<Catalog.Found> findWorkflow(ApiCall call, StartRequest startRequest) {

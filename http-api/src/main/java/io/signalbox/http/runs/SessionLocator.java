@@ -65,11 +65,8 @@ public record SessionLocator(SessionJournalReader journals) {
     SessionId session = locate(call, agent, name, call.caller().owner(), _ -> false).id();
     if (session.text().length() > MAX_ID_LENGTH) {
       throw ProblemException.invalid(
-          "The name of the session "
-              + name
-              + " is too long for this agent and caller. Shorten it by "
-              + (session.text().length() - MAX_ID_LENGTH)
-              + " characters.");
+          "The name of the session %s is too long for this agent and caller. Shorten it by %s characters."
+              .formatted(name, session.text().length() - MAX_ID_LENGTH));
     }
     return session;
   }

@@ -33,16 +33,11 @@ public record WorkflowWarnings(Map<String, List<ValidationError>> byDigest) {
     return load(modules, call, List.of(workflow))
         .thenCombine(
             modules.catalog().workflows().lint(call.tenant(), workflow.body()),
-            (known, more) ->
-                more.isEmpty()
-                    ? known
-                    : new WorkflowWarnings(
-                        Map.of(
-                            workflow.digest(),
-                            Stream.concat(
-                                    known.byDigest.values().stream().flatMap(List::stream),
-                                    more.stream())
-                                .toList())));
+            (known, more) -> {
+              var stored = known.byDigest.values().stream().flatMap(List::stream);
+              var all = Stream.concat(stored, more.stream()).toList();
+              return more.isEmpty() ? known : new WorkflowWarnings(Map.of(workflow.digest(), all));
+            });
   }
 
   /** Adds the warnings to a response that names a workflow's digest, if the workflow has some. */

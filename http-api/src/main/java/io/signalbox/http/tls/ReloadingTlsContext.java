@@ -362,11 +362,8 @@ public final class ReloadingTlsContext {
         return KeyFactory.getInstance(algorithm).generatePrivate(new PKCS8EncodedKeySpec(bytes));
       } catch (GeneralSecurityException | PEMLoadingException | IllegalArgumentException e) {
         throw new IOException(
-            file
-                + " holds no key that matches the certificate's algorithm "
-                + algorithm
-                + ": "
-                + e.getMessage(),
+            "%s holds no key that matches the certificate's algorithm %s: %s"
+                .formatted(file, algorithm, e.getMessage()),
             e);
       }
     }

@@ -70,20 +70,17 @@ public final class ModelErrors {
     }
     LimitAdvice advice = LimitAdvice.of(it);
     String userAgent = request.getHeader("User-Agent").map(HttpHeader::value).orElse("");
-    return apiOf(request)
-        .or(() -> ModelPaths.findUnsupported(request).map(_ -> ModelApi.CHAT))
-        .map(api -> convert(api, it, advice.needsStatus400(userAgent) ? 400 : it.status()))
-        .<ApiResponse>map(
-            error ->
-                new ApiResponse.RawResponse(
-                    HttpResponse.create()
-                        .withStatus(status(error.status()))
-                        .addHeaders(
-                            ResponseRenderer.toHeaders(advice.addTo(it.headers(), userAgent)))
-                        .withEntity(
-                            ContentTypes.APPLICATION_JSON,
-                            ResponseRenderer.toJsonBytes(error.body()))))
-        .orElse(response);
+    Optional<ModelApi> api =
+        apiOf(request).or(() -> ModelPaths.findUnsupported(request).map(_ -> ModelApi.CHAT));
+    if (api.isEmpty()) {
+      return response;
+    }
+    ClientError error =
+        convert(api.get(), it, advice.needsStatus400(userAgent) ? 400 : it.status());
+    byte[] body = ResponseRenderer.toJsonBytes(error.body());
+    HttpResponse json = HttpResponse.create().withEntity(ContentTypes.APPLICATION_JSON, body);
+    return new ApiResponse.RawResponse(json.withStatus(status(error.status())))
+        .withHeaders(advice.addTo(it.headers(), userAgent));
   }
 
   private static StatusCode status(int code) {

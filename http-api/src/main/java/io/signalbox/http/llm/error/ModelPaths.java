@@ -61,14 +61,11 @@ public final class ModelPaths {
 
   /** An API that the gateway does not serve, and the reason with the remedy. */
   private record UnsupportedApi(Pattern path, String detail) {
+    private static final String BASE =
+        JOB + "(?:/openai|/anthropic|/gemini)?(?:/upload)?(?:/v1|/v1beta)?";
+
     UnsupportedApi(String paths, String detail) {
-      this(
-          Pattern.compile(
-              JOB
-                  + "(?:/openai|/anthropic|/gemini)?(?:/upload)?(?:/v1|/v1beta)?/(?:"
-                  + paths
-                  + ")(?:/.*)?"),
-          detail);
+      this(Pattern.compile(BASE + "/(?:" + paths + ")(?:/.*)?"), detail);
     }
   }
 

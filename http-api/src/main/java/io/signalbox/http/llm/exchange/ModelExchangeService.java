@@ -56,9 +56,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.Cancellable;
+import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 
 /**
@@ -437,14 +439,10 @@ public record ModelExchangeService(
         requireClient();
         keepAlive(holdsStream(state));
         announceApproval(known.call());
-        state =
-            runs.askCall(
-                    run,
-                    POLL_TIMEOUT,
-                    replyTo ->
-                        new RunCommand.Follow(
-                            known.call(), Integer.MAX_VALUE, known.waitsFor().isPresent(), replyTo))
-                .orElse(known);
+        boolean waits = known.waitsFor().isPresent();
+        Function<ActorRef<RunReply>, RunCommand> follow =
+            to -> new RunCommand.Follow(known.call(), Integer.MAX_VALUE, waits, to);
+        state = runs.askCall(run, POLL_TIMEOUT, follow).orElse(known);
       }
       return new Concluded(state.outcome().get(), first.call());
     }

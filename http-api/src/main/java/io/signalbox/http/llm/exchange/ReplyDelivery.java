@@ -178,13 +178,11 @@ record ReplyDelivery(
     }
     return new Reply(
         Map.of(),
-        changes ->
-            ByteString.fromArrayUnsafe(
-                ClientResponses.replay(
-                    request,
-                    identity,
-                    changes.api(),
-                    changes.changesReply() ? changes.rewriteBody((ObjectNode) body) : body)));
+        changes -> {
+          JsonNode sent = changes.changesReply() ? changes.rewriteBody((ObjectNode) body) : body;
+          byte[] bytes = ClientResponses.replay(request, identity, changes.api(), sent);
+          return ByteString.fromArrayUnsafe(bytes);
+        });
   }
 
   /** The calls may have been decided before a freeze began. Only a job decides them again. */

@@ -202,19 +202,16 @@ public record AccessSettingsRoutes(ModuleClients modules, AuditArchive audit, In
   }
 
   private static String describe(AuditActivity activity) {
-    return activity
-        .runStarter()
-        .map(it -> "control the runs of " + it)
-        .orElseGet(
-            () ->
-                switch (activity.action()) {
-                  case "model.call" -> "call the model " + activity.target();
-                  case "tool.call" -> "call the tool " + activity.target();
-                  case "agent.call" -> "message the agent " + activity.target();
-                  case "run.start" -> "start the workflow " + activity.target();
-                  default ->
-                      "change the " + findChanged(activity.target()).orElseThrow().describe();
-                });
+    if (activity.runStarter().isPresent()) {
+      return "control the runs of " + activity.runStarter().get();
+    }
+    return switch (activity.action()) {
+      case "model.call" -> "call the model " + activity.target();
+      case "tool.call" -> "call the tool " + activity.target();
+      case "agent.call" -> "message the agent " + activity.target();
+      case "run.start" -> "start the workflow " + activity.target();
+      default -> "change the " + findChanged(activity.target()).orElseThrow().describe();
+    };
   }
 
   private static String summarize(List<String> losses) {

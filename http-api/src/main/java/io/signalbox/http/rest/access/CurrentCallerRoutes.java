@@ -47,12 +47,7 @@ public record CurrentCallerRoutes(ModuleClients modules, AuditArchive archive) {
     ArrayNode permissions = body.putArray("permissions");
     principal.rights().simplified().stream()
         .sorted(Comparator.comparing(Grant::namespace).thenComparing(Grant::permission))
-        .forEach(
-            it ->
-                permissions
-                    .addObject()
-                    .put("namespace", it.namespace())
-                    .put("permission", it.permission()));
+        .forEach(it -> permissions.add(PermissionParser.toJson(it)));
     body.put("localAdmin", principal.localAdmin()).put("operator", principal.operator());
     body.put("administrator", principal.administers()).put("auditor", principal.audits());
     Membership membership = principal.membership();

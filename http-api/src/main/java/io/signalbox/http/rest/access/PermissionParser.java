@@ -1,6 +1,7 @@
 package io.signalbox.http.rest.access;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.Json;
 import io.signalbox.protocol.access.Grant;
 import io.signalbox.protocol.access.PermissionKinds;
 import io.signalbox.protocol.support.json.JsonFieldReader;
@@ -42,20 +43,23 @@ final class PermissionParser {
         return grants;
       }
       if (!kinds.contains(permission)) {
+        String advice =
+            kinds
+                .suggest(permission)
+                .map(it -> "did you mean '" + it + "'?")
+                .orElseGet(() -> "the kinds are " + new TreeSet<>(kinds.names()));
         fields.addError(
             name,
             "holds '%s', but there are no permissions of the kind '%s'; %s"
-                .formatted(
-                    permission,
-                    PermissionKinds.kindOf(permission),
-                    kinds
-                        .suggest(permission)
-                        .map(it -> "did you mean '" + it + "'?")
-                        .orElseGet(() -> "the kinds are " + new TreeSet<>(kinds.names()))));
+                .formatted(permission, PermissionKinds.kindOf(permission), advice));
       }
       grants.add(new Grant(namespace, permission));
     }
     return grants;
+  }
+
+  static JsonNode toJson(Grant grant) {
+    return Json.object().put("namespace", grant.namespace()).put("permission", grant.permission());
   }
 
   /** Returns the namespace of a permission or a binding. A null does not mean every namespace. */

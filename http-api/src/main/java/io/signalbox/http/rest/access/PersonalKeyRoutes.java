@@ -66,19 +66,10 @@ public final class PersonalKeyRoutes {
 
     Set<Grant> scopes =
         caller.scopes().map(NO_ADMINISTRATION::intersect).orElse(NO_ADMINISTRATION).simplified();
-    String credential = credentialOf.apply(call.request());
-    return keys.issue(
-        call,
-        it ->
-            it.createKey(
-                call.tenant(),
-                new ApiKey.Request(
-                    caller.id(),
-                    Set.of(),
-                    Optional.of(scopes),
-                    expires,
-                    label,
-                    Optional.of(new SecretValue(credential)))));
+    var credential = Optional.of(new SecretValue(credentialOf.apply(call.request())));
+    var request =
+        new ApiKey.Request(caller.id(), Set.of(), Optional.of(scopes), expires, label, credential);
+    return keys.issue(call, it -> it.createKey(call.tenant(), request));
   }
 
   private static Optional<String> payingTeam(JsonFieldReader fields, Membership membership) {

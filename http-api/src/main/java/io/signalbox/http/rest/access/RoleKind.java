@@ -191,10 +191,7 @@ public record RoleKind(PermissionKinds kinds) implements ResourceKind<Role> {
                 if (it.namespace().equals("*")) {
                   permissions.add(it.permission());
                 } else {
-                  permissions
-                      .addObject()
-                      .put("namespace", it.namespace())
-                      .put("permission", it.permission());
+                  permissions.add(PermissionParser.toJson(it));
                 }
               });
       return spec;

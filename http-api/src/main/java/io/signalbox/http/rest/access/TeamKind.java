@@ -242,14 +242,11 @@ public record TeamKind() implements ResourceKind<Team> {
         .memberBudget()
         .filter(_ -> !after.memberBudget().equals(before.memberBudget()))
         .ifPresent(amounts::add);
-    after
-        .allowances()
-        .forEach(
-            (person, amount) -> {
-              if (!amount.equals(before.allowances().get(person))) {
-                amounts.add(amount);
-              }
-            });
+    for (var it : after.allowances().entrySet()) {
+      if (!it.getValue().equals(before.allowances().get(it.getKey()))) {
+        amounts.add(it.getValue());
+      }
+    }
     for (String amount : amounts) {
       if (after.budget().filter(it -> dollars(amount).compareTo(dollars(it)) > 0).isPresent()) {
         throw LeadAccess.refuse(

@@ -6,12 +6,14 @@ import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.access.Visibility;
 import io.signalbox.protocol.account.ConnectionTarget;
+import io.signalbox.protocol.catalog.CatalogResource;
 import io.signalbox.protocol.catalog.McpServerCatalog;
+import io.signalbox.protocol.mcp.McpServerStatus;
 import io.signalbox.protocol.reference.ResourceId;
 import io.signalbox.protocol.support.concurrent.Blocking;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 /** Finds the servers, services and tools to which a caller can connect. */
 public record ConnectionTargets(McpServerCatalog.Listing listing, Principal caller) {
@@ -34,27 +36,21 @@ public record ConnectionTargets(McpServerCatalog.Listing listing, Principal call
 
   private List<ConnectionTarget> list(Predicate<String> permits) {
     Visibility visibility = Visibility.of(caller);
-    return Stream.concat(
-            listing.servers().stream()
-                .filter(_ -> permits.test("mcp-server:read"))
-                .flatMap(
-                    it -> ConnectionTarget.of(it.server().name(), it.server().reach()).stream()),
-            listing.definitions().values().stream()
-                .filter(it -> it.kind().equals(ResourceId.TOOL))
-                .filter(
-                    it ->
-                        listing
-                            .owners()
-                            .allowsUse(visibility, new ResourceId(it.kind(), it.name())))
-                .filter(it -> permits.test("tool:" + it.name() + ":call"))
-                .flatMap(
-                    it ->
-                        ConnectionTarget.of(
-                            it.name(), it.body().path("kind").asText(), it.body().path("config"))
-                            .stream()))
-        .filter(ConnectionTarget::needsConnection)
-        .distinct()
-        .toList();
+    List<ConnectionTarget> targets = new ArrayList<>();
+    for (McpServerStatus it : listing.servers()) {
+      if (permits.test("mcp-server:read")) {
+        ConnectionTarget.of(it.server().name(), it.server().reach()).ifPresent(targets::add);
+      }
+    }
+    for (CatalogResource it : listing.definitions().values()) {
+      if (it.kind().equals(ResourceId.TOOL)
+          && listing.owners().allowsUse(visibility, new ResourceId(it.kind(), it.name()))
+          && permits.test("tool:" + it.name() + ":call")) {
+        String kind = it.body().path("kind").asText();
+        ConnectionTarget.of(it.name(), kind, it.body().path("config")).ifPresent(targets::add);
+      }
+    }
+    return targets.stream().filter(ConnectionTarget::needsConnection).distinct().toList();
   }
 
   /** Returns the target with this name, or fails with 404. */

@@ -100,16 +100,11 @@ public record UserConnectionRoutes(
     ConnectionTargets catalog = ConnectionTargets.read(modules, call);
     List<ConnectionTarget> targets = catalog.list();
     Map<String, ObjectNode> items = new TreeMap<>();
-    catalog
-        .listPermitted()
-        .forEach(
-            it ->
-                items.put(
-                    it.name(),
-                    Json.object()
-                        .put("server", it.name())
-                        .put("method", it.authentication().method().text())
-                        .put("state", "missing")));
+    for (ConnectionTarget it : catalog.listPermitted()) {
+      ObjectNode item = Json.object().put("server", it.name());
+      item.put("method", it.authentication().method().text()).put("state", "missing");
+      items.put(it.name(), item);
+    }
     connections
         .store()
         .list(call.tenant(), Optional.of(call.caller().id()), Optional.empty(), MAX_OWN)
@@ -212,15 +207,13 @@ public record UserConnectionRoutes(
   private static ObjectNode toJson(UserConnection it, List<ConnectionTarget> targets) {
     Optional<ConnectionTarget> target =
         targets.stream().filter(other -> other.name().equals(it.key().server())).findFirst();
+    boolean isConnected =
+        it.state() == UserConnection.State.ACTIVE && target.filter(it::serves).isPresent();
     ObjectNode json =
         Json.object()
             .put("server", it.key().server())
             .put("principal", it.key().principal())
-            .put(
-                "state",
-                it.state() == UserConnection.State.ACTIVE && target.filter(it::serves).isPresent()
-                    ? "connected"
-                    : "expired")
+            .put("state", isConnected ? "connected" : "expired")
             .put("rejected", it.state() == UserConnection.State.REJECTED)
             .put("id", it.id())
             .put("account", it.account())

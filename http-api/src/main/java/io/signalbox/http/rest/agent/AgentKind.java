@@ -311,12 +311,8 @@ public record AgentKind() implements ResourceKind<AgentDefinition> {
     }
 
     private AgentVersion find(ApiCall call, String version) {
-      AgentVersion found =
-          load(
-                  call,
-                  VERSION.matcher(version).matches() ? Long.parseLong(version) : Long.MAX_VALUE,
-                  1)
-              .getFirst();
+      long newest = VERSION.matcher(version).matches() ? Long.parseLong(version) : Long.MAX_VALUE;
+      AgentVersion found = load(call, newest, 1).getFirst();
       if (!found.resource().version().equals(version)) {
         throw ProblemException.notFound(
             "The agent '%s' has no version %s. Its versions are 1 to %s."

@@ -115,25 +115,21 @@ public record AgentRoutes(
           () -> acceptedResponse(call, chats.inOrder(call, session, it -> it.send(message))));
     }
     Function<RunView, ApiResponse> onReply = run -> replyResponse(run, session);
-    CompletionStage<ApiResponse> response =
-        CrewAgent.isCrew(target.agent())
-            ? taskRunner.respond(
-                call,
-                Blocking.runOnVirtualThread(() -> chats.awaitCrew(call, session, message)),
-                onReply)
-            : message.messageId().isPresent()
-                ? Blocking.runOnVirtualThread(
-                        () -> chats.inOrder(call, session, it -> it.start(message)))
-                    .thenCompose(run -> taskRunner.await(call, run, onReply))
-                : target
-                    .find(modules, call)
-                    .thenCompose(
-                        _ ->
-                            taskRunner.run(
-                                call,
-                                "ask-agent",
-                                message.toInput(call, target.agent(), session),
-                                onReply));
+    CompletionStage<ApiResponse> response;
+    if (CrewAgent.isCrew(target.agent())) {
+      var ended = Blocking.runOnVirtualThread(() -> chats.awaitCrew(call, session, message));
+      response = taskRunner.respond(call, ended, onReply);
+    } else if (message.messageId().isPresent()) {
+      response =
+          Blocking.runOnVirtualThread(() -> chats.inOrder(call, session, it -> it.start(message)))
+              .thenCompose(run -> taskRunner.await(call, run, onReply));
+    } else {
+      response =
+          target
+              .find(modules, call)
+              .thenApply(_ -> message.toInput(call, target.agent(), session))
+              .thenCompose(input -> taskRunner.run(call, "ask-agent", input, onReply));
+    }
     return call.browser().isPresent()
         ? response
             .thenApply(it -> forEndUser(it, session))

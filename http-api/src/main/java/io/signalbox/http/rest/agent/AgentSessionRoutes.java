@@ -195,12 +195,9 @@ public record AgentSessionRoutes(
             action == Mailbox.Act.EDIT
                 ? Optional.of(fields.requiredText("message"))
                 : Optional.empty());
-    steered
-        .message()
-        .filter(it -> it.length() > MAX_EDIT_LENGTH)
-        .ifPresent(
-            _ ->
-                fields.addError("message", "must have at most " + MAX_EDIT_LENGTH + " characters"));
+    if (steered.message().orElse("").length() > MAX_EDIT_LENGTH) {
+      fields.addError("message", "must have at most " + MAX_EDIT_LENGTH + " characters");
+    }
     fields.validate();
     requireTarget(call);
     SessionId id =

@@ -200,7 +200,8 @@ public record ToolKind(
       validateProbe(fields, configFields, kind);
     }
     Optional<ToolTaint> taint = ToolTaintParser.parse(fields);
-    Optional<ToolCircuitBreakerConfig> circuitBreaker = parseCircuitBreaker(fields);
+    Optional<ToolCircuitBreakerConfig> circuitBreaker =
+        fields.optionalObject("fuse").map(ToolKind::parseCircuitBreaker);
     Optional<String> connector =
         fields.matching("connector", ResourceNames.PATTERN, ResourceNames.RULE);
     boolean confirm = fields.flag("confirm", false);
@@ -306,24 +307,17 @@ public record ToolKind(
     }
   }
 
-  /**
-   * Parses a tool's circuit breaker and concurrency limit, which are in its {@code fields} field.
-   */
-  private static Optional<ToolCircuitBreakerConfig> parseCircuitBreaker(JsonFieldReader tool) {
-    if (tool.object("fuse").isEmpty()) {
-      return Optional.empty();
-    }
-    JsonFieldReader fields = tool.nestedObject("fuse");
+  /** Parses a tool's circuit breaker and concurrency limit, which are in its field {@code fuse}. */
+  private static ToolCircuitBreakerConfig parseCircuitBreaker(JsonFieldReader fields) {
     Optional<Duration> reset = boundedDuration(fields, "resetAfter");
     if (reset.filter(it -> !it.isPositive()).isPresent()) {
       fields.addError("resetAfter", "must be a positive duration");
     }
-    return Optional.of(
-        new ToolCircuitBreakerConfig(
-            fields.any("failures").map(_ -> fields.integer("failures", 5, 0, 10_000)),
-            reset,
-            fields.any("calls").map(_ -> fields.integer("calls", 64, 1, 100_000)),
-            boundedDuration(fields, "patience")));
+    return new ToolCircuitBreakerConfig(
+        fields.any("failures").map(_ -> fields.integer("failures", 5, 0, 10_000)),
+        reset,
+        fields.any("calls").map(_ -> fields.integer("calls", 64, 1, 100_000)),
+        boundedDuration(fields, "patience"));
   }
 
   private static Optional<Duration> boundedDuration(JsonFieldReader fields, String name) {

@@ -305,11 +305,9 @@ record KindAdapters(List<KindAdapter> all) {
                     it.path("definition") instanceof ObjectNode given
                         ? given.deepCopy()
                         : Json.object();
-                return new ResourceDocument(
-                    KIND,
-                    name,
-                    OwnershipJson.addToSpec(spec, it),
-                    leftOut(version, spec).or(() -> OwnershipJson.leftOut(it)));
+                var owned = OwnershipJson.addToSpec(spec, it);
+                var leftOut = leftOut(version, spec).or(() -> OwnershipJson.leftOut(it));
+                return new ResourceDocument(KIND, name, owned, leftOut);
               });
     }
 

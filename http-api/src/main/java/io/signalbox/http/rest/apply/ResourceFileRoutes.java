@@ -117,19 +117,17 @@ public final class ResourceFileRoutes {
     // A role that could export everything before reservations existed must still be able to export.
     boolean readsReservations =
         call.caller().rights().allowsInAnyNamespace("admin:reservation:read");
-    return QueryParameters.pageResponse(
-        kinds.all().stream()
-            .map(KindAdapter::description)
-            .map(
-                it ->
-                    (!it.kind().equals(CredentialReservation.KIND) || readsReservations)
-                            && (call.visibility().overseesAll()
-                                || (api.admits(InternalApi.Target.of("GET", it.path()))
-                                    && (!it.kind().equals(SecretKindAdapter.KIND) || readsSecrets)))
-                        ? it.toJson()
-                        : it.toJson().put("hidden", true))
-            .toList(),
-        Optional.empty());
+    List<JsonNode> items = new ArrayList<>();
+    for (KindAdapter kind : kinds.all()) {
+      KindDescription it = kind.description();
+      boolean isShown =
+          (!it.kind().equals(CredentialReservation.KIND) || readsReservations)
+              && (call.visibility().overseesAll()
+                  || (api.admits(InternalApi.Target.of("GET", it.path()))
+                      && (!it.kind().equals(SecretKindAdapter.KIND) || readsSecrets)));
+      items.add(isShown ? it.toJson() : it.toJson().put("hidden", true));
+    }
+    return QueryParameters.pageResponse(items, Optional.empty());
   }
 
   private ApiResponse list(ApiCall call) {

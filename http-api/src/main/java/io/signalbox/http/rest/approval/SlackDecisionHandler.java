@@ -36,6 +36,7 @@ public record SlackDecisionHandler(
     String approval = value.path("approval").asText("");
     String name = value.path("channel").asText("");
     String decision = id.substring(PREFIX.length());
+    Optional<String> via = Optional.of("slack:" + name);
     Optional<String> hash = Optional.of(value.path("hash").asText("")).filter(it -> !it.isEmpty());
     return Optional.of(
         modules
@@ -58,16 +59,11 @@ public record SlackDecisionHandler(
                         tenant, "slack:" + user, approval, problem.detail());
                     throw problem;
                   }
-                  return decisions.decide(
-                      ApprovalIds.runOf(tenant, approval),
-                      approval,
+                  var run = ApprovalIds.runOf(tenant, approval);
+                  var made =
                       new ApprovalDecisionService.Decision(
-                          decision,
-                          principal,
-                          reason(payload),
-                          Optional.empty(),
-                          hash,
-                          Optional.of("slack:" + name)));
+                          decision, principal, reason(payload), Optional.empty(), hash, via);
+                  return decisions.decide(run, approval, made);
                 },
                 Thread::startVirtualThread));
   }
@@ -86,11 +82,8 @@ public record SlackDecisionHandler(
         .orElseThrow(
             () ->
                 notPermitted(
-                    "The Slack user "
-                        + user
-                        + " is not mapped to a principal in channel "
-                        + channel.name()
-                        + "."));
+                    "The Slack user %s is not mapped to a principal in channel %s."
+                        .formatted(user, channel.name())));
   }
 
   private static ProblemException notPermitted(String detail) {

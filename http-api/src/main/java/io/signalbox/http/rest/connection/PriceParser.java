@@ -46,21 +46,18 @@ final class PriceParser {
   /** A tier has only its rates and its threshold, so any other field is refused as unknown. */
   private static ProviderDefinition.Price parse(JsonFieldReader price, boolean isTier) {
     Optional<JsonFieldReader> whole = Optional.of(price).filter(_ -> !isTier);
+    Predicate<String> isUnit = Quantity.UNIT_NAME.asMatchPredicate();
     Optional<Map<String, Double>> units =
-        whole.flatMap(
-            it ->
-                numbers(
-                    it,
-                    "units",
-                    Quantity.UNIT_NAME.asMatchPredicate(),
-                    "one of " + Quantity.UNITS,
-                    MAX_FACTOR));
+        whole.flatMap(it -> numbers(it, "units", isUnit, "one of " + Quantity.UNITS, MAX_FACTOR));
     for (String name : List.of("input", "output")) {
       if (units.isEmpty() && !isSet(price, name)) {
         price.addError(name, "is required, in dollars per million tokens");
       }
     }
     List<String> options = PriceOption.multiplied();
+    Predicate<String> isRate = Quantity.RATE_NAME.asMatchPredicate();
+    String rateRule =
+        "the name of a quantity without a field of its own, such as input/audio or web-search";
     return new ProviderDefinition.Price(
         rate(price, "input").orElse(0.0),
         rate(price, "output").orElse(0.0),
@@ -75,14 +72,7 @@ final class PriceParser {
         whole.flatMap(
             it -> numbers(it, "multipliers", options::contains, "one of " + options, MAX_FACTOR)),
         units,
-        whole.flatMap(
-            it ->
-                numbers(
-                    it,
-                    "rates",
-                    Quantity.RATE_NAME.asMatchPredicate(),
-                    "the name of a quantity without a field of its own, such as input/audio or web-search",
-                    MAX_RATE)));
+        whole.flatMap(it -> numbers(it, "rates", isRate, rateRule, MAX_RATE)));
   }
 
   private static Optional<List<ProviderDefinition.Price>> tiers(JsonFieldReader price) {

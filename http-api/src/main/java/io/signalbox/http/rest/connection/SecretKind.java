@@ -24,6 +24,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -161,17 +162,12 @@ public record SecretKind(ConnectionDirectory directory) implements ResourceKind<
 
   /** Only a caller who knows a value may change the origins to which it is sent. */
   private CatalogResource requireUnchanged(ResourceContext context, String name, Spec secret) {
+    Function<CatalogResource, List<String>> origins =
+        it -> JsonFieldReader.of(it.body()).texts("origins");
+    List<ValidationError> errors = List.of(new ValidationError("/value", "is required"));
     return findIfExists(context, name)
-        .filter(
-            it ->
-                secret
-                    .origins()
-                    .map(JsonFieldReader.of(it.body()).texts("origins")::equals)
-                    .orElse(true))
-        .orElseThrow(
-            () ->
-                ProblemException.invalid(
-                    "/value is required", List.of(new ValidationError("/value", "is required"))));
+        .filter(it -> secret.origins().map(origins.apply(it)::equals).orElse(true))
+        .orElseThrow(() -> ProblemException.invalid("/value is required", errors));
   }
 
   @Override

@@ -36,8 +36,10 @@ import java.time.InstantSource;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+import org.apache.pekko.actor.typed.ActorRef;
 
 /** Budgets and rate limits. {@link BudgetRoutes} reads them. */
 public record BudgetKind(BudgetScopeValidator scopes, ModelDirectory models, InstantSource clock)
@@ -140,14 +142,10 @@ public record BudgetKind(BudgetScopeValidator scopes, ModelDirectory models, Ins
         before = send(call, correction);
       } catch (RuntimeException e) {
         // A correction whose reply is late can still take effect.
-        trail.recordChange(
-            describe.apply(
-                AuditNote.failed(
-                    call.tenant(),
-                    call.caller().id(),
-                    ACTION,
-                    target,
-                    String.valueOf(e.getMessage()))));
+        String cause = String.valueOf(e.getMessage());
+        AuditNote failed =
+            AuditNote.failed(call.tenant(), call.caller().id(), ACTION, target, cause);
+        trail.recordChange(describe.apply(failed));
         throw e;
       }
       ObjectNode result = Json.object();
@@ -161,13 +159,10 @@ public record BudgetKind(BudgetScopeValidator scopes, ModelDirectory models, Ins
     }
 
     private QuotaAmounts send(ApiCall call, BudgetCorrection correction) {
+      Function<ActorRef<QuotaReply>, QuotaCommand> correct =
+          to -> new QuotaCommand.Correct(call.path("name"), correction, to);
       return Blocking.await(
-              modules
-                  .quotas()
-                  .ask(
-                      call.tenant(),
-                      QuotaReply.Corrected.class,
-                      to -> new QuotaCommand.Correct(call.path("name"), correction, to)))
+              modules.quotas().ask(call.tenant(), QuotaReply.Corrected.class, correct))
           .before()
           .orElseThrow(
               () ->

@@ -39,6 +39,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 
@@ -193,13 +194,9 @@ record BudgetRoutes(ModuleClients modules, ModelDirectory directory, InstantSour
     if (viewers.isEmpty() && cached.filter(TeamBudgets::isOfTeam).isEmpty()) {
       CatalogResource stored =
           Blocking.await(resources().find(call, ResourceNames.validOrNotFound("budget", name)));
+      ObjectNode json = BudgetKind.storedToJson(stored);
       return ApiResponse.ok(
-          Blocking.await(
-              withUsage(
-                  call.tenant(),
-                  BudgetKind.storedToJson(stored),
-                  BudgetKind.toBudget(stored),
-                  viewers)));
+          Blocking.await(withUsage(call.tenant(), json, BudgetKind.toBudget(stored), viewers)));
     }
     Budget budget =
         cached
@@ -247,20 +244,14 @@ record BudgetRoutes(ModuleClients modules, ModelDirectory directory, InstantSour
 
   private static ObjectNode toJson(Budget budget, List<BudgetViewer> viewers) {
     ObjectNode json = BudgetJson.toJson(budget);
-    budget
-        .allowances()
-        .ifPresent(
-            all -> {
-              ObjectNode shown = json.putObject("allowances");
-              all.keySet().stream()
-                  .sorted()
-                  .filter(person -> viewers.stream().allMatch(it -> it.sees(budget, person)))
-                  .forEach(
-                      person ->
-                          shown.put(
-                              person,
-                              budget.costMicrosFor(person).map(BudgetJson::dollars).orElse(null)));
-            });
+    if (budget.allowances().isPresent()) {
+      ObjectNode shown = json.putObject("allowances");
+      for (String person : new TreeSet<>(budget.allowances().get().keySet())) {
+        if (viewers.stream().allMatch(it -> it.sees(budget, person))) {
+          shown.put(person, budget.costMicrosFor(person).map(BudgetJson::dollars).orElse(null));
+        }
+      }
+    }
     return TeamBudgets.isOfTeam(budget) ? json.put("source", "team") : json;
   }
 
@@ -282,11 +273,8 @@ record BudgetRoutes(ModuleClients modules, ModelDirectory directory, InstantSour
               }
               gauges.removeIf(
                   gauge -> !viewers.stream().allMatch(it -> it.sees(budget, gauge.value())));
-              return BudgetJson.withUsage(
-                  json,
-                  budget,
-                  new QuotaReply.Gauges(
-                      gauges, all.unpricedModels().filter(_ -> viewers.isEmpty())));
+              var unpriced = all.unpricedModels().filter(_ -> viewers.isEmpty());
+              return BudgetJson.withUsage(json, budget, new QuotaReply.Gauges(gauges, unpriced));
             });
   }
 

@@ -169,10 +169,8 @@ public record ModelRouteKind(ConnectionDirectory directory) implements ResourceK
     }
     parameters.keySet().stream()
         .filter(RESERVED_PARAMETER.asMatchPredicate())
-        .forEach(
-            it ->
-                fields.addError(
-                    "parameters", "must not set " + it + ", which only a request can set"));
+        .map(it -> "must not set " + it + ", which only a request can set")
+        .forEach(it -> fields.addError("parameters", it));
     if (!PlainCredentials.findIn(written).isEmpty()) {
       fields.addError(
           "parameters", "must not hold a credential, because every reader of routes sees it");

@@ -15,6 +15,7 @@ import io.signalbox.protocol.access.Permissions;
 import io.signalbox.protocol.view.Views;
 import io.signalbox.protocol.view.Views.Change;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -85,18 +86,13 @@ public record ChangeRoutes(
    */
   private List<ByteString> toEvents(ApiCall call, String previousPosition, Views.Changed changed) {
     List<Change> items = visible(call, changed);
-    return java.util.stream.IntStream.range(0, items.size())
-        .mapToObj(
-            i ->
-                ByteString.fromString(
-                    "id: "
-                        + (i == items.size() - 1 ? changed.position() : previousPosition)
-                        + "\nevent: "
-                        + items.get(i).kind()
-                        + "\ndata: "
-                        + toJson(items.get(i))
-                        + "\n\n"))
-        .toList();
+    List<ByteString> events = new ArrayList<>();
+    for (Change it : items) {
+      String id = events.size() == items.size() - 1 ? changed.position() : previousPosition;
+      String event = "id: %s\nevent: %s\ndata: %s\n\n".formatted(id, it.kind(), toJson(it));
+      events.add(ByteString.fromString(event));
+    }
+    return events;
   }
 
   private ObjectNode toJson(Change it) {

@@ -138,18 +138,12 @@ public record ClusterRoutes(ActorSystem<?> system, Duration timeout) {
   }
 
   private static void addShardCounts(String type, ClusterShardingStats stats, ArrayNode shards) {
-    stats
-        .getRegions()
-        .forEach(
-            (node, region) -> {
-              ObjectNode entry = shards.addObject().put("node", node.toString()).put("type", type);
-              entry.put("shards", region.getStats().size());
-              entry.put(
-                  "entities",
-                  region.getStats().values().stream()
-                      .mapToLong(n -> Long.parseLong(n.toString()))
-                      .sum());
-            });
+    for (var region : stats.getRegions().entrySet()) {
+      var counts = region.getValue().getStats().values();
+      ObjectNode entry = shards.addObject().put("node", region.getKey().toString());
+      entry.put("type", type).put("shards", counts.size());
+      entry.put("entities", counts.stream().mapToLong(n -> Long.parseLong(n.toString())).sum());
+    }
   }
 
   private CompletionStage<ClusterShardingStats> stats(EntityTypeKey<?> key) {

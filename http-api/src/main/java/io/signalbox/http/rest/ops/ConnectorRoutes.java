@@ -55,20 +55,14 @@ public record ConnectorRoutes(ActorSystem<?> system, Duration timeout) {
   private static ApiResponse toResponse(List<ConnectorView> views) {
     var body = Json.object();
     var items = body.putArray("items");
-    views.stream()
-        .sorted(ORDER)
-        .forEach(
-            it -> {
-              var entry = items.addObject().put("name", it.id().name()).put("status", it.status());
-              entry
-                  .put("node", it.node())
-                  .put("address", it.address())
-                  .put("version", it.version());
-              entry.put("since", it.since().toString());
-              entry.set("tools", Json.tree(it.tools()));
-              entry.put("places", it.places()).put("underWay", it.underWay());
-              entry.put("calls", it.calls()).put("certificateUntil", it.until().toString());
-            });
+    for (ConnectorView it : views.stream().sorted(ORDER).toList()) {
+      var entry = items.addObject().put("name", it.id().name()).put("status", it.status());
+      entry.put("node", it.node()).put("address", it.address()).put("version", it.version());
+      entry.put("since", it.since().toString());
+      entry.set("tools", Json.tree(it.tools()));
+      entry.put("places", it.places()).put("underWay", it.underWay());
+      entry.put("calls", it.calls()).put("certificateUntil", it.until().toString());
+    }
     return ApiResponse.ok(body);
   }
 }

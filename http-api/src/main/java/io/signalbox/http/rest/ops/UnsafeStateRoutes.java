@@ -83,10 +83,9 @@ public record UnsafeStateRoutes(
         Blocking.await(modules.owners(call))
             .namesWith(AccessLevel.FULL, call.visibility(), ResourceId.WORKFLOW);
     Map<String, Optional<Person>> known = new HashMap<>();
+    Views views = modules.views();
     return Paging.pages(
-            it ->
-                Blocking.await(
-                    modules.views().listSchedules(call.tenant(), visible, PAGE_SIZE, it)),
+            it -> Blocking.await(views.listSchedules(call.tenant(), visible, PAGE_SIZE, it)),
             Views.Page::nextCursor)
         .flatMap(it -> it.items().stream())
         .filter(it -> it.pausedAt().isEmpty())

@@ -19,12 +19,16 @@ import io.signalbox.protocol.action.ActionLog;
 import io.signalbox.protocol.audit.AuditArchive;
 import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.protocol.run.RunCommand.Verb;
+import io.signalbox.protocol.run.RunReply;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.protocol.support.json.JsonFieldReader;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.apache.pekko.actor.typed.ActorRef;
 
 /**
  * The routes that suspend, resume, cancel, retry and delete a run, and resolve its unknown
@@ -35,27 +39,18 @@ public record RunControlRoutes(ModuleClients modules, AuditArchive audit, Action
 
   public List<HttpEndpoint> endpoints() {
     return List.of(
-        HttpEndpoint.postAsync(
-                "/v1/runs/{id}/suspend",
-                Urgency.URGENT,
-                call -> controlWithReason(call, Verb.SUSPEND))
-            .requires("run:suspend", OwnerRule.RUN_CONTROL),
-        HttpEndpoint.postAsync(
-                "/v1/runs/{id}/resume",
-                Urgency.ORDINARY,
-                call -> controlWithReason(call, Verb.RESUME))
-            .requires("run:resume", OwnerRule.RUN_CONTROL),
-        HttpEndpoint.postAsync(
-                "/v1/runs/{id}/cancel",
-                Urgency.URGENT,
-                call -> controlWithReason(call, Verb.CANCEL))
-            .requires("run:cancel", OwnerRule.RUN_CONTROL),
-        HttpEndpoint.postAsync("/v1/runs/{id}/retry", Urgency.ORDINARY, this::retry)
-            .requires("run:retry", OwnerRule.RUN_CONTROL),
-        HttpEndpoint.postAsync("/v1/runs/{id}/resolve", Urgency.ORDINARY, this::resolve)
-            .requires("run:resolve", OwnerRule.RUN_CONTROL),
+        action("suspend", Urgency.URGENT, call -> controlWithReason(call, Verb.SUSPEND)),
+        action("resume", Urgency.ORDINARY, call -> controlWithReason(call, Verb.RESUME)),
+        action("cancel", Urgency.URGENT, call -> controlWithReason(call, Verb.CANCEL)),
+        action("retry", Urgency.ORDINARY, this::retry),
+        action("resolve", Urgency.ORDINARY, this::resolve),
         HttpEndpoint.delete("/v1/runs/{id}", Urgency.ORDINARY, this::delete)
             .requires("admin:run:write", OwnerRule.RUN_CONTROL));
+  }
+
+  private static HttpEndpoint action(String name, Urgency urgency, HttpEndpoint.Handler handler) {
+    return HttpEndpoint.postAsync("/v1/runs/{id}/" + name, urgency, handler)
+        .requires("run:" + name, OwnerRule.RUN_CONTROL);
   }
 
   private CompletionStage<ApiResponse> controlWithReason(ApiCall call, Verb verb) {
@@ -89,11 +84,9 @@ public record RunControlRoutes(ModuleClients modules, AuditArchive audit, Action
           .withCode(ErrorCode.LEGAL_HOLD);
     }
     String by = call.caller().id();
-    join(
-        modules
-            .runs()
-            .askDone(
-                run, to -> new RunCommand.Control(Verb.DELETE, by, reason, Optional.empty(), to)));
+    Function<ActorRef<RunReply>, RunCommand> delete =
+        to -> new RunCommand.Control(Verb.DELETE, by, reason, Optional.empty(), to);
+    join(modules.runs().askDone(run, delete));
     return ApiResponse.noContent();
   }
 
@@ -106,6 +99,11 @@ public record RunControlRoutes(ModuleClients modules, AuditArchive audit, Action
     Optional<JsonNode> result = fields.any("result");
     String reason = fields.requiredText("reason");
     fields.validate();
+    var corrections = new ActionCorrectionService(modules, actions);
+    Supplier<Boolean> settle =
+        () ->
+            corrections.trySettle(
+                call, run, callId, ActionCorrection.Verdict.parse(outcome), reason);
     return modules
         .runs()
         .ask(
@@ -120,15 +118,7 @@ public record RunControlRoutes(ModuleClients modules, AuditArchive audit, Action
             failure ->
                 outcome.equals("retry") || ProblemMapper.toProblem(failure).status() != 409
                     ? CompletableFuture.failedStage(failure)
-                    : Blocking.runOnVirtualThread(
-                            () ->
-                                new ActionCorrectionService(modules, actions)
-                                    .trySettle(
-                                        call,
-                                        run,
-                                        callId,
-                                        ActionCorrection.Verdict.parse(outcome),
-                                        reason))
+                    : Blocking.runOnVirtualThread(settle)
                         .thenCompose(
                             isSettled ->
                                 isSettled

@@ -3,6 +3,7 @@ package io.signalbox.http.rest.run;
 import static io.signalbox.http.core.StreamingResponses.HEARTBEAT;
 import static io.signalbox.protocol.support.concurrent.Blocking.join;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.collect.Comparators;
 import io.signalbox.http.admission.LongLivedConnectionLimiter;
 import io.signalbox.http.core.ApiCall;
@@ -23,6 +24,7 @@ import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.run.ParentRun;
+import io.signalbox.protocol.run.RunView;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.protocol.view.Views;
 import io.signalbox.protocol.view.Views.HistoryEvent;
@@ -33,7 +35,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Gatherers;
-import org.apache.pekko.NotUsed;
 import org.apache.pekko.japi.Pair;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
@@ -78,13 +79,10 @@ public record RunHistoryRoutes(
   }
 
   private CompletionStage<RunCredentialMask> loadMask(ApiCall call, RunId run) {
-    return modules
-        .runs()
-        .get(run)
-        .thenCompose(
-            it ->
-                RunCredentialMask.load(
-                    modules, call, it.workflow(), it.parent().map(ParentRun::run)));
+    CompletionStage<RunView> view = modules.runs().get(run);
+    return view.thenCompose(
+        it ->
+            RunCredentialMask.load(modules, call, it.workflow(), it.parent().map(ParentRun::run)));
   }
 
   private static long cursor(ApiCall call) {
@@ -92,18 +90,14 @@ public record RunHistoryRoutes(
   }
 
   private static long resumePosition(ApiCall call) {
-    return call.header("Last-Event-ID")
-        .map(
-            id -> {
-              try {
-                return Math.max(0, Long.parseLong(id.strip()));
-              } catch (NumberFormatException _) {
-                throw ProblemException.invalid(
-                        "Last-Event-ID must be the ID of an event in this stream.")
-                    .withCode(ErrorCode.INVALID_CURSOR);
-              }
-            })
-        .orElseGet(() -> QueryParameters.number(call, "after", 0, 0, Long.MAX_VALUE));
+    try {
+      return call.header("Last-Event-ID")
+          .map(id -> Math.max(0, Long.parseLong(id.strip())))
+          .orElseGet(() -> QueryParameters.number(call, "after", 0, 0, Long.MAX_VALUE));
+    } catch (NumberFormatException _) {
+      throw ProblemException.invalid("Last-Event-ID must be the ID of an event in this stream.")
+          .withCode(ErrorCode.INVALID_CURSOR);
+    }
   }
 
   private ApiResponse page(RunId run, long after, int limit) {
@@ -114,31 +108,28 @@ public record RunHistoryRoutes(
         more ? Optional.of(Long.toString(events.items().getLast().seq())) : Optional.empty());
   }
 
-  private ApiResponse stream(ApiCall call, RunId run, long after, RunCredentialMask mask) {
-    return StreamingResponses.sse(
-        source(
-            run, after, PathPrefix.of(call.request()), ModelContentInliner.isWanted(call), mask));
-  }
-
   /** The progress of the stream. */
   private record StreamPosition(long after, Duration delay, boolean ended, int failures) {}
 
   /** Polls the journal, less often while the run is quiet. A slow reader slows the polling. */
-  private Source<ByteString, NotUsed> source(
-      RunId run, long after, String prefix, boolean withModelContent, RunCredentialMask mask) {
+  private ApiResponse stream(ApiCall call, RunId run, long after, RunCredentialMask mask) {
+    String prefix = PathPrefix.of(call.request());
+    boolean withModelContent = ModelContentInliner.isWanted(call);
     StreamPosition start = new StreamPosition(after, timeouts.pollInterval(), false, 0);
-    return Source.<StreamPosition, List<HistoryEvent>>unfoldAsync(
-            start, at -> Blocking.runOnVirtualThread(() -> next(run, at, prefix, withModelContent)))
-        .<List<HistoryEvent>>mapConcat(
-            batch -> batch.stream().gather(Gatherers.windowFixed(EVENTS_PER_CHUNK)).toList())
-        .<ByteString>map(
-            chunk ->
-                chunk.stream()
-                    .map(it -> encode(it, mask))
-                    .reduce(ByteString.emptyByteString(), ByteString::concat)
-                    .compact())
-        .prepend(Source.single(STREAM_PREAMBLE))
-        .keepAlive(timeouts.heartbeat(), () -> HEARTBEAT);
+    return StreamingResponses.sse(
+        Source.<StreamPosition, List<HistoryEvent>>unfoldAsync(
+                start,
+                at -> Blocking.runOnVirtualThread(() -> next(run, at, prefix, withModelContent)))
+            .<List<HistoryEvent>>mapConcat(
+                batch -> batch.stream().gather(Gatherers.windowFixed(EVENTS_PER_CHUNK)).toList())
+            .<ByteString>map(
+                chunk ->
+                    chunk.stream()
+                        .map(it -> encode(it, mask))
+                        .reduce(ByteString.emptyByteString(), ByteString::concat)
+                        .compact())
+            .prepend(Source.single(STREAM_PREAMBLE))
+            .keepAlive(timeouts.heartbeat(), () -> HEARTBEAT));
   }
 
   /** Reads the next events, and pauses if there are none. It blocks. */
@@ -175,10 +166,8 @@ public record RunHistoryRoutes(
 
   private static ByteString encode(HistoryEvent event, RunCredentialMask mask) {
     String head = "id: " + event.seq() + "\nevent: " + event.type() + "\ndata: ";
-    String data =
-        new String(
-            ResponseRenderer.toJsonBytes(CredentialMasker.mask(mask.apply(Json.tree(event)))),
-            StandardCharsets.UTF_8);
+    JsonNode masked = CredentialMasker.mask(mask.apply(Json.tree(event)));
+    String data = new String(ResponseRenderer.toJsonBytes(masked), StandardCharsets.UTF_8);
     return ByteString.fromString(head + data + "\n\n");
   }
 }

@@ -116,12 +116,8 @@ public record RunMigrationRoutes(
         throw problem;
       }
       // The same request may have created the fork without its response being stored.
-      run =
-          join(
-              modules
-                  .runs()
-                  .get(fork)
-                  .exceptionallyCompose(_ -> CompletableFuture.failedStage(problem)));
+      CompletionStage<RunView> existing = modules.runs().get(fork);
+      run = join(existing.exceptionallyCompose(_ -> CompletableFuture.failedStage(problem)));
     }
     return ApiResponse.created("/v1/runs/" + run.id(), run);
   }
@@ -141,10 +137,7 @@ public record RunMigrationRoutes(
     }
     input.ifPresent(
         it -> InputDepthGuard.requireShallow(workflow.namespace(), workflow.name(), it));
-    return modelRuns.authorize(
-        call,
-        from.workflow().namespace(),
-        from.workflow().name(),
-        Stream.concat(Stream.of(from.input()), input.stream()).toList());
+    List<JsonNode> inputs = Stream.concat(Stream.of(from.input()), input.stream()).toList();
+    return modelRuns.authorize(call, workflow.namespace(), workflow.name(), inputs);
   }
 }

@@ -180,16 +180,13 @@ public final class BudgetJson {
 
   static Optional<Long> wholeNumber(JsonFieldReader fields, String name) {
     Optional<JsonNode> node = fields.any(name).filter(it -> !it.isNull());
-    if (node.filter(
-            it ->
-                !it.isIntegralNumber()
-                    || !it.canConvertToLong()
-                    || !isInRange((double) it.longValue()))
-        .isPresent()) {
+    Optional<Long> number =
+        node.filter(it -> it.isIntegralNumber() && it.canConvertToLong()).map(JsonNode::longValue);
+    if (node.isPresent() && number.filter(it -> isInRange(it.doubleValue())).isEmpty()) {
       fields.addError(name, "must be a whole number from 0 to " + MAX_AMOUNT);
       return Optional.empty();
     }
-    return node.map(JsonNode::longValue);
+    return number;
   }
 
   private static Optional<Long> parseMoneyMicros(JsonFieldReader fields) {
@@ -218,11 +215,8 @@ public final class BudgetJson {
     budget.warn().ifPresent(it -> text.set("warn", Json.tree(it)));
     budget
         .unpriced()
-        .ifPresent(
-            it ->
-                text.set(
-                    "unpriced",
-                    budget.acceptsEstimates() ? text.textNode(ESTIMATE) : Json.tree(it)));
+        .map(it -> budget.acceptsEstimates() ? text.textNode(ESTIMATE) : Json.tree(it))
+        .ifPresent(it -> text.set("unpriced", it));
     new BudgetRates(budget.rate(), budget.tokenRate()).addTo(text);
     budget.concurrency().ifPresent(it -> text.put("concurrency", it));
     return text.put("onLimit", budget.onLimit().text());
@@ -333,15 +327,12 @@ public final class BudgetJson {
     }
 
     void addTo(ObjectNode budget) {
-      calls
-          .or(() -> tokens.map(it -> new Budget.Rate(MAX_CALLS, it.per(), MAX_CALLS)))
-          .ifPresent(
-              it ->
-                  budget
-                      .putObject("rate")
-                      .put("calls", it.calls())
-                      .put("per", it.per().toString())
-                      .put("burst", it.burst()));
+      Optional<Budget.Rate> shown =
+          calls.or(() -> tokens.map(it -> new Budget.Rate(MAX_CALLS, it.per(), MAX_CALLS)));
+      if (shown.isPresent()) {
+        ObjectNode rate = budget.putObject("rate").put("calls", shown.get().calls());
+        rate.put("per", shown.get().per().toString()).put("burst", shown.get().burst());
+      }
       tokens.ifPresent(it -> budget.withObjectProperty("rate").put("tokens", it.tokens()));
     }
   }

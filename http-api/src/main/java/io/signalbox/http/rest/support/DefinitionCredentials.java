@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -62,19 +63,11 @@ public final class DefinitionCredentials {
     SETTINGS.getOrDefault(kind, List.of()).stream()
         .filter(copy::has)
         .forEach(it -> copy.set(it, PlainCredentials.maskSettings(copy.get(it))));
+    Function<TextNode, JsonNode> maskText =
+        it -> TextNode.valueOf(PlainCredentials.maskText(it.asText()));
     TEXTS.getOrDefault(kind, List.of()).stream()
         .filter(copy::has)
-        .forEach(
-            it ->
-                copy.set(
-                    it,
-                    mapValues(
-                        copy.get(it),
-                        "",
-                        (_, value) ->
-                            value.isTextual()
-                                ? TextNode.valueOf(PlainCredentials.maskText(value.asText()))
-                                : value)));
+        .forEach(it -> copy.set(it, Json.mapTexts(copy.get(it), maskText)));
     return copy;
   }
 
@@ -123,13 +116,8 @@ public final class DefinitionCredentials {
             });
     if (DESTINATIONS.stream()
         .anyMatch(it -> !origin(accepted.at(it)).equals(origin(stored.at(it))))) {
-      restored.forEach(
-          it ->
-              errors.add(
-                  new ValidationError(
-                      it,
-                      "is masked, and a stored credential cannot go to another destination; "
-                          + remedy(kind))));
+      String message = "is masked, and a stored credential cannot go to another destination; ";
+      restored.forEach(it -> errors.add(new ValidationError(it, message + remedy(kind))));
     }
     if (!errors.isEmpty()) {
       throw ProblemException.invalid("A definition must not contain credentials.", errors);
@@ -172,15 +160,10 @@ public final class DefinitionCredentials {
       JsonNode node, String pointer, BiFunction<String, JsonNode, JsonNode> replace) {
     if (node.isObject()) {
       ObjectNode copy = Json.object();
-      node.properties()
-          .forEach(
-              it ->
-                  copy.set(
-                      it.getKey(),
-                      mapValues(
-                          it.getValue(),
-                          pointer + "/" + it.getKey().replace("~", "~0").replace("/", "~1"),
-                          replace)));
+      for (var field : node.properties()) {
+        String step = field.getKey().replace("~", "~0").replace("/", "~1");
+        copy.set(field.getKey(), mapValues(field.getValue(), pointer + "/" + step, replace));
+      }
       return copy;
     }
     if (node.isArray()) {

@@ -95,17 +95,14 @@ final class CloudEventParser {
 
   private static ObjectNode fromHeaders(ApiCall call, String type) {
     ObjectNode event = Json.object();
-    call.request()
-        .getHeaders()
-        .forEach(
-            header -> {
-              String name = header.lowercaseName();
-              if (name.startsWith("ce-")) {
-                // Header values are percent-encoded, and a plus sign is literal.
-                String value = header.value().replace("+", "%2B");
-                event.put(name.substring(3), URLDecoder.decode(value, StandardCharsets.UTF_8));
-              }
-            });
+    for (var header : call.request().getHeaders()) {
+      String name = header.lowercaseName();
+      if (name.startsWith("ce-")) {
+        // Header values are percent-encoded, and a plus sign is literal.
+        String value = header.value().replace("+", "%2B");
+        event.put(name.substring(3), URLDecoder.decode(value, StandardCharsets.UTF_8));
+      }
+    }
     if (!type.isEmpty()) {
       event.put("datacontenttype", type);
     }

@@ -21,7 +21,10 @@ import io.signalbox.protocol.event.EventAudience;
 import io.signalbox.protocol.event.EventCommand;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.apache.pekko.actor.typed.ActorRef;
 
 /** The routes that publish CloudEvents, and that list and resend the undeliverable ones. */
 public record EventRoutes(ModuleClients modules, InstantSource clock) {
@@ -57,15 +60,10 @@ public record EventRoutes(ModuleClients modules, InstantSource clock) {
   private ApiResponse list(ApiCall call) {
 
     int limit = QueryParameters.limit(call);
-    var page =
-        join(
-            modules
-                .events()
-                .ask(
-                    EventCommand.Reply.DeadLetters.class,
-                    to ->
-                        new EventCommand.ListDeadLetters(
-                            call.tenant(), limit, QueryParameters.cursor(call), to)));
+    Optional<String> cursor = QueryParameters.cursor(call);
+    Function<ActorRef<EventCommand.Reply>, EventCommand> list =
+        to -> new EventCommand.ListDeadLetters(call.tenant(), limit, cursor, to);
+    var page = join(modules.events().ask(EventCommand.Reply.DeadLetters.class, list));
     List<DeadLetter> items =
         join(NamespaceScopeGuard.filterByRun(modules, call, page.items(), DeadLetter::run));
     join(new RunReadings(modules, call).record(items.stream().map(DeadLetter::run), items));
