@@ -13,6 +13,7 @@ import io.signalbox.protocol.trace.SpanId;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * The call request that a run sends to an executor. It asks the executor to make a call, or to
@@ -96,44 +97,32 @@ public record Perform(
 
   /** Returns a copy with the given bill. */
   public Perform withBill(Optional<Bill> newBill) {
-    var copy = new Draft();
-    copy.bill = newBill;
-    return copy.build();
+    return copy(it -> it.bill = newBill);
   }
 
   /** Returns a copy with the given guardrails. */
   public Perform withGuards(Optional<AppliedGuardrails> newGuards) {
-    var copy = new Draft();
-    copy.guards = newGuards;
-    return copy.build();
+    return copy(it -> it.guards = newGuards);
   }
 
   /** Returns a copy that states whether an earlier attempt may have taken effect. */
   public Perform withUnknownEarlierOutcome(boolean mayHaveTakenEffect) {
-    var copy = new Draft();
-    copy.doubted = mayHaveTakenEffect;
-    return copy.build();
+    return copy(it -> it.doubted = mayHaveTakenEffect);
   }
 
   /** Returns a copy whose last attempt may have been in transit until the given time. */
   public Perform sentUntil(Optional<Instant> deadline) {
-    var copy = new Draft();
-    copy.sentUntil = deadline;
-    return copy.build();
+    return copy(it -> it.sentUntil = deadline);
   }
 
   /** Returns a copy with other arguments. */
   public Perform withArguments(JsonNode newArguments) {
-    var copy = new Draft();
-    copy.arguments = newArguments;
-    return copy.build();
+    return copy(it -> it.arguments = newArguments);
   }
 
   /** Returns the request as its executor sees it, with a tool that is called locally. */
   public Perform forLocalExecution() {
-    var copy = new Draft();
-    copy.tool = tool.map(ToolDefinition::withoutConnector);
-    return copy.build();
+    return copy(it -> it.tool = tool.map(ToolDefinition::withoutConnector));
   }
 
   /** Whether to make the call or only to probe for its effect. */
@@ -154,32 +143,34 @@ public record Perform(
     return now.plus(needed).isBefore(leaseUntil);
   }
 
-  /** The changeable parts of a copy. */
-  private final class Draft {
-    JsonNode arguments = Perform.this.arguments;
-    Optional<ToolDefinition> tool = Perform.this.tool;
-    Optional<Bill> bill = Perform.this.bill;
-    Optional<AppliedGuardrails> guards = Perform.this.guards;
-    boolean doubted = Perform.this.doubted;
-    Optional<Instant> sentUntil = Perform.this.sentUntil;
+  private Perform copy(Consumer<Copy> change) {
+    Copy it = new Copy();
+    change.accept(it);
+    return new Perform(
+        run,
+        key,
+        attempt,
+        mode,
+        kind,
+        it.arguments,
+        it.tool,
+        leaseUntil,
+        it.bill,
+        it.guards,
+        it.doubted,
+        it.sentUntil,
+        trace,
+        owner,
+        earlier);
+  }
 
-    Perform build() {
-      return new Perform(
-          run,
-          key,
-          attempt,
-          mode,
-          kind,
-          arguments,
-          tool,
-          leaseUntil,
-          bill,
-          guards,
-          doubted,
-          sentUntil,
-          trace,
-          owner,
-          earlier);
-    }
+  /** The changeable parts of a copy. */
+  private final class Copy {
+    JsonNode arguments = arguments();
+    Optional<ToolDefinition> tool = tool();
+    Optional<Bill> bill = bill();
+    Optional<AppliedGuardrails> guards = guards();
+    boolean doubted = doubted();
+    Optional<Instant> sentUntil = sentUntil();
   }
 }

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * The parameters for starting a run. The digest pins the definition.
@@ -52,17 +53,16 @@ public record StartRun(
 
   /** Returns a copy that starts with the calls of the newest of these runs that has started. */
   public StartRun replacing(List<String> runs, boolean withWrites) {
-    var copy = new Draft();
-    copy.keepsWrites = withWrites;
-    copy.replaces = Optional.of(runs);
-    return copy.build();
+    return copy(
+        it -> {
+          it.keepsWrites = withWrites;
+          it.replaces = Optional.of(runs);
+        });
   }
 
   /** Returns a copy that requires at least this version of the tools and rules. */
   public StartRun withMinCatalogVersion(long catalogVersion) {
-    var copy = new Draft();
-    copy.catalog = Optional.of(catalogVersion);
-    return copy.build();
+    return copy(it -> it.catalog = Optional.of(catalogVersion));
   }
 
   /** Returns a copy whose caller may do only what the limit also allows. */
@@ -71,33 +71,28 @@ public record StartRun(
       return this;
     }
     Caller limited = caller.orElseGet(() -> Caller.named(startedBy)).limitedTo(limit);
-    var copy = new Draft();
-    copy.caller = Optional.of(limited);
-    return copy.build();
+    return copy(it -> it.caller = Optional.of(limited));
   }
 
   /** Returns a copy that is part of this replay, and has its label. */
   public StartRun inReplay(ReplayMode mode) {
     Map<String, String> all = new HashMap<>(labels);
     all.put(ReplayMode.LABEL, mode.id());
-    var copy = new Draft();
-    copy.labels = all;
-    copy.replay = Optional.of(mode);
-    return copy.build();
+    return copy(
+        it -> {
+          it.labels = all;
+          it.replay = Optional.of(mode);
+        });
   }
 
   /** Returns a copy that these people have triggered. */
   public StartRun withCausedBy(List<CausingPerson> people) {
-    var copy = new Draft();
-    copy.causedBy = people;
-    return copy.build();
+    return copy(it -> it.causedBy = people);
   }
 
   /** Returns a copy with the given parent span. */
   public StartRun withParentSpan(Optional<SpanId> span) {
-    var copy = new Draft();
-    copy.trace = span;
-    return copy.build();
+    return copy(it -> it.trace = span);
   }
 
   /**
@@ -141,33 +136,35 @@ public record StartRun(
     this(workflow, digest, input, labels, startedBy, hidden, Optional.empty(), Optional.empty());
   }
 
-  /** The changeable parts of a copy. */
-  private final class Draft {
-    Map<String, String> labels = StartRun.this.labels;
-    Optional<Caller> caller = StartRun.this.caller;
-    Optional<Long> catalog = StartRun.this.catalog;
-    Optional<SpanId> trace = StartRun.this.trace;
-    Optional<List<String>> replaces = StartRun.this.replaces;
-    Optional<ReplayMode> replay = StartRun.this.replay;
-    boolean keepsWrites = StartRun.this.keepsWrites;
-    List<CausingPerson> causedBy = StartRun.this.causedBy;
+  private StartRun copy(Consumer<Copy> change) {
+    Copy it = new Copy();
+    change.accept(it);
+    return new StartRun(
+        workflow,
+        digest,
+        input,
+        it.labels,
+        startedBy,
+        hidden,
+        parent,
+        it.caller,
+        it.catalog,
+        it.trace,
+        it.replaces,
+        it.replay,
+        it.keepsWrites,
+        it.causedBy);
+  }
 
-    StartRun build() {
-      return new StartRun(
-          workflow,
-          digest,
-          input,
-          labels,
-          startedBy,
-          hidden,
-          parent,
-          caller,
-          catalog,
-          trace,
-          replaces,
-          replay,
-          keepsWrites,
-          causedBy);
-    }
+  /** The changeable parts of a copy. */
+  private final class Copy {
+    Map<String, String> labels = labels();
+    Optional<Caller> caller = caller();
+    Optional<Long> catalog = catalog();
+    Optional<SpanId> trace = trace();
+    Optional<List<String>> replaces = replaces();
+    Optional<ReplayMode> replay = replay();
+    boolean keepsWrites = keepsWrites();
+    List<CausingPerson> causedBy = causedBy();
   }
 }

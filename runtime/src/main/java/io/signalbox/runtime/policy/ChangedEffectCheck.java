@@ -40,13 +40,7 @@ public final class ChangedEffectCheck implements PolicyCheck {
             OnUnknownOutcome.IDEMPOTENT,
             Duration.ZERO,
             List.of(),
-            Json.object(),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            false,
-            Optional.empty());
+            Json.object());
     return request.earlierCalls().isEmpty() || request.granted().contains(RULE)
         ? new PolicyDecision.Allowed("job", tool, List.of())
         : new PolicyDecision.Held(RULE, tool, List.of(approvalRequest(request, tool)), List.of());

@@ -241,13 +241,9 @@ public final class PolicyEngine {
           // Any other workflow is checked when its task begins, against its own definition.
           boolean isDirect =
               request.run().workflow().namespace().equals(MessageOrigin.SYSTEM_NAMESPACE);
+          var reach = request.rules().reach();
           yield isDirect
-                  && !request
-                      .rules()
-                      .reach()
-                      .ofCaller(
-                          request.run().startedBy(),
-                          request.rules().reach().idOfTool(request.tool()))
+                  && !reach.ofCaller(request.run().startedBy(), reach.idOfTool(request.tool()))
               ? unknownTool(request)
               : requireKnownTool(request, "workflow-definition");
         }

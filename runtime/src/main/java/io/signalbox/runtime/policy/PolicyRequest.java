@@ -178,23 +178,16 @@ public record PolicyRequest(
      * namespace does not count.
      */
     public Run below(Optional<List<String>> ancestorNamespaces) {
-      return ancestorNamespaces
-          .map(
-              all ->
-                  new Run(
-                      id,
-                      workflow,
-                      startedBy,
-                      labels,
-                      usage,
-                      all.stream()
-                          .filter(
-                              it ->
-                                  !it.equals(MessageOrigin.SYSTEM_NAMESPACE)
-                                      && !it.equals(workflow.namespace()))
-                          .distinct()
-                          .toList()))
-          .orElse(this);
+      if (ancestorNamespaces.isEmpty()) {
+        return this;
+      }
+      List<String> others =
+          ancestorNamespaces.get().stream()
+              .filter(it -> !it.equals(MessageOrigin.SYSTEM_NAMESPACE))
+              .filter(it -> !it.equals(workflow.namespace()))
+              .distinct()
+              .toList();
+      return new Run(id, workflow, startedBy, labels, usage, others);
     }
   }
 

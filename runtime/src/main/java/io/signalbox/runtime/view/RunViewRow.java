@@ -64,33 +64,25 @@ public record RunViewRow(
       Map<String, String> merged = new TreeMap<>(labels);
       merged.putAll(it.labels());
       merged.keySet().removeAll(it.removed());
-      return copyWith(workflow, digest, merged);
+      return copyWith(workflow, digest, merged, owner);
     }
     if (event instanceof RunEvent.RunMigrated it) {
-      return copyWith(it.workflow(), it.digest(), labels);
+      return copyWith(it.workflow(), it.digest(), labels, owner);
     }
     if (event instanceof RunEvent.RunErased) {
-      return copyWith(workflow, digest, Map.of());
+      return copyWith(workflow, digest, Map.of(), owner);
     }
-    return event instanceof RunEvent.RunForked it
-        ? new RunViewRow(
-            run,
-            it.workflow(),
-            it.digest(),
-            status,
-            labels,
-            startedAt,
-            endedAt,
-            hidden,
-            open,
-            Optional.of(it.caller().map(Caller::owner).orElseGet(() -> Owner.of(it.by()))))
-        : this;
+    if (event instanceof RunEvent.RunForked it) {
+      Owner forker = it.caller().map(Caller::owner).orElseGet(() -> Owner.of(it.by()));
+      return copyWith(it.workflow(), it.digest(), labels, Optional.of(forker));
+    }
+    return this;
   }
 
   private RunViewRow copyWith(
-      WorkflowRef ref, String otherDigest, Map<String, String> labelValues) {
+      WorkflowRef ref, String otherDigest, Map<String, String> labelValues, Optional<Owner> by) {
     return new RunViewRow(
-        run, ref, otherDigest, status, labelValues, startedAt, endedAt, hidden, open, owner);
+        run, ref, otherDigest, status, labelValues, startedAt, endedAt, hidden, open, by);
   }
 
   /** Returns the run's waits as kind and task pointer, in the order in which they began. */

@@ -411,20 +411,13 @@ public record ActionRow(Call call, Progress progress, Delivery delivery) {
 
   /** Returns the corrected row, or nothing if the call was never sent or is still in flight. */
   public Optional<ActionRow> corrected(ActionCorrection correction) {
+    var next =
+        new Progress(
+            progress.state(), progress.at(), true, progress.abandoned(), Optional.of(correction));
     return progress
         .state()
         .filter(Set.of(CallState.SUCCEEDED, CallState.FAILED, CallState.UNKNOWN)::contains)
         .filter(_ -> progress.cleared())
-        .map(
-            _ ->
-                new ActionRow(
-                    call,
-                    new Progress(
-                        progress.state(),
-                        progress.at(),
-                        true,
-                        progress.abandoned(),
-                        Optional.of(correction)),
-                    delivery));
+        .map(_ -> new ActionRow(call, next, delivery));
   }
 }

@@ -10,10 +10,12 @@ import io.signalbox.runtime.run.interpreter.decision.FreezeRules;
 import io.signalbox.runtime.run.state.RunEffect;
 import io.signalbox.runtime.run.state.RunState;
 import io.signalbox.runtime.run.state.RunWaits;
+import io.signalbox.runtime.run.state.TaskExecution.ToolCallOrigin;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -80,16 +82,10 @@ final class PendingEffectRepeater {
                     .anyMatch(it -> it.callId().equals(request.callId())))
         .flatMap(it -> WaitNotices.of(run, state, it.id()))
         .ifPresent(dispatcher);
+    Predicate<ToolCallOrigin> isRequested =
+        it -> it.callId().equals(request.callId()) && it.session().equals(request.session());
     state.live().values().stream()
-        .filter(
-            execution ->
-                execution
-                    .asked()
-                    .map(
-                        origin ->
-                            origin.callId().equals(request.callId())
-                                && origin.session().equals(request.session()))
-                    .orElse(false))
+        .filter(execution -> execution.asked().filter(isRequested).isPresent())
         .flatMap(
             execution ->
                 RunEffectDeriver.answerAgent(run, rules.get(), execution.id(), state).stream())

@@ -98,27 +98,18 @@ public final class RunEntity
   /** Creates the entity of one run. It restarts with backoff when its journal fails. */
   public static Behavior<RunCommand> create(
       String entityId, RunDependencies dependencies, ActorRef<ClusterSharding.ShardCommand> shard) {
-    RunLogScope logScope = new RunLogScope(RunId.parse(entityId));
+    RunId run = RunId.parse(entityId);
+    RunLogScope logScope = new RunLogScope(run);
     Behavior<RunCommand> behavior =
         Behaviors.setup(
             context ->
                 Behaviors.withTimers(
-                    timers ->
-                        new RunEntity(
-                            RunId.parse(entityId),
-                            dependencies,
-                            context,
-                            timers,
-                            shard,
-                            logScope)));
+                    timers -> new RunEntity(run, dependencies, context, timers, shard, logScope)));
+    var restart =
+        SupervisorStrategy.restartWithBackoff(
+            dependencies.settings().minBackoff(), dependencies.settings().maxBackoff(), 0.2);
     return logScope.around(
-        Behaviors.supervise(behavior)
-            .onFailure(
-                RuntimeException.class,
-                SupervisorStrategy.restartWithBackoff(
-                    dependencies.settings().minBackoff(),
-                    dependencies.settings().maxBackoff(),
-                    0.2)));
+        Behaviors.supervise(behavior).onFailure(RuntimeException.class, restart));
   }
 
   /** Returns the message with which the shard stops the entity. */

@@ -5,6 +5,7 @@ import io.signalbox.protocol.run.Usage;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.runtime.run.state.AbandonedCalls;
 import io.signalbox.runtime.run.state.CallEventApplier;
+import io.signalbox.runtime.run.state.ExecutionIndex;
 import io.signalbox.runtime.run.state.RunPhase;
 import io.signalbox.runtime.run.state.RunStartInfo;
 import io.signalbox.runtime.run.state.RunState;
@@ -81,17 +82,19 @@ public record RunSnapshot(
                     execution.id(),
                     execution.with(CallEventApplier.upgradeSnapshot(execution.work()))));
     abandoned.orElse(List.of()).forEach(it -> byId.put(it.id(), it));
+    var executions = HashTreePMap.from(byId);
     return new RunEntity.PersistedRun(
         new RunState(
             phase,
             begun,
             context,
-            HashTreePMap.from(byId),
+            executions,
             nextSeq,
             usage,
             failedUsage.orElse(Usage.NONE),
             HashTreePMap.from(tools.orElse(Map.of())),
-            saga.orElse(SagaState.EMPTY)),
+            saga.orElse(SagaState.EMPTY),
+            ExecutionIndex.of(executions)),
         head,
         claimed);
   }

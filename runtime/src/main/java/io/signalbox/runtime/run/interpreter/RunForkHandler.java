@@ -37,6 +37,7 @@ import io.signalbox.runtime.run.state.ChildRunCall;
 import io.signalbox.runtime.run.state.RunPhase;
 import io.signalbox.runtime.run.state.RunState;
 import io.signalbox.runtime.run.state.RunWaits;
+import io.signalbox.runtime.run.state.StepCursor;
 import io.signalbox.runtime.run.state.TaskExecution;
 import io.signalbox.runtime.run.state.TaskState;
 import io.signalbox.runtime.run.state.TaskState.Stage;
@@ -150,14 +151,12 @@ record RunForkHandler(
     TaskExecution root = context.state().get(RunState.ROOT);
     return root.work()
         .stepCursor()
+        .filter(cursor -> !cursor.settled() && cursor.value().equals(root.input()))
+        .map(StepCursor::current)
         .map(
-            cursor ->
-                !cursor.settled()
-                    && cursor.value().equals(root.input())
-                    && cursor
-                        .current()
-                        .map(context.definition().root().list().getFirst().pointer()::equals)
-                        .orElse(true))
+            it ->
+                it.map(context.definition().root().list().getFirst().pointer()::equals)
+                    .orElse(true))
         .orElse(false);
   }
 
@@ -185,23 +184,13 @@ record RunForkHandler(
 
   private void renew(TaskExecution execution, boolean hasOtherData) {
     switch (execution.work()) {
-      case TaskState.Listening work ->
-          context.record(
-              new RunEvent.ListenStarted(
-                  execution.id(),
-                  execution.task(),
-                  context.keyOf(execution),
-                  work.filter(),
-                  Optional.empty()));
+      case TaskState.Listening work -> listeners.listen(execution, work.filter(), Optional.empty());
       case TaskState.Consuming work when work.closed() -> {}
       case TaskState.Consuming work ->
-          context.record(
-              new RunEvent.ListenStarted(
-                  execution.id(),
-                  execution.task(),
-                  context.keyOf(execution),
-                  new EventFilter(Map.of()),
-                  Optional.of(listening(execution, work.listening()))));
+          listeners.listen(
+              execution,
+              new EventFilter(Map.of()),
+              Optional.of(listening(execution, work.listening())));
       case TaskState.Emitting work ->
           context.record(
               new RunEvent.EventEmitted(
@@ -348,11 +337,9 @@ record RunForkHandler(
   }
 
   private Optional<CloudEvent> emitting(long id) {
-    return Optional.ofNullable(context.state().live().get(id))
-        .flatMap(
-            execution ->
-                execution.work() instanceof TaskState.Emitting work
-                    ? Optional.of(work.event())
-                    : Optional.empty());
+    TaskExecution execution = context.state().live().get(id);
+    return execution != null && execution.work() instanceof TaskState.Emitting work
+        ? Optional.of(work.event())
+        : Optional.empty();
   }
 }

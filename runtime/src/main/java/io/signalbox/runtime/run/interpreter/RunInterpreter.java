@@ -21,6 +21,7 @@ import io.signalbox.runtime.run.state.RunState;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
 import java.util.function.Predicate;
@@ -102,38 +103,19 @@ public record RunInterpreter(
             input instanceof RunInput.Start start && state.begun().isEmpty()
                 ? start.command().replay()
                 : state.replay());
+    int level = formatLevel.getAsInt();
+    BiFunction<TenantRules, BooleanSupplier, DecisionContext> contexts =
+        (it, yields) ->
+            new DecisionContext(
+                run, definition, it, bounds, secretExists, level, state, now, yields, actions);
     return Expressions.withNow(
         now,
         () -> {
           try {
-            return dispatch(
-                new DecisionContext(
-                    run,
-                    definition,
-                    own,
-                    bounds,
-                    secretExists,
-                    formatLevel.getAsInt(),
-                    state,
-                    now,
-                    shouldYield,
-                    actions),
-                input);
+            return dispatch(contexts.apply(own, shouldYield), input);
           } catch (StackOverflowError _) {
             // Deciding is pure, so the unfinished decision has left nothing behind.
-            return onStackOverflow(
-                new DecisionContext(
-                    run,
-                    definition,
-                    rules,
-                    bounds,
-                    secretExists,
-                    formatLevel.getAsInt(),
-                    state,
-                    now,
-                    () -> true,
-                    actions),
-                input);
+            return onStackOverflow(contexts.apply(rules, () -> true), input);
           }
         });
   }

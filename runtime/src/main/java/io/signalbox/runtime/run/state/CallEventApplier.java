@@ -232,10 +232,6 @@ public final class CallEventApplier {
         id, new TaskState.Returned(new Outcome.Succeeded(result, Usage.NONE)));
   }
 
-  static ApprovalView requestedApproval(RunEvent.ApprovalRequested event, Instant at) {
-    return ApprovalEventApplier.requested(event, "", at);
-  }
-
   /** Applies a vote. A requested call keeps edited arguments, so that its result can name them. */
   static RunState decided(RunState state, RunEvent.ApprovalDecided event) {
     RunState voted = updateApproval(state, event.id(), it -> ApprovalEventApplier.voted(it, event));
@@ -261,10 +257,8 @@ public final class CallEventApplier {
   /** Updates the approval that the task execution waits for. */
   static RunState updateApproval(RunState state, long id, UnaryOperator<ApprovalView> change) {
     TaskExecution execution = state.get(id);
-    return state.put(
-        execution.with(
-            new TaskState.Approving(
-                change.apply(((TaskState.Approving) execution.work()).approval()))));
+    ApprovalView approval = ((TaskState.Approving) execution.work()).approval();
+    return state.put(execution.with(new TaskState.Approving(change.apply(approval))));
   }
 
   /** Returns the held call if an earlier attempt of it may have taken effect. */

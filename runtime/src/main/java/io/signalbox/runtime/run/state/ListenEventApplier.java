@@ -37,19 +37,8 @@ public final class ListenEventApplier {
   static RunState begin(RunState state, RunEvent.ListenStarted event) {
     if (state.get(event.id()).work() instanceof TaskState.Consuming work) {
       // A run that was forked while listening continues under its own subscription id.
-      return state.withTaskState(
-          event.id(),
-          new TaskState.Consuming(
-              event.subscription(),
-              event.listening().orElse(work.listening()),
-              work.learnt(),
-              work.heard(),
-              work.seen(),
-              work.queue(),
-              work.done(),
-              work.closed(),
-              work.index(),
-              work.cursor()));
+      ListenSpec spec = event.listening().orElse(work.listening());
+      return state.withTaskState(event.id(), work.withSubscription(event.subscription(), spec));
     }
     return state.withTaskState(
         event.id(),
@@ -127,13 +116,7 @@ public final class ListenEventApplier {
 
   /** Starts the tasks for the first event in the queue. */
   static TaskState startNextEvent(TaskState.Consuming work, int index) {
-    return with(
-        work,
-        work.queue(),
-        work.done(),
-        work.closed(),
-        index,
-        start(work, work.queue().getFirst()));
+    return work.at(index, start(work, work.queue().getFirst()));
   }
 
   private static StepCursor start(TaskState.Consuming work, JsonNode value) {
@@ -146,41 +129,9 @@ public final class ListenEventApplier {
     List<JsonNode> done = new ArrayList<>(work.done());
     done.add(event.output().orElse(work.cursor().value()));
     List<JsonNode> queue = event.last() ? List.of() : work.queue().subList(1, work.queue().size());
-    RunState next =
-        state.put(
-            execution.with(
-                with(
-                    work,
-                    queue,
-                    done,
-                    work.closed() || event.last(),
-                    -1,
-                    start(work, NullNode.getInstance()))));
+    TaskState.Consuming rest = work.withEvents(queue, done, event.last());
+    RunState next = state.put(execution.with(rest.at(-1, start(work, NullNode.getInstance()))));
     return event.context().map(next::with).orElse(next);
-  }
-
-  static TaskState withCursor(TaskState.Consuming work, StepCursor cursor) {
-    return with(work, work.queue(), work.done(), work.closed(), work.index(), cursor);
-  }
-
-  private static TaskState with(
-      TaskState.Consuming work,
-      List<JsonNode> queue,
-      List<JsonNode> done,
-      boolean closed,
-      int index,
-      StepCursor cursor) {
-    return new TaskState.Consuming(
-        work.subscription(),
-        work.listening(),
-        work.learnt(),
-        work.heard(),
-        work.seen(),
-        queue,
-        done,
-        closed,
-        index,
-        cursor);
   }
 
   public static JsonNode output(TaskState.Consuming work) {

@@ -118,13 +118,7 @@ public record RepairState(
     return state.withTaskState(
         to.id(),
         list.work() instanceof TaskState.Trying it && to.steps().equals(list.task() + "/try")
-            ? new TaskState.Trying(
-                it.retries(),
-                Optional.empty(),
-                Optional.empty(),
-                it.since(),
-                cursor,
-                Optional.empty())
+            ? it.attempting(cursor, Optional.empty())
             : list.work().withCursor(cursor));
   }
 

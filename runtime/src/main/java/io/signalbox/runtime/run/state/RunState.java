@@ -42,30 +42,6 @@ public record RunState(
     ExecutionIndex index) {
   public static final long ROOT = 1;
 
-  /** Creates a state and rebuilds the index of its live executions. */
-  public RunState(
-      RunPhase phase,
-      Optional<RunStartInfo> begun,
-      JsonNode context,
-      PMap<Long, TaskExecution> live,
-      long nextSeq,
-      Usage usage,
-      Usage failedUsage,
-      PMap<String, ToolDefinition> tools,
-      SagaState saga) {
-    this(
-        phase,
-        begun,
-        context,
-        live,
-        nextSeq,
-        usage,
-        failedUsage,
-        tools,
-        saga,
-        ExecutionIndex.of(live));
-  }
-
   public static final RunState UNSTARTED =
       new RunState(
           new RunPhase.Unstarted(),
@@ -76,7 +52,8 @@ public record RunState(
           Usage.NONE,
           Usage.NONE,
           HashTreePMap.empty(),
-          SagaState.EMPTY);
+          SagaState.EMPTY,
+          ExecutionIndex.EMPTY);
 
   public RunState after(RunEventBatch batch) {
     if (startsInRemovedArchive(batch)) {
@@ -163,32 +140,19 @@ public record RunState(
       case RunEvent.EventProcessed processed -> ListenEventApplier.processed(this, processed);
       case RunEvent.EventEmitted emitted ->
           withTaskState(emitted.id(), new TaskState.Emitting(emitted.event()));
-      case RunEvent.ToolRequested requested ->
-          add(
-              newToolCall(
-                  requested.id(),
-                  requested.parent(),
-                  requested.task(),
-                  at,
-                  new TaskExecution.ToolCallOrigin(
-                      requested.session(),
-                      requested.callId(),
-                      requested.tool(),
-                      requested.arguments()),
-                  new TaskState.Fresh()));
+      case RunEvent.ToolRequested it -> {
+        var asked =
+            new TaskExecution.ToolCallOrigin(it.session(), it.callId(), it.tool(), it.arguments());
+        yield add(newToolCall(it.id(), it.parent(), it.task(), at, asked, new TaskState.Fresh()));
+      }
       case RunEvent.CallJudged judged -> LocalCallHolds.judged(this, judged);
       case RunEvent.ToolRefused refused when refused.local().isPresent() -> without(refused.id());
-      case RunEvent.ToolRefused refused ->
-          add(
-              newToolCall(
-                  refused.id(),
-                  refused.parent(),
-                  refused.task(),
-                  at,
-                  new TaskExecution.ToolCallOrigin(
-                      refused.session(), refused.callId(), refused.tool(), refused.arguments()),
-                  new TaskState.Returned(
-                      CallEventApplier.refusal(refused.why(), refused.task(), refused.rule()))));
+      case RunEvent.ToolRefused it -> {
+        var asked =
+            new TaskExecution.ToolCallOrigin(it.session(), it.callId(), it.tool(), it.arguments());
+        var work = new TaskState.Returned(CallEventApplier.refusal(it.why(), it.task(), it.rule()));
+        yield add(newToolCall(it.id(), it.parent(), it.task(), at, asked, work));
+      }
       case RunEvent.CallDispatched dispatched ->
           CallEventApplier.dispatched(RepairState.onDispatched(this, dispatched), dispatched);
       case RunEvent.CallAnswered _ -> this;
@@ -208,7 +172,7 @@ public record RunState(
           JobEventApplier.approvalAsked(this, requested.id())
               .withTaskState(
                   requested.id(),
-                  new TaskState.Approving(CallEventApplier.requestedApproval(requested, at)));
+                  new TaskState.Approving(ApprovalEventApplier.requested(requested, "", at)));
       case RunEvent.ApprovalEscalated escalated ->
           CallEventApplier.updateApproval(
               this,
@@ -263,7 +227,8 @@ public record RunState(
         Usage.NONE,
         Usage.NONE,
         HashTreePMap.empty(),
-        SagaState.EMPTY);
+        SagaState.EMPTY,
+        ExecutionIndex.EMPTY);
   }
 
   /** Returns the erased state, which is the same whether or not the content is still readable. */
@@ -277,7 +242,8 @@ public record RunState(
         usage,
         failedUsage,
         HashTreePMap.empty(),
-        SagaState.EMPTY);
+        SagaState.EMPTY,
+        ExecutionIndex.EMPTY);
   }
 
   // The run as a whole
@@ -289,18 +255,7 @@ public record RunState(
 
   /** Ends the run. Only abandoned calls and child runs that still have to be cancelled remain. */
   private RunState ended(RunPhase end) {
-    RunState empty =
-        new RunState(
-            end,
-            begun,
-            context,
-            HashTreePMap.empty(),
-            nextSeq,
-            usage,
-            failedUsage,
-            tools,
-            saga,
-            ExecutionIndex.EMPTY);
+    RunState empty = withPhase(end).withExecutions(HashTreePMap.empty(), ExecutionIndex.EMPTY);
     for (TaskExecution leaving : ChildRunEventApplier.leaving(live)) {
       empty = empty.put(leaving);
     }
@@ -309,7 +264,12 @@ public record RunState(
 
   /** Returns a copy with these executions and a rebuilt index. */
   RunState withExecutions(PMap<Long, TaskExecution> next) {
-    return new RunState(phase, begun, context, next, nextSeq, usage, failedUsage, tools, saga);
+    return withExecutions(next, ExecutionIndex.of(next));
+  }
+
+  private RunState withExecutions(PMap<Long, TaskExecution> next, ExecutionIndex nextIndex) {
+    return new RunState(
+        phase, begun, context, next, nextSeq, usage, failedUsage, tools, saga, nextIndex);
   }
 
   RunState with(JsonNode nextContext) {
@@ -318,17 +278,9 @@ public record RunState(
   }
 
   RunState withTool(ToolDefinition tool) {
+    var known = tools.plus(tool.name(), tool);
     return new RunState(
-        phase,
-        begun,
-        context,
-        live,
-        nextSeq,
-        usage,
-        failedUsage,
-        tools.plus(tool.name(), tool),
-        saga,
-        index);
+        phase, begun, context, live, nextSeq, usage, failedUsage, known, saga, index);
   }
 
   RunState with(RunStartInfo next) {
@@ -351,17 +303,9 @@ public record RunState(
   }
 
   RunState plusUsage(Usage consumed, Usage failed) {
-    return new RunState(
-        phase,
-        begun,
-        context,
-        live,
-        nextSeq,
-        usage.plus(consumed),
-        failedUsage.plus(failed),
-        tools,
-        saga,
-        index);
+    Usage total = usage.plus(consumed);
+    Usage allFailed = failedUsage.plus(failed);
+    return new RunState(phase, begun, context, live, nextSeq, total, allFailed, tools, saga, index);
   }
 
   private RunState advanceSeq(int count) {
@@ -380,17 +324,8 @@ public record RunState(
   }
 
   RunState put(TaskExecution execution) {
-    return new RunState(
-        phase,
-        begun,
-        context,
-        live.plus(execution.id(), execution),
-        nextSeq,
-        usage,
-        failedUsage,
-        tools,
-        saga,
-        index.updated(live.get(execution.id()), execution));
+    long id = execution.id();
+    return withExecutions(live.plus(id, execution), index.updated(live.get(id), execution));
   }
 
   RunState withTaskState(long id, TaskState work) {
@@ -428,17 +363,7 @@ public record RunState(
   }
 
   private RunState withoutOne(long id) {
-    return new RunState(
-        phase,
-        begun,
-        context,
-        live.minus(id),
-        nextSeq,
-        usage,
-        failedUsage,
-        tools,
-        saga,
-        index.updated(live.get(id), null));
+    return withExecutions(live.minus(id), index.updated(live.get(id), null));
   }
 
   /** Returns the descendants of an execution, each before its own children. */

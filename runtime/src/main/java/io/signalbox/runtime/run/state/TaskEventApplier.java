@@ -26,35 +26,27 @@ public final class TaskEventApplier {
             event.deadline(),
             Optional.empty(),
             new TaskState.Sequence(StepCursor.start("/do", value)));
-    return new RunState(
-        new RunPhase.Running(),
-        Optional.of(
-            new RunStartInfo(
-                event.workflow(),
-                event.digest(),
-                event.input(),
-                event.labels(),
-                event.startedBy(),
-                at,
-                event.deadline(),
-                event.parent(),
-                event.secretTag(),
-                Optional.empty(),
-                event.caller(),
-                event.trace(),
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty())),
-        state.context(),
-        state.live().plus(RunState.ROOT, root),
-        state.nextSeq(),
-        state.usage(),
-        state.failedUsage(),
-        state.tools(),
-        state.saga());
+    RunStartInfo startInfo =
+        new RunStartInfo(
+            event.workflow(),
+            event.digest(),
+            event.input(),
+            event.labels(),
+            event.startedBy(),
+            at,
+            event.deadline(),
+            event.parent(),
+            event.secretTag(),
+            Optional.empty(),
+            event.caller(),
+            event.trace(),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty());
+    return state.withPhase(new RunPhase.Running()).with(startInfo).put(root);
   }
 
   static RunState start(RunState state, RunEvent.TaskStarted event, Instant at) {
@@ -207,15 +199,7 @@ public final class TaskEventApplier {
   static RunState retry(RunState state, RunEvent.TaskRetried event) {
     TaskExecution execution = state.get(event.id());
     TaskState.Trying work = (TaskState.Trying) execution.work();
-    return state.put(
-        execution.with(
-            new TaskState.Trying(
-                work.retries(),
-                Optional.empty(),
-                Optional.empty(),
-                work.since(),
-                work.cursor(),
-                event.until())));
+    return state.put(execution.with(work.attempting(work.cursor(), event.until())));
   }
 
   // The events of extensions
@@ -245,15 +229,7 @@ public final class TaskEventApplier {
     TaskState inner = ((TaskState.Extending) execution.work()).inner();
     return state.put(
         execution.with(
-            inner instanceof TaskState.Trying work
-                ? new TaskState.Trying(
-                    work.retries(),
-                    work.backoff(),
-                    work.handling(),
-                    at,
-                    work.cursor(),
-                    work.until())
-                : inner));
+            inner instanceof TaskState.Trying work ? work.withTimes(at, work.until()) : inner));
   }
 
   static RunState returned(RunState state, RunEvent.TaskReturned event) {

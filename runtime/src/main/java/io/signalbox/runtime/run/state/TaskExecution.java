@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedSet;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
@@ -113,37 +114,27 @@ public record TaskExecution(
     public ToolCallOrigin(SessionId session, String callId, String tool, JsonNode arguments) {
       this(session, callId, tool, arguments, Optional.empty(), Optional.empty());
     }
+
+    private ToolCallOrigin with(Optional<JobCallRequests> delivery, Optional<JsonNode> edit) {
+      return new ToolCallOrigin(session, callId, tool, arguments, delivery, edit);
+    }
   }
 
   TaskExecution withDelivery(JobCallRequests delivery) {
-    return withOrigin(
-        it ->
-            new ToolCallOrigin(
-                it.session(),
-                it.callId(),
-                it.tool(),
-                it.arguments(),
-                Optional.of(delivery),
-                it.edited()));
+    return withOrigin(it -> it.with(Optional.of(delivery), it.edited()));
   }
 
   /** Records an approver's edit of a tool call. An edit that restores the arguments clears it. */
   TaskExecution withEditedArguments(JsonNode arguments) {
     return withOrigin(
         it ->
-            new ToolCallOrigin(
-                it.session(),
-                it.callId(),
-                it.tool(),
-                it.arguments(),
+            it.with(
                 it.told(),
                 Optional.of(arguments).filter(edited -> !edited.equals(it.arguments()))));
   }
 
   private TaskExecution withOrigin(UnaryOperator<ToolCallOrigin> change) {
-    var copy = new Draft();
-    copy.asked = asked.map(change);
-    return copy.build();
+    return copy(it -> it.asked = asked.map(change));
   }
 
   /** Returns the calls that abandoned subtasks left open. */
@@ -152,104 +143,95 @@ public record TaskExecution(
   }
 
   TaskExecution withUnsettledCalls(PMap<String, UnsettledCall> calls) {
-    var copy = new Draft();
-    copy.unsettled = Optional.of(calls);
-    return copy.build();
+    return copy(it -> it.unsettled = Optional.of(calls));
   }
 
   TaskExecution withAgentCalls(Map<String, List<RetainedAgentCall>> calls) {
-    var copy = new Draft();
-    copy.agentCalls = Optional.of(calls);
-    return copy.build();
+    return copy(it -> it.agentCalls = Optional.of(calls));
   }
 
   TaskExecution withApprovals(Optional<CallApprovals> next) {
-    var copy = new Draft();
-    copy.approvals = next;
-    return copy.build();
+    return copy(it -> it.approvals = next);
   }
 
   TaskExecution withRepair(Optional<RepairState> next) {
-    var copy = new Draft();
-    copy.repair = next;
-    return copy.build();
+    return copy(it -> it.repair = next);
   }
 
   public TaskExecution with(TaskState next) {
-    var copy = new Draft();
-    copy.work = next;
-    return copy.build();
+    return copy(it -> it.work = next);
   }
 
   TaskExecution withExtensions(List<String> newExtensions, TaskState next) {
-    var copy = new Draft();
-    copy.work = next;
-    copy.extensions = Optional.of(newExtensions);
-    return copy.build();
+    return copy(
+        it -> {
+          it.work = next;
+          it.extensions = Optional.of(newExtensions);
+        });
   }
 
   /** Returns a copy with another parent and deadline. */
   TaskExecution relocated(long newParent, Optional<Instant> newDeadline, TaskState taskState) {
-    var copy = new Draft();
-    copy.parent = newParent;
-    copy.deadline = newDeadline;
-    copy.work = taskState;
-    return copy.build();
+    return copy(
+        it -> {
+          it.parent = newParent;
+          it.deadline = newDeadline;
+          it.work = taskState;
+        });
   }
 
   /** Returns a copy with another input. */
   TaskExecution withInput(JsonNode newInput, TaskState taskState) {
-    var copy = new Draft();
-    copy.input = newInput;
-    copy.work = taskState;
-    copy.raw = Optional.empty();
-    return copy.build();
+    return copy(
+        it -> {
+          it.input = newInput;
+          it.work = taskState;
+          it.raw = Optional.empty();
+        });
   }
 
   TaskExecution withChild(long child) {
-    var copy = new Draft();
-    copy.children = persistent(children).plus(child);
-    return copy.build();
+    return copy(it -> it.children = persistent(children).plus(child));
   }
 
   TaskExecution withoutChild(long child) {
-    var copy = new Draft();
-    copy.children = persistent(children).minus(child);
-    return copy.build();
+    return copy(it -> it.children = persistent(children).minus(child));
+  }
+
+  private TaskExecution copy(Consumer<Copy> change) {
+    Copy it = new Copy();
+    change.accept(it);
+    return new TaskExecution(
+        id,
+        it.parent,
+        task,
+        it.input,
+        startedAt,
+        it.deadline,
+        it.children,
+        it.asked,
+        it.work,
+        it.raw,
+        it.extensions,
+        it.unsettled,
+        it.agentCalls,
+        it.approvals,
+        it.repair);
   }
 
   /** The changeable parts of a copy. */
-  private final class Draft {
-    SortedSet<Long> children = TaskExecution.this.children;
-    Optional<List<String>> extensions = TaskExecution.this.extensions;
-    long parent = TaskExecution.this.parent;
-    JsonNode input = TaskExecution.this.input;
-    Optional<Instant> deadline = TaskExecution.this.deadline;
-    Optional<ToolCallOrigin> asked = TaskExecution.this.asked;
-    TaskState work = TaskExecution.this.work;
-    Optional<JsonNode> raw = TaskExecution.this.raw;
-    Optional<Map<String, UnsettledCall>> unsettled = TaskExecution.this.unsettled;
-    Optional<Map<String, List<RetainedAgentCall>>> agentCalls = TaskExecution.this.agentCalls;
-    Optional<CallApprovals> approvals = TaskExecution.this.approvals;
-    Optional<RepairState> repair = TaskExecution.this.repair;
-
-    TaskExecution build() {
-      return new TaskExecution(
-          id,
-          parent,
-          task,
-          input,
-          startedAt,
-          deadline,
-          children,
-          asked,
-          work,
-          raw,
-          extensions,
-          unsettled,
-          agentCalls,
-          approvals,
-          repair);
-    }
+  private final class Copy {
+    SortedSet<Long> children = children();
+    Optional<List<String>> extensions = extensions();
+    long parent = parent();
+    JsonNode input = input();
+    Optional<Instant> deadline = deadline();
+    Optional<ToolCallOrigin> asked = asked();
+    TaskState work = work();
+    Optional<JsonNode> raw = raw();
+    Optional<Map<String, UnsettledCall>> unsettled = unsettled();
+    Optional<Map<String, List<RetainedAgentCall>>> agentCalls = agentCalls();
+    Optional<CallApprovals> approvals = approvals();
+    Optional<RepairState> repair = repair();
   }
 }

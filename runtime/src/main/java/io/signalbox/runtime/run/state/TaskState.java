@@ -68,6 +68,11 @@ public sealed interface TaskState {
     Trying withTimes(Instant from, Optional<Instant> attemptUntil) {
       return new Trying(retries, backoff, handling, from, cursor, attemptUntil);
     }
+
+    /** Returns the state in which an attempt runs, with no backoff or caught error. */
+    Trying attempting(StepCursor next, Optional<Instant> attemptUntil) {
+      return new Trying(retries, Optional.empty(), Optional.empty(), since, next, attemptUntil);
+    }
   }
 
   /**
@@ -154,6 +159,21 @@ public sealed interface TaskState {
       seen = Set.copyOf(seen);
       queue = List.copyOf(queue);
       done = List.copyOf(done);
+    }
+
+    Consuming withSubscription(String id, ListenSpec spec) {
+      return new Consuming(id, spec, learnt, heard, seen, queue, done, closed, index, cursor);
+    }
+
+    Consuming withEvents(List<JsonNode> waiting, List<JsonNode> outputs, boolean isLast) {
+      boolean ends = closed || isLast;
+      return new Consuming(
+          subscription, listening, learnt, heard, seen, waiting, outputs, ends, index, cursor);
+    }
+
+    Consuming at(int event, StepCursor next) {
+      return new Consuming(
+          subscription, listening, learnt, heard, seen, queue, done, closed, event, next);
     }
   }
 
@@ -356,7 +376,7 @@ public sealed interface TaskState {
       case Trying work ->
           new Trying(
               work.retries(), work.backoff(), work.handling(), work.since(), cursor, work.until());
-      case Consuming work -> ListenEventApplier.withCursor(work, cursor);
+      case Consuming work -> work.at(work.index(), cursor);
       case Extending work -> new Extending(work.inner(), work.result(), cursor);
       case Item work -> new Item(work.index(), cursor);
       case Undo work -> new Undo(work.entry(), cursor);

@@ -12,6 +12,7 @@ import io.signalbox.runtime.run.interpreter.call.CallRecorder;
 import io.signalbox.runtime.run.interpreter.call.UnknownOutcomeHandler;
 import io.signalbox.runtime.run.interpreter.decision.RunInput;
 import io.signalbox.runtime.run.state.DueTimes;
+import io.signalbox.runtime.run.state.ExecutionIndex;
 import io.signalbox.runtime.run.state.RunPhase;
 import io.signalbox.runtime.run.state.RunState;
 import io.signalbox.runtime.run.state.TaskExecution;
@@ -125,16 +126,18 @@ final class DeterministicEnvironment {
   }
 
   private static RunState only(RunState state, TaskExecution a) {
+    var live = org.pcollections.HashTreePMap.singleton(a.id(), a);
     return new RunState(
         state.phase(),
         state.begun(),
         state.context(),
-        org.pcollections.HashTreePMap.singleton(a.id(), a),
+        live,
         state.nextSeq(),
         state.usage(),
         state.failedUsage(),
         state.tools(),
-        state.saga());
+        state.saga(),
+        ExecutionIndex.of(live));
   }
 
   // -- answers -----------------------------------------------------------------------------------

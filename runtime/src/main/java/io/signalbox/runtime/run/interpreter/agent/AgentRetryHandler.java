@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.agent.EarlierCall;
 import io.signalbox.protocol.run.Outcome;
-import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.Usage;
 import io.signalbox.protocol.tool.InternalTools;
 import io.signalbox.protocol.tool.ToolDefinition;
@@ -78,16 +77,13 @@ public record AgentRetryHandler(DecisionContext context) {
         repeated(execution).filter(it -> it.open().isEmpty()).findFirst();
     earlier.ifPresent(
         it -> {
-          context.record(
-              new RunEvent.CallSettled(
-                  execution.id(),
-                  execution.task(),
-                  context.run().id() + "-" + it.id(),
-                  it.outcome() instanceof Outcome.Succeeded ok
-                      ? new Outcome.Succeeded(ok.result(), Usage.NONE, Optional.of(NOT_REPEATED))
-                      : it.outcome(),
-                  "answer"));
-          context.schedule(execution.id());
+          context.settle(
+              execution,
+              context.run().id() + "-" + it.id(),
+              it.outcome() instanceof Outcome.Succeeded ok
+                  ? new Outcome.Succeeded(ok.result(), Usage.NONE, Optional.of(NOT_REPEATED))
+                  : it.outcome(),
+              "answer");
         });
     return earlier.isPresent();
   }

@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 
 /**
@@ -133,21 +134,18 @@ final class LocalCallAuthorizer {
         yield allow(candidate, allowed.rule());
       }
       case PolicyDecision.Held held -> {
+        BiFunction<String, String, LocalReply.Entry> refuse =
+            (rule, why) ->
+                refuse(candidate, id, new PolicyDecision.Refused(rule, why, held.notes()));
         if (call.defect().isPresent()) {
           // An approver would see only the beginning of what the client executes.
           String reason = LocalToolCheck.reason(call.defect().get());
-          yield refuse(
-              candidate,
-              id,
-              new PolicyDecision.Refused(LocalToolCheck.UNREADABLE_RULE, reason, held.notes()));
+          yield refuse.apply(LocalToolCheck.UNREADABLE_RULE, reason);
         }
         if (context.isReplay()) {
           // The client would execute the call for real, and an approval is good for one execution.
           String reason = "the call needs an approval, which a replay cannot give to a local tool";
-          yield refuse(
-              candidate,
-              id,
-              new PolicyDecision.Refused(ReplayMode.LOCAL_APPROVAL_RULE, reason, held.notes()));
+          yield refuse.apply(ReplayMode.LOCAL_APPROVAL_RULE, reason);
         }
         Optional<Candidate> covered = useGrant(candidate, held);
         if (covered.isPresent()) {
@@ -160,10 +158,7 @@ final class LocalCallAuthorizer {
                         HeldArgumentCheck.findRefusal(
                             it, Optional.of(terms(held.approvals().getFirst())), call.arguments()));
         if (invalid.isPresent() && hold.isEmpty()) {
-          yield refuse(
-              candidate,
-              id,
-              new PolicyDecision.Refused(HeldArgumentCheck.RULE, invalid.get(), held.notes()));
+          yield refuse.apply(HeldArgumentCheck.RULE, invalid.get());
         }
         if (hold.isEmpty()) {
           recorder.held(id, candidate.index(), call, held);

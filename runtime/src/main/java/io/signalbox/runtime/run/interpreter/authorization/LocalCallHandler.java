@@ -12,7 +12,6 @@ import io.signalbox.protocol.local.LocalToolCall;
 import io.signalbox.protocol.local.LocalToolResult;
 import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.protocol.run.Outcome;
-import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.Usage;
 import io.signalbox.protocol.thread.ModelCallReference;
 import io.signalbox.runtime.definition.ArgumentSchemaValidator;
@@ -228,14 +227,7 @@ public record LocalCallHandler(
   private void store(TaskExecution modelCall, LocalReply reply) {
     boolean mayChange = modelCall.asked().isPresent() || isWithheld(modelCall);
     JsonNode result = reply.storeIn(LocalReply.result(modelCall).orElseThrow(), mayChange);
-    context.record(
-        new RunEvent.CallSettled(
-            modelCall.id(),
-            modelCall.task(),
-            context.keyOf(modelCall),
-            new Outcome.Succeeded(result, Usage.NONE),
-            LocalCallFacts.SETTLED_BY));
-    context.schedule(modelCall.id());
+    context.settle(modelCall, new Outcome.Succeeded(result, Usage.NONE), LocalCallFacts.SETTLED_BY);
   }
 
   /** A reply that can be decided again has been kept, whatever its caller asked. */

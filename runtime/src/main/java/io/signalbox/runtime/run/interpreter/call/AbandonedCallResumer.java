@@ -94,14 +94,13 @@ public record AbandonedCallResumer(
 
   /** Records a late answer to an abandoned call, which is used if the task runs again. */
   public void onLateOutcome(RunInput.Performed answer) {
-    Optional<TaskState.Calling> unsettled =
-        UnsettledCall.findByKey(context.state(), answer.key()).map(UnsettledCall::call);
+    Optional<UnsettledCall> unsettled = UnsettledCall.findByKey(context.state(), answer.key());
     if (unsettled.isEmpty()
-        || unsettled.get().kind() == CallKind.WORKFLOW
+        || unsettled.get().call().kind() == CallKind.WORKFLOW
         || answer.guardrailReport().isPresent()) {
       return;
     }
-    TaskState.Calling call = unsettled.get();
+    TaskState.Calling call = unsettled.get().call();
     boolean conclusive =
         switch (answer.outcome()) {
           case Outcome.Succeeded _ -> true;
@@ -113,7 +112,7 @@ public record AbandonedCallResumer(
           case Outcome.Unknown _, Outcome.Absent _ -> false;
         };
     if (conclusive) {
-      UnsettledCall it = UnsettledCall.findByKey(context.state(), answer.key()).orElseThrow();
+      UnsettledCall it = unsettled.get();
       context.record(
           new RunEvent.CallSettled(it.id(), it.task(), answer.key(), answer.outcome(), "answer"));
     }

@@ -19,6 +19,7 @@ import io.signalbox.runtime.delegation.ModelCallPermissionCheck;
 import io.signalbox.runtime.policy.PolicyCheckResult.RequireApproval;
 import io.signalbox.runtime.policy.PolicyDecision;
 import io.signalbox.runtime.policy.SteeredCallConfirmation;
+import io.signalbox.runtime.policy.condition.PolicySet;
 import io.signalbox.runtime.run.interpreter.authorization.ApprovalRequester;
 import io.signalbox.runtime.run.interpreter.authorization.ApprovedTools;
 import io.signalbox.runtime.run.interpreter.authorization.ToolCallAuthorizer;
@@ -221,23 +222,19 @@ public record CallJudge(
       return Set.of();
     }
     Set<String> granted = new TreeSet<>();
-    approvals
-        .rules()
-        .forEach(
-            (rule, asked) -> {
-              Optional<List<String>> current =
-                  rule.equals("tool-approvers")
-                      ? tool.map(ToolDefinition::approvers)
-                      : context
-                          .rules()
-                          .accessRules()
-                          .policies()
-                          .findRule(rule)
-                          .map(Policy.Rule::approvers);
-              if (current.map(approvalRequests::approvers).orElse(asked).containsAll(asked)) {
-                granted.add(rule);
-              }
-            });
+    PolicySet policySet = context.rules().accessRules().policies();
+    for (var approval : approvals.rules().entrySet()) {
+      String rule = approval.getKey();
+      List<String> asked = approval.getValue();
+
+      Optional<List<String>> current =
+          rule.equals("tool-approvers")
+              ? tool.map(ToolDefinition::approvers)
+              : policySet.findRule(rule).map(Policy.Rule::approvers);
+      if (current.map(approvalRequests::approvers).orElse(asked).containsAll(asked)) {
+        granted.add(rule);
+      }
+    }
     return granted;
   }
 

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.run.Outcome;
-import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.WorkflowError;
 import io.signalbox.runtime.delegation.MissingPermission;
 import io.signalbox.runtime.policy.PolicyDecision;
@@ -38,10 +37,7 @@ public record CallRefuser(DecisionContext context, TaskCompleter completer, Call
     Outcome refusal = CallEventApplier.refusal(reason, execution.task(), rule);
     if (execution.work() instanceof TaskState.Calling call && !call.kind().durable()) {
       // Failing the task would abandon the call, although its attempts have had no effect.
-      context.record(
-          new RunEvent.CallSettled(
-              execution.id(), execution.task(), call.key(), refusal, "policy"));
-      context.schedule(execution.id());
+      context.settle(execution, call.key(), refusal, "policy");
     } else if (execution.asked().isPresent()) {
       context.settle(execution, refusal, "person");
     } else {

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.run.Outcome;
-import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.Usage;
 import io.signalbox.protocol.tool.InternalTools;
 import io.signalbox.runtime.run.interpreter.agent.AgentMessageTree;
@@ -39,30 +38,18 @@ public record CallSettler(
             .filter(call -> call.kind() == CallKind.MODEL)
             .map(call -> localCalls.onReply(execution, call.arguments(), outcome))
             .orElse(outcome);
-    context.record(
-        new RunEvent.CallSettled(
-            execution.id(),
-            execution.task(),
-            key,
-            decided,
-            execution.work() instanceof TaskState.Calling work
-                    && work.kind() == CallKind.MODEL
-                    && settledBy.equals("answer")
-                ? work.kind().text()
-                : settledBy));
-    context.schedule(execution.id());
+    boolean isModelAnswer =
+        execution.work() instanceof TaskState.Calling work
+            && work.kind() == CallKind.MODEL
+            && settledBy.equals("answer");
+    context.settle(execution, key, decided, isModelAnswer ? CallKind.MODEL.text() : settledBy);
   }
 
   public void onTimeout(TaskExecution execution, TaskState.Calling call) {
+    String detail =
+        call.target() + " has not answered in time; its completed actions are not undone";
     settle(
-        execution,
-        call,
-        new Outcome.Failed(
-            "timeout",
-            408,
-            call.target() + " has not answered in time; its completed actions are not undone",
-            Optional.empty()),
-        "deadline");
+        execution, call, new Outcome.Failed("timeout", 408, detail, Optional.empty()), "deadline");
   }
 
   /**

@@ -14,7 +14,6 @@ import io.signalbox.protocol.run.ApprovalRenewal;
 import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.protocol.run.KeptCall;
 import io.signalbox.protocol.run.Outcome;
-import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.Usage;
 import io.signalbox.protocol.run.WorkflowError;
 import io.signalbox.protocol.tool.InternalTools;
@@ -361,14 +360,11 @@ public record RepairHandler(DecisionContext context) {
                 () -> HeldResults.withheld("The earlier call has no result that can be used."));
     String note =
         "Nothing was sent. This is the result of the earlier call %s.".formatted(earlier.key());
-    context.record(
-        new RunEvent.CallSettled(
-            execution.id(),
-            execution.task(),
-            key,
-            new Outcome.Succeeded(result, Usage.NONE, Optional.of(note)),
-            KeptCall.SETTLED_BY));
-    context.schedule(execution.id());
+    context.settle(
+        execution,
+        key,
+        new Outcome.Succeeded(result, Usage.NONE, Optional.of(note)),
+        KeptCall.SETTLED_BY);
   }
 
   private RepairState repair() {

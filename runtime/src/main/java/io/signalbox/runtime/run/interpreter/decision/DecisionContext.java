@@ -9,6 +9,7 @@ import io.signalbox.protocol.approval.ApprovalTerms;
 import io.signalbox.protocol.blob.JsonMemoryEstimator;
 import io.signalbox.protocol.definition.WorkflowDefinition;
 import io.signalbox.protocol.definition.WorkflowStep;
+import io.signalbox.protocol.local.LocalCallFacts;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.runtime.catalog.TenantRules;
@@ -168,37 +169,27 @@ public final class DecisionContext {
     long id = nextSeq();
     SessionId session = call.session();
     String task = parent.task();
+    String callId = call.callId();
+    String tool = call.tool();
+    JsonNode arguments = call.arguments();
+    Optional<LocalCallFacts> local = Optional.empty();
     record(
         refusal.isPresent()
             ? new RunEvent.ToolRefused(
-                id,
-                parent.id(),
-                task,
-                session,
-                call.callId(),
-                call.tool(),
-                call.arguments(),
-                rule,
-                refusal.get(),
-                Optional.empty())
+                id, parent.id(), task, session, callId, tool, arguments, rule, refusal.get(), local)
             : new RunEvent.ToolRequested(
-                id,
-                parent.id(),
-                task,
-                session,
-                call.callId(),
-                call.tool(),
-                call.arguments(),
-                rule,
-                Optional.empty()));
+                id, parent.id(), task, session, callId, tool, arguments, rule, local));
     return id;
   }
 
   /** Settles a call under its execution's own key, and schedules the execution. */
   public void settle(TaskExecution execution, Outcome outcome, String settledBy) {
-    record(
-        new RunEvent.CallSettled(
-            execution.id(), execution.task(), keyOf(execution), outcome, settledBy));
+    settle(execution, keyOf(execution), outcome, settledBy);
+  }
+
+  /** Settles a call whose key may be that of an earlier execution. */
+  public void settle(TaskExecution execution, String key, Outcome outcome, String settledBy) {
+    record(new RunEvent.CallSettled(execution.id(), execution.task(), key, outcome, settledBy));
     schedule(execution.id());
   }
 
@@ -270,19 +261,21 @@ public final class DecisionContext {
 
   /** Fails if a schema is declared for this section of the task and the value violates it. */
   public void validateSchema(String pointer, String section, JsonNode value) {
-    DataSchemaValidator.of(definition)
-        .validate(pointer, section, value)
-        .ifPresent(
-            reason -> {
-              throw section.equals("output")
-                  ? new OutputSchemaException(reason)
-                  : new IllegalArgumentException(reason);
-            });
+    Optional<String> error = DataSchemaValidator.of(definition).validate(pointer, section, value);
+    if (error.isPresent()) {
+      throw section.equals("output")
+          ? new OutputSchemaException(error.get())
+          : new IllegalArgumentException(error.get());
+    }
   }
 
   /** Returns the variables that the task's expressions see, in a map that the caller may change. */
   public Map<String, JsonNode> variables(TaskExecution execution) {
-    return ExpressionVariables.of(run, definition, state, execution);
+    return variables().of(execution);
+  }
+
+  public ExpressionVariables variables() {
+    return new ExpressionVariables(run, definition, state);
   }
 
   public Duration duration(JsonNode spec, JsonNode input, Map<String, JsonNode> variables) {

@@ -25,23 +25,20 @@ import org.jspecify.annotations.Nullable;
  * $runtime}, {@code $task}, {@code $input}, {@code $output} and those of the enclosing loops and
  * handlers.
  */
-public final class ExpressionVariables {
+public record ExpressionVariables(RunId run, WorkflowDefinition definition, RunState state) {
   private static final JsonNode RUNTIME =
       Json.object()
           .put("name", "signalbox")
           .put("version", BuildInfo.VERSION)
           .set("metadata", Json.object());
 
-  private ExpressionVariables() {}
-
   /** Returns the variables that the subtasks of an execution see. */
-  public static Map<String, JsonNode> inside(
-      RunId run, WorkflowDefinition definition, RunState state, TaskExecution execution) {
+  public Map<String, JsonNode> inside(TaskExecution execution) {
     Map<String, JsonNode> variables = new HashMap<>();
-    bind(definition, state, execution, variables);
+    bind(execution, variables);
     variables.put("context", state.context());
     variables.put("runtime", RUNTIME);
-    ObjectNode workflow = workflow(run, definition, state);
+    ObjectNode workflow = workflow();
     if (RunViews.isCrew(state) && !state.failedUsage().equals(Usage.NONE)) {
       workflow.set("failedUsage", Json.tree(state.failedUsage()));
     }
@@ -53,14 +50,13 @@ public final class ExpressionVariables {
   /**
    * Returns the variables of the task itself: the enclosing ones, {@code $task} and {@code $input}.
    */
-  public static Map<String, JsonNode> of(
-      RunId run, WorkflowDefinition definition, RunState state, TaskExecution execution) {
-    Map<String, JsonNode> variables = inside(run, definition, state, execution);
+  public Map<String, JsonNode> of(TaskExecution execution) {
+    Map<String, JsonNode> variables = inside(execution);
     variables.put("input", execution.input());
     WorkflowStep step = definition.steps().get(execution.task());
     if (step != null) {
       variables.put("task", task(step, execution.rawInput(), execution.startedAt()));
-      bindExtendedTask(definition, state, state.live().get(execution.parent()), variables);
+      bindExtendedTask(state.live().get(execution.parent()), variables);
       SecretBindings.authenticating(step)
           .ifPresent(call -> SecretBindings.bindAuthorization(variables, call, state));
     }
@@ -68,16 +64,12 @@ public final class ExpressionVariables {
   }
 
   /** Binds the variables of the enclosing loops, maps, handlers and compensations. */
-  public static void bind(
-      WorkflowDefinition definition,
-      RunState state,
-      TaskExecution execution,
-      Map<String, JsonNode> variables) {
+  public void bind(TaskExecution execution, Map<String, JsonNode> variables) {
     for (TaskExecution at = execution; at != null; at = state.live().get(at.parent())) {
-      bind(definition, at, variables);
+      bindOwn(at, variables);
       TaskExecution parentExecution = state.live().get(at.parent());
       if (at.work() instanceof TaskState.Item item && parentExecution != null) {
-        bindItem(definition, parentExecution, item.index(), variables);
+        bindItem(parentExecution, item.index(), variables);
       } else if (at.work() instanceof TaskState.Undo undo) {
         bindCompensation(undo.entry(), variables);
       }
@@ -87,34 +79,23 @@ public final class ExpressionVariables {
   /**
    * Returns the variables of a task that is about to start, with its raw input as {@code $input}.
    */
-  public static Map<String, JsonNode> forStartingTask(
-      RunId run,
-      WorkflowDefinition definition,
-      RunState state,
-      TaskExecution parent,
-      WorkflowStep step,
-      JsonNode raw,
-      Instant now) {
-    Map<String, JsonNode> variables = inside(run, definition, state, parent);
+  public Map<String, JsonNode> forStartingTask(
+      TaskExecution parent, WorkflowStep step, JsonNode raw, Instant now) {
+    Map<String, JsonNode> variables = inside(parent);
     variables.put("input", raw);
     variables.put("task", task(step, raw, now));
-    bindExtendedTask(definition, state, parent, variables);
+    bindExtendedTask(parent, variables);
     return variables;
   }
 
   /** Returns the variables of a task that has its raw output. */
-  public static Map<String, JsonNode> withOutput(
-      RunId run,
-      WorkflowDefinition definition,
-      RunState state,
-      TaskExecution execution,
-      JsonNode raw) {
-    Map<String, JsonNode> variables = of(run, definition, state, execution);
+  public Map<String, JsonNode> withOutput(TaskExecution execution, JsonNode raw) {
+    Map<String, JsonNode> variables = of(execution);
     WorkflowStep step = definition.steps().get(execution.task());
     if (step != null) {
       variables.put(
           "task", task(step, execution.rawInput(), execution.startedAt()).set("output", raw));
-      bindExtendedTask(definition, state, state.live().get(execution.parent()), variables);
+      bindExtendedTask(state.live().get(execution.parent()), variables);
     }
     variables.put("output", raw);
     return variables;
@@ -131,11 +112,7 @@ public final class ExpressionVariables {
   }
 
   /** Inside an extension, {@code $task} is the extended task. */
-  private static void bindExtendedTask(
-      WorkflowDefinition definition,
-      RunState state,
-      @Nullable TaskExecution nearest,
-      Map<String, JsonNode> variables) {
+  private void bindExtendedTask(@Nullable TaskExecution nearest, Map<String, JsonNode> variables) {
     for (TaskExecution at = nearest; at != null; at = state.live().get(at.parent())) {
       if (at.work() instanceof TaskState.Extending extending) {
         WorkflowStep step = definition.steps().get(at.task());
@@ -157,14 +134,7 @@ public final class ExpressionVariables {
 
   /** The DSL's own examples of extensions read the task's properties without "definition". */
   public static ObjectNode withDefinition(ObjectNode task, WorkflowStep step) {
-    step.source()
-        .properties()
-        .forEach(
-            property -> {
-              if (!task.has(property.getKey())) {
-                task.set(property.getKey(), property.getValue());
-              }
-            });
+    step.source().forEachEntry(task::putIfAbsent);
     return task;
   }
 
@@ -176,8 +146,7 @@ public final class ExpressionVariables {
     return task;
   }
 
-  private static void bind(
-      WorkflowDefinition definition, TaskExecution execution, Map<String, JsonNode> variables) {
+  private void bindOwn(TaskExecution execution, Map<String, JsonNode> variables) {
     WorkflowStep step = definition.steps().get(execution.task());
     if (step == null) {
       return;
@@ -203,7 +172,7 @@ public final class ExpressionVariables {
     }
   }
 
-  private static ObjectNode workflow(RunId run, WorkflowDefinition definition, RunState state) {
+  private ObjectNode workflow() {
     return state
         .begun()
         .map(it -> workflow(run, definition, it.input(), it.at()).put("startedBy", it.startedBy()))
@@ -230,11 +199,7 @@ public final class ExpressionVariables {
   }
 
   /** Binds the item's variables. */
-  private static void bindItem(
-      WorkflowDefinition definition,
-      TaskExecution map,
-      int index,
-      Map<String, JsonNode> variables) {
+  private void bindItem(TaskExecution map, int index, Map<String, JsonNode> variables) {
     WorkflowStep step = definition.steps().get(map.task());
     if (step != null
         && map.work() instanceof TaskState.Mapping work
@@ -246,10 +211,7 @@ public final class ExpressionVariables {
 
   /** Binds the variables of a compensation. */
   private static void bindCompensation(CompensableTask entry, Map<String, JsonNode> variables) {
-    entry
-        .variables()
-        .properties()
-        .forEach(variable -> variables.putIfAbsent(variable.getKey(), variable.getValue()));
+    entry.variables().forEachEntry(variables::putIfAbsent);
     ObjectNode compensated = Json.object().put("task", entry.task());
     compensated.set("input", entry.input());
     compensated.set("output", entry.output());

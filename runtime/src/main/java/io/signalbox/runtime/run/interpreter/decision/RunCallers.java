@@ -28,13 +28,10 @@ public final class RunCallers {
     boolean isTriggered =
         request.parent().isEmpty()
             && Stream.of("event:", "schedule:").anyMatch(request.startedBy()::startsWith);
-    return request
-        .caller()
-        .or(
-            () ->
-                Optional.of(request.startedBy())
-                    .filter(_ -> isTriggered)
-                    .map(it -> Caller.named(it).withOwner(ownerOfTriggered(request, context))));
+    return request.caller().isEmpty() && isTriggered
+        ? Optional.of(
+            Caller.named(request.startedBy()).withOwner(ownerOfTriggered(request, context)))
+        : request.caller();
   }
 
   private static Owner ownerOfTriggered(StartRun request, DecisionContext context) {
@@ -71,11 +68,7 @@ public final class RunCallers {
 
   /** Returns the caller that started the run, limited to the rights of the workflow's author. */
   public static Caller starter(DecisionContext context) {
-    RunStartInfo startInfo = context.state().startInfo();
-    return startInfo
-        .caller()
-        .orElseGet(() -> Caller.named(startInfo.startedBy()))
-        .limitedTo(context.definition().delegated());
+    return context.state().startInfo().starter().limitedTo(context.definition().delegated());
   }
 
   /** Returns the caller of an execution: the sender of a job's request, or else the starter. */

@@ -63,11 +63,10 @@ public record GuardrailHoldHandler(
   public void onFindings(RunInput.GuardrailFindings input) {
     CallFinder.find(context.state(), input.key())
         .filter(execution -> execution.work() instanceof TaskState.Calling)
-        .ifPresent(
-            execution ->
-                context.record(
-                    new RunEvent.CallGuarded(
-                        execution.id(), execution.task(), input.key(), input.guardrailReport())));
+        .map(
+            it ->
+                new RunEvent.CallGuarded(it.id(), it.task(), input.key(), input.guardrailReport()))
+        .ifPresent(context::record);
   }
 
   private void requestApproval(
@@ -193,8 +192,6 @@ public record GuardrailHoldHandler(
   /** A fork or a retry continues a call under its earlier key, which the outcome must name. */
   private void settle(TaskExecution execution, GuardrailHold held, Outcome outcome) {
     String key = held.doubted().map(GuardrailHold.Doubted::key).orElse(context.keyOf(execution));
-    context.record(
-        new RunEvent.CallSettled(execution.id(), execution.task(), key, outcome, "person"));
-    context.schedule(execution.id());
+    context.settle(execution, key, outcome, "person");
   }
 }

@@ -139,12 +139,10 @@ public record HeldCallHandler(
   }
 
   public void onWithdrawal(RunInput.Withdrawn request) {
-    RunWaits.find(context.run(), context.state(), request.waitId())
-        .ifPresent(
-            call ->
-                RunWaits.of(context.run(), call)
-                    .filter(it -> !it.sent())
-                    .ifPresent(it -> withdraw(call, it, request.by())));
+    Optional<TaskExecution> call = RunWaits.find(context.run(), context.state(), request.waitId());
+    call.flatMap(it -> RunWaits.of(context.run(), it))
+        .filter(it -> !it.sent())
+        .ifPresent(it -> withdraw(call.orElseThrow(), it, request.by()));
   }
 
   private void withdraw(TaskExecution call, SessionWait held, String by) {

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -40,10 +41,16 @@ public record CatchClauseEvaluator(DecisionContext context) {
         return false;
       }
     }
-    return spec.when().map(condition -> Expressions.isTrue(condition, tree, variables)).orElse(true)
-        && !spec.exceptWhen()
-            .map(condition -> Expressions.isTrue(condition, tree, variables))
-            .orElse(false);
+    return applies(spec.when(), spec.exceptWhen(), tree, variables);
+  }
+
+  private static boolean applies(
+      Optional<String> when,
+      Optional<String> except,
+      JsonNode error,
+      Map<String, JsonNode> variables) {
+    Predicate<String> holds = condition -> Expressions.isTrue(condition, error, variables);
+    return when.stream().allMatch(holds) && except.stream().noneMatch(holds);
   }
 
   private static boolean fieldMatches(String name, JsonNode expected, JsonNode actual) {
@@ -84,32 +91,22 @@ public record CatchClauseEvaluator(DecisionContext context) {
     Map<String, JsonNode> variables = variables(execution, as, tree);
     int attempt = trying.retries() + 1;
     if (policy.maxAttempts().map(max -> attempt > max).orElse(false)
-        || !policy
-            .when()
-            .map(condition -> Expressions.isTrue(condition, tree, variables))
-            .orElse(true)
-        || policy
-            .exceptWhen()
-            .map(condition -> Expressions.isTrue(condition, tree, variables))
-            .orElse(false)) {
+        || !applies(policy.when(), policy.exceptWhen(), tree, variables)) {
       return Optional.empty();
     }
-    Duration delay =
-        RetryDelays.delayBefore(
-            attempt, policy, declared -> context.duration(declared, execution.input(), variables));
-    Duration jittered = delay.plus(jitter(policy, execution, variables));
+    Function<JsonNode, Duration> durations =
+        declared -> context.duration(declared, execution.input(), variables);
+    Duration delay = RetryDelays.delayBefore(attempt, policy, durations);
+    Duration jittered = delay.plus(jitter(policy, durations));
     Duration requested = after.orElse(Duration.ZERO);
     Instant at = context.now().plus(requested.compareTo(jittered) > 0 ? requested : jittered);
     boolean exceedsLimit =
         policy
             .maxDuration()
-            .map(
-                declared ->
-                    at.isAfter(
-                        trying
-                            .since()
-                            .plus(context.duration(declared, execution.input(), variables))))
-            .orElse(false);
+            .map(durations)
+            .map(trying.since()::plus)
+            .filter(at::isAfter)
+            .isPresent();
     return exceedsLimit ? Optional.empty() : Optional.of(at);
   }
 
@@ -117,18 +114,12 @@ public record CatchClauseEvaluator(DecisionContext context) {
    * Returns a random jitter. It is seeded from the history, so deciding the same batch again gives
    * the same value.
    */
-  private Duration jitter(
-      WorkflowRetryPolicy policy, TaskExecution execution, Map<String, JsonNode> variables) {
+  private Duration jitter(WorkflowRetryPolicy policy, Function<JsonNode, Duration> durations) {
     if (policy.jitterTo().isEmpty()) {
       return Duration.ZERO;
     }
-    long from =
-        policy
-            .jitterFrom()
-            .map(declared -> context.duration(declared, execution.input(), variables))
-            .orElse(Duration.ZERO)
-            .toMillis();
-    long to = context.duration(policy.jitterTo().get(), execution.input(), variables).toMillis();
+    long from = policy.jitterFrom().map(durations).orElse(Duration.ZERO).toMillis();
+    long to = durations.apply(policy.jitterTo().get()).toMillis();
     long seed = context.run().hashCode() * 31L + context.nextSeq();
     return Duration.ofMillis(to <= from ? from : new SplittableRandom(seed).nextLong(from, to + 1));
   }

@@ -9,7 +9,6 @@ import io.signalbox.protocol.definition.WorkflowTask;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.WorkflowError;
 import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
-import io.signalbox.runtime.run.interpreter.decision.ExpressionVariables;
 import io.signalbox.runtime.run.state.RunState;
 import io.signalbox.runtime.run.state.TaskExecution;
 import io.signalbox.runtime.run.state.TaskState;
@@ -41,7 +40,7 @@ public record CompensationHandler(DecisionContext context, TaskCanceller cancell
       return Optional.empty();
     }
     Map<String, JsonNode> variables = new HashMap<>();
-    ExpressionVariables.bind(context.definition(), context.state(), execution, variables);
+    context.variables().bind(execution, variables);
     ObjectNode bound = Json.object();
     variables.forEach(bound::set);
     return Optional.of(bound);

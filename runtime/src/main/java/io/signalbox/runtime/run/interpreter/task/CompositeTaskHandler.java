@@ -5,7 +5,6 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.NullNode;
 import io.signalbox.jq.ExpressionException;
-import io.signalbox.jq.Expressions;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.definition.StepList;
@@ -26,7 +25,6 @@ import io.signalbox.runtime.run.state.TaskExecution;
 import io.signalbox.runtime.run.state.TaskState;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -43,11 +41,7 @@ public record CompositeTaskHandler(
       return;
     }
     StepList steps = controlFlow.stepsOf(context.state(), execution, cursor);
-    switch (controlFlow.next(steps, cursor)) {
-      case Next.Run(WorkflowStep step) -> starter.start(execution, step, cursor.value());
-      case Next.Done _ -> completer.complete(execution, cursor.value());
-      case Next.Stop _ -> completer.end(execution, cursor.value());
-    }
+    advanceList(execution, steps, cursor, _ -> completer.complete(execution, cursor.value()));
   }
 
   /** Advances a list that belongs to a task of another kind by one step. */
@@ -83,14 +77,10 @@ public record CompositeTaskHandler(
       return;
     }
     try {
-      if (task.whilst().isPresent()) {
-        Map<String, JsonNode> variables = context.variables(execution);
-        variables.put(task.each(), work.items().path(index));
-        variables.put(task.at(), JsonNodeFactory.instance.numberNode(index));
-        if (!Expressions.isTrue(task.whilst().get(), value, variables)) {
-          completer.complete(execution, value);
-          return;
-        }
+      if (task.whilst().isPresent()
+          && !controlFlow.loopContinues(context.state(), execution, task, index)) {
+        completer.complete(execution, value);
+        return;
       }
       context.record(new RunEvent.IterationStarted(execution.id(), execution.task(), index));
       context.schedule(execution.id());
@@ -280,19 +270,15 @@ public record CompositeTaskHandler(
     } else {
       // A run whose compensation failed is faulted and not cancelled, so that a person notices it.
       var first = saga.failures().getFirst();
-      context.record(
-          new RunEvent.RunFaulted(
-              WorkflowError.standard(
-                      "runtime",
-                      500,
-                      "Compensation failed",
-                      "%s cancelled the run, but %d of its compensations failed; the first: %s"
-                          .formatted(
-                              cause.by().orElse("unknown"),
-                              saga.failures().size(),
-                              first.error().detail().orElse(first.error().title())),
-                      first.task())
-                  .withCode(ErrorCode.COMPENSATION_FAILED)));
+      String detail =
+          "%s cancelled the run, but %d of its compensations failed; the first: %s"
+              .formatted(
+                  cause.by().orElse("unknown"),
+                  saga.failures().size(),
+                  first.error().detail().orElse(first.error().title()));
+      var error =
+          WorkflowError.standard("runtime", 500, "Compensation failed", detail, first.task());
+      context.record(new RunEvent.RunFaulted(error.withCode(ErrorCode.COMPENSATION_FAILED)));
     }
   }
 }

@@ -52,7 +52,8 @@ public record ControlFlowEvaluator(RunId run, WorkflowDefinition definition) {
   /** Returns whether the task's {@code if} holds at the parent's current position. */
   public boolean conditionHolds(RunState state, TaskExecution parent, WorkflowStep step) {
     JsonNode raw = TaskEventApplier.nextInput(parent);
-    Map<String, JsonNode> variables = ExpressionVariables.inside(run, definition, state, parent);
+    Map<String, JsonNode> variables =
+        new ExpressionVariables(run, definition, state).inside(parent);
     variables.put("input", raw);
     return step.when().map(when -> Expressions.isTrue(when, raw, variables)).orElse(true);
   }
@@ -61,7 +62,7 @@ public record ControlFlowEvaluator(RunId run, WorkflowDefinition definition) {
   public boolean loopContinues(
       RunState state, TaskExecution execution, WorkflowTask.For loop, int index) {
     TaskState.Loop work = (TaskState.Loop) execution.work();
-    Map<String, JsonNode> variables = ExpressionVariables.of(run, definition, state, execution);
+    Map<String, JsonNode> variables = new ExpressionVariables(run, definition, state).of(execution);
     variables.put(loop.each(), work.items().path(index));
     variables.put(loop.at(), IntNode.valueOf(index));
     return loop.whilst()
@@ -73,7 +74,7 @@ public record ControlFlowEvaluator(RunId run, WorkflowDefinition definition) {
   public Optional<FlowDirective> choose(
       RunState state, TaskExecution execution, WorkflowTask.Switch choice) {
     return selectCase(
-        choice, execution.input(), ExpressionVariables.of(run, definition, state, execution));
+        choice, execution.input(), new ExpressionVariables(run, definition, state).of(execution));
   }
 
   /**
@@ -144,9 +145,8 @@ public record ControlFlowEvaluator(RunId run, WorkflowDefinition definition) {
           WorkflowTask.Set _,
           WorkflowTask.Switch _,
           WorkflowTask.Raise _,
-          WorkflowTask.Wait _ ->
-          throw new IllegalStateException(execution.task() + " has no list of steps");
-      case WorkflowTask.Emit _,
+          WorkflowTask.Wait _,
+          WorkflowTask.Emit _,
           WorkflowTask.Listen _,
           WorkflowTask.Call _,
           WorkflowTask.Compensate _ ->

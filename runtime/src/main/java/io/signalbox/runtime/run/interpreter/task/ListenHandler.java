@@ -46,13 +46,14 @@ public record ListenHandler(
   public void begin(
       TaskExecution execution, WorkflowTask.Listen task, Map<String, JsonNode> variables) {
     EventConsumption to = EventFilterResolver.resolve(task.to(), execution.input(), variables);
-    context.record(
-        new RunEvent.ListenStarted(
-            execution.id(),
-            execution.task(),
-            context.keyOf(execution),
-            to.filters().getFirst(),
-            Optional.of(new ListenSpec(to, task.read(), task.foreach().isPresent()))));
+    var spec = new ListenSpec(to, task.read(), task.foreach().isPresent());
+    listen(execution, to.filters().getFirst(), Optional.of(spec));
+  }
+
+  /** Subscribes the execution under its own key. */
+  public void listen(TaskExecution execution, EventFilter filter, Optional<ListenSpec> spec) {
+    String key = context.keyOf(execution);
+    context.record(new RunEvent.ListenStarted(execution.id(), execution.task(), key, filter, spec));
   }
 
   public Optional<Refusal> onDelivered(RunInput.Delivered delivery) {
@@ -147,28 +148,20 @@ public record ListenHandler(
       Map<String, JsonNode> variables) {
     List<EventFilter> filters = ListenEventApplier.allFilters(work.listening());
     int filterCount = work.listening().to().filters().size();
-    List<Integer> slots = new ArrayList<>();
-    for (int slot = filterCount; slot < filters.size(); slot++) {
-      slots.add(slot);
-    }
-    for (int slot = 0; slot < filterCount; slot++) {
-      slots.add(slot);
-    }
-    for (int slot : slots) {
+// The filters that end the listening come last in the list, and are tried first.
+for (int i = 0; i < filters.size(); i++) {
+      int slot = (filterCount + i) % filters.size();
       if (acceptsMore(work, slot) && EventMatcher.matches(filters.get(slot), envelope, variables)) {
         var correlated = EventMatcher.correlate(filters.get(slot), envelope, work.learnt());
         if (correlated.isPresent()) {
           Map<String, String> learnt = new HashMap<>(correlated.get());
           learnt.keySet().removeAll(work.learnt().keySet());
           EventReadMode as = work.listening().read();
-          return Optional.of(
-              new ListenMatch(
-                  slot,
-                  learnt,
-                  isLastEvent(work, slot, event, variables),
-                  as == EventReadMode.RAW && slot < filterCount
-                      ? Optional.of(ListenEventApplier.read(event, as))
-                      : Optional.empty()));
+          boolean isLast = isLastEvent(work, slot, event, variables);
+          boolean keepsRaw = as == EventReadMode.RAW && slot < filterCount;
+          Optional<JsonNode> raw =
+              keepsRaw ? Optional.of(ListenEventApplier.read(event, as)) : Optional.empty();
+          return Optional.of(new ListenMatch(slot, learnt, isLast, raw));
         }
       }
     }

@@ -9,7 +9,6 @@ import io.signalbox.protocol.run.ReservedLabels;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.WorkflowError;
 import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
-import io.signalbox.runtime.run.interpreter.decision.ExpressionVariables;
 import io.signalbox.runtime.run.interpreter.decision.WorkflowErrors;
 import io.signalbox.runtime.run.state.RunState;
 import io.signalbox.runtime.run.state.TaskExecution;
@@ -65,9 +64,7 @@ public record TaskCompleter(
   void settle(
       TaskExecution execution, JsonNode raw, boolean alreadyStored, Optional<FlowDirective> then) {
     WorkflowStep step = context.step(execution.task());
-    Map<String, JsonNode> variables =
-        ExpressionVariables.withOutput(
-            context.run(), context.definition(), context.state(), execution, raw);
+    Map<String, JsonNode> variables = context.variables().withOutput(execution, raw);
     JsonNode output = raw;
     try {
       Optional<JsonNode> shaped =

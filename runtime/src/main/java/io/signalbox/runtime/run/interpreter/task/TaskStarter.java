@@ -10,7 +10,6 @@ import io.signalbox.protocol.definition.WorkflowTask.OnFailure;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunEvent.Shape;
 import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
-import io.signalbox.runtime.run.interpreter.decision.ExpressionVariables;
 import io.signalbox.runtime.run.interpreter.decision.SecretBindings;
 import io.signalbox.runtime.run.interpreter.decision.WorkflowErrors;
 import io.signalbox.runtime.run.state.RunState;
@@ -26,8 +25,7 @@ public record TaskStarter(
     DecisionContext context, CompensationHandler compensations, TaskCompleter completer) {
   void start(TaskExecution parent, WorkflowStep step, JsonNode raw) {
     Map<String, JsonNode> variables =
-        ExpressionVariables.forStartingTask(
-            context.run(), context.definition(), context.state(), parent, step, raw, context.now());
+        context.variables().forStartingTask(parent, step, raw, context.now());
     try {
       if (step.when().isPresent() && !Expressions.isTrue(step.when().get(), raw, variables)) {
         // A task's flow directive only applies if the task was executed.

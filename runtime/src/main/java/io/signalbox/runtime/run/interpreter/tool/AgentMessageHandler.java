@@ -139,18 +139,15 @@ public record AgentMessageHandler(
         }
       }
       case InternalTools.TELL -> tell(execution, call, List.of(to), arguments, true);
-      default ->
-          tell(
-              execution,
-              call,
-              AgentMessageBuilder.receivers(context.rules(), call).stream()
-                  .filter(
-                      it ->
-                          tool.name().equals(InternalTools.BROADCAST)
-                              || subscribesTo(it, message.topic().map(JsonNode::asText).orElse("")))
-                  .toList(),
-              arguments,
-              false);
+      default -> {
+        boolean isForAll = tool.name().equals(InternalTools.BROADCAST);
+        String topic = message.topic().map(JsonNode::asText).orElse("");
+        List<String> receivers =
+            AgentMessageBuilder.receivers(context.rules(), call).stream()
+                .filter(it -> isForAll || subscribesTo(it, topic))
+                .toList();
+        tell(execution, call, receivers, arguments, false);
+      }
     }
   }
 
@@ -225,17 +222,13 @@ public record AgentMessageHandler(
         .filter(call.arguments()::has)
         .forEach(it -> with.set(it, call.arguments().get(it)));
     message.topic().ifPresent(it -> with.putObject("data").set("topic", it));
+    int seconds =
+        message
+            .seconds()
+            .map(it -> it.asInt(DEFAULT_TIMEOUT_SECONDS))
+            .orElse(DEFAULT_TIMEOUT_SECONDS);
     Optional<Instant> until =
-        kind.equals("ask")
-            ? Optional.of(
-                context
-                    .now()
-                    .plusSeconds(
-                        message
-                            .seconds()
-                            .map(it -> it.asInt(DEFAULT_TIMEOUT_SECONDS))
-                            .orElse(DEFAULT_TIMEOUT_SECONDS)))
-            : Optional.empty();
+        kind.equals("ask") ? Optional.of(context.now().plusSeconds(seconds)) : Optional.empty();
     Optional<TaskState.Calling> predecessor =
         kind.equals("handoff")
             ? AgentMessageTree.findPredecessor(
