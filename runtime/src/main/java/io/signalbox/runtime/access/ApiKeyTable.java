@@ -1,6 +1,5 @@
 package io.signalbox.runtime.access;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.google.common.collect.Sets;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.access.ApiKey;
@@ -311,13 +310,6 @@ final class ApiKeyTable {
   }
 
   private static Optional<Set<Grant>> parseScopes(@Nullable String text) {
-    if (text == null) {
-      return Optional.empty();
-    }
-    try {
-      return Optional.of(Set.of(Json.MAPPER.readValue(text, Grant[].class)));
-    } catch (JsonProcessingException e) {
-      throw new IllegalStateException("The stored scopes of a key cannot be read.", e);
-    }
+    return Optional.ofNullable(text).map(it -> Set.of(Sql.parseJson(it, Grant[].class)));
   }
 }

@@ -65,24 +65,18 @@ final class ClientGrantTable {
             loginHash.orElse(null),
             grant.since(),
             lifetime.toSeconds());
-    Sql.update(
-        connection,
+    String sql =
         END
             + "id in (select id from client_grant where tenant = ? and principal = ? and ends_at > now()"
-            + " order by coalesce(renewed_at, began_at) desc offset ?)",
-        grant.tenant(),
-        grant.principal(),
-        MAX_PER_PERSON);
+            + " order by coalesce(renewed_at, began_at) desc offset ?)";
+    Sql.update(connection, sql, grant.tenant(), grant.principal(), MAX_PER_PERSON);
     return inserted == 1;
   }
 
   /** Returns the consent that waits for a sign-in. */
   static Optional<Row> findConsent(Connection connection, String loginHash) throws SQLException {
-    return Sql.first(
-        connection,
-        "select * from client_grant where login_hash = ? and ends_at > now()",
-        ClientGrantTable::read,
-        loginHash);
+    String sql = "select * from client_grant where login_hash = ? and ends_at > now()";
+    return Sql.first(connection, sql, ClientGrantTable::read, loginHash);
   }
 
   static Optional<Ticketed> lock(Connection connection, GrantTicket ticket) throws SQLException {
@@ -152,34 +146,25 @@ final class ClientGrantTable {
 
   static void addToken(Connection connection, String id, String hash, Duration lifetime)
       throws SQLException {
-    Sql.update(
-        connection,
+    String sql =
         """
         with renewed as (update client_grant set renewed_at = now() where id = ?),
         oldest as (delete from client_token where secret_hash in (
           select secret_hash from client_token where grant_id = ? order by expires_at desc offset ?))
         insert into client_token (secret_hash, grant_id, expires_at) values (?, ?, now() + ? * interval '1 second')
-        """,
-        id,
-        id,
-        MAX_TOKENS_PER_GRANT,
-        hash,
-        id,
-        lifetime.toSeconds());
+        """;
+    Sql.update(connection, sql, id, id, MAX_TOKENS_PER_GRANT, hash, id, lifetime.toSeconds());
   }
 
   /** Finds the grant of an access token that expired at most {@code grace} ago. */
   static Optional<Row> findByToken(Connection connection, String hash, Duration grace)
       throws SQLException {
-    return Sql.first(
-        connection,
+    String sql =
         """
         select g.* from client_token t join client_grant g on g.id = t.grant_id
         where t.secret_hash = ? and least(t.expires_at, g.ends_at) > now() - ? * interval '1 second'
-        """,
-        ClientGrantTable::read,
-        hash,
-        grace.toSeconds());
+        """;
+    return Sql.first(connection, sql, ClientGrantTable::read, hash, grace.toSeconds());
   }
 
   /** Finds the grant of an access or refresh token, even of one that is no longer valid. */

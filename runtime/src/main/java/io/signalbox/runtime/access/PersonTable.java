@@ -36,20 +36,14 @@ public final class PersonTable {
     if (!id.startsWith(Owner.PERSON_PREFIX) || !id.contains("@")) {
       return id;
     }
-    return Sql.first(
-            connection,
-            """
+    String sql =
+        """
             select principal from (
               select principal, 1 as rank, created_at from person where tenant = ? and lower(principal) = lower(?)
               union all select principal, 2, created_at from api_key where tenant = ? and lower(principal) = lower(?)) known
             order by principal = ? desc, rank, created_at limit 1
-            """,
-            row -> row.getString("principal"),
-            tenant,
-            id,
-            tenant,
-            id,
-            id)
+            """;
+    return Sql.first(connection, sql, row -> row.getString("principal"), tenant, id, tenant, id, id)
         .orElse(id);
   }
 

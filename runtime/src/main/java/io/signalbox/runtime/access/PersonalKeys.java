@@ -47,11 +47,8 @@ final class PersonalKeys {
     String person = wanted.principal();
     PersonTable.ensure(connection, tenant, person);
     // The lock orders this request with others of the same person, and with offboarding.
-    Sql.execute(
-        connection,
-        "select 1 from person where tenant = ? and principal = ? for update",
-        tenant,
-        person);
+    String sql = "select 1 from person where tenant = ? and principal = ? for update";
+    Sql.execute(connection, sql, tenant, person);
     if (count(connection, tenant, person) >= MAX_KEYS) {
       throw RefusalException.conflict(
           "%s has %d personal keys, which is the limit. Revoke one with DELETE /v1/me/keys/ID."
@@ -97,13 +94,10 @@ final class PersonalKeys {
 
   private static int count(Connection connection, String tenant, String person)
       throws SQLException {
-    return Sql.single(
-        connection,
+    String sql =
         "select count(*) as keys from api_key where tenant = ? and principal = ? and personal and "
-            + ApiKeyTable.VALID,
-        row -> row.getInt("keys"),
-        tenant,
-        person);
+            + ApiKeyTable.VALID;
+    return Sql.single(connection, sql, row -> row.getInt("keys"), tenant, person);
   }
 
   /** Finds the key that is the credential, or with which its console session began. */

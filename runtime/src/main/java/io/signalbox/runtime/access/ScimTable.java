@@ -30,28 +30,22 @@ public final class ScimTable {
   public static List<String> known(
       Connection connection, String tenant, Collection<String> principals) throws SQLException {
     Object names = lowerCase(principals);
-    return Sql.query(
-        connection,
+    String sql =
         """
         select principal from person where tenant = ? and lower(principal) = any(?) union
         select principal from api_key where tenant = ? and lower(principal) = any(?) and revoked_at is null
-        """,
-        row -> row.getString("principal"),
-        tenant,
-        names,
-        tenant,
-        names);
+        """;
+    return Sql.query(
+        connection, sql, row -> row.getString("principal"), tenant, names, tenant, names);
   }
 
   /** Returns whether an active user stands for the principal, or nothing if no user does. */
   public static Optional<Boolean> isActive(Connection connection, String tenant, String principal)
       throws SQLException {
+    String sql =
+        "select active from scim_resource where principals @> ?::text[] and tenant = ? order by active desc";
     return Sql.first(
-        connection,
-        "select active from scim_resource where principals @> ?::text[] and tenant = ? order by active desc",
-        row -> row.getBoolean("active"),
-        lowerCase(List.of(principal)),
-        tenant);
+        connection, sql, row -> row.getBoolean("active"), lowerCase(List.of(principal)), tenant);
   }
 
   /**

@@ -34,12 +34,8 @@ public record JdbcConnectionLoanStore(Database database) implements ConnectionLo
   /** Reads the connections and loans from which the tenant's runs select accounts. */
   public static ConnectedAccounts readAccounts(Connection connection, String tenant)
       throws SQLException {
-    List<UserConnection> all =
-        Sql.query(
-            connection,
-            "select * from user_connection where tenant = ?",
-            UserConnectionTable::read,
-            tenant);
+    String sql = "select * from user_connection where tenant = ?";
+    List<UserConnection> all = Sql.query(connection, sql, UserConnectionTable::read, tenant);
     return new ConnectedAccounts(
         all.stream().collect(Collectors.toMap(UserConnection::key, it -> it)),
         all.isEmpty() ? List.of() : query(connection, "tenant = ?", tenant));
@@ -98,12 +94,10 @@ public record JdbcConnectionLoanStore(Database database) implements ConnectionLo
 
   @Override
   public void add(String tenant, ConnectionLoan loan) {
-    database
-        .callOrRefuse(it -> insert(it, tenant, loan))
-        .ifPresent(
-            it -> {
-              throw new RefusalException(it);
-            });
+    Optional<Refusal> refusal = database.callOrRefuse(it -> insert(it, tenant, loan));
+    if (refusal.isPresent()) {
+      throw new RefusalException(refusal.get());
+    }
     CatalogPropagation.await();
   }
 
@@ -126,10 +120,8 @@ public record JdbcConnectionLoanStore(Database database) implements ConnectionLo
           new Refusal.NotFound(
               "You have no connection to " + loan.server() + ". Connect it before you lend it."));
     }
-    Sql.update(
-        connection,
-        "delete from connection_loan l where " + OF_CONNECTION + " and not " + IS_VALID,
-        key);
+    String sql = "delete from connection_loan l where " + OF_CONNECTION + " and not " + IS_VALID;
+    Sql.update(connection, sql, key);
     if (query(connection, OF_CONNECTION, key).size() >= MAX_LOANS) {
       return Optional.of(
           new Refusal.Conflict(

@@ -36,13 +36,8 @@ final class ActionDeclarationCache {
   }
 
   Declared read(Connection connection, String tenant) throws SQLException {
-    long revision =
-        Sql.first(
-                connection,
-                "select version from catalog_version where tenant = ?",
-                row -> row.getLong("version"),
-                tenant)
-            .orElse(0L);
+    String sql = "select version from catalog_version where tenant = ?";
+    long revision = Sql.first(connection, sql, row -> row.getLong("version"), tenant).orElse(0L);
     Declared known = cached(tenant);
     if (known.revision() == revision) {
       return known;

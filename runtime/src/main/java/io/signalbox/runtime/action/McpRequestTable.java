@@ -57,23 +57,12 @@ public record McpRequestTable(Database database, ContentKeyStore keys, ActionSto
             Sql.forceCustomPlans(connection);
           }
           ActionTable table = new ActionTable(connection, keys);
-          Optional<ActionRow> chosen =
-              choose.apply(
-                  table
-                      .select(
-                          OWED,
-                          tenant,
-                          query.conversation().text(),
-                          query.call().tool(),
-                          session,
-                          digest,
-                          digest,
-                          session,
-                          digest,
-                          digest)
-                      .stream()
-                      .map(Stored::row)
-                      .toList());
+          String scope = query.conversation().text();
+          String tool = query.call().tool();
+          List<Stored> owed =
+              table.select(
+                  OWED, tenant, scope, tool, session, digest, digest, session, digest, digest);
+          Optional<ActionRow> chosen = choose.apply(owed.stream().map(Stored::row).toList());
           if (chosen.isEmpty() && claim.isPresent()) {
             insert(table, tenant, claim.get());
           }

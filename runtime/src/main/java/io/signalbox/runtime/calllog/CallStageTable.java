@@ -33,10 +33,8 @@ record CallStageTable(Connection connection, long writer) {
       """;
 
   void register() throws SQLException {
-    Sql.update(
-        connection,
-        "insert into call_writer (id, applied) values (?, 0) on conflict do nothing",
-        writer);
+    String sql = "insert into call_writer (id, applied) values (?, 0) on conflict do nothing";
+    Sql.update(connection, sql, writer);
   }
 
   /** Stages consecutive entries, and returns the versions of these tenants' catalogs. */
@@ -59,21 +57,15 @@ record CallStageTable(Connection connection, long writer) {
    */
   boolean tryLock() throws SQLException {
     // A frozen node must lose the lock before the readers give up.
-    return Sql.single(
-        connection,
-        "select pg_try_advisory_xact_lock(?) as locked, set_config('idle_in_transaction_session_timeout', '5s', true)",
-        row -> row.getBoolean("locked"),
-        writer);
+    String sql =
+        "select pg_try_advisory_xact_lock(?) as locked, set_config('idle_in_transaction_session_timeout', '5s', true)";
+    return Sql.single(connection, sql, row -> row.getBoolean("locked"), writer);
   }
 
   /** Returns the number of the last entry that has been applied. */
   long applied() throws SQLException {
-    return Sql.first(
-            connection,
-            "select applied from call_writer where id = ?",
-            row -> row.getLong("applied"),
-            writer)
-        .orElse(0L);
+    String sql = "select applied from call_writer where id = ?";
+    return Sql.first(connection, sql, row -> row.getLong("applied"), writer).orElse(0L);
   }
 
   /** Returns the next entries after a number, each of them once. */
@@ -93,18 +85,13 @@ record CallStageTable(Connection connection, long writer) {
 
   /** Removes the entries up to a number. A writer that does so itself also shows that it lives. */
   void markApplied(long last, boolean isOwn) throws SQLException {
-    Sql.update(
-        connection,
+    String sql =
         """
         with gone as (delete from call_stage where writer = ? and last <= ?)
         update call_writer set applied = ?, seen_at = case when ? then clock_timestamp() else seen_at end
         where id = ?
-        """,
-        writer,
-        last,
-        last,
-        isOwn,
-        writer);
+        """;
+    Sql.update(connection, sql, writer, last, last, isOwn, writer);
   }
 
   /** Shows that the writer lives. Returns false if the database has another position for it. */
@@ -115,10 +102,8 @@ record CallStageTable(Connection connection, long writer) {
 
   /** Returns whether the writer has applied nothing for so long that it will not recover. */
   boolean isStuck() throws SQLException {
-    return Sql.exists(
-        connection,
-        "select from call_writer where id = ? and seen_at < now() - interval '5 minutes'",
-        writer);
+    String sql = "select from call_writer where id = ? and seen_at < now() - interval '5 minutes'";
+    return Sql.exists(connection, sql, writer);
   }
 
   /** Returns the silent writers that have staged entries. */

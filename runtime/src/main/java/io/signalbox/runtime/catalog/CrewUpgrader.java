@@ -84,19 +84,13 @@ record CrewUpgrader(Database database, DefinitionReader reader) {
       throw RefusalException.invalid("The new workflow exceeds the limits for definitions.");
     }
     ResourceRepository.deploy(connection, tenant, compiled, text);
-    Sql.update(
-        connection,
+    String sql =
         "update resource set author = (select author from resource"
             + CREW_ROWS
             + " and version = ? and deleted_at is null)"
             + CREW_ROWS
-            + " and version = ?",
-        tenant,
-        name,
-        stored.version(),
-        tenant,
-        name,
-        version);
+            + " and version = ?";
+    Sql.update(connection, sql, tenant, name, stored.version(), tenant, name, version);
     log.info("The crew {} of the tenant {} was upgraded to version {}.", name, tenant, version);
     return true;
   }

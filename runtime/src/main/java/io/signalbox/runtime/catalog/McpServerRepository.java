@@ -1,6 +1,5 @@
 package io.signalbox.runtime.catalog;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -36,7 +35,6 @@ import java.util.TreeMap;
 import java.util.function.BiPredicate;
 import java.util.stream.Collectors;
 import org.apache.pekko.Done;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Stores Model Context Protocol servers and the tools derived from them. Each change runs in the
@@ -334,9 +332,8 @@ final class McpServerRepository {
       throws SQLException {
     return ResourceRows.query(
             connection,
-            "select"
-                + ResourceRows.COLUMNS
-                + "from resource r where tenant = ? and kind = 'tool' and deleted_at is null"
+            ResourceRows.SELECT_WHERE
+                + "tenant = ? and kind = 'tool' and deleted_at is null"
                 + " and body ->> 'kind' = 'mcp' and body -> 'config' ->> 'server' = ?",
             tenant,
             server)
@@ -374,31 +371,26 @@ final class McpServerRepository {
   }
 
   private static McpServerStatus readStatus(ResultSet row) throws SQLException {
-    try {
-      Optional<JsonNode> offered = parseJson(row.getString("offered"));
-      Optional<JsonNode> accepted = parseJson(row.getString("accepted"));
-      return new McpServerStatus(
-          row.getString("tenant"),
-          Json.MAPPER.readValue(row.getString("body"), McpServerDefinition.class),
-          row.getString("digest"),
-          row.getString("health"),
-          Sql.optionalText(row, "trouble"),
-          Sql.optionalInstant(row, "since"),
-          Sql.optionalInstant(row, "seen_at"),
-          offered,
-          accepted,
-          offered.isPresent() && accepted.isPresent()
-              ? McpPins.changes(accepted.get(), offered.get())
-              : List.of(),
-          Optional.empty());
-    } catch (JsonProcessingException e) {
-      throw new IllegalStateException("A stored MCP server cannot be read.", e);
-    }
+    Optional<JsonNode> offered = readJson(row, "offered");
+    Optional<JsonNode> accepted = readJson(row, "accepted");
+    return new McpServerStatus(
+        row.getString("tenant"),
+        Sql.json(row, "body", McpServerDefinition.class),
+        row.getString("digest"),
+        row.getString("health"),
+        Sql.optionalText(row, "trouble"),
+        Sql.optionalInstant(row, "since"),
+        Sql.optionalInstant(row, "seen_at"),
+        offered,
+        accepted,
+        offered.isPresent() && accepted.isPresent()
+            ? McpPins.changes(accepted.get(), offered.get())
+            : List.of(),
+        Optional.empty());
   }
 
-  private static Optional<JsonNode> parseJson(@Nullable String text)
-      throws JsonProcessingException {
-    return text == null ? Optional.empty() : Optional.of(Json.MAPPER.readTree(text));
+  private static Optional<JsonNode> readJson(ResultSet row, String column) throws SQLException {
+    return Sql.optionalText(row, column).map(it -> Sql.parseJson(it, JsonNode.class));
   }
 
   private static RefusalException serverNotFound(String server) {
@@ -421,28 +413,23 @@ final class McpServerRepository {
       Set<String> quarantined =
           McpPins.changes(accepted, offer).stream().map(Change::item).collect(Collectors.toSet());
       List<ToolDefinition> tools = new ArrayList<>();
-      accepted
-          .properties()
-          .forEach(
-              item -> {
-                String remoteName = item.getValue().path("name").asText();
-                McpToolRule rule = rule(server, item.getValue());
-                if (item.getKey().startsWith("tools/") && !remoteName.isEmpty() && !rule.hidden()) {
-                  String name = McpToolNames.of(server, remoteName);
-                  ToolDefinition tool =
-                      tool(
-                          server, name, item.getValue(), rule, quarantined.contains(item.getKey()));
-                  if (McpToolMetadata.isAppOnly(McpToolMetadata.find(offer, "tools", remoteName))) {
-                    ((ObjectNode) tool.config()).put(McpToolMetadata.APP_ONLY, true);
-                  }
-                  if (offer.path(McpToolMetadata.VARIANTS).path(remoteName)
-                      instanceof ArrayNode pins) {
-                    ((ObjectNode) tool.config()).set(McpToolMetadata.VARIANTS, pins);
-                  }
-                  copyAccountPin(offer, item.getKey(), tool);
-                  tools.add(tool);
-                }
-              });
+      for (var item : accepted.properties()) {
+        String remoteName = item.getValue().path("name").asText();
+        McpToolRule rule = rule(server, item.getValue());
+        if (item.getKey().startsWith("tools/") && !remoteName.isEmpty() && !rule.hidden()) {
+          String name = McpToolNames.of(server, remoteName);
+          ToolDefinition tool =
+              tool(server, name, item.getValue(), rule, quarantined.contains(item.getKey()));
+          if (McpToolMetadata.isAppOnly(McpToolMetadata.find(offer, "tools", remoteName))) {
+            ((ObjectNode) tool.config()).put(McpToolMetadata.APP_ONLY, true);
+          }
+          if (offer.path(McpToolMetadata.VARIANTS).path(remoteName) instanceof ArrayNode pins) {
+            ((ObjectNode) tool.config()).set(McpToolMetadata.VARIANTS, pins);
+          }
+          copyAccountPin(offer, item.getKey(), tool);
+          tools.add(tool);
+        }
+      }
       if (offer.path("resources").isArray() || offer.path("resourceTemplates").isArray()) {
         tools.add(
             readOnlyTool(
@@ -453,16 +440,12 @@ final class McpServerRepository {
             readOnlyTool(
                 server, "get-prompt", "Gets a prompt of " + server.name(), "name", "arguments");
         ObjectNode pins = ((ObjectNode) getPrompt.config()).putObject("pins");
-        accepted
-            .properties()
-            .forEach(
-                item -> {
-                  if (item.getKey().startsWith("prompts/")) {
-                    pins.put(
-                        item.getValue().path("name").asText(), McpPins.digest(item.getValue()));
-                    copyAccountPin(offer, item.getKey(), getPrompt);
-                  }
-                });
+        for (var item : accepted.properties()) {
+          if (item.getKey().startsWith("prompts/")) {
+            pins.put(item.getValue().path("name").asText(), McpPins.digest(item.getValue()));
+            copyAccountPin(offer, item.getKey(), getPrompt);
+          }
+        }
         tools.add(getPrompt);
       }
       return tools;

@@ -306,9 +306,8 @@ public final class NodeCatalog {
               connection ->
                   ResourceRows.query(
                       connection,
-                      "select"
-                          + ResourceRows.COLUMNS
-                          + "from resource r where tenant = ? and kind = 'workflow' and namespace = ?"
+                      ResourceRows.SELECT_WHERE
+                          + "tenant = ? and kind = 'workflow' and namespace = ?"
                           + " and name = ? order by version = ? desc, ordinal desc limit ?",
                       tenant,
                       workflow.namespace(),
@@ -486,9 +485,7 @@ public final class NodeCatalog {
     private static List<ResourceRows.Row> fetch(Connection connection, List<Long> ordinals)
         throws SQLException {
       return ResourceRows.query(
-          connection,
-          "select" + ResourceRows.COLUMNS + "from resource r where ordinal = any (?)",
-          Sql.longs(ordinals));
+          connection, ResourceRows.SELECT_WHERE + "ordinal = any (?)", Sql.longs(ordinals));
     }
 
     private static ResourceId idOf(CatalogResource it) {

@@ -134,9 +134,8 @@ final class OpenApiServiceRepository {
       throws SQLException {
     return ResourceRows.query(
             connection,
-            "select"
-                + ResourceRows.COLUMNS
-                + "from resource r where tenant = ? and kind = 'tool' and deleted_at is null"
+            ResourceRows.SELECT_WHERE
+                + "tenant = ? and kind = 'tool' and deleted_at is null"
                 + CatalogPager.ONLY_LATEST,
             tenant)
         .stream()
@@ -151,9 +150,8 @@ final class OpenApiServiceRepository {
   static List<String> listImportPrefixes(Connection connection, String tenant) throws SQLException {
     return ResourceRows.query(
             connection,
-            "select"
-                + ResourceRows.COLUMNS
-                + "from resource r where tenant = ? and kind in ('mcp-server', 'openapi-service') and deleted_at is null"
+            ResourceRows.SELECT_WHERE
+                + "tenant = ? and kind in ('mcp-server', 'openapi-service') and deleted_at is null"
                 + CatalogPager.ONLY_LATEST,
             tenant)
         .stream()
@@ -180,9 +178,8 @@ final class OpenApiServiceRepository {
     Map<String, CatalogResource> findLatest(Collection<String> names) throws SQLException {
       return ResourceRows.query(
               connection,
-              "select"
-                  + ResourceRows.COLUMNS
-                  + "from resource r where tenant = ? and kind = 'tool' and namespace = ''"
+              ResourceRows.SELECT_WHERE
+                  + "tenant = ? and kind = 'tool' and namespace = ''"
                   + " and name = any (?) and deleted_at is null"
                   + CatalogPager.ONLY_LATEST,
               tenant,

@@ -155,16 +155,12 @@ final class ResourceRepository {
         || latest.filter(it -> it.version().equals(deleted.version())).isEmpty()) {
       return;
     }
+    String sql =
+        ResourceRows.SELECT_WHERE
+            + "tenant = ? and kind = 'workflow' and namespace = ? and name = ?"
+            + " and deleted_at is null order by ordinal desc offset 1 limit 1";
     Optional<CatalogResource> previous =
-        ResourceRows.queryFirst(
-            connection,
-            "select"
-                + ResourceRows.COLUMNS
-                + "from resource r where tenant = ? and kind = 'workflow' and namespace = ? and name = ?"
-                + " and deleted_at is null order by ordinal desc offset 1 limit 1",
-            tenant,
-            deleted.namespace(),
-            deleted.name());
+        ResourceRows.queryFirst(connection, sql, tenant, deleted.namespace(), deleted.name());
     if (previous.isEmpty()) {
       new PublicationGate(connection, new DefinitionKey(tenant, ResourceId.CREW, deleted.name()))
           .checkDeletion();
@@ -198,33 +194,23 @@ final class ResourceRepository {
   static Optional<CatalogResource> findVersion(
       Connection connection, String tenant, String namespace, String name, String version)
       throws SQLException {
-    return ResourceRows.queryFirst(
-        connection,
-        "select"
-            + ResourceRows.COLUMNS
-            + "from resource r where tenant = ? and kind = 'workflow'"
-            + " and namespace = ? and name = ? and version = ? and deleted_at is null",
-        tenant,
-        namespace,
-        name,
-        version);
+    String sql =
+        ResourceRows.SELECT_WHERE
+            + "tenant = ? and kind = 'workflow'"
+            + " and namespace = ? and name = ? and version = ? and deleted_at is null";
+    return ResourceRows.queryFirst(connection, sql, tenant, namespace, name, version);
   }
 
   /** Returns the most recently deployed version. */
   static Optional<CatalogResource> findLatest(
       Connection connection, String tenant, String kind, String namespace, String name)
       throws SQLException {
-    return ResourceRows.queryFirst(
-        connection,
-        "select"
-            + ResourceRows.COLUMNS
-            + "from resource r where tenant = ? and kind = ?"
+    String sql =
+        ResourceRows.SELECT_WHERE
+            + "tenant = ? and kind = ?"
             + " and namespace = ? and name = ? and deleted_at is null"
-            + " order by ordinal desc limit 1",
-        tenant,
-        kind,
-        namespace,
-        name);
+            + " order by ordinal desc limit 1";
+    return ResourceRows.queryFirst(connection, sql, tenant, kind, namespace, name);
   }
 
   /** Returns a refusal with the code for a missing resource of this kind. */
@@ -272,16 +258,12 @@ final class ResourceRepository {
   private static boolean inUse(
       Connection connection, String tenant, String namespace, String name, String digest)
       throws SQLException {
-    return Sql.single(
-        connection,
+    String sql =
         "select exists (select 1 from run_view where tenant = ? and namespace = ?"
             + " and workflow = ? and digest = ?"
-            + " and status not in ('completed', 'faulted', 'cancelled')) as used",
-        row -> row.getBoolean("used"),
-        tenant,
-        namespace,
-        name,
-        digest);
+            + " and status not in ('completed', 'faulted', 'cancelled')) as used";
+    return Sql.single(
+        connection, sql, row -> row.getBoolean("used"), tenant, namespace, name, digest);
   }
 
   /** Serializes changes to one resource across all nodes. */

@@ -14,8 +14,10 @@ import java.util.Optional;
 /** Runs queries on the resource table and maps their rows. */
 final class ResourceRows {
   static final String COLUMNS =
-      " r.ordinal, r.kind, r.namespace, r.name, r.version, r.digest, r.body, r.source, r.created_at"
-          + " ";
+      " r.ordinal, r.kind, r.namespace, r.name, r.version, r.digest, r.body, r.source, r.created_at ";
+
+  /** The start of a query, up to its conditions. */
+  static final String SELECT_WHERE = "select" + COLUMNS + "from resource r where ";
 
   /** A resource and its position in the order of creation. */
   record Row(long ordinal, CatalogResource resource) {}

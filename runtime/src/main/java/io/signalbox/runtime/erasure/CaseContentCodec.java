@@ -52,25 +52,17 @@ public record CaseContentCodec(Optional<ContentCipher> key) {
   /** Returns the content of a case, unless it is erased, missing or deleted. */
   public static Optional<JsonNode> loadContent(
       Connection connection, ContentKeyStore keys, String tenant, String id) throws SQLException {
+    String sql = "select content from suite_case where tenant = ? and id = ? and status = 'ready'";
     Optional<byte[]> stored =
-        Sql.first(
-            connection,
-            "select content from suite_case where tenant = ? and id = ? and status = 'ready'",
-            row -> row.getBytes("content"),
-            tenant,
-            id);
+        Sql.first(connection, sql, row -> row.getBytes("content"), tenant, id);
     return stored.isEmpty() ? Optional.empty() : load(connection, keys, id).decode(stored.get());
   }
 
   /** Returns the decisions on texts that are kept under a content key, unless they are erased. */
   public static Optional<JsonNode> loadDecisions(
       Connection connection, ContentKeyStore keys, String keyId) throws SQLException {
-    Optional<byte[]> stored =
-        Sql.first(
-            connection,
-            "select content from text_decisions where holder = ?",
-            row -> row.getBytes("content"),
-            keyId);
+    String sql = "select content from text_decisions where holder = ?";
+    Optional<byte[]> stored = Sql.first(connection, sql, row -> row.getBytes("content"), keyId);
     return stored.isEmpty()
         ? Optional.empty()
         : new CaseContentCodec(keys.of(connection, keyId)).decode(stored.get());

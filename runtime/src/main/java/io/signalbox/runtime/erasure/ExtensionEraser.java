@@ -55,23 +55,17 @@ public record ExtensionEraser(
   /** Records this node's hooks. It must precede the first content that an extension stores. */
   public void register() {
     for (String name : hooks.keySet()) {
-      database.callOrRefuse(
-          it ->
-              Sql.update(
-                  it,
-                  "insert into erasure_hook (extension) values (?) on conflict do nothing",
-                  name));
+      String sql = "insert into erasure_hook (extension) values (?) on conflict do nothing";
+      database.callOrRefuse(it -> Sql.update(it, sql, name));
     }
   }
 
   /** Queues an erased or deleted run for all hooks, including the absent ones. */
   static void enqueue(Connection connection, RunId run) throws SQLException {
-    Sql.update(
-        connection,
+    String sql =
         "insert into extension_cleanup (extension, tenant, run)"
-            + " select extension, ?, ? from erasure_hook on conflict do nothing",
-        run.tenant(),
-        run.id());
+            + " select extension, ?, ? from erasure_hook on conflict do nothing";
+    Sql.update(connection, sql, run.tenant(), run.id());
   }
 
   /** Passes a batch of queued runs to each of this node's hooks. */
@@ -91,12 +85,9 @@ public record ExtensionEraser(
       database.callOrRefuse(
           connection -> {
             hook.eraseRun(connection, run);
-            return Sql.update(
-                connection,
-                "delete from extension_cleanup where extension = ? and tenant = ? and run = ?",
-                name,
-                run.tenant(),
-                run.id());
+            String sql =
+                "delete from extension_cleanup where extension = ? and tenant = ? and run = ?";
+            return Sql.update(connection, sql, name, run.tenant(), run.id());
           });
     } catch (RuntimeException e) {
       LOG.warn(

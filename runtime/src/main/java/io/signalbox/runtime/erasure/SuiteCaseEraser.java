@@ -54,10 +54,8 @@ public record SuiteCaseEraser(Connection connection, String tenant, String by, S
 
   /** Serializes the changes of a tenant's suites with each other and with erasures. */
   public static void lock(Connection connection, String tenant) throws SQLException {
-    Sql.execute(
-        connection,
-        "select 1 from pg_advisory_xact_lock(hashtextextended(?, 7))",
-        tenant + "|suites");
+    String sql = "select 1 from pg_advisory_xact_lock(hashtextextended(?, 7))";
+    Sql.execute(connection, sql, tenant + "|suites");
   }
 
   /** Erases the cases that hold content of a source, such as {@code run:ID}. */
@@ -67,12 +65,10 @@ public record SuiteCaseEraser(Connection connection, String tenant, String by, S
         connection,
         "delete from suite_erased_source where tenant = ? and erased_at < now() - interval '1 day'",
         tenant);
-    Sql.update(
-        connection,
+    String sql =
         "insert into suite_erased_source values (?, ?, clock_timestamp())"
-            + " on conflict (tenant, source) do update set erased_at = excluded.erased_at",
-        tenant,
-        source);
+            + " on conflict (tenant, source) do update set erased_at = excluded.erased_at";
+    Sql.update(connection, sql, tenant, source);
     return erase(
         findIds(
             "select case_id as id from suite_case_source where tenant = ? and source = ?",
@@ -178,13 +174,9 @@ public record SuiteCaseEraser(Connection connection, String tenant, String by, S
     if (ids.isEmpty()) {
       return List.of();
     }
-    List<ErasedCase> erased =
-        Sql.query(
-            connection,
-            ERASE,
-            row -> new ErasedCase(row.getString("suite"), row.getString("name")),
-            ids,
-            tenant);
+    Sql.RowMapper<ErasedCase> mapper =
+        row -> new ErasedCase(row.getString("suite"), row.getString("name"));
+    List<ErasedCase> erased = Sql.query(connection, ERASE, mapper, ids, tenant);
     Sql.update(connection, CLEAR, ids, by, reason);
     return erased;
   }

@@ -62,16 +62,11 @@ final class LifecycleSinkTable {
             + " values (?, (select settled_xid()), 0)"
             + " on conflict do nothing",
         sink);
-    return Sql.update(
-            connection,
-            "update lifecycle_sink set holder = ?, held_until = now() + ? * interval '1"
-                + " millisecond' where name = ? and (holder = ? or held_until is null or held_until"
-                + " < now())",
-            holder,
-            lease.toMillis(),
-            sink,
-            holder)
-        == 1;
+    String sql =
+        "update lifecycle_sink set holder = ?, held_until = now() + ? * interval '1"
+            + " millisecond' where name = ? and (holder = ? or held_until is null or held_until"
+            + " < now())";
+    return Sql.update(connection, sql, holder, lease.toMillis(), sink, holder) == 1;
   }
 
   /**
@@ -194,16 +189,12 @@ final class LifecycleSinkTable {
   static boolean saveProgress(
       Connection connection, String sink, String holder, Position position, Duration lease)
       throws SQLException {
+    String sql =
+        "update lifecycle_sink set xid = cast(? as xid8), ordering = ?,"
+            + " held_until = now() + ? * interval '1 millisecond'"
+            + " where name = ? and holder = ?";
     return Sql.update(
-            connection,
-            "update lifecycle_sink set xid = cast(? as xid8), ordering = ?,"
-                + " held_until = now() + ? * interval '1 millisecond'"
-                + " where name = ? and holder = ?",
-            position.xid(),
-            position.ordering(),
-            lease.toMillis(),
-            sink,
-            holder)
+            connection, sql, position.xid(), position.ordering(), lease.toMillis(), sink, holder)
         == 1;
   }
 

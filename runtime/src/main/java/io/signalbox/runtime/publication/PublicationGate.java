@@ -133,12 +133,10 @@ public record PublicationGate(Connection connection, DefinitionKey key) {
 
   /** Two members that have passed one by one must not become live together. */
   private boolean lockIfGuarded() throws SQLException {
-    return Sql.exists(
-        connection,
+    String sql =
         "select pg_advisory_xact_lock(hashtextextended(?, 7))"
-            + " where exists (select from required_suite where tenant = ?)",
-        key.tenant() + "|required-suites",
-        key.tenant());
+            + " where exists (select from required_suite where tenant = ?)";
+    return Sql.exists(connection, sql, key.tenant() + "|required-suites", key.tenant());
   }
 
   private static RefusalException refuse(String detail) {
@@ -151,20 +149,18 @@ public record PublicationGate(Connection connection, DefinitionKey key) {
 
   /** Lists the requirements of the tenant, with the definition's own first. */
   private List<Guard> listGuards() throws SQLException {
-    return Sql.query(
-        connection,
+    String sql =
         "select kind, name, suite, min_pass_rate, min_repeats from required_suite where tenant = ?"
-            + " order by (kind, name) <> (?, ?), kind, name",
+            + " order by (kind, name) <> (?, ?), kind, name";
+    Sql.RowMapper<Guard> mapper =
         row ->
             new Guard(
                 new DefinitionKey(key.tenant(), row.getString("kind"), row.getString("name")),
                 new SuiteRequirement(
                     row.getString("suite"),
                     row.getDouble("min_pass_rate"),
-                    row.getInt("min_repeats"))),
-        key.tenant(),
-        key.kind(),
-        key.name());
+                    row.getInt("min_repeats")));
+    return Sql.query(connection, sql, mapper, key.tenant(), key.kind(), key.name());
   }
 
   /** A definition that is live already changes nothing, so no requirement applies to it. */
@@ -278,17 +274,14 @@ public record PublicationGate(Connection connection, DefinitionKey key) {
           "The member %s changed during its latest evaluation, %s. Run `%s` again."
               .formatted(changed.getFirst(), latest.get().id(), command(guard)));
     }
-    TrialScore score =
-        Sql.single(
-            connection,
-            SCORE,
-            row ->
-                new TrialScore(
-                    row.getInt("total"),
-                    row.getInt("judged"),
-                    row.getInt("passed"),
-                    row.getInt("undecided")),
-            latest.get().id());
+    Sql.RowMapper<TrialScore> mapper =
+        row ->
+            new TrialScore(
+                row.getInt("total"),
+                row.getInt("judged"),
+                row.getInt("passed"),
+                row.getInt("undecided"));
+    TrialScore score = Sql.single(connection, SCORE, mapper, latest.get().id());
     int repeats = latest.get().repeats();
     return score
         .findShortfall(guard.required().minPassRate())

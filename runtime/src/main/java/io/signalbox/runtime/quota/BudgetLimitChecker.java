@@ -11,6 +11,7 @@ import io.signalbox.protocol.quota.TeamBudgets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.function.LongFunction;
 import java.util.function.Predicate;
 
@@ -57,52 +58,23 @@ final class BudgetLimitChecker {
             : fits.test(counter.used().plus(max))
                 ? Optional.of(IN_FLIGHT_RETRY_AFTER)
                 : retryAfter.filter(_ -> fits.test(max));
-    return checkTotal(
-            budget.calls(),
-            projected.calls(),
-            it -> QuotaAmountFormat.count(it, "call"),
-            budget,
-            retryAfter)
+    LongFunction<String> calls = it -> QuotaAmountFormat.count(it, "call");
+    LongFunction<String> tokens = it -> QuotaAmountFormat.count(it, "token");
+    LongFunction<String> dollars = QuotaAmountFormat::dollars;
+    LongFunction<String> time = it -> QuotaAmountFormat.duration(Duration.ofMillis(it));
+    BiFunction<Violation, String, Violation> explain =
+        (it, reserved) -> explainReservation(it, budget, isUsedUp, max, reserved);
+    Optional<Long> maxMillis = budget.time().map(Duration::toMillis);
+    return checkTotal(budget.calls(), projected.calls(), calls, budget, retryAfter)
         .or(
             () ->
-                checkTotal(
-                        budget.tokens(),
-                        projected.tokens(),
-                        it -> QuotaAmountFormat.count(it, "token"),
-                        budget,
-                        roomAfter)
-                    .map(
-                        it ->
-                            explainReservation(
-                                it,
-                                budget,
-                                isUsedUp,
-                                max,
-                                QuotaAmountFormat.count(max.tokens(), "token"))))
+                checkTotal(budget.tokens(), projected.tokens(), tokens, budget, roomAfter)
+                    .map(it -> explain.apply(it, tokens.apply(max.tokens()))))
         .or(
             () ->
-                checkTotal(
-                        money,
-                        projected.costMicros(),
-                        QuotaAmountFormat::dollars,
-                        budget,
-                        roomAfter)
-                    .map(
-                        it ->
-                            explainReservation(
-                                it,
-                                budget,
-                                isUsedUp,
-                                max,
-                                QuotaAmountFormat.dollars(max.costMicros()))))
-        .or(
-            () ->
-                checkTotal(
-                    budget.time().map(Duration::toMillis),
-                    projected.millis(),
-                    it -> QuotaAmountFormat.duration(Duration.ofMillis(it)),
-                    budget,
-                    retryAfter))
+                checkTotal(money, projected.costMicros(), dollars, budget, roomAfter)
+                    .map(it -> explain.apply(it, dollars.apply(max.costMicros()))))
+        .or(() -> checkTotal(maxMillis, projected.millis(), time, budget, retryAfter))
         .or(
             () ->
                 budget

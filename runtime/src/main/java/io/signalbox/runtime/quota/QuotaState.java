@@ -139,20 +139,9 @@ public record QuotaState(
                       Optional.ofNullable(event.rates().get(id)),
                       event.places().contains(id) ? Optional.of(event.until()) : Optional.empty()));
     }
-    return new QuotaState(
-        next,
-        persistent(calls)
-            .plus(
-                event.key(),
-                new Charge(
-                    event.most(),
-                    event.counters(),
-                    Stage.OPEN,
-                    at,
-                    Optional.of(event.defersNotices()),
-                    event.ifLost())),
-        made,
-        leases);
+    Optional<Boolean> defers = Optional.of(event.defersNotices());
+    var charge = new Charge(event.most(), event.counters(), Stage.OPEN, at, defers, event.ifLost());
+    return new QuotaState(next, persistent(calls).plus(event.key(), charge), made, leases);
   }
 
   /** Ends a call. Without {@code consumed}, its estimate or else its reservation is counted. */

@@ -137,16 +137,12 @@ public final class ScheduleTable {
             timetable.first(now));
     if (added > 0) {
       // Deleting a version must not revive the schedule of an earlier author who has left.
-      Sql.update(
-          connection,
+      String sql =
           PAUSE
               + "namespace = ? and name = ? and "
               + PERSON
-              + " in (select principal from person where tenant = ? and disabled_at is not null)",
-          tenant,
-          workflow.namespace(),
-          workflow.name(),
-          tenant);
+              + " in (select principal from person where tenant = ? and disabled_at is not null)";
+      Sql.update(connection, sql, tenant, workflow.namespace(), workflow.name(), tenant);
     }
   }
 
@@ -158,13 +154,9 @@ public final class ScheduleTable {
   /** Lets a schedule run for this principal from now on, and returns whether it exists. */
   public static boolean adopt(Connection connection, String tenant, String id, String by)
       throws SQLException {
-    return Sql.update(
-            connection,
-            "update schedule set adopted_by = ?, paused_at = null, claimed_until = nullif(claimed_until, 'infinity') where tenant = ? and id = ?",
-            by,
-            tenant,
-            id)
-        > 0;
+    String sql =
+        "update schedule set adopted_by = ?, paused_at = null, claimed_until = nullif(claimed_until, 'infinity') where tenant = ? and id = ?";
+    return Sql.update(connection, sql, by, tenant, id) > 0;
   }
 
   private static List<CausingPerson> readPeople(ResultSet row) throws SQLException {
@@ -186,9 +178,7 @@ public final class ScheduleTable {
   static List<ScheduleFiring> claimDue(Connection connection, ScheduleSettings settings)
       throws SQLException {
     Sql.update(connection, RESCHEDULE_ENDED);
-    return Sql.query(
-        connection,
-        CLAIM,
+    Sql.RowMapper<ScheduleFiring> mapper =
         row ->
             new ScheduleFiring(
                 row.getString("tenant"),
@@ -197,9 +187,8 @@ public final class ScheduleTable {
                 row.getString("digest"),
                 TimeSchedule.parse(row.getString("kind"), row.getString("expression")),
                 Sql.instant(row, "next_at"),
-                readPeople(row)),
-        settings.batch(),
-        settings.lease().toMillis());
+                readPeople(row));
+    return Sql.query(connection, CLAIM, mapper, settings.batch(), settings.lease().toMillis());
   }
 
   /** Records that the run has started, and sets the next firing to a future time. */

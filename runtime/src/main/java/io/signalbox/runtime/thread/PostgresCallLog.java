@@ -126,13 +126,9 @@ public record PostgresCallLog(Database database, ContentKeyStore keys, CallLog.P
     }
     return read(
         connection -> {
-          boolean isOfRun =
-              Sql.exists(
-                  connection,
-                  "select 1 from model_request where thread = ? and digest = ? and run = ? limit 1",
-                  thread.get(),
-                  digest.get(),
-                  run.text());
+          String sql =
+              "select 1 from model_request where thread = ? and digest = ? and run = ? limit 1";
+          boolean isOfRun = Sql.exists(connection, sql, thread.get(), digest.get(), run.text());
           Optional<ThreadContentReader> content =
               isOfRun ? ThreadContentReader.open(connection, keys, thread.get()) : Optional.empty();
           return content.isEmpty() ? Optional.empty() : content.get().loadRequest(digest.get());
@@ -210,19 +206,16 @@ public record PostgresCallLog(Database database, ContentKeyStore keys, CallLog.P
     }
 
     private Map<String, String> read(String calls, List<String> ids) throws SQLException {
+      Sql.RowMapper<Segment> mapper =
+          row ->
+              new Segment(
+                  row.getString("name"),
+                  ThreadVersion.keyId(row.getObject("thread", UUID.class)),
+                  row.getInt("skipped"),
+                  row.getInt("blocks"),
+                  row.getBytes("content"));
       List<Segment> segments =
-          Sql.query(
-              connection,
-              LAST_MESSAGES.formatted(calls),
-              row ->
-                  new Segment(
-                      row.getString("name"),
-                      ThreadVersion.keyId(row.getObject("thread", UUID.class)),
-                      row.getInt("skipped"),
-                      row.getInt("blocks"),
-                      row.getBytes("content")),
-              tenant,
-              ids);
+          Sql.query(connection, LAST_MESSAGES.formatted(calls), mapper, tenant, ids);
       Map<String, ContentCipher> ciphers =
           keys.lookUp(connection, segments.stream().map(Segment::keyId).distinct().toList())
               .ciphers();

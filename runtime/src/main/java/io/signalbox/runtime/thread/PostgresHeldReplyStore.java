@@ -119,15 +119,10 @@ record PostgresHeldReplyStore(Database database) implements HeldReplyStore {
         ColumnArrays.literal(clientIds.stream().map(it -> CallInsert.clientKey(tenant, owner, it)));
     return database.callOrRefuse(
         connection -> {
-          int marked =
-              Sql.update(
-                  connection,
-                  "update model_call set delivered_call = ?, approval_used = ?"
-                      + " where id = ? and tenant = ? and approval_used is not true",
-                  call.number(),
-                  isExclusive,
-                  responseId,
-                  tenant);
+          String sql =
+              "update model_call set delivered_call = ?, approval_used = ?"
+                  + " where id = ? and tenant = ? and approval_used is not true";
+          int marked = Sql.update(connection, sql, call.number(), isExclusive, responseId, tenant);
           if (!clientIds.isEmpty()) {
             Sql.update(connection, ADD_CLIENT_KEYS, keys, responseId, tenant, keys);
           }

@@ -8,6 +8,7 @@ import io.signalbox.protocol.action.ActionLog;
 import io.signalbox.protocol.action.McpRequestLog;
 import io.signalbox.protocol.run.ActionScope;
 import io.signalbox.protocol.run.CallState;
+import io.signalbox.protocol.view.Views;
 import io.signalbox.runtime.action.ActionCorrector;
 import io.signalbox.runtime.action.ActionTable;
 import io.signalbox.runtime.action.ActionTable.Stored;
@@ -79,15 +80,10 @@ public record JdbcActionLog(Database database, ContentKeyStore keys, McpRequestL
 
   @Override
   public void markUnreported(RunId job, long call) {
-    database.callOrRefuse(
-        connection ->
-            Sql.update(
-                connection,
-                "update action set report = 'unreported', told_in = null"
-                    + " where tenant = ? and run = ? and call = ? and conversation is not null",
-                job.tenant(),
-                job.id(),
-                call));
+    String sql =
+        "update action set report = 'unreported', told_in = null"
+            + " where tenant = ? and run = ? and call = ? and conversation is not null";
+    database.callOrRefuse(connection -> Sql.update(connection, sql, job.tenant(), job.id(), call));
   }
 
   @Override
@@ -110,24 +106,20 @@ public record JdbcActionLog(Database database, ContentKeyStore keys, McpRequestL
     return database.callOrRefuse(
         connection -> {
           ActionTable table = table(connection);
-          List<Stored> rows = new ArrayList<>();
-          Optional<String> next =
+          Views.Page<Stored> page =
               query.read(
                   connection,
                   ActionTable.COLUMNS,
                   limit,
                   cursor,
                   ActionTable::read,
-                  (items, nextCursor, _) -> {
-                    rows.addAll(items);
-                    return nextCursor;
-                  });
+                  Views.Page::new);
           return new Page(
-              current(table, rows)
+              current(table, page.items())
                   .map(it -> shown(it, visibility))
                   .filter(it -> filter.state().map(it.stateText()::equals).orElse(true))
                   .toList(),
-              next);
+              page.nextCursor());
         });
   }
 

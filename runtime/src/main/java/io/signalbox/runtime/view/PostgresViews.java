@@ -298,8 +298,7 @@ public record PostgresViews(
     /** A conversation's ID names its run at the same position as a run's own ID does. */
     static List<Owner> ofBlob(Connection connection, String tenant, String digest)
         throws SQLException {
-      return Sql.query(
-          connection,
+      String sql =
           """
               with holder as (select tenant, persistence_id as id from blob_reference where tenant = ? and digest = ?)
               select owner, owner_team, end_user from holder h
@@ -311,10 +310,8 @@ public record PostgresViews(
                   and s.id = substring(h.id from '^(?:[^|]*[|]){3}(.*)$')
                 where starts_with(h.id, 'session|')
               limit 5000
-              """,
-          OwnerColumns::read,
-          tenant,
-          digest);
+              """;
+      return Sql.query(connection, sql, OwnerColumns::read, tenant, digest);
     }
   }
 
@@ -392,12 +389,9 @@ public record PostgresViews(
 
     private static List<Spent> usageToday(Connection connection, Principal by, Instant now)
         throws SQLException {
+      Sql.RowMapper<Spent> mapper = row -> new Spent(row.getString("agent"), readUsage(row));
       return Sql.query(
-          connection,
-          SPENT,
-          row -> new Spent(row.getString("agent"), readUsage(row)),
-          by.tenant(),
-          LocalDate.ofInstant(now, ZoneOffset.UTC));
+          connection, SPENT, mapper, by.tenant(), LocalDate.ofInstant(now, ZoneOffset.UTC));
     }
 
     private static List<Views.ModelSpent> modelsToday(

@@ -57,32 +57,23 @@ record RunViewTables(Connection connection) {
             "select tenant, id, namespace, workflow, version, digest, status, labels, started_at,"
                 + " ended_at, hidden, open from run_view where tenant = wanted.tenant and id ="
                 + " wanted.id");
-    return Sql.query(
-        connection,
-        sql,
-        row ->
-            new RunViewRow(
-                new RunId(row.getString("tenant"), row.getString("id")),
-                new WorkflowRef(
-                    row.getString("namespace"),
-                    row.getString("workflow"),
-                    row.getString("version")),
-                row.getString("digest"),
-                readOr(row, RunStatus.RUNNING, () -> RunStatus.parse(row.getString("status"))),
-                readOr(
-                    row,
-                    Map.of(),
-                    () -> Map.copyOf(ViewRows.fromJson(row.getString("labels"), LABELS))),
-                Sql.instant(row, "started_at"),
-                Sql.optionalInstant(row, "ended_at"),
-                row.getBoolean("hidden"),
-                readOr(
-                    row,
-                    Map.of(),
-                    () -> Map.copyOf(ViewRows.fromJson(row.getString("open"), OPEN))),
-                Optional.empty()),
-        Sql.column(ids, RunId::tenant),
-        Sql.column(ids, RunId::id));
+    var tenants = Sql.column(ids, RunId::tenant);
+    return Sql.query(connection, sql, RunViewTables::readRow, tenants, Sql.column(ids, RunId::id));
+  }
+
+  private static RunViewRow readRow(ResultSet row) throws SQLException {
+    return new RunViewRow(
+        new RunId(row.getString("tenant"), row.getString("id")),
+        new WorkflowRef(
+            row.getString("namespace"), row.getString("workflow"), row.getString("version")),
+        row.getString("digest"),
+        readOr(row, RunStatus.RUNNING, () -> RunStatus.parse(row.getString("status"))),
+        readOr(row, Map.of(), () -> Map.copyOf(ViewRows.fromJson(row.getString("labels"), LABELS))),
+        Sql.instant(row, "started_at"),
+        Sql.optionalInstant(row, "ended_at"),
+        row.getBoolean("hidden"),
+        readOr(row, Map.of(), () -> Map.copyOf(ViewRows.fromJson(row.getString("open"), OPEN))),
+        Optional.empty());
   }
 
   /** An unreadable column is replaced, because its run's later rows must still be applied. */

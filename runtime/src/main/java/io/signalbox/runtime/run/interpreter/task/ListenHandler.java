@@ -148,8 +148,8 @@ public record ListenHandler(
       Map<String, JsonNode> variables) {
     List<EventFilter> filters = ListenEventApplier.allFilters(work.listening());
     int filterCount = work.listening().to().filters().size();
-// The filters that end the listening come last in the list, and are tried first.
-for (int i = 0; i < filters.size(); i++) {
+    // The filters that end the listening come last in the list, and are tried first.
+    for (int i = 0; i < filters.size(); i++) {
       int slot = (filterCount + i) % filters.size();
       if (acceptsMore(work, slot) && EventMatcher.matches(filters.get(slot), envelope, variables)) {
         var correlated = EventMatcher.correlate(filters.get(slot), envelope, work.learnt());
