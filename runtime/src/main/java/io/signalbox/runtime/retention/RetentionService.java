@@ -188,7 +188,7 @@ public final class RetentionService {
     purge(
         "purged tombstones",
         batches(PURGE_INTERVAL, this::compactTombstones),
-        "select 1 from tombstone where purged and (select level from format_level) >= 9 limit 1");
+        TombstoneCompactor.HAS_WORK);
     // The master key changes only with a restart.
     loops.repeat(
         PURGE_INTERVAL,

@@ -15,18 +15,27 @@ final class TombstoneCompactor {
    * hides the logged call that became the run. A session that was used again keeps its head and
    * key.
    */
+  private static final String COMPACTABLE =
+      """
+      from tombstone t
+      cross join lateral (select * from entity_head where persistence_id = t.persistence_id limit 1) h
+      cross join lateral (select * from audit_entry
+        where (persistence_id, seq_nr, place) = (t.persistence_id, t.turns + 1, 0) limit 1) e
+      where t.purged and length(e.actor) <= 255 and length(h.digest) = 64 and h.digest !~ '[^0-9a-f]'
+        and (select true from skipped_run s where s.persistence_id = t.persistence_id) is null
+        and (select true from logged_call c where (c.tenant, c.id) = (t.tenant, t.run) limit 1) is null
+      """;
+
+  /** Finds a row if {@link #compactBatch} has work. */
+  static final String HAS_WORK =
+      "select 1 " + COMPACTABLE + " and (select level from format_level) >= 9 limit 1";
+
   private static final String COMPACT =
       """
       with dead as materialized (
           select t.persistence_id as id, e.seq_nr, e.actor, e.at, h.ordinal, h.seq_nr = e.seq_nr as is_last,
             case when h.seq_nr = e.seq_nr then decode(h.digest, 'hex') end as digest
-          from tombstone t
-          cross join lateral (select * from entity_head where persistence_id = t.persistence_id limit 1) h
-          cross join lateral (select * from audit_entry
-            where (persistence_id, seq_nr, place) = (t.persistence_id, t.turns + 1, 0) limit 1) e
-          where t.purged and length(e.actor) <= 255 and length(h.digest) = 64 and h.digest !~ '[^0-9a-f]'
-            and (select true from skipped_run s where s.persistence_id = t.persistence_id) is null
-            and (select true from logged_call c where (c.tenant, c.id) = (t.tenant, t.run) limit 1) is null
+          %s
           order by t.persistence_id limit ? for update of t skip locked),
         kept as (update event_journal_live j set writer = d.actor, meta_payload = d.digest,
             meta_ser_manifest = d.ordinal || ' ' || cast(extract(epoch from d.at) * 1000000 as bigint)
@@ -40,7 +49,8 @@ final class TombstoneCompactor {
         keys as (delete from content_key k using kept
           where k.persistence_id = kept.id and k.wrapped is null and kept.is_last)
       delete from tombstone t using kept where t.persistence_id = kept.id
-      """;
+      """
+          .formatted(COMPACTABLE);
 
   private TombstoneCompactor() {}
 
