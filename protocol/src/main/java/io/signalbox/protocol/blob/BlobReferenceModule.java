@@ -150,15 +150,13 @@ public final class BlobReferenceModule extends SimpleModule {
         return object;
       }
       ObjectNode changed = JsonNodeFactory.instance.objectNode();
-      object
-          .properties()
-          .forEach(
-              field ->
-                  changed.set(
-                      resemblesMarker(field.getKey(), minTildes)
-                          ? rename.apply(field.getKey())
-                          : field.getKey(),
-                      renameKeys(field.getValue(), rename, minTildes)));
+      for (var field : object.properties()) {
+        changed.set(
+            resemblesMarker(field.getKey(), minTildes)
+                ? rename.apply(field.getKey())
+                : field.getKey(),
+            renameKeys(field.getValue(), rename, minTildes));
+      }
       return changed;
     }
 

@@ -212,12 +212,8 @@ final class ApiKeyTable {
         tenant,
         successorId,
         id);
-    Sql.update(
-        connection,
-        "update api_key set parent = ? where tenant = ? and parent = ?",
-        successorId,
-        tenant,
-        id);
+    String sql = "update api_key set parent = ? where tenant = ? and parent = ?";
+    Sql.update(connection, sql, successorId, tenant, id);
   }
 
   /** Returns the roles of a principal's expired and revoked keys, unless it has a valid key. */

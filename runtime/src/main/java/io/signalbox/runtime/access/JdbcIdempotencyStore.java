@@ -18,12 +18,12 @@ import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.stream.Collectors;
 
 /**
  * Gives each caller its own Idempotency-Keys, without repeating a request that a node of an earlier
@@ -133,17 +133,14 @@ record JdbcIdempotencyStore(AccessLimiter limiter, ContentKeyStore keys, String 
   /** Maps those of the two keys that are in use to their callers, which are empty if unknown. */
   private static Map<String, String> findCallers(
       Connection connection, String tenant, String key, String otherKey) throws SQLException {
-    return Sql.query(
-            connection,
-            "select key, coalesce(caller, '') as caller from idempotency where tenant = ? and key in (?, ?)"
-                + " and claimed_at >= now() - "
-                + RETENTION,
-            row -> Map.entry(row.getString("key"), row.getString("caller")),
-            tenant,
-            key,
-            otherKey)
-        .stream()
-        .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
+    String sql =
+        "select key, coalesce(caller, '') as caller from idempotency where tenant = ? and key in (?, ?)"
+            + " and claimed_at >= now() - "
+            + RETENTION;
+    Map<String, String> callers = new HashMap<>();
+    Sql.RowHandler add = row -> callers.put(row.getString("key"), row.getString("caller"));
+    Sql.forEach(connection, sql, add, tenant, key, otherKey);
+    return callers;
   }
 
   /**

@@ -143,17 +143,13 @@ public final class JdbcPersonDirectory implements PersonDirectory {
         "update decision_link set expires_at = now() where tenant = ? and principal = ? and expires_at > now()",
         tenant,
         id);
-    return Sql.query(
-        connection,
+    String sql =
         """
         update api_key set revoked_at = now()
         where tenant = ? and principal = ? and revoked_at is null and created_at <= ?
         returning 'key' as kind, id, name as detail
-        """,
-        JdbcPersonDirectory::readPossession,
-        tenant,
-        id,
-        until);
+        """;
+    return Sql.query(connection, sql, JdbcPersonDirectory::readPossession, tenant, id, until);
   }
 
   @Override

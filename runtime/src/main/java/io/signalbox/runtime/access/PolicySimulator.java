@@ -168,9 +168,7 @@ record PolicySimulator(
     PolicyRequest request =
         new PolicyRequest(
             rules,
-            call.agent()
-                .<PolicyRequest.Requester>map(PolicyRequest.Requester.Agent::new)
-                .orElseGet(PolicyRequest.Requester.Workflow::new),
+            PolicyRequest.Requester.of(call.agent()),
             new PolicyRequest.Run(
                 "simulation",
                 new WorkflowRef(call.namespace(), call.workflow(), "simulation"),
@@ -220,28 +218,21 @@ record PolicySimulator(
   private static ActionRow.Call action(
       PolicyRequest request, int number, String tool, JsonNode arguments) {
     String run = request.run().id();
-    return new ActionRow.Call(
-        run,
-        number,
-        tool,
-        "",
-        request.run().startedBy().owner(),
-        run,
-        Optional.empty(),
-        List.of(),
+    Owner owner = request.run().startedBy().owner();
+    ActionRow.Content content =
         request
             .rules()
             .tool(tool)
-            .map(
-                it ->
-                    Facts.NONE
-                        .with(
-                            new ActionLineage(
-                                request.rules().tools().values().stream()
-                                    .flatMap(one -> ActionLineage.Version.of(one, false).stream())
-                                    .toList()))
-                        .content(it, arguments, true))
-            .orElse(ActionRow.Content.NONE));
+            .map(it -> factsOf(request.rules()).content(it, arguments, true))
+            .orElse(ActionRow.Content.NONE);
+    return new ActionRow.Call(
+        run, number, tool, "", owner, run, Optional.empty(), List.of(), content);
+  }
+
+  private static Facts factsOf(TenantRules rules) {
+    var versions =
+        rules.tools().values().stream().flatMap(it -> ActionLineage.Version.of(it, false).stream());
+    return Facts.NONE.with(new ActionLineage(versions.toList()));
   }
 
   /** Returns the rules with the candidate policies added, each in enforce mode. */

@@ -56,15 +56,12 @@ final class TokenRevocationTable {
   /** Revokes the personal keys that a principal made with the tokens that are now revoked. */
   static void revokeDerivedKeys(Connection connection, String tenant, Revocation revocation)
       throws SQLException {
-    Sql.update(
-        connection,
+    String sql =
         """
         update api_key set revoked_at = now()
         where tenant = ? and principal = ? and mapped_roles and revoked_at is null and created_at <= ?
-        """,
-        tenant,
-        revocation.id(),
-        revocation.revokedAt());
+        """;
+    Sql.update(connection, sql, tenant, revocation.id(), revocation.revokedAt());
   }
 
   /** Lists revocations, newest first. */

@@ -71,25 +71,18 @@ public record JdbcConnectionLoanStore(Database database) implements ConnectionLo
             where c.tenant = r.tenant and c.principal = r.owner and c.server = ?)
         order by r.started_at, r.id limit ?
         """;
+    Sql.RowMapper<WaitingCall> mapper =
+        row ->
+            new WaitingCall(
+                row.getString("id"),
+                new Owner(
+                    row.getString("owner"),
+                    Sql.optionalText(row, "owner_team"),
+                    Sql.optionalText(row, "end_user")),
+                Sql.optionalText(row, "tool"),
+                Sql.instant(row, "started_at"));
     return database.callOrRefuse(
-        it ->
-            Sql.query(
-                it,
-                sql,
-                row ->
-                    new WaitingCall(
-                        row.getString("id"),
-                        new Owner(
-                            row.getString("owner"),
-                            Sql.optionalText(row, "owner_team"),
-                            Sql.optionalText(row, "end_user")),
-                        Sql.optionalText(row, "tool"),
-                        Sql.instant(row, "started_at")),
-                tenant,
-                server,
-                borrower,
-                server,
-                limit));
+        it -> Sql.query(it, sql, mapper, tenant, server, borrower, server, limit));
   }
 
   @Override

@@ -65,11 +65,8 @@ public final class ActionProjection {
   /** Stores the changes. The list of runs must be up to date, because it has their owners. */
   public void store(Connection connection, ContentKeyStore keys) throws SQLException {
     for (RunId run : compensated) {
-      Sql.update(
-          connection,
-          "insert into action_reversal_due (tenant, run) values (?, ?)",
-          run.tenant(),
-          run.id());
+      String sql = "insert into action_reversal_due (tenant, run) values (?, ?)";
+      Sql.update(connection, sql, run.tenant(), run.id());
     }
     List<RunId> runs =
         journals.entrySet().stream()
@@ -133,13 +130,11 @@ public final class ActionProjection {
     String tenant = it.run().tenant();
     String key = it.event().key();
     if (!newForks.contains(it.run())
-        && Sql.first(
-                connection,
-                "select source from run_fork where tenant = ? and run = ?",
-                row -> row.getString("source"),
-                tenant,
-                it.run().id())
-            .isEmpty()) {
+        && !Sql.exists(
+            connection,
+            "select source from run_fork where tenant = ? and run = ?",
+            tenant,
+            it.run().id())) {
       return Optional.empty();
     }
     return table

@@ -304,16 +304,9 @@ public final class ActionStore {
       case ActionQuery.History it -> {
         String tool = it.window().tool();
         Instant since = it.since();
+        String sql = OPEN_IN_WINDOW.formatted(column(it));
         yield table.select(
-            OPEN_IN_WINDOW.formatted(column(it)),
-            tenant,
-            it.subject(),
-            tool,
-            since,
-            tenant,
-            it.subject(),
-            tool,
-            since);
+            sql, tenant, it.subject(), tool, since, tenant, it.subject(), tool, since);
       }
       case ActionQuery.Owed it -> selectOwed(table, tenant, it);
     };
@@ -505,11 +498,8 @@ public final class ActionStore {
    */
   public static boolean forgetIdentities(Connection connection, Duration age, int batch)
       throws SQLException {
-    return Sql.update(
-            connection,
-            "delete from action_identity where id = any (array(select id from action_identity where kept_since < cast(? as date) limit ?))",
-            NodeClock.now().minus(age),
-            batch)
-        == batch;
+    String sql =
+        "delete from action_identity where id = any (array(select id from action_identity where kept_since < cast(? as date) limit ?))";
+    return Sql.update(connection, sql, NodeClock.now().minus(age), batch) == batch;
   }
 }

@@ -148,20 +148,16 @@ public record McpRequestRecorder(Rows rows, InstantSource clock) implements McpR
   public void end(RunId request, Ending ending) {
     String run = request.id();
     rows.change(
-        request,
-        all ->
-            all.stream()
-                .map(
-                    it ->
-                        it.with(
-                            switch (ending) {
-                              case RECEIVED -> received(it, run, all);
-                              case DEFERRED ->
-                                  isOf(it, run) ? withoutOffer(it.delivery(), run) : it.delivery();
-                              case DISCONNECTED -> missed(it, run);
-                              case ABANDONED -> abandoned(it, run);
-                            }))
-                .toList());
+        request, all -> all.stream().map(it -> it.with(ended(it, run, ending, all))).toList());
+  }
+
+  private Delivery ended(ActionRow it, String run, Ending ending, List<ActionRow> all) {
+    return switch (ending) {
+      case RECEIVED -> received(it, run, all);
+      case DEFERRED -> isOf(it, run) ? withoutOffer(it.delivery(), run) : it.delivery();
+      case DISCONNECTED -> missed(it, run);
+      case ABANDONED -> abandoned(it, run);
+    };
   }
 
   /**

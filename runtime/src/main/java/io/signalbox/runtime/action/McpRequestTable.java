@@ -90,11 +90,8 @@ public record McpRequestTable(Database database, ContentKeyStore keys, ActionSto
             }
           }
           for (ActionRow dropped : before.values()) {
-            Sql.update(
-                connection,
-                "delete from action where tenant = ? and run = ? and call = 0",
-                tenant,
-                dropped.call().run());
+            String sql = "delete from action where tenant = ? and run = ? and call = 0";
+            Sql.update(connection, sql, tenant, dropped.call().run());
           }
           return true;
         });

@@ -74,12 +74,9 @@ record OpenCallTable(Connection connection, long writer) {
 
   /** Removes some of the calls in flight, and returns their entries. */
   List<byte[]> take(int max) throws SQLException {
-    return Sql.query(
-        connection,
-        "delete from call_open where (run, tenant) in (select run, tenant from call_open where writer = ? limit ?) returning entry",
-        row -> row.getBytes("entry"),
-        writer,
-        max);
+    String sql =
+        "delete from call_open where (run, tenant) in (select run, tenant from call_open where writer = ? limit ?) returning entry";
+    return Sql.query(connection, sql, row -> row.getBytes("entry"), writer, max);
   }
 
   void markLost(StagedEntry entry) throws SQLException {

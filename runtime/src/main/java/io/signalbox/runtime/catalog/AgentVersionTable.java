@@ -32,22 +32,19 @@ final class AgentVersionTable {
     Optional<String> current =
         ResourceRepository.findLatest(connection, tenant, "agent", "", name)
             .map(CatalogResource::version);
-    return Sql.query(
-        connection,
+    String sql =
         "select r.author ->> 'id' as author_id,"
             + ResourceRows.COLUMNS
             + "from resource r where"
             + AGENT
             + " and (case kind when 'agent' then version::bigint end) <= ?"
-            + " order by ordinal desc limit ?",
+            + " order by ordinal desc limit ?";
+    Sql.RowMapper<AgentVersion> mapper =
         row ->
             new AgentVersion(
                 ResourceRows.readRow(row).resource(),
                 Sql.optionalText(row, "author_id"),
-                current.equals(Optional.of(row.getString("version")))),
-        tenant,
-        name,
-        newest,
-        limit);
+                current.equals(Optional.of(row.getString("version"))));
+    return Sql.query(connection, sql, mapper, tenant, name, newest, limit);
   }
 }

@@ -62,32 +62,31 @@ final class AuthorRightsMonitor {
 
   /** Reviews the workflows of each loaded tenant whose roles have changed since its last review. */
   void reviewChangedTenants() {
-    catalogs
-        .loaded()
-        .forEach(
-            (tenant, catalog) -> {
-              TenantRoles roles = catalog.rules().accessRules().roles();
-              if (!roles.equals(reviewedRoles.put(tenant, roles))) {
-                database
-                    .call(
-                        connection ->
-                            review(
-                                connection,
-                                tenant,
-                                catalog,
-                                WorkflowAuthorTable.findLatest(connection, tenant)))
-                    .exceptionally(
-                        failure -> {
-                          reviewedRoles.remove(tenant, roles); // The next review tries again.
+    catalogs.loaded().forEach(this::reviewIfChanged);
+  }
 
-                          log.warn(
-                              "The authors of the workflows of the tenant {} could not be checked: {}",
-                              tenant,
-                              failure.toString());
-                          return Map.of();
-                        });
-              }
-            });
+  private void reviewIfChanged(String tenant, TenantCatalogCache.Snapshot catalog) {
+    TenantRoles roles = catalog.rules().accessRules().roles();
+    if (!roles.equals(reviewedRoles.put(tenant, roles))) {
+      database
+          .call(
+              connection ->
+                  review(
+                      connection,
+                      tenant,
+                      catalog,
+                      WorkflowAuthorTable.findLatest(connection, tenant)))
+          .exceptionally(
+              failure -> {
+                reviewedRoles.remove(tenant, roles); // The next review tries again.
+
+                log.warn(
+                    "The authors of the workflows of the tenant {} could not be checked: {}",
+                    tenant,
+                    failure.toString());
+                return Map.of();
+              });
+    }
   }
 
   private Map<String, List<ValidationError>> review(
@@ -132,20 +131,16 @@ final class AuthorRightsMonitor {
       Optional<WorkflowAuthor> author, List<Finding> findings) {
     return findings.stream()
         .limit(MAX_WARNINGS)
-        .map(
-            it ->
-                new ValidationError(
-                    it.pointer(),
-                    author
-                        .map(
-                            known ->
-                                "This needs %s, which the author %s lacks. The workflow keeps running. Grant the permission, or delete or replace this version."
-                                    .formatted(it.missing().describe(), known.caller().id()))
-                        .orElseGet(
-                            () ->
-                                "This needs %s, which was not checked because the author is unknown. The workflow keeps running. Deploy a new version to have it checked."
-                                    .formatted(it.missing().describe()))))
+        .map(it -> new ValidationError(it.pointer(), explain(author, it.missing().describe())))
         .toList();
+  }
+
+  private static String explain(Optional<WorkflowAuthor> author, String missing) {
+    return author.isPresent()
+        ? "This needs %s, which the author %s lacks. The workflow keeps running. Grant the permission, or delete or replace this version."
+            .formatted(missing, author.get().caller().id())
+        : "This needs %s, which was not checked because the author is unknown. The workflow keeps running. Deploy a new version to have it checked."
+            .formatted(missing);
   }
 
   private void logOnce(String tenant, WorkflowDefinition definition, ValidationError first) {

@@ -531,18 +531,14 @@ record CatalogClient(
           }
         }
       }
-      server
-          .tools()
-          .forEach(
-              (name, rule) -> {
-                for (String approver : rule.approvers()) {
-                  if (!approver.matches("(role|user):.+")) {
-                    errors.add(
-                        new ValidationError(
-                            "/tools/" + name + "/approvers", "must be role:NAME or user:ID each"));
-                  }
-                }
-              });
+      for (var tool : server.tools().entrySet()) {
+        String pointer = "/tools/" + tool.getKey() + "/approvers";
+        for (String approver : tool.getValue().approvers()) {
+          if (!approver.matches("(role|user):.+")) {
+            errors.add(new ValidationError(pointer, "must be role:NAME or user:ID each"));
+          }
+        }
+      }
       return errors;
     }
 

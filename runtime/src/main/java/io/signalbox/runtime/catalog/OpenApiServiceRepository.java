@@ -77,13 +77,9 @@ final class OpenApiServiceRepository {
     ResourceRepository.lock(connection, tenant, OpenApiService.KIND, "", name);
     Optional<CatalogResource> service =
         ResourceRepository.findLatest(connection, tenant, OpenApiService.KIND, "", name);
+    String sql = "select document from openapi_document where tenant = ? and service = ?";
     Optional<String> document =
-        Sql.first(
-            connection,
-            "select document from openapi_document where tenant = ? and service = ?",
-            row -> row.getString("document"),
-            tenant,
-            name);
+        Sql.first(connection, sql, row -> row.getString("document"), tenant, name);
     if (service.isEmpty() || document.isEmpty()) {
       throw RefusalException.notFound("There is no OpenAPI service '" + name + "'.");
     }

@@ -173,15 +173,12 @@ final class SafeguardCheck {
   private static Optional<CatalogResource> lockAndFindLast(
       Connection connection, String tenant, String kind, String name) throws SQLException {
     ResourceRepository.lock(connection, tenant, kind, "", name);
-    return ResourceRows.queryFirst(
-        connection,
+    String sql =
         "select"
             + ResourceRows.COLUMNS
             + "from resource r where tenant = ? and kind = ?"
-            + " and namespace = '' and name = ? order by ordinal desc limit 1",
-        tenant,
-        kind,
-        name);
+            + " and namespace = '' and name = ? order by ordinal desc limit 1";
+    return ResourceRows.queryFirst(connection, sql, tenant, kind, name);
   }
 
   private static RefusalException refuse(String change) {

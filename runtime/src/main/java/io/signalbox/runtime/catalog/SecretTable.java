@@ -58,12 +58,9 @@ final class SecretTable {
           "The tenant has " + MAX_SECRETS + " secrets, which is the limit. Delete one first.");
     }
     destroy(connection, tenant, name);
+    String sql = "insert into secret_value (tenant, name, ciphertext) values (?, ?, ?)";
     Sql.update(
-        connection,
-        "insert into secret_value (tenant, name, ciphertext) values (?, ?, ?)",
-        tenant,
-        name,
-        keys.encrypt(connection, keyPrefix(tenant) + name, value));
+        connection, sql, tenant, name, keys.encrypt(connection, keyPrefix(tenant) + name, value));
     // The random id makes this a new version without revealing anything about the value.
     ObjectNode body = Json.object().put("id", UUID.randomUUID().toString());
     origins.forEach(origin -> body.withArrayProperty("origins").add(origin));

@@ -153,17 +153,10 @@ public final class ContentEraser {
               .filter(it -> Owner.isSame(it, name))
               .toList();
       subjects.add(SubjectContent.ofPerson(connection, tenant, spellings));
-      threadIds.addAll(
-          first(
-              max,
-              Sql.query(
-                  connection,
-                  SELECT_THREADS,
-                  row -> row.getString("id"),
-                  tenant,
-                  spellings,
-                  max + 1),
-              result));
+      List<String> own =
+          Sql.query(
+              connection, SELECT_THREADS, row -> row.getString("id"), tenant, spellings, max + 1);
+      threadIds.addAll(first(max, own, result));
       if (spellings.isEmpty()) {
         refuse(
             result,
@@ -365,20 +358,14 @@ public final class ContentEraser {
 
     /** Returns whether the views caught up with the rows that the journal has now. */
     boolean awaitViews() {
-      return database
-          .callOrRefuse(
-              it ->
-                  Sql.first(
-                      it,
-                      LAST_ROW,
-                      row -> new Position(row.getString("position"), row.getLong("ordering"))))
-          .map(
-              last ->
-                  await(
-                      () ->
-                          database.callOrRefuse(
-                              it -> Sql.exists(it, IS_READ, last.xid(), last.ordering()))))
-          .orElse(true);
+      Sql.RowMapper<Position> position =
+          row -> new Position(row.getString("position"), row.getLong("ordering"));
+      Optional<Position> last = database.callOrRefuse(it -> Sql.first(it, LAST_ROW, position));
+      return last.isEmpty() || await(() -> isRead(last.get()));
+    }
+
+    private boolean isRead(Position row) {
+      return database.callOrRefuse(it -> Sql.exists(it, IS_READ, row.xid(), row.ordering()));
     }
 
     /**

@@ -46,18 +46,14 @@ record SuiteErasure(Database database, String tenant, JournalRemover.Requester r
 
   void erase(Selection selection, ObjectNode result) {
     if (!requester.by().equals(RETENTION)) {
-      database
-          .callOrRefuse(
+      var erased =
+          database.callOrRefuse(
               it ->
                   selection.erase(
-                      new SuiteCaseEraser(it, tenant, requester.by(), requester.reason())))
-          .forEach(
-              it ->
-                  result
-                      .withArray("erased")
-                      .addObject()
-                      .put("suite", it.suite())
-                      .put("case", it.name()));
+                      new SuiteCaseEraser(it, tenant, requester.by(), requester.reason())));
+      for (SuiteCaseEraser.ErasedCase it : erased) {
+        result.withArray("erased").addObject().put("suite", it.suite()).put("case", it.name());
+      }
     }
   }
 }

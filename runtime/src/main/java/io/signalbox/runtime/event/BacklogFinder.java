@@ -187,13 +187,9 @@ record BacklogFinder(Database database, EventSettings settings) {
       }
     }
     storeKeys(connection, shape, keys);
-    return Sql.update(
-        connection,
-        "update inbox_shape set up_to = greatest(up_to, ?) where (tenant, type, shape) = (?, ?, ?)",
-        upTo,
-        shape.tenant,
-        shape.type,
-        shape.hash);
+    String sql =
+        "update inbox_shape set up_to = greatest(up_to, ?) where (tenant, type, shape) = (?, ?, ?)";
+    return Sql.update(connection, sql, upTo, shape.tenant, shape.type, shape.hash);
   }
 
   private static void storeKeys(Connection connection, Shape shape, Map<EventKey, String> keys)

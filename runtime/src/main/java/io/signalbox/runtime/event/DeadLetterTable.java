@@ -130,22 +130,18 @@ final class DeadLetterTable {
 
   static Optional<Undelivered> findEvent(Connection connection, String tenant, String id)
       throws SQLException {
-    return Sql.first(
-            connection,
-            "select run, target, body from dead_letter where tenant = ? and id = ? and kind = 'event' for update",
-            row ->
-                UnreadableRows.read(
-                    "dead_letter",
-                    id,
-                    () ->
-                        new Undelivered(
-                            Sql.json(row, "body", CloudEvent.class),
-                            row.getString("target").endsWith(NO_TASK)
-                                ? Optional.empty()
-                                : Optional.of(row.getString("run")))),
-            tenant,
-            id)
-        .flatMap(it -> it);
+    String sql =
+        "select run, target, body from dead_letter where tenant = ? and id = ? and kind = 'event' for update";
+    Sql.RowMapper<Optional<Undelivered>> read =
+        row -> UnreadableRows.read("dead_letter", id, () -> readUndelivered(row));
+    return Sql.first(connection, sql, read, tenant, id).flatMap(it -> it);
+  }
+
+  private static Undelivered readUndelivered(ResultSet row) throws SQLException {
+    boolean isUnclaimed = row.getString("target").endsWith(NO_TASK);
+    return new Undelivered(
+        Sql.json(row, "body", CloudEvent.class),
+        isUnclaimed ? Optional.empty() : Optional.of(row.getString("run")));
   }
 
   /** Returns one page, newest first. */

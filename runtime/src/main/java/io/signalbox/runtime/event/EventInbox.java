@@ -100,12 +100,8 @@ final class EventInbox {
   /** Lets a later listen task of this run find the event, or one of any run. */
   static void keepFor(Connection connection, EventKey event, Optional<String> run)
       throws SQLException {
-    Sql.update(
-        connection,
-        "update inbox set kept_for = array_append(kept_for, ?::text) where (tenant, source, id) = (?, ?, ?)",
-        run.orElse("*"),
-        event.tenant(),
-        event.source(),
-        event.id());
+    String sql =
+        "update inbox set kept_for = array_append(kept_for, ?::text) where (tenant, source, id) = (?, ?, ?)";
+    Sql.update(connection, sql, run.orElse("*"), event.tenant(), event.source(), event.id());
   }
 }

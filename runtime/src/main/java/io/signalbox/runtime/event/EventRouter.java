@@ -183,12 +183,13 @@ public final class EventRouter {
   private void onCommand(EventCommand command) {
     switch (command) {
       case EventCommand.Publish p -> publish(p);
-      case EventCommand.Subscribe s ->
-          subscribe(
-              new PendingSubscription(
-                  new BacklogFinder.Request(
-                      new Subscription(s.run(), s.subscription(), s.filters()), s.backlog()),
-                  Optional.of(s.replyTo())));
+      case EventCommand.Subscribe s -> {
+        var request =
+            new BacklogFinder.Request(
+                new Subscription(s.run(), s.subscription(), s.filters()), s.backlog());
+        subscriptions.add(new PendingSubscription(request, Optional.of(s.replyTo())));
+        writeSubscriptions();
+      }
       case EventCommand.Unsubscribe u -> {
         subscriptions.add(
             new PendingSubscription(
@@ -278,11 +279,6 @@ public final class EventRouter {
   }
 
   // -- subscriptions -----------------------------------------------------------------------------
-
-  private void subscribe(PendingSubscription s) {
-    subscriptions.add(s);
-    writeSubscriptions();
-  }
 
   private void writeSubscriptions() {
     List<PendingSubscription> batch = subscriptions.next();

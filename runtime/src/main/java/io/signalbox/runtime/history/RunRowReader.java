@@ -66,11 +66,8 @@ public record RunRowReader(Connection connection, ContentKeyStore keys) {
   }
 
   boolean mayBeLogged(RunId run) throws SQLException {
-    return TimeOrderedIds.matches(run.id())
-        && !Sql.exists(
-            connection,
-            "select 1 from event_journal_live where persistence_id = ? limit 1",
-            PREFIX + run.text());
+    String sql = "select 1 from event_journal_live where persistence_id = ? limit 1";
+    return TimeOrderedIds.matches(run.id()) && !Sql.exists(connection, sql, PREFIX + run.text());
   }
 
   /** The outcome that is handed to a run is not decided yet, so it is never shown. */

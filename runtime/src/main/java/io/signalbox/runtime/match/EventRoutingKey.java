@@ -47,14 +47,11 @@ public record EventRoutingKey(String type, String shape, List<String> extractors
                 singleValue(expected).ifPresent(value -> exactValues.put("a:" + name, value));
               }
             });
-    filter
-        .correlations()
-        .values()
-        .forEach(
-            it ->
-                it.expect()
-                    .flatMap(EventFilterLiterals::canonical)
-                    .ifPresent(value -> exactValues.put("c:" + it.from(), value)));
+    for (var it : filter.correlations().values()) {
+      it.expect()
+          .flatMap(EventFilterLiterals::canonical)
+          .ifPresent(value -> exactValues.put("c:" + it.from(), value));
+    }
     List<String> extractors = List.copyOf(exactValues.keySet());
     return new EventRoutingKey(
         Optional.ofNullable(filter.with().get("type"))

@@ -104,14 +104,11 @@ final class NotificationOutbox {
   static void splitByRecipient(Connection connection, Due due, List<String> recipients)
       throws SQLException {
     for (String recipient : recipients) {
-      Sql.update(
-          connection,
+      String sql =
           "insert into notification (tenant, run, approval, channel, recipient, what, step, notice)"
               + " select tenant, run, approval, channel, ?, what, step, notice from notification"
-              + " where tenant = ? and id = ? on conflict do nothing",
-          recipient,
-          due.tenant(),
-          due.id());
+              + " where tenant = ? and id = ? on conflict do nothing";
+      Sql.update(connection, sql, recipient, due.tenant(), due.id());
     }
     Sql.update(
         connection, "delete from notification where tenant = ? and id = ?", due.tenant(), due.id());

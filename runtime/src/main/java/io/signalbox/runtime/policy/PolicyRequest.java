@@ -52,32 +52,6 @@ public record PolicyRequest(
     earlierCalls = List.copyOf(earlierCalls);
   }
 
-  /** Creates a request for a gateway tool. */
-  public PolicyRequest(
-      TenantRules rules,
-      Requester requester,
-      Run run,
-      String tool,
-      JsonNode arguments,
-      Optional<TaintContext> taintContext,
-      Set<String> granted,
-      Instant at,
-      List<JsonNode> earlierCalls) {
-    this(
-        rules,
-        requester,
-        run,
-        tool,
-        arguments,
-        taintContext,
-        granted,
-        at,
-        earlierCalls,
-        Optional.empty(),
-        Optional.empty(),
-        ActionHistory.UNKNOWN);
-  }
-
   /** Returns a copy whose tool is one that the client executes itself. */
   public PolicyRequest asLocal(LocalTarget target) {
     return copy(
@@ -130,7 +104,19 @@ public record PolicyRequest(
       JsonNode arguments,
       Set<String> granted,
       Instant at) {
-    this(rules, requester, run, tool, arguments, Optional.empty(), granted, at, List.of());
+    this(
+        rules,
+        requester,
+        run,
+        tool,
+        arguments,
+        Optional.empty(),
+        granted,
+        at,
+        List.of(),
+        Optional.empty(),
+        Optional.empty(),
+        ActionHistory.UNKNOWN);
   }
 
   /** The source of the request. */
@@ -143,6 +129,11 @@ public record PolicyRequest(
 
     /** An agent that the run has called. */
     record Agent(String name) implements Requester {}
+
+    /** Returns the agent if there is one, and otherwise the workflow. */
+    static Requester of(Optional<String> agent) {
+      return agent.<Requester>map(Agent::new).orElseGet(Workflow::new);
+    }
   }
 
   /**

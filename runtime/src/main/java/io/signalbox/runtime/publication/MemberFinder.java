@@ -117,14 +117,9 @@ public final class MemberFinder {
    * Only agents can be named by a pattern. It also matches an agent that is about to be created.
    */
   private List<ResourceId> findMatches(String pattern) throws SQLException {
+    String sql = "select distinct name" + LIVE;
     List<String> stored =
-        Sql.query(
-            connection,
-            "select distinct name" + LIVE,
-            row -> row.getString("name"),
-            tenant,
-            ResourceId.AGENT,
-            "");
+        Sql.query(connection, sql, row -> row.getString("name"), tenant, ResourceId.AGENT, "");
     return Stream.concat(stored.stream(), known.keySet().stream().map(DefinitionKey::name))
         .filter(it -> GlobPattern.matches(pattern, it))
         .map(it -> new ResourceId(ResourceId.AGENT, it))

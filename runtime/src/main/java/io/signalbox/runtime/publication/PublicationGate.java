@@ -283,19 +283,16 @@ public record PublicationGate(Connection connection, DefinitionKey key) {
                 row.getInt("undecided"));
     TrialScore score = Sql.single(connection, SCORE, mapper, latest.get().id());
     int repeats = latest.get().repeats();
-    return score
-        .findShortfall(guard.required().minPassRate())
-        .or(
-            () ->
-                Optional.of(
-                        "The evaluation had %d %s, and %d are required. Run `%s`."
-                            .formatted(
-                                repeats,
-                                repeats == 1 ? "repeat" : "repeats",
-                                guard.required().minRepeats(),
-                                command(guard)))
-                    .filter(_ -> repeats < guard.required().minRepeats()))
-        .map(it -> "Its latest evaluation is %s. %s".formatted(latest.get().id(), it));
+    int required = guard.required().minRepeats();
+    Optional<String> shortfall = score.findShortfall(guard.required().minPassRate());
+    if (shortfall.isEmpty() && repeats < required) {
+      shortfall =
+          Optional.of(
+              "The evaluation had %d %s, and %d are required. Run `%s`."
+                  .formatted(
+                      repeats, repeats == 1 ? "repeat" : "repeats", required, command(guard)));
+    }
+    return shortfall.map(it -> "Its latest evaluation is %s. %s".formatted(latest.get().id(), it));
   }
 
   private String command(Guard guard) {

@@ -186,17 +186,14 @@ final class BudgetLimitChecker {
       Budget budget, Budget.Rate rate, QuotaCounter counter, long leased, Instant now) {
     Instant burstLimit = now.plusNanos(rate.intervalNanos() * rate.burst());
     Instant projected = recoveryTime(budget, counter, now).plusNanos(rate.intervalNanos() * leased);
-    return projected.isAfter(burstLimit)
-        ? Optional.of(
-            new Violation(
-                ErrorCode.RATE_LIMIT_EXCEEDED,
-                "budget %s allows %s %s"
-                    .formatted(
-                        budget.name(),
-                        QuotaAmountFormat.count(rate.calls(), "call"),
-                        QuotaAmountFormat.per(rate.per())),
-                Optional.of(Duration.between(burstLimit, projected))))
-        : Optional.empty();
+    if (!projected.isAfter(burstLimit)) {
+      return Optional.empty();
+    }
+    String calls = QuotaAmountFormat.count(rate.calls(), "call");
+    String reason =
+        "budget %s allows %s %s".formatted(budget.name(), calls, QuotaAmountFormat.per(rate.per()));
+    Duration wait = Duration.between(burstLimit, projected);
+    return Optional.of(new Violation(ErrorCode.RATE_LIMIT_EXCEEDED, reason, Optional.of(wait)));
   }
 
   private static Optional<Violation> checkConcurrency(

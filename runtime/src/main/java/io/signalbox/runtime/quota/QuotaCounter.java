@@ -32,16 +32,12 @@ public record QuotaCounter(
           Optional.empty());
 
   public QuotaCounter {
-    places = persistent(places);
-  }
-
-  private static PMap<String, Instant> persistent(Map<String, Instant> places) {
-    return places instanceof PMap<String, Instant> map ? map : HashTreePMap.from(places);
+    places = QuotaState.persistent(places);
   }
 
   QuotaCounter reserve(
       String key, QuotaAmounts max, Optional<Instant> rate, Optional<Instant> permitUntil) {
-    PMap<String, Instant> map = persistent(places);
+    PMap<String, Instant> map = QuotaState.persistent(places);
     return new QuotaCounter(
         used,
         reserved.plus(max),
@@ -57,7 +53,7 @@ public record QuotaCounter(
         used.plus(consumed),
         reserved.minus(max),
         recovered,
-        persistent(places).minus(key),
+        QuotaState.persistent(places).minus(key),
         open - 1,
         defersNotices
             ? Optional.of(deferred.orElse(QuotaAmounts.NONE).plus(consumed))
@@ -92,7 +88,7 @@ public record QuotaCounter(
 
   /** Returns a copy without expired permits. */
   QuotaCounter withoutExpiredPermits(Instant now) {
-    PMap<String, Instant> map = persistent(places);
+    PMap<String, Instant> map = QuotaState.persistent(places);
     for (Map.Entry<String, Instant> permit : places.entrySet()) {
       if (permit.getValue().isBefore(now)) {
         map = map.minus(permit.getKey());

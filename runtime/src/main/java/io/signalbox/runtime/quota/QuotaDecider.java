@@ -121,14 +121,9 @@ final class QuotaDecider {
           state.counter(id).committed().plus(state.leases().reserved(id).amounts());
       balance = balance.min(counter.balance(counter.terms().limits().amounts().minus(taken)));
       counters.add(id);
-      counter
-          .budget()
-          .rate()
-          .ifPresent(
-              _ ->
-                  rates.put(
-                      id,
-                      BudgetLimitChecker.recoveryTime(counter.budget(), state.counter(id), now)));
+      if (counter.budget().rate().isPresent()) {
+        rates.put(id, BudgetLimitChecker.recoveryTime(counter.budget(), state.counter(id), now));
+      }
       counter.budget().concurrency().ifPresent(_ -> permits.add(id));
     }
     if (!counters.isEmpty()) {
@@ -272,19 +267,13 @@ final class QuotaDecider {
 
   /** Counts the estimates of the model calls whose nodes are not among these. */
   void abandonCallsOutside(Set<Long> nodes) {
-    state
-        .calls()
-        .forEach(
-            (key, charge) -> {
-              if (charge.stage() == Stage.OPEN
-                  && charge
-                      .ifLost()
-                      .flatMap(QuotaEvent.Estimate::node)
-                      .filter(it -> !nodes.contains(it))
-                      .isPresent()) {
-                settleOne(key, End.UNKNOWN, Optional.empty());
-              }
-            });
+    for (var call : state.calls().entrySet()) {
+      Charge charge = call.getValue();
+      Optional<Long> node = charge.ifLost().flatMap(QuotaEvent.Estimate::node);
+      if (charge.stage() == Stage.OPEN && node.isPresent() && !nodes.contains(node.get())) {
+        settleOne(call.getKey(), End.UNKNOWN, Optional.empty());
+      }
+    }
   }
 
   /** Returns the counter that a correction is meant for. */

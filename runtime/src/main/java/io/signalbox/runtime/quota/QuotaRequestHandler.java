@@ -111,18 +111,10 @@ final class QuotaRequestHandler {
                   state,
                   decider.findCounter(it.budget(), it.correction().value()).stream().toList());
           case QuotaCommand.Drop it ->
-              refresh(
-                  it,
-                  state.countersOf(it.budget()).flatMap(state.leases()::of).toList(),
-                  List.of(),
-                  Optional.of(it.budget()));
+              refresh(it, state.leasesOf(it.budget()), List.of(), Optional.of(it.budget()));
           case QuotaCommand.Show it ->
               it.from().isEmpty()
-                  && refresh(
-                      it,
-                      state.countersOf(it.budget()).flatMap(state.leases()::of).toList(),
-                      List.of(),
-                      Optional.empty());
+                  && refresh(it, state.leasesOf(it.budget()), List.of(), Optional.empty());
         };
     return waits ? Optional.empty() : Optional.of(decide(decider, request));
   }

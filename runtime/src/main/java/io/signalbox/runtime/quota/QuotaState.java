@@ -129,15 +129,11 @@ public record QuotaState(
   private QuotaState reserve(QuotaEvent.Reserved event, Instant at) {
     PMap<String, QuotaCounter> next = persistent(counters);
     for (String id : event.counters()) {
-      next =
-          next.plus(
-              id,
-              counter(id)
-                  .reserve(
-                      event.key(),
-                      QuotaCounterId.countedIn(id, event.most()),
-                      Optional.ofNullable(event.rates().get(id)),
-                      event.places().contains(id) ? Optional.of(event.until()) : Optional.empty()));
+      QuotaAmounts most = QuotaCounterId.countedIn(id, event.most());
+      Optional<Instant> rate = Optional.ofNullable(event.rates().get(id));
+      Optional<Instant> permit =
+          event.places().contains(id) ? Optional.of(event.until()) : Optional.empty();
+      next = next.plus(id, counter(id).reserve(event.key(), most, rate, permit));
     }
     Optional<Boolean> defers = Optional.of(event.defersNotices());
     var charge = new Charge(event.most(), event.counters(), Stage.OPEN, at, defers, event.ifLost());
@@ -166,22 +162,14 @@ public record QuotaState(
                     : counter(id).refund(most.minus(used)));
       }
     }
-    return stage == Stage.MADE
-        ? new QuotaState(
-            next,
-            persistent(calls)
-                .minus(key), // A completed call is never refunded, so its key is enough.
-            Optional.of(made.orElse(CompletedCallKeys.NONE).plus(key, at)),
-            leases)
-        : new QuotaState(
-            next,
-            persistent(calls)
-                .plus(
-                    key,
-                    new Charge(
-                        counted, charge.counters(), stage, at, charge.deferred(), charge.ifLost())),
-            made,
-            leases);
+    if (stage == Stage.MADE) {
+      // A completed call is never refunded, so its key is enough.
+      CompletedCallKeys keys = made.orElse(CompletedCallKeys.NONE).plus(key, at);
+      return new QuotaState(next, persistent(calls).minus(key), Optional.of(keys), leases);
+    }
+    var kept =
+        new Charge(counted, charge.counters(), stage, at, charge.deferred(), charge.ifLost());
+    return new QuotaState(next, persistent(calls).plus(key, kept), made, leases);
   }
 
   private QuotaState refund(String key) {
@@ -250,5 +238,9 @@ public record QuotaState(
 
   QuotaCounter counter(String id) {
     return counters.getOrDefault(id, QuotaCounter.EMPTY);
+  }
+
+  List<ShareLease> leasesOf(String budget) {
+    return countersOf(budget).flatMap(leases::of).toList();
   }
 }

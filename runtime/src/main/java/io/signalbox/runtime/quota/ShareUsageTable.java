@@ -68,12 +68,9 @@ public final class ShareUsageTable {
   /** Deletes the totals of the shares up to {@code last}, except those that are still open. */
   static void deleteClosed(Connection connection, String tenant, long last, Collection<Long> open)
       throws SQLException {
-    Sql.update(
-        connection,
+    String sql =
         "delete from budget_share_usage"
-            + " where tenant = ? and share <= ? and share not in (select unnest(?::bigint[]))",
-        tenant,
-        last,
-        Sql.longs(open));
+            + " where tenant = ? and share <= ? and share not in (select unnest(?::bigint[]))";
+    Sql.update(connection, sql, tenant, last, Sql.longs(open));
   }
 }

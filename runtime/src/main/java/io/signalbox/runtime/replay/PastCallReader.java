@@ -149,7 +149,7 @@ final class PastCallReader {
         new PolicyRequest.Run(
                 run,
                 startInfo.get().workflow(),
-                startInfo.get().caller().orElseGet(() -> Caller.named(startInfo.get().startedBy())),
+                startInfo.get().starter(),
                 startInfo.get().labels(),
                 known.usage())
             .below(startInfo.get().ancestorNamespaces());
@@ -160,25 +160,14 @@ final class PastCallReader {
       }
       if (event instanceof RunEvent.ToolRequested it
           && !PlanningCalls.isPlanning(it.session(), it.tool(), it.callId())) {
+        String agent = it.session().agent();
+        List<String> rules = List.of(it.rule());
         calls.put(
-            it.id(),
-            moment.call(
-                it.task(),
-                it.session().agent(),
-                it.tool(),
-                it.arguments(),
-                "allow",
-                List.of(it.rule())));
+            it.id(), moment.call(it.task(), agent, it.tool(), it.arguments(), "allow", rules));
       } else if (event instanceof RunEvent.ToolRefused it) {
-        calls.put(
-            it.id(),
-            moment.call(
-                it.task(),
-                it.session().agent(),
-                it.tool(),
-                it.arguments(),
-                "deny",
-                List.of(it.rule())));
+        String agent = it.session().agent();
+        List<String> rules = List.of(it.rule());
+        calls.put(it.id(), moment.call(it.task(), agent, it.tool(), it.arguments(), "deny", rules));
       } else if (event instanceof RunEvent.CallJudged it) {
         readDecision(it, moment, startInfo.get());
       } else if (event instanceof RunEvent.ApprovalRequested it && it.tool().isPresent()) {

@@ -163,9 +163,7 @@ public final class PolicyReplayer {
                           it ->
                               SenderTools.rulesFor(rules, it, call.agent().orElse(""), call.tool()))
                       .orElse(rules),
-                  call.agent()
-                      .<PolicyRequest.Requester>map(PolicyRequest.Requester.Agent::new)
-                      .orElseGet(PolicyRequest.Requester.Workflow::new),
+                  PolicyRequest.Requester.of(call.agent()),
                   call.run(),
                   call.tool(),
                   call.arguments(),

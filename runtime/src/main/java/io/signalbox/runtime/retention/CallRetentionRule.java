@@ -49,12 +49,9 @@ record CallRetentionRule(String tenant, String status, Duration keep) {
 
   static List<CallRetentionRule> find(
       Connection connection, RetentionSettings settings, String tenant) throws SQLException {
+    String sql = "select keep_ms from call_retention where tenant = ? and keep_ms is not null";
     Optional<Duration> chosen =
-        Sql.first(
-            connection,
-            "select keep_ms from call_retention where tenant = ? and keep_ms is not null",
-            row -> Duration.ofMillis(row.getLong("keep_ms")),
-            tenant);
+        Sql.first(connection, sql, row -> Duration.ofMillis(row.getLong("keep_ms")), tenant);
     List<CallRetentionRule> rules = new ArrayList<>();
     for (String status : RetentionSettings.STATUSES) {
       Stream.concat(chosen.stream(), settings.keepModelCalls(status).stream())
@@ -83,16 +80,14 @@ record CallRetentionRule(String tenant, String status, Duration keep) {
   List<ExpiredCall> findExpired(Connection connection, Optional<ExpiredCall> after, int limit)
       throws SQLException {
     choosePlan(connection);
-    return Sql.query(
-        connection,
-        EXPIRED,
+    Sql.RowMapper<ExpiredCall> mapper =
         row ->
             new ExpiredCall(
                 Sql.instant(row, "run_started_at"),
                 Sql.instant(row, "ended_at"),
                 new LoggedCallRemover.Target(
-                    row.getString("run"), Sql.optionalText(row, "thread"))),
-        parameters(after, limit));
+                    row.getString("run"), Sql.optionalText(row, "thread")));
+    return Sql.query(connection, EXPIRED, mapper, parameters(after, limit));
   }
 
   /** PostgreSQL would sort all completed calls for each batch. The others have a small index. */

@@ -130,14 +130,12 @@ public final class RetentionService {
           settings.idleConversations().ifPresent(idle::deleteConversations);
           return interval;
         });
-    settings
-        .actionIdentities()
-        .ifPresent(
-            age ->
-                expire(
-                    interval,
-                    batches(
-                        interval, it -> ActionStore.forgetIdentities(it, age, settings.batch()))));
+    if (settings.actionIdentities().isPresent()) {
+      Duration age = settings.actionIdentities().get();
+      expire(
+          interval,
+          batches(interval, it -> ActionStore.forgetIdentities(it, age, settings.batch())));
+    }
     if (settings.archiveAfter().isPresent()) {
       Duration age = settings.archiveAfter().get();
       expire(

@@ -79,18 +79,14 @@ record PastCallFinder(Database database, ContentKeyStore keys) {
             return Optional.empty();
           }
           Optional<StoredRequest> request = call.get().request();
+          Optional<ClientRequest> sent =
+              request.isEmpty()
+                  ? Optional.empty()
+                  : loadRequest(connection, tenant, owner, request.get());
+          SqlConditions where = new SqlConditions(tenant).and("id = ?", call.get().id());
+          var response = ThreadContentReader.findResponse(connection, keys, where, false);
           return Optional.of(
-              new PastCall(
-                  call.get(),
-                  request.isEmpty()
-                      ? Optional.empty()
-                      : loadRequest(connection, tenant, owner, request.get()),
-                  ThreadContentReader.findResponse(
-                          connection,
-                          keys,
-                          new SqlConditions(tenant).and("id = ?", call.get().id()),
-                          false)
-                      .map(CallLog.PastResponse::body)));
+              new PastCall(call.get(), sent, response.map(CallLog.PastResponse::body)));
         });
   }
 

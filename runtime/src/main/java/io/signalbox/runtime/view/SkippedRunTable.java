@@ -46,11 +46,8 @@ final class SkippedRunTable {
 
   static void remove(Connection connection, String persistenceId) throws SQLException {
     Sql.update(connection, "delete from skipped_run where persistence_id = ?", persistenceId);
-    Sql.update(
-        connection,
-        "delete from unreadable_entity where persistence_id = ? and reason = ?",
-        persistenceId,
-        REASON);
+    String sql = "delete from unreadable_entity where persistence_id = ? and reason = ?";
+    Sql.update(connection, sql, persistenceId, REASON);
   }
 
   private static List<SkippedRun> select(

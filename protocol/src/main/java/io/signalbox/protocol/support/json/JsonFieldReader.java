@@ -207,17 +207,11 @@ public final class JsonFieldReader {
   /** Returns an object whose values are strings. */
   public Map<String, String> textMap(String name) {
     Map<String, String> map = new LinkedHashMap<>();
-    object(name)
-        .ifPresent(
-            values ->
-                values
-                    .properties()
-                    .forEach(
-                        e -> {
-                          if (expect(e.getValue().isTextual(), name, "must hold strings only")) {
-                            map.put(e.getKey(), e.getValue().textValue());
-                          }
-                        }));
+    for (var e : object(name).map(JsonNode::properties).orElse(Set.of())) {
+      if (expect(e.getValue().isTextual(), name, "must hold strings only")) {
+        map.put(e.getKey(), e.getValue().textValue());
+      }
+    }
     return map;
   }
 

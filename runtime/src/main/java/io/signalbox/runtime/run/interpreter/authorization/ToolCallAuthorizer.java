@@ -204,24 +204,18 @@ public record ToolCallAuthorizer(DecisionContext context) {
       Optional<TaintContext> taintContext,
       Set<String> granted) {
     RunStartInfo startInfo = context.state().begun().orElseThrow();
-    return new PolicyRequest(
-        SenderTools.rulesFor(context.rules(), startInfo, agent, tool),
-        agent.isEmpty()
-            ? new PolicyRequest.Requester.Workflow()
-            : new PolicyRequest.Requester.Agent(agent),
+    var rules = SenderTools.rulesFor(context.rules(), startInfo, agent, tool);
+    var requester = PolicyRequest.Requester.of(Optional.of(agent).filter(it -> !it.isEmpty()));
+    var run =
         new PolicyRequest.Run(
                 context.run().id(),
                 startInfo.workflow(),
                 RunCallers.starter(context),
                 startInfo.labels(),
                 context.state().usage())
-            .below(startInfo.ancestorNamespaces()),
-        tool,
-        arguments,
-        taintContext,
-        granted,
-        context.now(),
-        List.of());
+            .below(startInfo.ancestorNamespaces());
+    var request = new PolicyRequest(rules, requester, run, tool, arguments, granted, context.now());
+    return taintContext.map(request::withTaintContext).orElse(request);
   }
 
   /** Decides again on a call that was approved or released. */
