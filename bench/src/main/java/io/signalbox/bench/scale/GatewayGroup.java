@@ -25,7 +25,12 @@ final class GatewayGroup implements AutoCloseable {
   private static final Duration METRICS_DELAY = Duration.ofSeconds(6);
   private static final double STEADY_RATIO = 0.95;
   private static final List<String> FLAGS =
-      List.of("-Xms512m", "-Xmn320m", "-Dsignalbox.cluster.acceptable-pause=15s");
+      List.of(
+          "-Xms512m",
+          "-Xmn320m",
+          "-Dsignalbox.cluster.acceptable-pause=15s",
+          // Pekko resets a connection that a cold node does not set up within five seconds.
+          "-Dpekko.stream.materializer.subscription-timeout.timeout=%1$s");
 
   private final BenchPostgres postgres;
   private final List<BenchCluster> clusters = new ArrayList<>();
