@@ -188,4 +188,9 @@ final class ImportLedger {
         .findFirst()
         .orElse("The import has no counterpart for this setting.");
   }
+
+  /** Returns the fields of a mapping. Any other setting is reported and has none. */
+  Map<String, Setting> fieldsOf(Setting setting) {
+    return attempt(setting, setting::fields).orElse(Map.of());
+  }
 }

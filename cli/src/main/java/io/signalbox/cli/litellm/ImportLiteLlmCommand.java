@@ -71,10 +71,8 @@ public final class ImportLiteLlmCommand implements Callable<Integer> {
     }
     long leftOut =
         result.settings().stream()
-            .filter(
-                it ->
-                    it.status() == Status.SKIPPED
-                        && it.path().matches("/(model_list|keys)(/\\d+)?"))
+            .filter(it -> it.status() == Status.SKIPPED)
+            .filter(it -> it.path().matches("/(model_list|keys)(/\\d+)?"))
             .count();
     if (leftOut > 0) {
       TerminalWriter.warn(
@@ -121,15 +119,11 @@ public final class ImportLiteLlmCommand implements Callable<Integer> {
   }
 
   private static Map<String, String> render(LiteLlmImport result) {
-    Map<String, String> files =
-        result.resources().entrySet().stream()
-            .collect(
-                Collectors.groupingBy(
-                    it -> it.getKey().kind() + "s.yaml",
-                    TreeMap::new,
-                    Collectors.mapping(
-                        it -> YamlPrinter.print(it.getKey().toDocument(it.getValue())),
-                        Collectors.joining("---\n"))));
+    Map<String, String> files = new TreeMap<>();
+    for (var it : result.resources().entrySet()) {
+      String yaml = YamlPrinter.print(it.getKey().toDocument(it.getValue()));
+      files.merge(it.getKey().kind() + "s.yaml", yaml, (earlier, next) -> earlier + "---\n" + next);
+    }
     files.put(
         REPORT,
         Stream.of(
@@ -227,17 +221,15 @@ public final class ImportLiteLlmCommand implements Callable<Integer> {
     result.unpricedModels().forEach(json.putArray("unpricedModels")::add);
     result.estimatedModels().forEach(json.putArray("estimatedModels")::add);
     json.putArray("settings");
-    result
-        .settings()
-        .forEach(
-            it ->
-                json.withArrayProperty("settings")
-                    .addObject()
-                    .put("file", it.file())
-                    .put("line", it.line())
-                    .put("path", it.path())
-                    .put("status", it.status().name().toLowerCase(Locale.ROOT))
-                    .put("note", it.note()));
+    for (SettingOutcome it : result.settings()) {
+      json.withArrayProperty("settings")
+          .addObject()
+          .put("file", it.file())
+          .put("line", it.line())
+          .put("path", it.path())
+          .put("status", it.status().name().toLowerCase(Locale.ROOT))
+          .put("note", it.note());
+    }
     return json;
   }
 }

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 
 /**
  * Turns the rows of LiteLLM's database into teams, roles and budgets, and into the list of keys for
@@ -55,13 +56,8 @@ final class KeyImporter {
   ObjectNode toKeyFile() {
     ledger.resources().keySet().stream()
         .filter(it -> Set.of("team", "role", BudgetImporter.KIND).contains(it.kind()))
-        .forEach(
-            it ->
-                keyFile
-                    .withArrayProperty("requires")
-                    .addObject()
-                    .put("kind", it.kind())
-                    .put("name", it.name()));
+        .map(it -> CliJson.object().put("kind", it.kind()).put("name", it.name()))
+        .forEach(it -> keyFile.withArrayProperty("requires").add(it));
     budgets.spent().forEach(it -> keyFile.withArrayProperty("spent").add(it));
     return keyFile;
   }
@@ -97,15 +93,9 @@ final class KeyImporter {
     for (Setting row : rows(export, "keys")) {
       // The team is shared, so it must not be removed with a key that fails.
       Optional<ImportedTeam> team = teamOf(row);
+      String missing = "The key's team or user is missing from the export, or was not imported.";
       ledger.run(
-          row,
-          () ->
-              importKey(
-                  row,
-                  team.orElseThrow(
-                      () ->
-                          new UnusableSettingException(
-                              "The key's team or user is missing from the export, or was not imported."))));
+          row, () -> importKey(row, team.orElseThrow(() -> new UnusableSettingException(missing))));
     }
     owners.stream()
         .filter(it -> !teams.containsKey("user " + it))
@@ -134,31 +124,19 @@ final class KeyImporter {
     if (!key.get("user_id").isSet()) {
       return Optional.of(sharedTeam());
     }
+    Function<Setting, Setting> name = row -> row.get("user_email").or(row.get("user_id"));
+    Optional<Setting> user = Optional.ofNullable(userRows.get(key.cell("user_id")));
     return teams.computeIfAbsent(
         "user " + key.cell("user_id"),
         _ ->
-            Optional.ofNullable(userRows.get(key.cell("user_id")))
-                .flatMap(
-                    row ->
-                        ledger.attempt(
-                            row,
-                            () ->
-                                importTeam(
-                                    row,
-                                    "user_id",
-                                    row.get("user_email").or(row.get("user_id"))))));
+            user.flatMap(
+                it -> ledger.attempt(it, () -> importTeam(it, "user_id", name.apply(it)))));
   }
 
   private ImportedTeam sharedTeam() {
+    String about = "The LiteLLM keys that had no team and no user";
     return teams
-        .computeIfAbsent(
-            "",
-            _ ->
-                Optional.of(
-                    addTeam(
-                        SHARED_TEAM,
-                        "The LiteLLM keys that had no team and no user",
-                        ModelAccessLists.ALL)))
+        .computeIfAbsent("", _ -> Optional.of(addTeam(SHARED_TEAM, about, ModelAccessLists.ALL)))
         .orElseThrow();
   }
 

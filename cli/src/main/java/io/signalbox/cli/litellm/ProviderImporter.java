@@ -200,13 +200,9 @@ final class ProviderImporter {
   }
 
   private String readRequired(String name, String... variables) {
+    String problem = "is missing. Add it, or set the environment variable ";
     return read(name, variables)
-        .orElseThrow(
-            () ->
-                parameters
-                    .apply(name)
-                    .unusable(
-                        "is missing. Add it, or set the environment variable " + variables[0]));
+        .orElseThrow(() -> parameters.apply(name).unusable(problem + variables[0]));
   }
 
   private void addBedrock(LiteLlmVendor vendor) {

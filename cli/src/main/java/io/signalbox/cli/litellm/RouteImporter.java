@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -88,22 +89,13 @@ final class RouteImporter {
           }
         });
     Setting aliases = config.router("model_group_alias");
-    ledger
-        .attempt(aliases, aliases::fields)
-        .orElse(Map.of())
-        .forEach(
-            (alias, entry) ->
-                ledger.run(
-                    entry,
-                    () -> {
-                      Setting target = entry.value().isObject() ? entry.get("model") : entry;
-                      target.require(
-                          groups.containsKey(target.requiredText()), "names no imported model");
-                      target.carry(
-                          KIND
-                              + " "
-                              + addRoute(nameOf(alias, target), alias, target.requiredText()));
-                    }));
+    ledger.fieldsOf(aliases).forEach((alias, it) -> ledger.run(it, () -> addAlias(alias, it)));
+  }
+
+  private void addAlias(String alias, Setting entry) {
+    Setting target = entry.value().isObject() ? entry.get("model") : entry;
+    target.require(groups.containsKey(target.requiredText()), "names no imported model");
+    target.carry(KIND + " " + addRoute(nameOf(alias, target), alias, target.requiredText()));
   }
 
   private String addRoute(String name, String modelName, String group) {
@@ -160,14 +152,8 @@ final class RouteImporter {
       Stream.of("order", "weight").forEach(name -> it.parameter(name).carry(route));
     }
     return byOrder.values().stream()
-        .flatMap(
-            tier ->
-                Stream.of(true, false)
-                    .map(
-                        isUsed ->
-                            tier.stream()
-                                .filter(it -> (weightOf(it, tier) > 0) == isUsed)
-                                .toList()))
+        .map(tier -> tier.stream().collect(Collectors.partitioningBy(it -> weightOf(it, tier) > 0)))
+        .flatMap(byUse -> Stream.of(byUse.get(true), byUse.get(false)))
         .filter(it -> !it.isEmpty())
         .toList();
   }
@@ -331,17 +317,14 @@ final class RouteImporter {
     private static Map<String, Setting> byModel(Setting rules, Set<String> groups) {
       Map<String, Setting> lists = new HashMap<>();
       for (Setting rule : rules.itemsOrSkip()) {
-        rule.ledger()
-            .attempt(rule, rule::fields)
-            .orElse(Map.of())
-            .forEach(
-                (model, list) -> {
-                  if (!(model.equals(OTHERS) || groups.contains(model))
-                      || lists.putIfAbsent(model, list) != null) {
-                    list.skip(
-                        "The rule is for no imported model_name, or an earlier rule replaces it.");
-                  }
-                });
+        for (var field : rule.ledger().fieldsOf(rule).entrySet()) {
+          String model = field.getKey();
+          Setting list = field.getValue();
+          if (!(model.equals(OTHERS) || groups.contains(model))
+              || lists.putIfAbsent(model, list) != null) {
+            list.skip("The rule is for no imported model_name, or an earlier rule replaces it.");
+          }
+        }
       }
       return lists;
     }
