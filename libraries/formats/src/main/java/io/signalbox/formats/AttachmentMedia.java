@@ -29,22 +29,25 @@ public final class AttachmentMedia {
     String data = file.data().orElse("");
     return WEBP.matcher(data).lookingAt()
         ? "image/webp"
-        : TYPES_BY_SIGNATURE.entrySet().stream()
-            .filter(it -> data.startsWith(it.getKey()))
-            .map(Map.Entry::getValue)
-            .findAny()
+        : findType(data)
             .orElse(file.mediaType().equals("image/jpg") ? "image/jpeg" : file.mediaType());
   }
 
+  /** Returns the type that the first bytes of a file show. */
+  public static Optional<String> findType(String base64) {
+    return TYPES_BY_SIGNATURE.keySet().stream()
+        .filter(base64::startsWith)
+        .findAny()
+        .map(TYPES_BY_SIGNATURE::get);
+  }
+
   public static ContentBlock.Media toMedia(Attachment file) {
-    return new ContentBlock.Media(
+    return ContentBlock.Media.of(
         typeOf(file),
         file.data()
             .<ContentBlock.MediaSource>map(ContentBlock.MediaSource.Inline::new)
             .orElseGet(() -> new ContentBlock.MediaSource.Url(file.url().orElse(""))),
-        file.name(),
-        Optional.empty(),
-        Optional.empty());
+        file.name());
   }
 
   /** Returns the attachment, unless the file is stored at a provider. */

@@ -28,6 +28,11 @@ public sealed interface ContentBlock {
       Optional<String> detail,
       Optional<CacheMarker> cache)
       implements ContentBlock {
+    /** Creates a file without a detail level or a cache marker. */
+    public static Media of(String mediaType, MediaSource source, Optional<String> filename) {
+      return new Media(mediaType, source, filename, Optional.empty(), Optional.empty());
+    }
+
     public boolean isImage() {
       return mediaType.startsWith("image/");
     }

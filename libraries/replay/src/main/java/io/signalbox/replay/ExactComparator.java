@@ -5,6 +5,7 @@ import static io.signalbox.replay.ArgumentComparator.digests;
 import com.fasterxml.jackson.core.JsonPointer;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.Iterators;
 import io.signalbox.protocol.JsonDigest;
 import io.signalbox.replay.TextDifference.Kind;
 import java.util.ArrayList;
@@ -45,14 +46,10 @@ final class ExactComparator {
 
   private void compare(JsonPointer path, ArgumentSchema schema, JsonNode one, JsonNode other) {
     if (one.isObject() && other.isObject()) {
-      ImmutableSet.<String>builder()
-          .addAll(one.fieldNames())
-          .addAll(other.fieldNames())
-          .build()
-          .forEach(
-              it ->
-                  compare(
-                      path.appendProperty(it), schema.property(it), one.path(it), other.path(it)));
+      for (String it :
+          ImmutableSet.copyOf(Iterators.concat(one.fieldNames(), other.fieldNames()))) {
+        compare(path.appendProperty(it), schema.property(it), one.path(it), other.path(it));
+      }
     } else if (one.isArray() && other.isArray() && one.size() == other.size()) {
       if (!isEqual(one, other) && digests(one).equals(digests(other))) {
         found.add(new Difference(path.toString(), one, other, Optional.of(Kind.FORM)));

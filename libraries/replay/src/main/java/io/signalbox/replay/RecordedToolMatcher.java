@@ -87,22 +87,14 @@ public final class RecordedToolMatcher {
     JsonNode arguments = comparator.normalize(call.tool(), call.arguments());
     ToolCalls ofTool = callsOf(call.tool());
     String digest = JsonDigest.of(arguments);
+    Function<List<IndexedCall>, Stream<IndexedCall>> unused =
+        all -> all.stream().filter(it -> !used.contains(it.index()));
+    Function<List<IndexedCall>, Stream<IndexedCall>> latestReads =
+        all -> all.reversed().stream().filter(it -> !it.isEffect());
     Optional<IndexedCall> found =
         selectRead(ofTool.byDigest.getOrDefault(digest, List.of()), used)
-            .or(
-                () ->
-                    find(
-                        ofTool,
-                        arguments,
-                        digest,
-                        all -> all.stream().filter(it -> !used.contains(it.index()))))
-            .or(
-                () ->
-                    find(
-                        ofTool,
-                        arguments,
-                        digest,
-                        all -> all.reversed().stream().filter(it -> !it.isEffect())))
+            .or(() -> find(ofTool, arguments, digest, unused))
+            .or(() -> find(ofTool, arguments, digest, latestReads))
             .or(() -> findForReview(ofTool, arguments, used));
     Optional<Integer> step = found.map(IndexedCall::index);
     Optional<RecordedApproval> undecided =
@@ -113,14 +105,10 @@ public final class RecordedToolMatcher {
           call.isGoverned() && recorded.needsApproval() != undecided.isPresent()
               ? undecided
               : recorded.approval();
-      return Optional.of(
-          new ReplayAnswer(
-              step,
-              recorded.outcome().orElseThrow(),
-              new ReplayNote(
-                  found.get().digest().equals(digest) ? ReplayMatch.EXACT : ReplayMatch.SIMILAR,
-                  approval,
-                  recorded.refusedBy())));
+      ReplayMatch match =
+          found.get().digest().equals(digest) ? ReplayMatch.EXACT : ReplayMatch.SIMILAR;
+      ReplayNote note = new ReplayNote(match, approval, recorded.refusedBy());
+      return Optional.of(new ReplayAnswer(step, recorded.outcome().orElseThrow(), note));
     }
     Optional<RecordedApproval> approval =
         call.isGoverned() ? undecided : found.flatMap(it -> it.step().approval());
@@ -128,19 +116,11 @@ public final class RecordedToolMatcher {
     if (standIn.isEmpty() && call.mayRunLive()) {
       return Optional.empty();
     }
+    boolean areAllUsed = ofTool.all.stream().allMatch(it -> used.contains(it.index()));
+    Outcome outcome = standIn.orElseGet(() -> missing(call, found.isPresent(), areAllUsed));
+    ReplayMatch match = standIn.isPresent() ? ReplayMatch.STAND_IN : ReplayMatch.MISSING;
     return Optional.of(
-        new ReplayAnswer(
-            step,
-            standIn.orElseGet(
-                () ->
-                    missing(
-                        call,
-                        found.isPresent(),
-                        ofTool.all.stream().allMatch(it -> used.contains(it.index())))),
-            new ReplayNote(
-                standIn.isPresent() ? ReplayMatch.STAND_IN : ReplayMatch.MISSING,
-                approval,
-                Optional.empty())));
+        new ReplayAnswer(step, outcome, new ReplayNote(match, approval, Optional.empty())));
   }
 
   private ToolCalls callsOf(String tool) {
@@ -160,20 +140,16 @@ public final class RecordedToolMatcher {
       JsonNode arguments,
       String digest,
       Function<List<IndexedCall>, Stream<IndexedCall>> eligible) {
+    var equal = eligible.apply(calls.byDigest.getOrDefault(digest, List.of())).findFirst();
+    if (equal.isPresent()) {
+      return equal;
+    }
+    String facts = ArgumentComparator.digestOfFacts(arguments);
     return eligible
-        .apply(calls.byDigest.getOrDefault(digest, List.of()))
-        .findFirst()
-        .or(
-            () ->
-                eligible
-                    .apply(
-                        calls
-                            .byFacts
-                            .get()
-                            .getOrDefault(ArgumentComparator.digestOfFacts(arguments), List.of()))
-                    .limit(CallComparator.MAX_CANDIDATES)
-                    .filter(it -> comparator.isReworded(it, arguments))
-                    .findFirst());
+        .apply(calls.byFacts.get().getOrDefault(facts, List.of()))
+        .limit(CallComparator.MAX_CANDIDATES)
+        .filter(it -> comparator.isReworded(it, arguments))
+        .findFirst();
   }
 
   /** An error would change what the agent does next, although the text may yet be accepted. */

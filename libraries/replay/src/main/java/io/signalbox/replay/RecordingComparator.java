@@ -122,13 +122,8 @@ public final class RecordingComparator {
         }
       }
       Optional.ofNullable(overtaken.get(pair.replayed().index()))
-          .ifPresent(
-              it ->
-                  found.add(
-                      change(
-                          "order",
-                          Optional.of(StepSummaries.name(it, pair.recorded())),
-                          Optional.empty())));
+          .map(it -> StepSummaries.name(it, pair.recorded()))
+          .ifPresent(name -> found.add(change("order", Optional.of(name), Optional.empty())));
       partners.put(pair.replayed().index(), pair.recorded().index());
       changes.put(pair.replayed().index(), found);
     }

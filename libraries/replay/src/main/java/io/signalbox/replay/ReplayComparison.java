@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.base.Splitter;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * The differences between a recording and its replay.
@@ -47,16 +48,9 @@ public record ReplayComparison(
 
   /** Returns the reworded effects, without those that differ only in generated values. */
   public List<Divergence> rewordedTexts() {
-    return reworded.stream()
-        .filter(
-            it ->
-                it.changes().stream()
-                    .anyMatch(
-                        change ->
-                            Splitter.on('/')
-                                .splitToStream(change.path())
-                                .noneMatch(GeneratedValues::canHold)))
-        .toList();
+    Predicate<Change> isText =
+        change -> Splitter.on('/').splitToStream(change.path()).noneMatch(GeneratedValues::canHold);
+    return reworded.stream().filter(it -> it.changes().stream().anyMatch(isText)).toList();
   }
 
   /** The final answer of each side, without its excluded values. */

@@ -23,15 +23,11 @@ public record ReplayWarning(String code, String message) {
 
   /** Returns the warning about these tools of the agent's own process, unless there are none. */
   public static Optional<ReplayWarning> ofLocalTools(List<String> names) {
-    return Optional.of(names)
-        .filter(it -> !it.isEmpty())
-        .map(
-            it ->
-                new ReplayWarning(
-                    "local-tools",
-                    "These tools run in the agent's own process, where a replay cannot intercept"
-                        + " them, so they act for real: "
-                        + String.join(", ", it)
-                        + "."));
+    String message =
+        "These tools run in the agent's own process, where a replay cannot intercept them,"
+            + " so they act for real: %s.".formatted(String.join(", ", names));
+    return names.isEmpty()
+        ? Optional.empty()
+        : Optional.of(new ReplayWarning("local-tools", message));
   }
 }

@@ -3,6 +3,7 @@ package io.signalbox.formats.anthropic;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.collect.Lists;
 import io.signalbox.formats.CacheMarker;
 import io.signalbox.formats.ContentBlock;
 import io.signalbox.formats.GenerationOptions;
@@ -24,7 +25,6 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** Speaks Anthropic's Messages API towards providers. */
 public final class AnthropicProviderCodec implements ProviderCodec {
@@ -114,14 +114,9 @@ public final class AnthropicProviderCodec implements ProviderCodec {
   /** Anthropic's {@code input_tokens} excludes cache reads and writes. */
   private static TokenUsage usage(JsonNode usage) {
     // Compaction and an advisor are billed, but their tokens are not part of the top-level counts.
-    List<JsonNode> parts =
-        Stream.concat(
-                Stream.of(usage),
-                usage
-                    .path("iterations")
-                    .valueStream()
-                    .filter(it -> BILLED_APART.contains(it.path("type").asText())))
-            .toList();
+    List<JsonNode> parts = Lists.newArrayList(usage.path("iterations").elements());
+    parts.removeIf(it -> !BILLED_APART.contains(it.path("type").asText()));
+    parts.add(usage);
     long read = sum(parts, "/cache_read_input_tokens");
     long hour = sum(parts, "/cache_creation/ephemeral_1h_input_tokens");
     long written =
@@ -160,11 +155,8 @@ public final class AnthropicProviderCodec implements ProviderCodec {
       this.losses = losses;
       model = ClaudeModel.of(target.model());
       schemas = new StrictSchemas(model.takesSchemas(), losses);
-      conversation =
-          new AlternatingTurns(
-              prompt,
-              new AlternatingTurns.Rules(ModelApi.ANTHROPIC, model, true, _ -> true, _ -> true),
-              losses);
+      var rules = new AlternatingTurns.Rules(ModelApi.ANTHROPIC, model, true, _ -> true, _ -> true);
+      conversation = new AlternatingTurns(prompt, rules, losses);
     }
 
     ObjectNode write() {
@@ -264,12 +256,9 @@ public final class AnthropicProviderCodec implements ProviderCodec {
     }
 
     private void addMessage(Prompt.Turn turn) {
-      addBlocks(
-          turn.blocks(),
-          body.withArrayProperty("messages")
-              .addObject()
-              .put("role", turn.role().name().toLowerCase(Locale.ROOT))
-              .putArray("content"));
+      ObjectNode message = body.withArrayProperty("messages").addObject();
+      message.put("role", turn.role().name().toLowerCase(Locale.ROOT));
+      addBlocks(turn.blocks(), message.putArray("content"));
     }
 
     private void addBlocks(List<? extends ContentBlock> blocks, ArrayNode content) {

@@ -50,15 +50,10 @@ public final class ClaudeOptions {
 
   /** Returns whether the prompt requires a call of one of its tools. */
   public static boolean forcesTool(Prompt prompt) {
+    var choice = prompt.tools().choice().orElseGet(Prompt.ToolChoice.Auto::new);
     return !prompt.tools().offered().isEmpty()
-        && prompt
-            .tools()
-            .choice()
-            .filter(
-                it ->
-                    it instanceof Prompt.ToolChoice.Required
-                        || it instanceof Prompt.ToolChoice.Named)
-            .isPresent();
+        && (choice instanceof Prompt.ToolChoice.Required
+            || choice instanceof Prompt.ToolChoice.Named);
   }
 
   /** Refuses a request for several choices, which neither Anthropic nor Bedrock offers. */

@@ -1,6 +1,5 @@
 package io.signalbox.formats.anthropic;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.signalbox.protocol.Json;
@@ -25,12 +24,9 @@ public final class ToolInputs {
     if (arguments.isBlank()) {
       return Json.object();
     }
-    try {
-      JsonNode input = UntrustedJson.STRICT_READER.readTree(arguments);
-      return input.isObject() ? input : TextNode.valueOf(arguments);
-    } catch (JsonProcessingException _) {
-      return TextNode.valueOf(arguments);
-    }
+    return UntrustedJson.parseStrictly(arguments)
+        .filter(JsonNode::isObject)
+        .orElseGet(() -> TextNode.valueOf(arguments));
   }
 
   /** Reverses {@link #parse}. */

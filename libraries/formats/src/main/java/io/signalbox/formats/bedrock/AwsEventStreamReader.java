@@ -1,6 +1,5 @@
 package io.signalbox.formats.bedrock;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.signalbox.formats.wire.StreamDecoder;
@@ -132,11 +131,9 @@ public final class AwsEventStreamReader {
   }
 
   private static JsonNode parse(String payload) {
-    try {
-      return payload.isBlank() ? Json.object() : UntrustedJson.READER.readTree(payload);
-    } catch (JsonProcessingException _) {
-      return TextNode.valueOf(payload);
-    }
+    return payload.isBlank()
+        ? Json.object()
+        : UntrustedJson.parse(payload).orElseGet(() -> TextNode.valueOf(payload));
   }
 
   private static Event toEvent(Map<String, String> headers, JsonNode payload) {

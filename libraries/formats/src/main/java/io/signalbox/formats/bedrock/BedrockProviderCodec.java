@@ -82,17 +82,10 @@ public final class BedrockProviderCodec implements ProviderCodec {
     }
     String word = body.path("stopReason").asText("");
     boolean calls = blocks.stream().anyMatch(ContentBlock.ToolCall.class::isInstance);
-    return new ModelReply(
-        "",
-        body.at("/trace/promptRouter/invokedModelId").asText(""),
-        blocks,
-        new ModelReply.Finish(
-            reason(word, calls),
-            word,
-            Optional.ofNullable(
-                body.at("/additionalModelResponseFields/stop_sequence").textValue())),
-        usage(body.path("usage")),
-        citations);
+    String model = body.at("/trace/promptRouter/invokedModelId").asText("");
+    String stop = body.at("/additionalModelResponseFields/stop_sequence").textValue();
+    var finish = new ModelReply.Finish(reason(word, calls), word, Optional.ofNullable(stop));
+    return new ModelReply("", model, blocks, finish, usage(body.path("usage")), citations);
   }
 
   @Override
@@ -120,12 +113,9 @@ public final class BedrockProviderCodec implements ProviderCodec {
           ToolInputs.toText(call.path("input")));
     }
     if (block.at("/image/source/bytes").isTextual()) {
-      return new ContentBlock.Media(
-          "image/" + block.at("/image/format").asText("png"),
-          new ContentBlock.MediaSource.Inline(block.at("/image/source/bytes").textValue()),
-          Optional.empty(),
-          Optional.empty(),
-          Optional.empty());
+      var data = new ContentBlock.MediaSource.Inline(block.at("/image/source/bytes").textValue());
+      String format = block.at("/image/format").asText("png");
+      return ContentBlock.Media.of("image/" + format, data, Optional.empty());
     }
     String type = block.propertyStream().map(Map.Entry::getKey).findFirst().orElse("");
     return new ContentBlock.Native(ModelApi.BEDROCK, type, block);
@@ -137,13 +127,10 @@ public final class BedrockProviderCodec implements ProviderCodec {
         content.at(redacted ? "/redactedContent" : "/reasoningText/signature").asText("");
     return new ContentBlock.Reasoning(
         content.at("/reasoningText/text").asText(""),
-        value.isEmpty()
-            ? Optional.empty()
-            : Optional.of(
-                new ReasoningSignature(
-                    ModelApi.ANTHROPIC,
-                    redacted ? BedrockSignatures.fromBlob(value) : value,
-                    redacted)));
+        Optional.of(value)
+            .filter(it -> !it.isEmpty())
+            .map(it -> redacted ? BedrockSignatures.fromBlob(it) : it)
+            .map(it -> new ReasoningSignature(ModelApi.ANTHROPIC, it, redacted)));
   }
 
   private static FinishReason reason(String word, boolean calls) {

@@ -16,7 +16,6 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Reduces a prompt's turns to what a server takes, and refuses content that it cannot carry. */
@@ -74,15 +73,13 @@ record ChatContentFilter(ChatDialect dialect, boolean keepsCacheMarkers, Transla
 
   /** Many servers take only a string outside user messages. */
   private static List<ContentBlock> joinTexts(List<ContentBlock> blocks, String separator) {
-    return blocks.size() > 1
-            && blocks.stream()
-                .allMatch(it -> it instanceof ContentBlock.Text text && text.cache().isEmpty())
-        ? List.of(
-            new ContentBlock.Text(
-                blocks.stream()
-                    .map(it -> ((ContentBlock.Text) it).text())
-                    .collect(Collectors.joining(separator))))
-        : blocks;
+    if (blocks.size() < 2
+        || !blocks.stream()
+            .allMatch(it -> it instanceof ContentBlock.Text text && text.cache().isEmpty())) {
+      return blocks;
+    }
+    List<String> texts = blocks.stream().map(it -> ((ContentBlock.Text) it).text()).toList();
+    return List.of(new ContentBlock.Text(String.join(separator, texts)));
   }
 
   private List<ContentBlock> filter(List<? extends ContentBlock> blocks, Prompt.Role role) {

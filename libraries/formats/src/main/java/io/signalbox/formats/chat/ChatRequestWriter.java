@@ -22,18 +22,16 @@ final class ChatRequestWriter {
     writeTools(prompt.tools(), request);
     GenerationOptions options = prompt.options();
     writeOptions(options, request);
-    options
-        .thinking()
-        .ifPresent(
-            thinking -> {
-              thinking.effort().ifPresent(it -> request.put("reasoning_effort", it));
-              if (thinking.budgetTokens().isPresent() || thinking.effort().isEmpty()) {
-                ObjectNode wish = request.putObject("thinking").put("type", "adaptive");
-                thinking
-                    .budgetTokens()
-                    .ifPresent(it -> wish.put("type", "enabled").put("budget_tokens", it));
-              }
-            });
+    if (options.thinking().isPresent()) {
+      var thinking = options.thinking().get();
+      thinking.effort().ifPresent(it -> request.put("reasoning_effort", it));
+      if (thinking.budgetTokens().isPresent() || thinking.effort().isEmpty()) {
+        ObjectNode wish = request.putObject("thinking").put("type", "adaptive");
+        thinking
+            .budgetTokens()
+            .ifPresent(it -> wish.put("type", "enabled").put("budget_tokens", it));
+      }
+    }
     options.extras().forEach((name, value) -> request.putIfAbsent(name, value.deepCopy()));
     return request;
   }

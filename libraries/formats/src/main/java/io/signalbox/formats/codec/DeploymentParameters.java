@@ -138,19 +138,14 @@ public record DeploymentParameters(Map<String, JsonNode> values) {
     Map<String, JsonNode> extras = new HashMap<>(preset.extras());
     extras.putAll(own.extras());
     Prompt.Tools tools = prompt.tools();
+    Optional<Boolean> parallel =
+        Optional.ofNullable(values.get(PARALLEL))
+            .filter(_ -> !tools.offered().isEmpty())
+            .map(JsonNode::asBoolean);
     return new Prompt(
         prompt.system(),
         prompt.turns(),
-        new Prompt.Tools(
-            tools.offered(),
-            tools.choice(),
-            tools
-                .parallel()
-                .or(
-                    () ->
-                        Optional.ofNullable(values.get(PARALLEL))
-                            .filter(_ -> !tools.offered().isEmpty())
-                            .map(JsonNode::asBoolean))),
+        new Prompt.Tools(tools.offered(), tools.choice(), tools.parallel().or(() -> parallel)),
         new GenerationOptions(
             own.maxOutputTokens(),
             new GenerationOptions.Sampling(

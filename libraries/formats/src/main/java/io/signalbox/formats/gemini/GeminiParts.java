@@ -65,12 +65,10 @@ final class GeminiParts {
     } else {
       source = new ContentBlock.MediaSource.Url(uri);
     }
-    return new ContentBlock.Media(
+    return ContentBlock.Media.of(
         type.isEmpty() ? typeByExtension(uri).orElse(UNKNOWN_TYPE) : type,
         source,
-        Optional.ofNullable(GeminiFields.get(data, "displayName").textValue()),
-        Optional.empty(),
-        Optional.empty());
+        Optional.ofNullable(GeminiFields.get(data, "displayName").textValue()));
   }
 
   static ObjectNode writeMedia(ContentBlock.Media media) {

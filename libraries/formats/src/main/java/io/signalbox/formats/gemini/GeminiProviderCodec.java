@@ -36,15 +36,12 @@ public final class GeminiProviderCodec implements ProviderCodec {
     GeminiModelTurnReader reader = new GeminiModelTurnReader(new GeminiCallIds(seed));
     parts.forEach(it -> reader.read(it, StreamDecoder.Listener.NONE));
     List<ContentBlock> blocks = reader.finish();
-    ModelReply reply =
-        new ModelReply(
-            id,
-            GeminiFields.get(body, "modelVersion").asText(),
-            blocks,
-            blockReason(body).isEmpty()
-                ? finish(finishReason(candidate), blocks)
-                : new ModelReply.Finish(ModelReply.FinishReason.CONTENT_FILTER, blockReason(body)),
-            usage);
+    ModelReply.Finish finish =
+        blockReason(body).isEmpty()
+            ? finish(finishReason(candidate), blocks)
+            : new ModelReply.Finish(ModelReply.FinishReason.CONTENT_FILTER, blockReason(body));
+    String model = GeminiFields.get(body, "modelVersion").asText();
+    ModelReply reply = new ModelReply(id, model, blocks, finish, usage);
     return reply.withCitations(GeminiCitations.read(candidate, reply.text()));
   }
 

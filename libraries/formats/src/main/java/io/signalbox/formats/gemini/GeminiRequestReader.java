@@ -89,11 +89,9 @@ final class GeminiRequestReader {
                 if (kind.equals("functionDeclarations")) {
                   GeminiFields.list(value).forEach(it -> offered.add(readFunction(it)));
                 } else {
+                  String type = GeminiFields.snakeCase(kind);
                   offered.add(
-                      new PromptTool.Native(
-                          ModelApi.GEMINI,
-                          GeminiFields.snakeCase(kind),
-                          Json.object().set(kind, value)));
+                      new PromptTool.Native(ModelApi.GEMINI, type, Json.object().set(kind, value)));
                 }
               });
     }

@@ -96,18 +96,14 @@ public final class PassThroughEvents {
 
   /** OpenAI repeats the whole text in its last event, and vLLM sends chat chunks instead. */
   private static String transcript(List<JsonNode> events) {
-    return events.stream()
-        .filter(it -> isFinal(it) && it.has("text"))
-        .map(it -> it.get("text").asText())
-        .findFirst()
-        .orElseGet(
-            () ->
-                events.stream()
-                    .map(
-                        it ->
-                            it.path("delta").asText()
-                                + it.at("/choices/0/delta/content").asText(""))
-                    .collect(Collectors.joining()));
+    StringBuilder deltas = new StringBuilder();
+    for (JsonNode it : events) {
+      if (isFinal(it) && it.has("text")) {
+        return it.get("text").asText();
+      }
+      deltas.append(it.path("delta").asText()).append(it.at("/choices/0/delta/content").asText(""));
+    }
+    return deltas.toString();
   }
 
   /** Returns the events for a whole response. */

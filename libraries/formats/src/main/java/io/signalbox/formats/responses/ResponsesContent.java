@@ -117,14 +117,8 @@ final class ResponsesContent {
   static Optional<ContentBlock> readGeneratedImage(JsonNode item) {
     String format = optionalString(item, "output_format").orElse("png").replace("svg", "svg+xml");
     return optionalString(item, "result")
-        .map(
-            it ->
-                new ContentBlock.Media(
-                    "image/" + format,
-                    new ContentBlock.MediaSource.Inline(it),
-                    Optional.empty(),
-                    Optional.empty(),
-                    Optional.empty()));
+        .map(ContentBlock.MediaSource.Inline::new)
+        .map(it -> ContentBlock.Media.of("image/" + format, it, Optional.empty()));
   }
 
   /** Writes an image, an audio file or a document as an input part. */

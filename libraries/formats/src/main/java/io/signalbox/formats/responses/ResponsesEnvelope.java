@@ -71,18 +71,13 @@ final class ResponsesEnvelope {
       case LENGTH -> incomplete(response, "max_output_tokens");
       case CONTENT_FILTER -> incomplete(response, "content_filter");
       case PAUSED -> incomplete(response, "max_messages");
-      case ERROR ->
-          response
-              .put("status", "failed")
-              .set(
-                  "error",
-                  Json.object()
-                      .put("code", "server_error")
-                      .put(
-                          "message",
-                          "The model stopped with the reason "
-                              + quote(reply.finish().providerReason())
-                              + ", so its output may be incomplete. Send the request again."));
+      case ERROR -> {
+        String message =
+            "The model stopped with the reason %s, so its output may be incomplete. Send the request again."
+                .formatted(quote(reply.finish().providerReason()));
+        ObjectNode error = Json.object().put("code", "server_error").put("message", message);
+        yield response.put("status", "failed").set("error", error);
+      }
     };
   }
 

@@ -168,17 +168,13 @@ public final class ResponsesHistory {
 
   private static void appendReferenced(
       String id, EarlierExchange past, ByteArrayOutputStream items) {
+    String missing =
+        "refers to the item " + quote(id) + ", which does not exist. Send the item itself.";
     ObjectNode item =
         objects(past.response(), "output").stream()
             .filter(it -> string(it, "id").equals(id))
             .findFirst()
-            .orElseThrow(
-                () ->
-                    invalid(
-                        INPUT,
-                        "refers to the item "
-                            + quote(id)
-                            + ", which does not exist. Send the item itself."));
+            .orElseThrow(() -> invalid(INPUT, missing));
     appendOutput(past, item, items);
   }
 

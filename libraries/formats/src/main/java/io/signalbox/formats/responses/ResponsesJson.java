@@ -1,6 +1,5 @@
 package io.signalbox.formats.responses;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
@@ -49,13 +48,7 @@ final class ResponsesJson {
 
   /** Parses text that a model wrote, if it is one JSON object. */
   static Optional<ObjectNode> parseObject(String text) {
-    try {
-      return UntrustedJson.STRICT_READER.readTree(text) instanceof ObjectNode object
-          ? Optional.of(object)
-          : Optional.empty();
-    } catch (JsonProcessingException _) {
-      return Optional.empty();
-    }
+    return UntrustedJson.parseStrictly(text).filter(JsonNode::isObject).map(ObjectNode.class::cast);
   }
 
   /** Returns an identifier unchanged if the API accepts its length, and otherwise its digest. */

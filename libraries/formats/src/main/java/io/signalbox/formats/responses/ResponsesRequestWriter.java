@@ -313,33 +313,23 @@ final class ResponsesRequestWriter {
     if (!sampling.stopSequences().isEmpty()) {
       losses.report("stop");
     }
-    options
-        .maxOutputTokens()
-        .ifPresent(
-            it -> {
-              if (it < MIN_OUTPUT_TOKENS) {
-                losses.report(ResponsesRequestReader.MAX_OUTPUT_TOKENS);
-              }
-              request.put(
-                  ResponsesRequestReader.MAX_OUTPUT_TOKENS, Math.max(it, MIN_OUTPUT_TOKENS));
-            });
+    if (options.maxOutputTokens().isPresent()) {
+      int limit = options.maxOutputTokens().get();
+      if (limit < MIN_OUTPUT_TOKENS) {
+        losses.report(ResponsesRequestReader.MAX_OUTPUT_TOKENS);
+      }
+      request.put(ResponsesRequestReader.MAX_OUTPUT_TOKENS, Math.max(limit, MIN_OUTPUT_TOKENS));
+    }
   }
 
   private void writeFormat(GenerationOptions.OutputFormat format) {
     String name = INVALID_IN_FORMAT_NAME.matcher(format.name()).replaceAll("_");
-    request
-        .withObjectProperty("text")
-        .set(
-            "format",
-            format
-                .schema()
-                .<JsonNode>map(
-                    it ->
-                        typed("json_schema")
-                            .put("name", name.isEmpty() ? "response" : fitIdentifier(name))
-                            .put("strict", format.strict())
-                            .set("schema", it))
-                .orElseGet(() -> typed("json_object")));
+    ObjectNode written = typed(format.schema().isPresent() ? "json_schema" : "json_object");
+    if (format.schema().isPresent()) {
+      written.put("name", name.isEmpty() ? "response" : fitIdentifier(name));
+      written.put("strict", format.strict()).set("schema", format.schema().get());
+    }
+    request.withObjectProperty("text").set("format", written);
   }
 
   private void writeExtra(String name, JsonNode value) {

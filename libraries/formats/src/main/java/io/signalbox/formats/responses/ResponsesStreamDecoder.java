@@ -61,13 +61,9 @@ final class ResponsesStreamDecoder implements StreamDecoder {
       case "response.failed" -> {
         end(event, data);
         JsonNode cause = response.path("error");
-        yield fail(
-            Json.object()
-                .set(
-                    "error",
-                    cause.isObject()
-                        ? cause
-                        : Json.object().put("message", "The response failed without a reason.")));
+        JsonNode unexplained =
+            Json.object().put("message", "The response failed without a reason.");
+        yield fail(Json.object().set("error", cause.isObject() ? cause : unexplained));
       }
       default -> {
         collect(event, data, listener);
