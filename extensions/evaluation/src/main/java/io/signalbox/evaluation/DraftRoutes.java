@@ -76,18 +76,10 @@ record DraftRoutes(String kind, DraftService drafts, SuiteStore suites, InstantS
 
   private ApiResponse list(ApiCall call) {
     int limit = QueryParameters.limit(call);
-    return QueryParameters.page(
-        drafts
-            .store()
-            .list(
-                call.tenant(),
-                kind,
-                drafts.guard().namesWith(AccessLevel.FULL, call, kind),
-                QueryParameters.cursor(call).orElse(""),
-                limit + 1),
-        limit,
-        DraftStore.ListedDraft::name,
-        Json::tree);
+    Optional<List<String>> visible = drafts.guard().namesWith(AccessLevel.FULL, call, kind);
+    String after = QueryParameters.cursor(call).orElse("");
+    var found = drafts.store().list(call.tenant(), kind, visible, after, limit + 1);
+    return QueryParameters.page(found, limit, DraftStore.ListedDraft::name, Json::tree);
   }
 
   private ApiResponse put(ApiCall call) {
@@ -111,13 +103,9 @@ record DraftRoutes(String kind, DraftService drafts, SuiteStore suites, InstantS
     Optional<CatalogResource> live = drafts.findLive(key);
     JsonNode shown = mask(call, draft.definition());
     ObjectNode json = ((ObjectNode) Json.tree(draft)).set("definition", shown);
-    json.set(
-        "changes",
-        Json.tree(
-            JsonDifference.between(
-                live.map(it -> mask(call, DraftService.definitionOf(key, it)))
-                    .orElseGet(Json::object),
-                shown)));
+    JsonNode before =
+        live.map(it -> mask(call, DraftService.definitionOf(key, it))).orElseGet(Json::object);
+    json.set("changes", Json.tree(JsonDifference.between(before, shown)));
     drafts.store().findRequirement(key).ifPresent(it -> json.set("requiredSuite", Json.tree(it)));
     CandidateDefinition candidate =
         new CandidateDefinition(key, draft.definition(), draft.digest());
@@ -166,21 +154,17 @@ record DraftRoutes(String kind, DraftService drafts, SuiteStore suites, InstantS
   /** The catalog checks the required suite, as it does for every other change. */
   private ApiResponse publish(ApiCall call) {
     DefinitionKey key = key(call);
-    JsonFieldReader fields = JsonFieldReader.of(call.jsonOrEmpty());
-    Optional<String> expected = fields.text("digest");
-    fields.validate();
+    Optional<String> expected = JsonFieldReader.bind(call.jsonOrEmpty(), it -> it.text("digest"));
     DefinitionDraft draft = drafts.require(key);
-    expected
-        .filter(it -> !it.equals(draft.digest()))
-        .map(
-            _ ->
-                "The draft has changed, and its digest is now %s. Review it again."
-                    .formatted(draft.digest()))
-        .or(() -> findLostChange(draft, drafts.findLive(key)))
-        .ifPresent(
-            it -> {
-              throw ProblemException.conflict(it);
-            });
+    if (expected.isPresent() && !expected.get().equals(draft.digest())) {
+      throw ProblemException.conflict(
+          "The draft has changed, and its digest is now %s. Review it again."
+              .formatted(draft.digest()));
+    }
+    Optional<String> lostChange = findLostChange(draft, drafts.findLive(key));
+    if (lostChange.isPresent()) {
+      throw ProblemException.conflict(lostChange.get());
+    }
     return drafts.publish(call, key, draft);
   }
 

@@ -68,32 +68,24 @@ record DraftService(ModuleClients modules, DraftStore store) {
   }
 
   DefinitionDraft require(DefinitionKey key) {
-    return store
-        .find(key)
-        .orElseThrow(
-            () ->
-                ProblemException.notFound(
-                    "The %1$s '%2$s' has no draft. Save one with PUT /v1/%1$ss/%2$s/draft."
-                        .formatted(key.kind(), key.name())));
+    return requireDraft(
+        key, "Save one with PUT /v1/%ss/%s/draft.".formatted(key.kind(), key.name()));
+  }
+
+  private DefinitionDraft requireDraft(DefinitionKey key, String remedy) {
+    String missing = "The %s '%s' has no draft. %s".formatted(key.kind(), key.name(), remedy);
+    return store.find(key).orElseThrow(() -> ProblemException.notFound(missing));
   }
 
   Optional<CatalogResource> findLive(DefinitionKey key) {
-    try {
-      return Optional.of(
-          Blocking.await(
-                  isAgent(key)
-                      ? modules.catalog().get(key.tenant(), "agent", key.name())
-                      : modules
-                          .catalog()
-                          .workflows()
-                          .get(key.tenant(), InternalTools.CREWS, key.name(), Optional.empty()))
-              .resource());
-    } catch (ProblemException problem) {
-      if (problem.status() != 404) {
-        throw problem;
-      }
-      return Optional.empty();
-    }
+    Catalog catalog = modules.catalog();
+    var lookup =
+        isAgent(key)
+            ? catalog.get(key.tenant(), "agent", key.name())
+            : catalog
+                .workflows()
+                .get(key.tenant(), InternalTools.CREWS, key.name(), Optional.empty());
+    return Blocking.await(ProblemException.emptyIfNotFound(lookup)).map(it -> it.resource());
   }
 
   /**
@@ -128,14 +120,7 @@ record DraftService(ModuleClients modules, DraftStore store) {
     guard().require(call, new ResourceId(key.kind(), key.name()), AccessLevel.FULL);
     if (isDraft) {
       require(call, key, isAgent(key) ? "agent:write" : "workflow:write");
-      DefinitionDraft draft =
-          store
-              .find(key)
-              .orElseThrow(
-                  () ->
-                      ProblemException.notFound(
-                          "The %s '%s' has no draft. Save one first, or evaluate the live version."
-                              .formatted(key.kind(), key.name())));
+      DefinitionDraft draft = requireDraft(key, "Save one first, or evaluate the live version.");
       CatalogResource staged = stage(call, key, draft.definition(), true);
       String digest = CandidateDefinition.digestOf(staged.body());
       if (!digest.equals(draft.digest())) {

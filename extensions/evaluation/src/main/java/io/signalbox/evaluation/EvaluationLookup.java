@@ -2,6 +2,7 @@ package io.signalbox.evaluation;
 
 import io.signalbox.evaluation.store.Evaluation;
 import io.signalbox.evaluation.store.EvaluationStore;
+import io.signalbox.evaluation.store.Suite;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.core.QueryParameters;
@@ -27,6 +28,21 @@ record EvaluationLookup(EvaluationStore store, TrialRunner trials) {
         clock.instant(), UUID.randomUUID().getLeastSignificantBits());
   }
 
+  /** Returns an evaluation that the caller starts now. A model comparison has no suite. */
+  Evaluation newEvaluation(ApiCall call, Optional<Suite> suite, Evaluation.Settings settings) {
+    InstantSource clock = trials.subjects().clock();
+    return new Evaluation(
+        newId(clock),
+        suite.map(Suite::name),
+        suite.map(Suite::revision).orElse(""),
+        settings,
+        Evaluation.Status.RUNNING,
+        Optional.empty(),
+        call.caller().id(),
+        clock.instant(),
+        Optional.empty());
+  }
+
   /** Returns the evaluation in the path, or the model comparison if the path is that of one. */
   Evaluation require(ApiCall call) {
     boolean isComparison = call.endpoint().pattern().contains("model-comparisons");
@@ -45,13 +61,9 @@ record EvaluationLookup(EvaluationStore store, TrialRunner trials) {
 
   /** An evaluation follows its suite. A comparison follows its thread, which its routes check. */
   private boolean isVisible(ApiCall call, Evaluation evaluation) {
-    return evaluation
-        .suite()
-        .map(
-            it ->
-                trials.access().guard().accessOf(call, new ResourceId(ResourceId.SUITE, it))
-                    == AccessLevel.FULL)
-        .orElse(true);
+    return evaluation.suite().stream()
+        .map(it -> new ResourceId(ResourceId.SUITE, it))
+        .allMatch(it -> trials.access().guard().accessOf(call, it) == AccessLevel.FULL);
   }
 
   /** Returns the evaluation once it has stopped, or when the time in {@code wait} is up. */

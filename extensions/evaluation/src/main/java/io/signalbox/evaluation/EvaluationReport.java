@@ -69,23 +69,19 @@ record EvaluationReport(Evaluation evaluation, List<EvaluationStore.Tally> talli
   }
 
   private String skipReasons(List<EvaluationStore.Tally> counted) {
-    String owner = evaluation.settings().limits().isPerTrial() ? "Each trial" : "The evaluation";
-    String budget =
-        evaluation
-            .settings()
-            .limits()
-            .budgetMicros()
-            .map(it -> " " + owner + "'s budget is $" + TrialWork.dollars(it) + ".")
-            .orElse("");
+    Evaluation.Limits limits = evaluation.settings().limits();
+    String owner = limits.isPerTrial() ? "Each trial" : "The evaluation";
+    String overBudget =
+        "A budget did not cover the highest possible cost of a model call."
+            + limits
+                .budgetMicros()
+                .map(it -> " " + owner + "'s budget is $" + TrialWork.dollars(it) + ".")
+                .orElse("");
     return counted.stream()
         .flatMap(it -> it.skipReason().stream())
         .distinct()
         .limit(3)
-        .map(
-            it ->
-                it.equals(TrialGrader.OVER_BUDGET)
-                    ? " A budget did not cover the highest possible cost of a model call." + budget
-                    : " " + it)
+        .map(it -> " " + (it.equals(TrialGrader.OVER_BUDGET) ? overBudget : it))
         .collect(Collectors.joining());
   }
 
@@ -115,21 +111,12 @@ record EvaluationReport(Evaluation evaluation, List<EvaluationStore.Tally> talli
     addRate(json, counts);
     if (withCases) {
       ArrayNode cases = json.putArray("cases");
-      tallies.stream()
-          .collect(
-              Collectors.groupingBy(
-                  EvaluationStore.Tally::caseName, TreeMap::new, Collectors.toList()))
-          .forEach(
-              (name, own) -> {
-                TrialCounts ofCase = count(own);
-                addRate(
-                    cases
-                        .addObject()
-                        .put("name", name)
-                        .put("trials", ofCase.judged())
-                        .put("passed", ofCase.of(Trial.Status.PASSED)),
-                    ofCase);
-              });
+      var byCase = tallies.stream().collect(Collectors.groupingBy(EvaluationStore.Tally::caseName));
+      for (var it : new TreeMap<>(byCase).entrySet()) {
+        TrialCounts own = count(it.getValue());
+        ObjectNode row = cases.addObject().put("name", it.getKey()).put("trials", own.judged());
+        addRate(row.put("passed", own.of(Trial.Status.PASSED)), own);
+      }
     }
     json.put("costMicros", costMicros())
         .put("startedBy", evaluation.startedBy())

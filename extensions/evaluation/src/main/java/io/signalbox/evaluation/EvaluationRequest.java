@@ -1,6 +1,5 @@
 package io.signalbox.evaluation;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.evaluation.store.Evaluation;
 import io.signalbox.evaluation.store.TextRules;
 import io.signalbox.http.core.ResourceNames;
@@ -30,8 +29,7 @@ record EvaluationRequest(Evaluation.Settings settings, Set<String> cases) {
     cases = Set.copyOf(cases);
   }
 
-  static EvaluationRequest parse(JsonNode body) {
-    JsonFieldReader fields = JsonFieldReader.of(body);
+  static EvaluationRequest read(JsonFieldReader fields) {
     Evaluation.Subject subject = readSubject(fields.nestedObject("subject"));
     ReplayOptions options = ReplayOptions.read(fields);
     if (!options.standIns().isEmpty()) {
@@ -53,30 +51,23 @@ record EvaluationRequest(Evaluation.Settings settings, Set<String> cases) {
     if (isPerTrial && budget.isEmpty()) {
       fields.addError("budgetPerTrial", "needs a budget");
     }
-    EvaluationRequest request =
-        new EvaluationRequest(
-            new Evaluation.Settings(
-                subject,
-                isRecording ? ReplayOptions.RECORDED : options.model(),
-                options.liveReads(),
-                false,
-                fields.integer("repeats", 1, 1, MAX_REPEATS),
-                fields.integer("parallelism", 4, 1, 32),
-                readPassRate(fields),
-                new Evaluation.Limits(budget, Optional.of(true).filter(_ -> isPerTrial), timeout)),
-            Set.copyOf(fields.texts("cases")));
-    fields.validate();
-    return request;
+    return new EvaluationRequest(
+        new Evaluation.Settings(
+            subject,
+            isRecording ? ReplayOptions.RECORDED : options.model(),
+            options.liveReads(),
+            false,
+            fields.integer("repeats", 1, 1, MAX_REPEATS),
+            fields.integer("parallelism", 4, 1, 32),
+            readPassRate(fields),
+            new Evaluation.Limits(budget, Optional.of(true).filter(_ -> isPerTrial), timeout)),
+        Set.copyOf(fields.texts("cases")));
   }
 
   private static Evaluation.Subject readSubject(JsonFieldReader fields) {
-    fields.requiredText("kind");
+    String name = fields.requiredChoice("kind", List.of("external", "recording", "agent", "crew"));
     fields.ignore("digest", "model", "membersDigest");
-    Evaluation.Kind kind =
-        Evaluation.Kind.valueOf(
-            fields
-                .choice("kind", List.of("external", "recording", "agent", "crew"))
-                .toUpperCase(Locale.ROOT));
+    Evaluation.Kind kind = Evaluation.Kind.valueOf(name.toUpperCase(Locale.ROOT));
     if (kind != Evaluation.Kind.AGENT && kind != Evaluation.Kind.CREW) {
       return Evaluation.Subject.of(kind, Optional.empty());
     }

@@ -14,16 +14,16 @@ import io.signalbox.http.core.OwnerRule;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.core.QueryParameters;
 import io.signalbox.http.core.Urgency;
+import io.signalbox.http.llm.ModelRequestService;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.model.ModelRoute;
 import io.signalbox.protocol.recording.ReplayOptions;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.Stream;
+import java.util.function.IntConsumer;
 
 /** The routes that start, follow, resume and cancel the evaluations of suites. */
 record EvaluationRoutes(
@@ -73,23 +73,13 @@ record EvaluationRoutes(
 
   private ApiResponse start(ApiCall call) {
     Suite suite = trials.access().require(call, call.path("name"));
-    EvaluationRequest request = EvaluationRequest.parse(call.json());
+    EvaluationRequest request = call.bind(EvaluationRequest::read);
     List<SuiteCase> all = trials.access().allCases(call, suite);
     List<SuiteCase> cases = select(suite, all, request);
     cases.forEach(it -> SuiteAccess.requireReadable(call, it));
     Optional<TrialDefinitions> definition = authorize(call, suite, request.settings());
-    InstantSource clock = trials.subjects().clock();
-    Evaluation evaluation =
-        new Evaluation(
-            EvaluationLookup.newId(clock),
-            Optional.of(suite.name()),
-            suite.revision(),
-            request.resolved(definition, cases.size() == all.size()),
-            Evaluation.Status.RUNNING,
-            Optional.empty(),
-            call.caller().id(),
-            clock.instant(),
-            Optional.empty());
+    Evaluation.Settings settings = request.resolved(definition, cases.size() == all.size());
+    Evaluation evaluation = lookup.newEvaluation(call, Optional.of(suite), settings);
     EvaluationStore.Lease lease = isExternal(evaluation) ? EXTERNAL : driver.newLease(call);
     lookup.store().create(call.tenant(), evaluation, cases, lease);
     drive(call, evaluation, definition, lease);
@@ -129,20 +119,17 @@ record EvaluationRoutes(
    */
   private Optional<TrialDefinitions> authorize(
       ApiCall call, Suite suite, Evaluation.Settings settings) {
-    Stream.concat(
-            Stream.of(settings.model().replaceFirst("^route:", ModelRoute.PREFIX))
-                .filter(it -> !it.equals(ReplayOptions.LIVE) && !it.equals(ReplayOptions.RECORDED)),
-            SuiteCheck.parse(suite.checks()).stream()
-                .flatMap(
-                    it ->
-                        it.rule() instanceof SuiteCheck.Judge judge
-                            ? Stream.of(judge.model())
-                            : Stream.empty()))
-        .forEach(it -> trials.subjects().client().models().requireModel(call, it));
-    suite
-        .rules()
-        .judge()
-        .ifPresent(it -> trials.subjects().client().models().requireModel(call, it));
+    ModelRequestService models = trials.subjects().client().models();
+    String model = settings.model().replaceFirst("^route:", ModelRoute.PREFIX);
+    if (!model.equals(ReplayOptions.LIVE) && !model.equals(ReplayOptions.RECORDED)) {
+      models.requireModel(call, model);
+    }
+    for (SuiteCheck check : SuiteCheck.parse(suite.checks())) {
+      if (check.rule() instanceof SuiteCheck.Judge judge) {
+        models.requireModel(call, judge.model());
+      }
+    }
+    suite.rules().judge().ifPresent(it -> models.requireModel(call, it));
     if (settings.subject().name().isEmpty()) {
       TrialJobClient.requirePermission(call);
     }
@@ -160,12 +147,8 @@ record EvaluationRoutes(
       EvaluationStore.Lease lease) {
     if (!isExternal(evaluation)) {
       ApiCall detached = TrialRuns.detach(call);
-      driver.start(
-          call,
-          evaluation,
-          lease,
-          number -> trials.run(detached, evaluation, definition, number),
-          () -> {});
+      IntConsumer work = number -> trials.run(detached, evaluation, definition, number);
+      driver.start(call, evaluation, lease, work, () -> {});
     }
   }
 

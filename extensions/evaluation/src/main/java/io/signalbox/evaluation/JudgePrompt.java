@@ -8,11 +8,12 @@ import com.fasterxml.jackson.databind.node.TextNode;
 import io.signalbox.evaluation.suite.SuiteCheck;
 import io.signalbox.protocol.Json;
 import io.signalbox.replay.TextDifference;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -31,27 +32,14 @@ record JudgePrompt(String nonce) {
 
   /** Replaces images, files and other Base64 data, which a judge cannot read, with a short note. */
   static JsonNode withoutEncodedData(JsonNode node) {
-    if (node.isObject()) {
-      ObjectNode copy = Json.object();
-      node.forEachEntry((name, value) -> copy.set(name, withoutEncodedData(value)));
-      return copy;
-    }
-    if (node.isArray()) {
-      return Json.MAPPER
-          .createArrayNode()
-          .addAll(node.valueStream().map(JudgePrompt::withoutEncodedData).toList());
-    }
-    return node.isTextual()
-        ? TextNode.valueOf(
-            ENCODED
-                .matcher(node.textValue())
-                .replaceAll(
-                    it ->
-                        "[%s data of %d characters, not shown]"
-                            .formatted(
-                                it.group(1) == null ? "encoded" : it.group(1),
-                                it.end() - it.start())))
-        : node;
+    return Json.mapTexts(
+        node,
+        it -> TextNode.valueOf(ENCODED.matcher(it.asText()).replaceAll(JudgePrompt::describeData)));
+  }
+
+  private static String describeData(MatchResult data) {
+    return "[%s data of %d characters, not shown]"
+        .formatted(data.group(1) == null ? "encoded" : data.group(1), data.end() - data.start());
   }
 
   /** A judge's opinion. */
@@ -171,18 +159,15 @@ record JudgePrompt(String nonce) {
     } catch (JsonProcessingException _) {
       return Optional.empty();
     }
-    return values.stream()
-        .filter(it -> it.equals("ACCEPT-" + nonce) || it.equals("REJECT-" + nonce))
-        .findFirst()
-        .map(
-            word ->
-                new Verdict(
-                    word.startsWith("ACCEPT"),
-                    Stream.concat(
-                            Stream.of(object.group(1).replaceFirst("```\\w*\\s*\\z", "")),
-                            values.stream())
-                        .filter(it -> !it.equals(word))
-                        .collect(Collectors.joining(" "))
-                        .strip()));
+    for (String word : values) {
+      if (word.equals("ACCEPT-" + nonce) || word.equals("REJECT-" + nonce)) {
+        List<String> reasons = new ArrayList<>(values);
+        reasons.addFirst(object.group(1).replaceFirst("```\\w*\\s*\\z", ""));
+        reasons.removeIf(word::equals);
+        return Optional.of(
+            new Verdict(word.startsWith("ACCEPT"), String.join(" ", reasons).strip()));
+      }
+    }
+    return Optional.empty();
   }
 }

@@ -78,18 +78,13 @@ record ModelJudge(
     } else {
       opinion = send(call, run, prompt, prompt.request(judge, work), prompt::read);
     }
-    CheckResult result =
+    String detail =
         opinion.passed().isPresent()
-            ? new CheckResult(
-                check.type(),
-                check.name(),
-                opinion.passed().get(),
-                opinion.reasons(),
-                Optional.of(judge.model()))
-            : CheckResult.of(
-                check,
-                false,
-                "The judge %s gave no opinion. %s".formatted(judge.model(), opinion.reasons()));
+            ? opinion.reasons()
+            : "The judge %s gave no opinion. %s".formatted(judge.model(), opinion.reasons());
+    Optional<String> model = opinion.passed().map(_ -> judge.model());
+    CheckResult result =
+        new CheckResult(check.type(), check.name(), opinion.passed().orElse(false), detail, model);
     return new Answer(result, opinion.costMicros(), opinion.failure());
   }
 
@@ -127,14 +122,9 @@ record ModelJudge(
       Function<String, Optional<JudgePrompt.Verdict>> reader) {
     String model = request.path("model").asText();
     JsonNode input = Json.object().put("model", model).set("request", request);
-    RunView asked =
-        TrialRuns.await(
-            starter.startAs(
-                call,
-                run,
-                RunStarter.StartRequest.builtin("ask-model", input),
-                Optional.of(TIMEOUT)),
-            TIMEOUT.multipliedBy(2));
+    var start = RunStarter.StartRequest.builtin("ask-model", input);
+    var started = starter.startAs(call, run, start, Optional.of(TIMEOUT));
+    RunView asked = TrialRuns.await(started, TIMEOUT.multipliedBy(2));
     long cost = asked.usage().costMicros();
     if (asked.status() != RunStatus.COMPLETED) {
       new TrialRuns(runs).cancel(call, run.id(), "The judge did not answer.");
@@ -154,22 +144,14 @@ record ModelJudge(
             .output()
             .map(it -> it.at("/choices/0/message/content").asText(""))
             .orElse("");
-    return prompt
-        .readDoubt(reply)
-        .map(it -> Opinion.none("It is unsure. " + it, cost, ErrorCode.INVALID_REQUEST))
-        .or(
-            () ->
-                reader
-                    .apply(reply)
-                    .map(
-                        it ->
-                            new Opinion(
-                                Optional.of(it.passed()), it.reasons(), cost, Optional.empty())))
-        .orElseGet(
-            () ->
-                Opinion.none(
-                    "Its reply does not end with a verdict: " + reply,
-                    cost,
-                    ErrorCode.INVALID_REQUEST));
+    Optional<String> doubt = prompt.readDoubt(reply);
+    if (doubt.isPresent()) {
+      return Opinion.none("It is unsure. " + doubt.get(), cost, ErrorCode.INVALID_REQUEST);
+    }
+    String unreadable = "Its reply does not end with a verdict: " + reply;
+    return reader
+        .apply(reply)
+        .map(it -> new Opinion(Optional.of(it.passed()), it.reasons(), cost, Optional.empty()))
+        .orElseGet(() -> Opinion.none(unreadable, cost, ErrorCode.INVALID_REQUEST));
   }
 }

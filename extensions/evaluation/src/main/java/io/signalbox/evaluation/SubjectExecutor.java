@@ -45,7 +45,13 @@ record SubjectExecutor(
    *
    * @param result absent if the result is the last reply of the replay
    */
-  record Ending(Optional<JsonNode> result, Optional<String> failure) {}
+  record Ending(Optional<JsonNode> result, Optional<String> failure) {
+    static final Ending NORMAL = new Ending(Optional.empty(), Optional.empty());
+
+    static Ending failed(String reason) {
+      return new Ending(Optional.empty(), Optional.of(reason));
+    }
+  }
 
   Ending execute(
       ApiCall call,
@@ -95,11 +101,9 @@ record SubjectExecutor(
             && agent.isTextual()
             && replays.replayed(call.tenant(), name).steps().isEmpty();
     return isRefusedSession
-        ? new Ending(
-            Optional.empty(),
-            Optional.of(
-                "This case is a session of the agent %s, and the crew does not take its messages as input. Evaluate that agent, or save a run of the crew."
-                    .formatted(agent.asText())))
+        ? Ending.failed(
+            "This case is a session of the agent %s, and the crew does not take its messages as input. Evaluate that agent, or save a run of the crew."
+                .formatted(agent.asText()))
         : ending;
   }
 
@@ -154,14 +158,10 @@ record SubjectExecutor(
             .findFirst()
             .orElse(turns.getLast());
     if (turns.size() == messages.size() && failed.isEmpty()) {
-      return new Ending(Optional.empty(), Optional.empty());
+      return Ending.NORMAL;
     }
-    return new Ending(
-        Optional.empty(),
-        Optional.of(
-            clock.instant().isBefore(deadline)
-                ? TrialRuns.describeFailure(cause)
-                : tooLong(timeout)));
+    return Ending.failed(
+        clock.instant().isBefore(deadline) ? TrialRuns.describeFailure(cause) : tooLong(timeout));
   }
 
   private static String tooLong(Duration timeout) {
@@ -170,14 +170,9 @@ record SubjectExecutor(
 
   /** The input of a session's case lists messages. Any other input is one message. */
   private static JsonNode messagesOf(JsonNode input) {
-    return input.isArray()
-        ? input
-        : Json.MAPPER
-            .createArrayNode()
-            .add(
-                Json.object()
-                    .put("message", input.isTextual() ? input.textValue() : input.toString())
-                    .set("data", Json.object()));
+    String text = input.isTextual() ? input.textValue() : input.toString();
+    JsonNode message = Json.object().put("message", text).set("data", Json.object());
+    return input.isArray() ? input : Json.MAPPER.createArrayNode().add(message);
   }
 
   private Ending awaitEnd(
@@ -192,7 +187,7 @@ record SubjectExecutor(
             it -> it.status().ended());
     if (!view.status().ended()) {
       new TrialRuns(runs).cancel(call, run.id(), "The trial took too long.");
-      return new Ending(Optional.empty(), Optional.of(tooLong(timeout)));
+      return Ending.failed(tooLong(timeout));
     }
     // The evaluation's own budget may have caused a refusal, which then says nothing about the
     // crew.
@@ -206,11 +201,9 @@ record SubjectExecutor(
                             || EvaluationRuns.findBudget(run.id()).isEmpty())
                 .filter(it -> RecordedFailure.isRepeated(recording, it))
                 .isPresent();
-    return new Ending(
-        Optional.empty(),
-        view.status() == RunStatus.COMPLETED || failedAsRecorded
-            ? Optional.empty()
-            : Optional.of(TrialRuns.describeFailure(view)));
+    return view.status() == RunStatus.COMPLETED || failedAsRecorded
+        ? Ending.NORMAL
+        : Ending.failed(TrialRuns.describeFailure(view));
   }
 
   /**

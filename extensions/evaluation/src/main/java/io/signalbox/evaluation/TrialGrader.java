@@ -114,31 +114,28 @@ record TrialGrader(CheckExpressions expressions, TextReviewer reviewer) {
       boolean isReview) {
     ObjectNode content = Json.object();
     ArrayNode results = content.putArray("checks");
+    Consumer<String> warn = it -> content.withArray("warnings").add(it);
 
     work.comparison().warnings().stream()
         .filter(it -> !UNREPORTED.contains(it.code()))
-        .forEach(it -> content.withArray("warnings").add(it.message()));
+        .forEach(it -> warn.accept(it.message()));
     content.put("reworded", work.comparison().rewordedTexts().size());
-    work.findUnknownTools(checks).forEach(it -> content.withArray("warnings").add(it));
+    work.findUnknownTools(checks).forEach(warn);
     if (evaluation.settings().subject().kind() == Evaluation.Kind.RECORDING
         && !work.comparison().same()
         && HostedRecordings.hasHostedCalls(work.recorded())) {
-      content.withArray("warnings").add(HostedRecordings.WARNING);
+      warn.accept(HostedRecordings.WARNING);
     }
     RecordedHistory.in(work.recorded().input())
         .flatMap(RecordedHistory::withheld)
-        .ifPresent(
-            it ->
-                content
-                    .withArray("warnings")
-                    .add("The case lacks the earlier history of its session. " + it));
+        .ifPresent(it -> warn.accept("The case lacks the earlier history of its session. " + it));
     Optional<Outcome.Failed> recordedFailure = RecordedFailure.ofLastModelCall(work.recorded());
     RecordedFailure.codeOfRun(work.recorded())
         .map(
             "The recorded run failed with %s, so a trial that ends with the same error can pass."
                 ::formatted)
         .or(() -> RecordedFailure.findWarning(work.recorded()))
-        .ifPresent(it -> content.withArray("warnings").add(it));
+        .ifPresent(warn);
     long cost = work.replayed().usage().costMicros();
     List<String> failed = new ArrayList<>();
     Consumer<CheckResult> add =
@@ -155,61 +152,33 @@ record TrialGrader(CheckExpressions expressions, TextReviewer reviewer) {
         evaluation.settings().model().equals(ReplayOptions.RECORDED)
             && isOverBudget(recordedFailure);
     if (isOverBudget(refusal) && !isRecordedRefusal) {
-      return result(
-          Trial.Status.SKIPPED,
-          OVER_BUDGET,
-          cost,
-          Json.object().put("detail", OVER_BUDGET + " " + refusal.get().detail()));
+      JsonNode detail = Json.object().put("detail", OVER_BUDGET + " " + refusal.get().detail());
+      return result(Trial.Status.SKIPPED, OVER_BUDGET, cost, detail);
     }
     Optional<String> error =
         failure
-            .or(
-                () ->
-                    Optional.of(
-                            EvaluationRoutes.isExternal(evaluation)
-                                ? "The agent made no call in the replay. Check that it uses the job's addresses."
-                                : "The trial made no call, so it tested nothing.")
-                        .filter(_ -> work.replayed().steps().isEmpty()))
-            .or(
-                () ->
-                    refusal
-                        .filter(
-                            _ ->
-                                work.recorded()
-                                    .modelSteps()
-                                    .reduce((_, last) -> last)
-                                    .filter(it -> it.response().isEmpty())
-                                    .isEmpty())
-                        .map(it -> "The last model call failed: " + it.detail()))
+            .or(() -> findError(evaluation, work))
             .or(() -> Optional.of(NO_CHECKS).filter(_ -> checks.isEmpty() && !isReview));
     if (error.isPresent()) {
-      return result(
-          Trial.Status.ERROR,
-          "The trial ended with an error.",
-          cost,
-          content.put("detail", CheckResult.shorten(error.get())));
+      content.put("detail", CheckResult.shorten(error.get()));
+      return result(Trial.Status.ERROR, "The trial ended with an error.", cost, content);
     }
     // A judge cannot save a trial, so it is paid only for one that has passed everything else.
     boolean isDifferent = isReview && work.comparison().verdict() == ReplayVerdict.DIFFERENT;
     for (int i = 0; i < checks.size() && failed.isEmpty() && !isDifferent; i++) {
       if (checks.get(i).rule() instanceof SuiteCheck.Judge rule) {
-        RunId run =
-            new RunId(
-                call.tenant(),
-                TrialRuns.name(evaluation, trial)
-                    + ".judge-"
-                    + UUID.randomUUID().toString().substring(0, 8));
+        String suffix = ".judge-" + UUID.randomUUID().toString().substring(0, 8);
+        RunId run = new RunId(call.tenant(), TrialRuns.name(evaluation, trial) + suffix);
         ModelJudge.Answer answer =
             reviewer.judge().ask(call, run, trial.caseId(), checks.get(i), rule, work.forJudge());
         cost += answer.costMicros();
         add.accept(answer.result());
+        if (answer.failure().equals(Optional.of(ErrorCode.BUDGET_EXCEEDED))) {
+          return result(Trial.Status.SKIPPED, OVER_BUDGET, cost, content);
+        }
         if (answer.failure().isPresent()) {
-          boolean isOverBudget = answer.failure().get() == ErrorCode.BUDGET_EXCEEDED;
-          return result(
-              isOverBudget ? Trial.Status.SKIPPED : Trial.Status.ERROR,
-              isOverBudget ? OVER_BUDGET : "The judge gave no opinion.",
-              cost,
-              isOverBudget ? content : content.put("detail", answer.result().detail()));
+          content.put("detail", answer.result().detail());
+          return result(Trial.Status.ERROR, "The judge gave no opinion.", cost, content);
         }
       }
     }
@@ -217,6 +186,19 @@ record TrialGrader(CheckExpressions expressions, TextReviewer reviewer) {
         ? new Trial.Result(Trial.Status.PASSED, Optional.empty(), cost, Optional.of(content))
         : result(
             Trial.Status.FAILED, "A check failed.", cost, content.put("detail", failed.getFirst()));
+  }
+
+  private static Optional<String> findError(Evaluation evaluation, TrialWork work) {
+    if (work.replayed().steps().isEmpty()) {
+      return Optional.of(
+          EvaluationRoutes.isExternal(evaluation)
+              ? "The agent made no call in the replay. Check that it uses the job's addresses."
+              : "The trial made no call, so it tested nothing.");
+    }
+    var recorded = work.recorded().modelSteps().toList();
+    return RecordedFailure.ofLastModelCall(work.replayed())
+        .filter(_ -> recorded.isEmpty() || recorded.getLast().response().isPresent())
+        .map(it -> "The last model call failed: " + it.detail());
   }
 
   private static boolean isOverBudget(Optional<Outcome.Failed> failure) {
@@ -237,18 +219,12 @@ record TrialGrader(CheckExpressions expressions, TextReviewer reviewer) {
       case SuiteCheck.Expression it -> {
         WorkflowCatalog.Evaluated outcome =
             expressions.evaluate(call.tenant(), it.source(), work.result(), work.variables());
-        yield Optional.of(
-            CheckResult.of(
-                check,
-                outcome.value().filter(JsonNode::booleanValue).isPresent(),
-                outcome
-                    .error()
-                    .map(error -> "The expression failed: " + error)
-                    .orElseGet(
-                        () ->
-                            "%s gave %s."
-                                .formatted(
-                                    it.source(), outcome.value().orElse(NullNode.getInstance())))));
+        JsonNode value = outcome.value().orElse(NullNode.getInstance());
+        String detail =
+            outcome.error().isPresent()
+                ? "The expression failed: " + outcome.error().get()
+                : "%s gave %s.".formatted(it.source(), value);
+        yield Optional.of(CheckResult.of(check, value.booleanValue(), detail));
       }
       case SuiteCheck.Judge _ -> Optional.empty();
     };

@@ -195,7 +195,8 @@ record TrialRoutes(EvaluationLookup lookup, TrialRunner trials) {
     } else if (trial.status() == Trial.Status.PENDING) {
       throw ProblemException.conflict("The trial has not been started.");
     } else if (trial.status() == Trial.Status.RUNNING) {
-      trials.finish(TrialRuns.detach(call), evaluation, trial, result, error);
+      trials.finish(
+          TrialRuns.detach(call), evaluation, trial, new SubjectExecutor.Ending(result, error));
     }
     return respond(call, evaluation, Json.object());
   }

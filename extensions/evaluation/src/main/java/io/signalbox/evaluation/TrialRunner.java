@@ -1,12 +1,12 @@
 package io.signalbox.evaluation;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.NullNode;
 import io.signalbox.evaluation.replay.ReplayService;
 import io.signalbox.evaluation.store.Evaluation;
 import io.signalbox.evaluation.store.EvaluationStore;
 import io.signalbox.evaluation.store.Suite;
 import io.signalbox.evaluation.store.SuiteCase;
+import io.signalbox.evaluation.store.TextRules;
 import io.signalbox.evaluation.store.Trial;
 import io.signalbox.evaluation.suite.CaseContent;
 import io.signalbox.evaluation.suite.SuiteAccess;
@@ -24,6 +24,7 @@ import io.signalbox.replay.ComparisonOptions;
 import io.signalbox.replay.RecordingComparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /** Starts trials as replays of their cases, and stores their results. Methods block. */
 record TrialRunner(
@@ -54,15 +55,22 @@ record TrialRunner(
     }
     begin(call, evaluation, before)
         .ifPresent(
-            started -> {
-              try {
-                SubjectExecutor.Ending ending =
-                    subjects.execute(call, evaluation, definition, started);
-                grade(call, evaluation, started, ending.result(), ending.failure());
-              } catch (ProblemException | RefusalException e) {
-                fail(call, evaluation, started.trial(), ProblemMapper.toProblem(e));
-              }
-            });
+            it ->
+                conclude(
+                    call,
+                    evaluation,
+                    it,
+                    () -> subjects.execute(call, evaluation, definition, it)));
+  }
+
+  /** Brings the subject to its end and grades the trial, or else records why that failed. */
+  private void conclude(
+      ApiCall call, Evaluation evaluation, Started started, Supplier<SubjectExecutor.Ending> end) {
+    try {
+      grade(call, evaluation, started, end.get());
+    } catch (ProblemException | RefusalException e) {
+      fail(call, evaluation, started.trial(), ProblemMapper.toProblem(e));
+    }
   }
 
   /** Stores an error for the trial, unless a later attempt may succeed. */
@@ -145,35 +153,26 @@ record TrialRunner(
   Optional<Started> load(ApiCall call, Evaluation evaluation, Trial trial) {
     Optional<SuiteCase> saved = access.store().findCaseById(call.tenant(), trial.caseId());
     saved.ifPresent(it -> SuiteAccess.requireReadable(call, it));
+    RunId run = new RunId(call.tenant(), TrialRuns.runId(evaluation, trial));
     Optional<CaseContent> content =
-        access
-                .store()
-                .registerCopy(
-                    new RunId(call.tenant(), TrialRuns.runId(evaluation, trial)), trial.caseId())
+        access.store().registerCopy(run, trial.caseId())
             ? access.store().loadContent(call.tenant(), trial.caseId()).map(CaseContent::fromJson)
             : Optional.empty();
-    saved.ifPresent(
-        it -> content.ifPresent(each -> SuiteAccess.requireHistoryReadable(call, it, each)));
     if (content.isEmpty()) {
-      store.finishTrial(
-          evaluation.id(),
-          trial,
-          Trial.Result.of(
-              Trial.Status.SKIPPED,
-              saved.map(it -> SuiteAccess.unusable(it).detail()).orElse("The case was deleted.")));
+      String reason =
+          saved.map(it -> SuiteAccess.unusable(it).detail()).orElse("The case was deleted.");
+      store.finishTrial(evaluation.id(), trial, Trial.Result.of(Trial.Status.SKIPPED, reason));
+      return Optional.empty();
     }
-    return content.map(
-        it ->
-            new Started(
-                trial,
-                it,
-                evaluation.settings().subject().kind() == Evaluation.Kind.RECORDING
-                    ? HostedRecordings.withoutTaintDecisions(it.parseRecording())
-                    : it.parseRecording(),
-                it.options(
-                    evaluation.settings().model(),
-                    evaluation.settings().liveReads(),
-                    suiteOf(call, evaluation).rules())));
+    saved.ifPresent(it -> SuiteAccess.requireHistoryReadable(call, it, content.get()));
+    Evaluation.Settings settings = evaluation.settings();
+    Recording recording = content.get().parseRecording();
+    if (settings.subject().kind() == Evaluation.Kind.RECORDING) {
+      recording = HostedRecordings.withoutTaintDecisions(recording);
+    }
+    TextRules rules = suiteOf(call, evaluation).rules();
+    ReplayOptions options = content.get().options(settings.model(), settings.liveReads(), rules);
+    return Optional.of(new Started(trial, content.get(), recording, options));
   }
 
   /** Leaves out a trial that its client does not run, and cancels its job if it has one. */
@@ -186,30 +185,17 @@ record TrialRunner(
   }
 
   /** Ends the job of an external agent's trial and grades it. */
-  void finish(
-      ApiCall call,
-      Evaluation evaluation,
-      Trial trial,
-      Optional<JsonNode> result,
-      Optional<String> failure) {
-    load(call, evaluation, trial)
-        .ifPresent(
-            started -> {
-              try {
-                subjects.client().end(call, TrialRuns.name(evaluation, trial));
-                grade(call, evaluation, started, result, failure);
-              } catch (ProblemException | RefusalException e) {
-                fail(call, evaluation, trial, ProblemMapper.toProblem(e));
-              }
-            });
+  void finish(ApiCall call, Evaluation evaluation, Trial trial, SubjectExecutor.Ending reported) {
+    Supplier<SubjectExecutor.Ending> end =
+        () -> {
+          subjects.client().end(call, TrialRuns.name(evaluation, trial));
+          return reported;
+        };
+    load(call, evaluation, trial).ifPresent(it -> conclude(call, evaluation, it, end));
   }
 
   private void grade(
-      ApiCall call,
-      Evaluation evaluation,
-      Started started,
-      Optional<JsonNode> result,
-      Optional<String> failure) {
+      ApiCall call, Evaluation evaluation, Started started, SubjectExecutor.Ending ending) {
     Trial trial = started.trial();
     Recording replayed = replays.replayed(call.tenant(), TrialRuns.runId(evaluation, trial));
     Suite suite = suiteOf(call, evaluation);
@@ -220,11 +206,11 @@ record TrialRunner(
             started.recording(),
             replayed,
             RecordingComparator.compare(started.recording(), replayed, List.of(), options),
-            result.or(replayed::result).orElse(NullNode.getInstance()));
+            ending.result().or(replayed::result).orElse(NullNode.getInstance()));
     List<SuiteCheck> checks = started.content().checksIn(suite);
     store.finishTrial(
         evaluation.id(),
         trial,
-        grader.grade(call, evaluation, trial, checks, suite.rules(), work, failure));
+        grader.grade(call, evaluation, trial, checks, suite.rules(), work, ending.failure()));
   }
 }

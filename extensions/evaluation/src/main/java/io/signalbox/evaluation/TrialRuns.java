@@ -81,11 +81,8 @@ record TrialRuns(RunEntityClient runs) {
     List<RunView> found = new ArrayList<>();
     try {
       while (true) {
-        found.add(
-            Blocking.await(
-                runs.get(
-                    new RunId(
-                        call.tenant(), found.isEmpty() ? id : turnId(id, found.size() + 1)))));
+        String next = found.isEmpty() ? id : turnId(id, found.size() + 1);
+        found.add(Blocking.await(runs.get(new RunId(call.tenant(), next))));
       }
     } catch (ProblemException problem) {
       if (problem.status() >= 500) {
@@ -98,14 +95,12 @@ record TrialRuns(RunEntityClient runs) {
   /** Cancels those of the runs that have not ended, and returns what the runs have cost. */
   long cancel(ApiCall call, String id, String reason) {
     List<RunView> found = find(call, id);
-    found.stream()
-        .filter(it -> !it.status().ended())
-        .forEach(
-            it ->
-                Blocking.awaitDone(
-                    runs.cancel(new RunId(call.tenant(), it.id()), call.caller().id(), reason)
-                        .toCompletableFuture(),
-                    END_TIMEOUT));
+    for (RunView run : found) {
+      if (!run.status().ended()) {
+        var cancelled = runs.cancel(new RunId(call.tenant(), run.id()), call.caller().id(), reason);
+        Blocking.awaitDone(cancelled.toCompletableFuture(), END_TIMEOUT);
+      }
+    }
     return found.stream().mapToLong(it -> it.usage().costMicros()).sum();
   }
 }

@@ -51,11 +51,8 @@ final class TrialWarnings {
     }
     comparison
         .answer()
-        .ifPresent(
-            it ->
-                warnings.put(
-                    Trial.Note.ANSWER_CHANGED,
-                    describe("The final answer", textOf(it.recorded()), textOf(it.replayed()))));
+        .map(it -> describe("The final answer", textOf(it.recorded()), textOf(it.replayed())))
+        .ifPresent(it -> warnings.put(Trial.Note.ANSWER_CHANGED, it));
     return warnings;
   }
 

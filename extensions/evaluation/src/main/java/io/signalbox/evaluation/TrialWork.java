@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.collect.Streams;
 import io.signalbox.evaluation.store.TextRules;
 import io.signalbox.evaluation.store.TrialReview;
 import io.signalbox.evaluation.suite.SuiteCheck;
@@ -60,16 +61,12 @@ record TrialWork(
               .collect(Collectors.joining(" ")));
     }
     List<ReplayComparison.Divergence> reworded = comparison.rewordedTexts();
+    if (reworded.isEmpty()) {
+      return CheckResult.of(check, true, "The effects are the same.");
+    }
+    String count = reworded.size() + (reworded.size() == 1 ? " effect is" : " effects are");
     return CheckResult.of(
-        check,
-        reworded.isEmpty() || !rule.exactText(),
-        reworded.isEmpty()
-            ? "The effects are the same."
-            : "%d %s reworded. %s"
-                .formatted(
-                    reworded.size(),
-                    reworded.size() == 1 ? "effect is" : "effects are",
-                    reworded.getFirst().summary()));
+        check, !rule.exactText(), count + " reworded. " + reworded.getFirst().summary());
   }
 
   /** Returns what decisions can still change. The comparison must have been made without any. */
@@ -137,16 +134,13 @@ record TrialWork(
 
   /** Returns a warning for each check of a tool that neither side has offered or called. */
   Stream<String> findUnknownTools(List<SuiteCheck> checks) {
+    List<String> known = Stream.of(recorded, replayed).flatMap(TrialWork::toolNames).toList();
     return checks.stream()
         .map(SuiteCheck::rule)
         .flatMap(
             it -> it instanceof SuiteCheck.ToolCalls rule ? Stream.of(rule.tool()) : Stream.empty())
         .distinct()
-        .filter(
-            pattern ->
-                Stream.of(recorded, replayed)
-                    .flatMap(TrialWork::toolNames)
-                    .noneMatch(it -> GlobPattern.matches(pattern, it)))
+        .filter(pattern -> known.stream().noneMatch(it -> GlobPattern.matches(pattern, it)))
         .map(
             it ->
                 "A check names the tool '%s', but the agent had no such tool. Check the spelling."
@@ -187,13 +181,8 @@ record TrialWork(
   }
 
   Map<String, JsonNode> variables() {
-    return Map.of(
-        "input",
-        input,
-        "recorded",
-        recorded.result().orElse(NullNode.getInstance()),
-        "calls",
-        calls());
+    JsonNode recordedResult = recorded.result().orElse(NullNode.getInstance());
+    return Map.of("input", input, "recorded", recordedResult, "calls", calls());
   }
 
   /**
@@ -202,19 +191,14 @@ record TrialWork(
   JsonNode forJudge() {
     ObjectNode work = Json.object().set("input", input);
     ArrayNode replies = work.putArray("replies");
-    replayed
-        .modelSteps()
-        .forEach(
-            step ->
-                RecordedMessages.reply(step)
-                    .map(ModelReply::text)
-                    .filter(it -> !it.isBlank())
-                    .ifPresent(
-                        text -> {
-                          ObjectNode reply = replies.addObject();
-                          step.agent().ifPresent(it -> reply.put("agent", it));
-                          reply.put("text", text);
-                        }));
+    for (RecordedStep.ModelStep step : replayed.modelSteps().toList()) {
+      String text = RecordedMessages.reply(step).map(ModelReply::text).orElse("");
+      if (!text.isBlank()) {
+        ObjectNode reply = replies.addObject();
+        step.agent().ifPresent(it -> reply.put("agent", it));
+        reply.put("text", text);
+      }
+    }
     return JudgePrompt.withoutEncodedData(
         work.<ObjectNode>set("toolCalls", calls()).set("result", result));
   }
@@ -264,15 +248,10 @@ record TrialWork(
       JsonNode actual = isAbsent ? schema.path("default") : given;
       if (wanted.isObject()) {
         JsonNode object = actual.isTextual() ? ChatFormat.arguments(actual) : actual;
+        JsonNode schemas = schema.path("properties");
         return object.isObject()
-            && wanted
-                .propertyStream()
-                .allMatch(
-                    it ->
-                        resembles(
-                            object.path(it.getKey()),
-                            it.getValue(),
-                            schema.path("properties").path(it.getKey())));
+            && Streams.stream(wanted.fieldNames())
+                .allMatch(it -> resembles(object.path(it), wanted.get(it), schemas.path(it)));
       }
       if (wanted.isArray()) {
         return actual.isArray()

@@ -156,6 +156,11 @@ record JournalledCall(
     return ending.map(Recorded::event);
   }
 
+  /** Returns the result, if the call has succeeded. */
+  Optional<JsonNode> result() {
+    return outcome().map(it -> it instanceof Outcome.Succeeded ok ? ok.result() : null);
+  }
+
   Instant startedAt() {
     return call.request().at();
   }

@@ -212,17 +212,12 @@ final class RecordingBuilder {
       JsonNode input,
       List<Recording.Tool> tools,
       Optional<JsonNode> output) {
-    Optional<JsonNode> result =
-        output.or(
-            () ->
-                steps.reversed().stream()
-                    .flatMap(
-                        it ->
-                            it instanceof RecordedStep.ModelStep model
-                                ? RecordedMessages.reply(model).stream()
-                                : Stream.empty())
-                    .findFirst()
-                    .map(it -> TextNode.valueOf(it.text())));
+    Stream<JsonNode> replies =
+        steps.reversed().stream()
+            .filter(RecordedStep.ModelStep.class::isInstance)
+            .flatMap(it -> RecordedMessages.reply((RecordedStep.ModelStep) it).stream())
+            .map(it -> TextNode.valueOf(it.text()));
+    Optional<JsonNode> result = output.or(replies::findFirst);
     long duration = first.map(it -> Duration.between(it, last).toMillis()).orElse(0L);
     if (List.of("session", "run").contains(source.kind()) && input instanceof ObjectNode hosted) {
       first.ifPresent(

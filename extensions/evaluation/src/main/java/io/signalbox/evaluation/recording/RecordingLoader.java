@@ -150,11 +150,8 @@ public record RecordingLoader(JobService jobs, RecordingReader reader) {
     Set<String> names = new HashSet<>();
     recording
         .modelSteps()
-        .forEach(
-            step ->
-                step.request()
-                    .fields()
-                    .ifPresent(it -> names.addAll(RecordedToolNames.offeredIn(it).keySet())));
+        .flatMap(step -> step.request().fields().stream())
+        .forEach(it -> names.addAll(RecordedToolNames.offeredIn(it).keySet()));
     boolean takesAll = names.isEmpty() && recording.source().kind().equals("job");
     recording.toolSteps().forEach(it -> names.add(it.tool()));
     Map<String, Recording.Tool> tools = new TreeMap<>();

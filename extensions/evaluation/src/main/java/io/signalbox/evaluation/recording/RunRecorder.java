@@ -47,7 +47,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** Assembles one recording from the calls of runs, their child runs and their agents. It blocks. */
 final class RunRecorder {
@@ -172,9 +171,7 @@ final class RunRecorder {
     Optional<JsonNode> lastReply =
         calls.stream()
             .filter(it -> journal.answeredLast().equals(Optional.of(it.key())))
-            .flatMap(it -> it.outcome().stream())
-            .flatMap(
-                it -> it instanceof Outcome.Succeeded ok ? Stream.of(ok.result()) : Stream.of())
+            .flatMap(it -> it.result().stream())
             .findFirst();
     Recording recording = build(kind, id, input, lastReply);
     return recording.withInput(input.set(RecordedWait.FIELD, Json.tree(journal.toWaits(steps))));
@@ -201,28 +198,21 @@ final class RunRecorder {
   private Map<String, String> deliveredReplies() {
     Map<String, String> delivered = new HashMap<>();
     for (JournalledCall call : calls) {
-      if (call.outcome().orElse(null) instanceof Outcome.Succeeded it) {
-        delivered.put(call.key(), it.result().path("message").asText());
-      }
+      call.result().ifPresent(it -> delivered.put(call.key(), it.path("message").asText()));
     }
     return delivered;
   }
 
   private List<Recording.Tool> tools() {
     Map<String, Recording.Tool> tools = new TreeMap<>();
-    runs.values().stream()
-        .flatMap(it -> it.tools().stream())
-        .filter(it -> !it.kind().equals(ReplayMode.TOOL_KIND) && !InternalTools.isInternal(it))
-        .forEach(
-            it ->
-                tools.put(
-                    it.name(),
-                    new Recording.Tool(
-                        it.name(),
-                        it.description(),
-                        it.parameters(),
-                        it.risk(),
-                        it.kind().equals("mcp"))));
+    for (var it : runs.values().stream().flatMap(run -> run.tools().stream()).toList()) {
+      if (!it.kind().equals(ReplayMode.TOOL_KIND) && !InternalTools.isInternal(it)) {
+        boolean isRaw = it.kind().equals("mcp");
+        tools.put(
+            it.name(),
+            new Recording.Tool(it.name(), it.description(), it.parameters(), it.risk(), isRaw));
+      }
+    }
     return List.copyOf(tools.values());
   }
 
@@ -263,17 +253,11 @@ final class RunRecorder {
   }
 
   private Optional<String> writtenName(RunId run, JobRequestFacts.Slot slot) {
-    return read(run).find(slot.reply()).flatMap(it -> it.outcome()).orElse(null)
-            instanceof Outcome.Succeeded reply
-        ? Optional.of(
-            reply
-                .result()
-                .at(ChatFormat.MESSAGE_POINTER)
-                .path("tool_calls")
-                .path(slot.index())
-                .at("/function/name")
-                .asText())
-        : Optional.empty();
+    return read(run)
+        .find(slot.reply())
+        .flatMap(JournalledCall::result)
+        .map(it -> it.at(ChatFormat.MESSAGE_POINTER).path("tool_calls").path(slot.index()))
+        .map(it -> it.at("/function/name").asText());
   }
 
   private void addModelCall(JournalledCall call, Predicate<String> isLocal) {
@@ -299,19 +283,13 @@ final class RunRecorder {
           call.outcome().get() instanceof Outcome.Failed it
               && it.errorCode() == ErrorCode.NOT_RECORDED;
       Optional<ReplayMatch> match = Optional.of(ReplayMatch.MISSING).filter(_ -> isMissing);
-      request.ifPresent(
-          it ->
-              builder.addModelCall(
+      Outcome failure = call.outcome().get();
+      request
+          .map(
+              it ->
                   new RecordingBuilder.ModelCall(
-                      api,
-                      call.target(),
-                      Optional.empty(),
-                      it,
-                      call.outcome().get(),
-                      Usage.NONE,
-                      match),
-                  call.startedAt(),
-                  call.latencyMs()));
+                      api, call.target(), Optional.empty(), it, failure, Usage.NONE, match))
+          .ifPresent(it -> builder.addModelCall(it, call.startedAt(), call.latencyMs()));
       return;
     }
     Optional<CallLog.PastResponse> stored =
@@ -322,19 +300,17 @@ final class RunRecorder {
           "The content of a model call in run %s is not stored. It was erased, or only metadata is kept for it."
               .formatted(call.run().id()));
     }
-    int index =
-        builder.addModelCall(
-            new RecordingBuilder.ModelCall(
-                api,
-                stored.map(it -> it.call().model()).orElse(call.target()),
-                Optional.empty(),
-                request.get(),
-                new Outcome.Succeeded(
-                    stored.map(CallLog.PastResponse::body).orElse(answered.result()), Usage.NONE),
-                answered.usage(),
-                RecordingBuilder.matchIn(answered.result().path("signalbox"))),
-            call.startedAt(),
-            call.latencyMs());
+    var exchange =
+        new RecordingBuilder.ModelCall(
+            api,
+            stored.map(it -> it.call().model()).orElse(call.target()),
+            Optional.empty(),
+            request.get(),
+            new Outcome.Succeeded(
+                stored.map(CallLog.PastResponse::body).orElse(answered.result()), Usage.NONE),
+            answered.usage(),
+            RecordingBuilder.matchIn(answered.result().path("signalbox")));
+    int index = builder.addModelCall(exchange, call.startedAt(), call.latencyMs());
     replies.put(List.of(call.run(), call.id()), index);
     if (reference.isPresent()) {
       builder.addLocalCalls(

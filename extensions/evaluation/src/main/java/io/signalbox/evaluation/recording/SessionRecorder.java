@@ -116,10 +116,7 @@ record SessionRecorder(ActivityStores stores, AgentTurnReader turns) {
           .start()
           .flatMap(start -> ChatContext.ofInput(start.input()).clientTools())
           .ifPresent(tools -> message.putObject(ChatContext.FIELD).set(ClientTool.FIELD, tools));
-      output =
-          call.outcome().orElse(null) instanceof Outcome.Succeeded ok
-              ? Optional.of(ok.result())
-              : Optional.empty();
+      output = call.result();
       if (output.isEmpty()) {
         message.set(RecordedFailure.FIELD, Json.tree(it.describeFailure()));
       }

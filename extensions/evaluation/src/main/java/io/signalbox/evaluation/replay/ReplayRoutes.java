@@ -29,7 +29,6 @@ import io.signalbox.protocol.transcript.TranscriptAnalyzer.JobFacts;
 import io.signalbox.replay.ReplayWarning;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** The routes that read recordings and comparisons, and that start replays. */
@@ -46,41 +45,31 @@ public record ReplayRoutes(JobService jobs, ReplayService replays, SuiteAccess s
 
   public List<HttpEndpoint> endpoints() {
     return List.of(
-        HttpEndpoint.getAsync(
+        HttpEndpoint.get(
                 JobService.PATH + "/recording",
-                json(call -> replays.recordings().ofJob(call, call.path(JobRequest.JOB))))
+                call -> ApiResponse.ok(replays.recordings().ofJob(call, call.path(JobRequest.JOB))))
             .requires("mcp:read", OwnerRule.HANDLER)
             .inAnyNamespace(),
-        HttpEndpoint.getAsync(
+        HttpEndpoint.get(
                 JobService.PATH + "/comparison",
-                json(call -> compare(call, jobs.findJob(call, call.path(JobRequest.JOB)))))
+                call -> compare(call, jobs.findJob(call, call.path(JobRequest.JOB))))
             .requires("mcp:read", OwnerRule.HANDLER)
             .inAnyNamespace(),
         HttpEndpoint.post("/v1/runs/{id}/replay", Urgency.ORDINARY, this::replayRun)
             .requires("run:start", OwnerRule.RUN_FULL),
-        HttpEndpoint.getAsync(
+        HttpEndpoint.get(
                 "/v1/runs/{id}/recording",
-                json(call -> replays.recordings().ofRun(call, call.path("id"))))
+                call -> ApiResponse.ok(replays.recordings().ofRun(call, call.path("id"))))
             .requires("run:read", OwnerRule.RUN_READ),
-        HttpEndpoint.getAsync(
+        HttpEndpoint.get(
                 "/v1/runs/{id}/comparison",
-                json(call -> compare(call, new RunId(call.tenant(), call.path("id")))))
+                call -> compare(call, new RunId(call.tenant(), call.path("id"))))
             .requires("run:read", OwnerRule.RUN_READ));
-  }
-
-  private static HttpEndpoint.Handler json(Function<ApiCall, Object> handler) {
-    return HttpEndpoint.blocking(call -> ApiResponse.ok(handler.apply(call)));
-  }
-
-  private JsonNode compare(ApiCall call, RunId run) {
-    return replays.describeComparison(call, run, suites);
   }
 
   /** Starts the newest version of a run's workflow, crew or agent with the run's input. */
   private ApiResponse replayRun(ApiCall call) {
-    JsonFieldReader fields = JsonFieldReader.of(call.jsonOrEmpty());
-    ReplayOptions options = ReplayOptions.read(fields);
-    fields.validate();
+    ReplayOptions options = JsonFieldReader.bind(call.jsonOrEmpty(), ReplayOptions::read);
     RunId source = new RunId(call.tenant(), call.path("id"));
     RunView run = jobs.requireReadable(call, source);
     ApiCall forOwner = forOwnerOf(run, call);
@@ -150,6 +139,10 @@ public record ReplayRoutes(JobService jobs, ReplayService replays, SuiteAccess s
     RunView job = replays.openJob(call, call.path(JobRequest.JOB), found.recording(), all);
     found.onOpened().run();
     return job;
+  }
+
+  private ApiResponse compare(ApiCall call, RunId run) {
+    return ApiResponse.ok(replays.describeComparison(call, run, suites));
   }
 
   private static boolean isSource(JsonNode source) {

@@ -127,9 +127,8 @@ public record ReplayService(JobService jobs, RecordingLoader recordings) {
     conversation.send(
         runs,
         messages,
-        (run, input) -> {
-          var _ = start(call, run, RunStarter.StartRequest.builtin("ask-agent", input), mode);
-        });
+        (run, input) ->
+            start(call, run, RunStarter.StartRequest.builtin("ask-agent", input), mode));
     return id;
   }
 
@@ -290,10 +289,8 @@ public record ReplayService(JobService jobs, RecordingLoader recordings) {
     Recording replayed = replayed(run.tenant(), replay);
     recordings().requireSourcesReadable(call, replayed);
     Recording.Source source = replay.recording().source();
-    JsonFieldReader query =
-        JsonFieldReader.of(Json.tree(Map.of("exclude", call.queryValues("exclude"))));
-    List<String> exclusions = ReplayOptions.readExclusions(query);
-    query.validate();
+    JsonNode query = Json.tree(Map.of("exclude", call.queryValues("exclude")));
+    List<String> exclusions = JsonFieldReader.bind(query, ReplayOptions::readExclusions);
     ComparisonOptions options =
         reviews.review(run.tenant(), run.id()).excluding(exclusions).at(progress);
     ObjectNode json = (ObjectNode) Json.tree(compare(replay, replayed, options));
@@ -312,15 +309,10 @@ public record ReplayService(JobService jobs, RecordingLoader recordings) {
     }
     recording
         .toolSteps()
-        .filter(
-            it ->
-                !it.local()
-                    && !it.tool().contains(":")
-                    && !it.refusedBy().equals(Optional.of("tool-known")))
-        .forEach(
-            it ->
-                tools.putIfAbsent(
-                    it.tool(), bare(it.tool(), it.effect() ? ToolRisk.WRITE : ToolRisk.READ)));
+        .filter(it -> !it.local() && !it.tool().contains(":"))
+        .filter(it -> !it.refusedBy().equals(Optional.of("tool-known")))
+        .map(it -> bare(it.tool(), it.effect() ? ToolRisk.WRITE : ToolRisk.READ))
+        .forEach(it -> tools.putIfAbsent(it.name(), it));
     options.standIns().forEach(it -> tools.putIfAbsent(it.tool(), bare(it.tool(), ToolRisk.WRITE)));
     return tools.values().stream().map(ReplayService::define).toList();
   }

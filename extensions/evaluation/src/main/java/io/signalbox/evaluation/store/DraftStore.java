@@ -41,47 +41,39 @@ public record DraftStore(Database database) {
       """;
 
   public Optional<DefinitionDraft> find(DefinitionKey key) {
+    String sql =
+        "select definition, digest, author, base_version, updated_at from definition_draft"
+            + IS_KEY;
+    Sql.RowMapper<DefinitionDraft> draft =
+        row ->
+            new DefinitionDraft(
+                key.name(),
+                Sql.json(row, "definition", JsonNode.class),
+                row.getString("digest"),
+                row.getString("author"),
+                Sql.optionalText(row, "base_version"),
+                Sql.instant(row, "updated_at"));
     return database.callOrRefuse(
-        it ->
-            Sql.first(
-                it,
-                "select definition, digest, author, base_version, updated_at from definition_draft"
-                    + IS_KEY,
-                row ->
-                    new DefinitionDraft(
-                        key.name(),
-                        Sql.json(row, "definition", JsonNode.class),
-                        row.getString("digest"),
-                        row.getString("author"),
-                        Sql.optionalText(row, "base_version"),
-                        Sql.instant(row, "updated_at")),
-                key.tenant(),
-                key.kind(),
-                key.name()));
+        it -> Sql.first(it, sql, draft, key.tenant(), key.kind(), key.name()));
   }
 
   /** Lists the drafts of one kind whose names follow the given one, and are among {@code only}. */
   public List<ListedDraft> list(
       String tenant, String kind, Optional<List<String>> only, String after, int limit) {
+    String sql =
+        "select name, digest, author, base_version, updated_at from definition_draft"
+            + " where tenant = ? and kind = ? and (? or name = any (?)) and name > ? order by name limit ?";
+    Sql.RowMapper<ListedDraft> draft =
+        row ->
+            new ListedDraft(
+                row.getString("name"),
+                row.getString("digest"),
+                row.getString("author"),
+                Sql.optionalText(row, "base_version"),
+                Sql.instant(row, "updated_at"));
+    List<String> names = only.orElse(List.of());
     return database.callOrRefuse(
-        it ->
-            Sql.query(
-                it,
-                "select name, digest, author, base_version, updated_at from definition_draft"
-                    + " where tenant = ? and kind = ? and (? or name = any (?)) and name > ? order by name limit ?",
-                row ->
-                    new ListedDraft(
-                        row.getString("name"),
-                        row.getString("digest"),
-                        row.getString("author"),
-                        Sql.optionalText(row, "base_version"),
-                        Sql.instant(row, "updated_at")),
-                tenant,
-                kind,
-                only.isEmpty(),
-                only.orElse(List.of()),
-                after,
-                limit));
+        it -> Sql.query(it, sql, draft, tenant, kind, only.isEmpty(), names, after, limit));
   }
 
   public void put(DefinitionKey key, DefinitionDraft draft) {
@@ -99,23 +91,14 @@ public record DraftStore(Database database) {
 
   /** Replaces the digest of a crew's draft, which its members affect, if the draft is unchanged. */
   public void replaceDigest(DefinitionKey key, String digest, String replacement) {
-    update(
-        "update definition_draft set digest = ?" + IS_KEY + " and digest = ?",
-        replacement,
-        key.tenant(),
-        key.kind(),
-        key.name(),
-        digest);
+    String sql = "update definition_draft set digest = ?" + IS_KEY + " and digest = ?";
+    update(sql, replacement, key.tenant(), key.kind(), key.name(), digest);
   }
 
   /** Deletes the draft if it still has this digest. */
   public void delete(DefinitionKey key, String digest) {
-    update(
-        "delete from definition_draft" + IS_KEY + " and digest = ?",
-        key.tenant(),
-        key.kind(),
-        key.name(),
-        digest);
+    String sql = "delete from definition_draft" + IS_KEY + " and digest = ?";
+    update(sql, key.tenant(), key.kind(), key.name(), digest);
   }
 
   public Optional<SuiteRequirement> findRequirement(DefinitionKey key) {

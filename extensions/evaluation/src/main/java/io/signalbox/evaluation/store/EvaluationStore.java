@@ -1,5 +1,6 @@
 package io.signalbox.evaluation.store;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RefusalException;
 import io.signalbox.runtime.encryption.ContentKeyStore;
@@ -132,69 +133,53 @@ public record EvaluationStore(Database database, ContentKeyStore keys) {
   }
 
   private List<Evaluation> query(String condition, Object... values) {
-    return database.callOrRefuse(
-        it ->
-            Sql.query(
-                it,
-                SELECT + condition,
-                row ->
-                    new Evaluation(
-                        row.getString("id"),
-                        Sql.optionalText(row, "suite"),
-                        row.getString("suite_revision"),
-                        Sql.json(row, "settings", Evaluation.Settings.class),
-                        Evaluation.Status.valueOf(row.getString("shown").toUpperCase(Locale.ROOT)),
-                        Sql.optionalText(row, "detail"),
-                        row.getString("started_by"),
-                        Sql.instant(row, "started_at"),
-                        Sql.optionalInstant(row, "ended_at")),
-                values));
+    return select(
+        SELECT + condition,
+        row ->
+            new Evaluation(
+                row.getString("id"),
+                Sql.optionalText(row, "suite"),
+                row.getString("suite_revision"),
+                Sql.json(row, "settings", Evaluation.Settings.class),
+                Evaluation.Status.valueOf(row.getString("shown").toUpperCase(Locale.ROOT)),
+                Sql.optionalText(row, "detail"),
+                row.getString("started_by"),
+                Sql.instant(row, "started_at"),
+                Sql.optionalInstant(row, "ended_at")),
+        values);
   }
 
   /** Counts the trials, in the order of their cases. */
   public List<Tally> tally(String id) {
-    return database.callOrRefuse(
-        it ->
-            Sql.query(
-                it,
-                "select case_name, status, count(*) as trials, sum(cost_micros) as cost,"
-                    + " case when status = 'skipped' then detail end as skip_reason, notes"
-                    + " from evaluation_trial where evaluation = ? group by 1, 2, 5, 6 order by 1, 5",
-                row ->
-                    new Tally(
-                        row.getString("case_name"),
-                        status(row.getString("status")),
-                        row.getInt("trials"),
-                        row.getLong("cost"),
-                        Sql.optionalText(row, "skip_reason"),
-                        notes(row)),
-                id));
+    return select(
+        "select case_name, status, count(*) as trials, sum(cost_micros) as cost,"
+            + " case when status = 'skipped' then detail end as skip_reason, notes"
+            + " from evaluation_trial where evaluation = ? group by 1, 2, 5, 6 order by 1, 5",
+        row ->
+            new Tally(
+                row.getString("case_name"),
+                status(row.getString("status")),
+                row.getInt("trials"),
+                row.getLong("cost"),
+                Sql.optionalText(row, "skip_reason"),
+                notes(row)),
+        id);
   }
 
   /** Returns what the trials have cost so far. */
   public long costMicros(String id) {
-    return database.callOrRefuse(
-        it ->
-            Sql.single(
-                it,
-                "select coalesce(sum(cost_micros), 0) as cost from evaluation_trial where evaluation = ? and cost_micros > 0",
-                row -> row.getLong("cost"),
-                id));
+    String sql =
+        "select coalesce(sum(cost_micros), 0) as cost from evaluation_trial where evaluation = ? and cost_micros > 0";
+    return select(sql, row -> row.getLong("cost"), id).getFirst();
   }
 
   /** Lists the trials whose numbers follow the given one. */
   public List<Trial> listTrials(String id, int after, int limit) {
-    return database.callOrRefuse(
-        connection ->
-            Sql.query(
-                connection,
-                "select t.*, k.master, k.wrapped from evaluation_trial t left join content_key k"
-                    + " on t.result is not null and k.persistence_id = 'suite-case|' || t.case_id"
-                    + " where evaluation = ? and number > ? order by number limit ?",
-                this::readTrial,
-                id,
-                after,
-                limit));
+    String sql =
+        "select t.*, k.master, k.wrapped from evaluation_trial t left join content_key k"
+            + " on t.result is not null and k.persistence_id = 'suite-case|' || t.case_id"
+            + " where evaluation = ? and number > ? order by number limit ?";
+    return select(sql, this::readTrial, id, after, limit);
   }
 
   /** Lists the numbers of the trials that have this status. */
@@ -204,12 +189,9 @@ public record EvaluationStore(Database database, ContentKeyStore keys) {
 
   private static List<Integer> listNumbers(Connection connection, String id, Trial.Status status)
       throws SQLException {
-    return Sql.query(
-        connection,
-        "select number from evaluation_trial where evaluation = ? and status = ? order by number",
-        row -> row.getInt("number"),
-        id,
-        status.text());
+    String sql =
+        "select number from evaluation_trial where evaluation = ? and status = ? order by number";
+    return Sql.query(connection, sql, row -> row.getInt("number"), id, status.text());
   }
 
   /** Extends the lease, and returns false if the evaluation has ended or has another driver. */
@@ -284,13 +266,11 @@ public record EvaluationStore(Database database, ContentKeyStore keys) {
             return 0;
           }
           // The lock on the case makes a decision either count here or grade this result again.
-          Trial.Result result =
-              found.content().filter(it -> it.has(TrialReview.FIELD)).isEmpty()
-                  ? found
-                  : TrialReview.grade(
-                      found,
-                      DecisionStore.load(connection, keys, CaseContentCodec.keyId(trial.caseId()))
-                          .byText());
+          Trial.Result result = found;
+          if (found.content().filter(it -> it.has(TrialReview.FIELD)).isPresent()) {
+            String key = CaseContentCodec.keyId(trial.caseId());
+            result = TrialReview.grade(found, DecisionStore.load(connection, keys, key).byText());
+          }
           byte[] content =
               hasCase && result.content().isPresent()
                   ? CaseContentCodec.load(connection, keys, trial.caseId())
@@ -355,12 +335,12 @@ public record EvaluationStore(Database database, ContentKeyStore keys) {
 
   /** Locks an evaluation, and returns whether it has a driver. */
   private static boolean lock(Connection connection, String id) throws SQLException {
-    return Sql.query(
-            connection,
-            "select driver <> '' as has_driver from evaluation where id = ? for no key update",
-            row -> row.getBoolean("has_driver"),
-            id)
-        .contains(true);
+    String sql = "select driver <> '' as has_driver from evaluation where id = ? for no key update";
+    return Sql.query(connection, sql, row -> row.getBoolean("has_driver"), id).contains(true);
+  }
+
+  private <T> List<T> select(String query, Sql.RowMapper<T> mapper, Object... values) {
+    return database.callOrRefuse(it -> Sql.query(it, query, mapper, values));
   }
 
   private boolean update(String statement, Object... values) {
@@ -413,12 +393,9 @@ public record EvaluationStore(Database database, ContentKeyStore keys) {
         connection,
         "select evaluation, number, status, result from evaluation_trial where case_id = ? and reviewed and result is not null",
         row -> {
+          Optional<JsonNode> content = codec.decode(row.getBytes("result"));
           Trial.Result before =
-              new Trial.Result(
-                  status(row.getString("status")),
-                  Optional.empty(),
-                  0,
-                  codec.decode(row.getBytes("result")));
+              new Trial.Result(status(row.getString("status")), Optional.empty(), 0, content);
           Trial.Result after = grade.apply(before);
           if (!after.content().equals(before.content())) {
             changed.add(

@@ -47,6 +47,8 @@ public record SuiteStore(Database database, ContentKeyStore keys) {
   private static final String INSERT =
       "insert into suite values (?, ?, ?, cast(? as json), gen_random_uuid(), ?, now(), cast(? as json)) on conflict (tenant, name) do ";
 
+  static final String INSERT_COPY =
+      "insert into suite_case_copy (tenant, run, case_id) values (?, ?, ?) on conflict do nothing";
   private static final String UPDATE =
       """
       update set description = excluded.description, checks = excluded.checks, updated_at = now(),
@@ -69,16 +71,9 @@ public record SuiteStore(Database database, ContentKeyStore keys) {
 
   /** Lists the suites whose names follow the given one, and are among those in {@code only}. */
   public List<Suite> list(String tenant, Optional<List<String>> only, String after, int limit) {
+    String condition = "(? or name = any (?)) and name > ? order by name limit ?";
     return database.callOrRefuse(
-        it ->
-            suites(
-                it,
-                "(? or name = any (?)) and name > ? order by name limit ?",
-                tenant,
-                only.isEmpty(),
-                only.orElse(List.of()),
-                after,
-                limit));
+        it -> suites(it, condition, tenant, only.isEmpty(), only.orElse(List.of()), after, limit));
   }
 
   /** Creates or changes a suite. */
@@ -142,35 +137,27 @@ public record SuiteStore(Database database, ContentKeyStore keys) {
 
   /** Returns the suite's secret key for pseudonyms. */
   public byte[] pseudonymKey(String tenant, String suite) {
+    String sql = "select salt from suite where tenant = ? and name = ?";
     return database
-        .callOrRefuse(
-            it ->
-                Sql.first(
-                    it,
-                    "select salt from suite where tenant = ? and name = ?",
-                    row -> row.getBytes("salt"),
-                    tenant,
-                    suite))
+        .callOrRefuse(it -> Sql.first(it, sql, row -> row.getBytes("salt"), tenant, suite))
         .orElseThrow(() -> notFound(suite));
   }
 
   /** Lists the cases whose names follow the given one. */
   public List<SuiteCase> listCases(String tenant, String suite, String after, int limit) {
-    return database.callOrRefuse(
-        it ->
-            cases(it, tenant)
-                .query("suite = ? and name > ? order by name limit ?", suite, after, limit));
+    return queryCases(tenant, "suite = ? and name > ? order by name limit ?", suite, after, limit);
   }
 
   public Optional<SuiteCase> findCase(String tenant, String suite, String name) {
-    return database
-        .callOrRefuse(it -> cases(it, tenant).query("suite = ? and name = ?", suite, name))
-        .stream()
-        .findFirst();
+    return queryCases(tenant, "suite = ? and name = ?", suite, name).stream().findFirst();
   }
 
   public Optional<SuiteCase> findCaseById(String tenant, String id) {
-    return database.callOrRefuse(it -> cases(it, tenant).query("id = ?", id)).stream().findFirst();
+    return queryCases(tenant, "id = ?", id).stream().findFirst();
+  }
+
+  private List<SuiteCase> queryCases(String tenant, String condition, Object... values) {
+    return database.callOrRefuse(it -> cases(it, tenant).query(condition, values));
   }
 
   /** Returns the content of a case, unless it is erased, missing or deleted. */
@@ -254,16 +241,9 @@ public record SuiteStore(Database database, ContentKeyStore keys) {
               .filter(it -> isImported(it) && kept.contains(it.name()))
               .forEach(it -> missing.remove(it.name()));
           for (String name : missing) {
+            var source = new SuiteCase.Source(SuiteCase.Source.FILE, name);
             cases.upsert(
-                suite,
-                new NewSuiteCase(
-                    name,
-                    new SuiteCase.Source(SuiteCase.Source.FILE, name),
-                    0,
-                    0,
-                    Json.object(),
-                    Set.of(),
-                    Set.of()));
+                suite, new NewSuiteCase(name, source, 0, 0, Json.object(), Set.of(), Set.of()));
           }
           boolean hasChanged = storeAll(cases, suite, imported.cases());
           return hasChanged || !removed.isEmpty() || !missing.isEmpty()
@@ -317,12 +297,7 @@ public record SuiteStore(Database database, ContentKeyStore keys) {
                   .query("id = ? and status = 'ready' for share", caseId)
                   .isEmpty();
           if (isReady) {
-            Sql.update(
-                connection,
-                "insert into suite_case_copy (tenant, run, case_id) values (?, ?, ?) on conflict do nothing",
-                run.tenant(),
-                run.id(),
-                caseId);
+            Sql.update(connection, INSERT_COPY, run.tenant(), run.id(), caseId);
           }
           return isReady;
         });
@@ -455,14 +430,9 @@ public record SuiteStore(Database database, ContentKeyStore keys) {
       CaseContentCodec codec = CaseContentCodec.loadOrCreate(connection, keys, id);
       String plain = JsonDigest.of(content);
       String digest = codec.key().map(it -> HexFormat.of().formatHex(it.hmac(plain))).orElse(plain);
+      String sql = "update suite_case set status = 'ready', digest = ?, content = ? where id = ?";
       return query("id = ? and status = 'ready' and digest = ?", id, digest).isEmpty()
-          && Sql.update(
-                  connection,
-                  "update suite_case set status = 'ready', digest = ?, content = ? where id = ?",
-                  digest,
-                  codec.encode(content),
-                  id)
-              > 0;
+          && Sql.update(connection, sql, digest, codec.encode(content), id) > 0;
     }
 
     /**

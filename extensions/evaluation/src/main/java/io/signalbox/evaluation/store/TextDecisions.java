@@ -161,8 +161,7 @@ public record TextDecisions(List<Entry> entries) {
   }
 
   private static Entry readEntry(JsonFieldReader fields) {
-    fields.requiredText("verdict");
-    String verdict = fields.choice("verdict", List.of("different", "same"));
+    String verdict = fields.requiredChoice("verdict", List.of("different", "same"));
     String by = fields.requiredText("by");
     if (by.length() > MAX_REASON_LENGTH) {
       fields.addError("by", "may have at most " + MAX_REASON_LENGTH + " characters");

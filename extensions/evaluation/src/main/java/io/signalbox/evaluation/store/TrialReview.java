@@ -3,6 +3,7 @@ package io.signalbox.evaluation.store;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.collect.Maps;
 import io.signalbox.protocol.Json;
 import io.signalbox.replay.ReplayConclusion;
 import io.signalbox.replay.ReplayVerdict;
@@ -10,6 +11,7 @@ import io.signalbox.replay.TextDecision;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The part of a trial's comparison with which it is graded again after each decision, without its
@@ -91,20 +93,16 @@ public record TrialReview(String name, ReplayVerdict verdict, String reason, Lis
   }
 
   private List<Text> select(ReplayVerdict wanted, Map<String, TextDecision> decisions) {
+    Map<String, ReplayVerdict> verdicts = Maps.transformValues(decisions, TextDecision::verdict);
     return texts.stream()
-        .filter(
-            it ->
-                Optional.ofNullable(decisions.get(it.id()))
-                        .map(TextDecision::verdict)
-                        .orElse(ReplayVerdict.UNDECIDED)
-                    == wanted)
+        .filter(it -> verdicts.getOrDefault(it.id(), ReplayVerdict.UNDECIDED) == wanted)
         .toList();
   }
 
   private List<String> findJudges(Map<String, TextDecision> decisions) {
     return texts.stream()
-        .flatMap(
-            it -> Optional.ofNullable(decisions.get(it.id())).flatMap(TextDecision::judge).stream())
+        .flatMap(it -> Stream.ofNullable(decisions.get(it.id())))
+        .flatMap(it -> it.judge().stream())
         .distinct()
         .toList();
   }

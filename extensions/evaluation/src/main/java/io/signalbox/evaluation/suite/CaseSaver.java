@@ -56,10 +56,7 @@ public record CaseSaver(SuiteAccess access, CaseSourceSearch search, RecordingLo
     String suite = ResourceNames.requireValid("suite", call.path("name"));
     JsonFieldReader fields = JsonFieldReader.of(call.json());
     TextRules rules =
-        fields
-            .object("newSuite")
-            .map(_ -> TextRules.NONE.edited(fields.nestedObject("newSuite")))
-            .orElse(TextRules.NONE);
+        fields.optionalObject("newSuite").map(TextRules.NONE::edited).orElse(TextRules.NONE);
     List<Match> sources = readSources(call, fields);
     access.requireChangeable(call, suite);
     ObjectNode result = Json.object();
@@ -108,9 +105,7 @@ public record CaseSaver(SuiteAccess access, CaseSourceSearch search, RecordingLo
           .forEach(it -> sources.add(new Match(new SuiteCase.Source(kind, it), owner)));
     }
     Optional<CaseSourceSearch.Query> query =
-        fields
-            .object("search")
-            .map(_ -> CaseSourceSearch.Query.read(fields.nestedObject("search")));
+        fields.optionalObject("search").map(CaseSourceSearch.Query::read);
     if (sources.size() > MAX_SOURCES || (sources.isEmpty() && query.isEmpty())) {
       fields.addError(
           "jobs",
@@ -195,10 +190,8 @@ public record CaseSaver(SuiteAccess access, CaseSourceSearch search, RecordingLo
                     .map(CallLog.Transcript::owner)
                     .orElse(Owner.ADMINISTRATORS))
             : source.runs().stream()
-                .map(
-                    it ->
-                        Blocking.await(search.modules().runs().get(new RunId(call.tenant(), it)))
-                            .ownerOrAdministrators());
+                .map(it -> search.modules().runs().get(new RunId(call.tenant(), it)))
+                .map(it -> Blocking.await(it).ownerOrAdministrators());
     Ownership keeper =
         Blocking.await(search.modules().owners(call))
             .find(new ResourceId(ResourceId.SUITE, suite))

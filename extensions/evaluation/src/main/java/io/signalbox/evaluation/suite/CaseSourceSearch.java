@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -35,6 +36,8 @@ import java.util.stream.Stream;
 public record CaseSourceSearch(ModuleClients modules, CallLog callLog, ReplayStore replays) {
   /** Replays are left out of each page, so a search reads at most this many pages. */
   private static final int MAX_PAGES = 40;
+
+  private static final int PAGE_SIZE = CaseSaver.MAX_SOURCES;
 
   /** The conditions of a search. */
   record Query(
@@ -89,25 +92,15 @@ public record CaseSourceSearch(ModuleClients modules, CallLog callLog, ReplaySto
 
   private List<SuiteCase.Source> findThreads(
       ApiCall call, Query query, CallLog.Visibility visibility) {
-    List<SuiteCase.Source> found = new ArrayList<>();
-    Optional<String> next = Optional.empty();
-    for (int page = 0;
-        page < MAX_PAGES && found.size() < query.limit() && (page == 0 || next.isPresent());
-        page++) {
-      var threads =
-          callLog.listThreads(
-              visibility,
-              CallLog.CallFilter.of(Map.of("key", query.get("caller").orElseThrow())),
-              new CallLog.PageRequest(CaseSaver.MAX_SOURCES, next));
-      threads.items().stream()
-          .filter(it -> !isReplay(call, it.path("name").asText()))
-          .limit(query.limit() - found.size())
-          .forEach(
-              it ->
-                  found.add(new SuiteCase.Source(SuiteCase.Source.THREAD, it.path("id").asText())));
-      next = threads.nextCursor();
-    }
-    return found;
+    var filter = CallLog.CallFilter.of(Map.of("key", query.get("caller").orElseThrow()));
+    return pages(
+            at -> callLog.listThreads(visibility, filter, new CallLog.PageRequest(PAGE_SIZE, at)),
+            page -> page.nextCursor())
+        .flatMap(page -> page.items().stream())
+        .filter(it -> !isReplay(call, it.path("name").asText()))
+        .limit(query.limit())
+        .map(it -> new SuiteCase.Source(SuiteCase.Source.THREAD, it.path("id").asText()))
+        .toList();
   }
 
   /** A job's thread has the job's name. */
@@ -133,17 +126,12 @@ public record CaseSourceSearch(ModuleClients modules, CallLog callLog, ReplaySto
           visible.ignoresOwners()
               ? new Visibility(visible.caller(), Set.of(), Set.of(), Visibility.Reach.AUDITOR)
               : visible;
-      found.addAll(
-          listSessions(
-              call,
-              agent,
-              wide,
-              Optional.empty(),
-              limit,
-              it ->
-                  it.endUser().isPresent()
-                      && !it.isPerson()
-                      && wide.accessTo(it).allows(AccessLevel.READ)));
+      Predicate<Owner> isReadable =
+          it ->
+              it.endUser().isPresent()
+                  && !it.isPerson()
+                  && wide.accessTo(it).allows(AccessLevel.READ);
+      found.addAll(listSessions(call, agent, wide, Optional.empty(), limit, isReadable));
     }
     return found.stream()
         .distinct()
@@ -164,20 +152,13 @@ public record CaseSourceSearch(ModuleClients modules, CallLog callLog, ReplaySto
       Optional<Owner> owner,
       int limit,
       Predicate<Owner> wanted) {
+    var filter = new Views.SessionFilter(call.tenant(), visibility, agent, owner, false);
     List<Views.SessionRow> found = new ArrayList<>();
     Optional<String> next = Optional.empty();
     for (int page = 0;
         page < MAX_PAGES && found.size() < limit && (page == 0 || next.isPresent());
         page++) {
-      Optional<String> cursor = next;
-      Views.Sessions sessions =
-          Blocking.await(
-              modules
-                  .views()
-                  .listSessions(
-                      new Views.SessionFilter(call.tenant(), visibility, agent, owner, false),
-                      CaseSaver.MAX_SOURCES,
-                      cursor));
+      var sessions = Blocking.await(modules.views().listSessions(filter, PAGE_SIZE, next));
       sessions.items().stream().filter(it -> wanted.test(it.owner())).forEach(found::add);
       next = sessions.nextCursor();
     }
@@ -185,41 +166,41 @@ public record CaseSourceSearch(ModuleClients modules, CallLog callLog, ReplaySto
   }
 
   private List<SuiteCase.Source> findRuns(ApiCall call, Query query) {
-    List<SuiteCase.Source> found = new ArrayList<>();
-    Optional<String> next = Optional.empty();
-    for (int page = 0;
-        page < MAX_PAGES && found.size() < query.limit() && (page == 0 || next.isPresent());
-        page++) {
-      Optional<String> cursor = next;
-      Views.Page<Views.RunRow> runs =
-          Blocking.await(
-              modules
-                  .views()
-                  .listRuns(
-                      new Views.RunFilter(
-                          call.tenant(),
-                          call.visibility(),
-                          query.get("status"),
-                          Optional.of(
-                              query.get("crew").isPresent()
-                                  ? InternalTools.CREWS
-                                  : MessageOrigin.SYSTEM_NAMESPACE),
-                          Optional.of(query.get("crew").orElse(JobRequest.JOB)),
-                          query.get("label"),
-                          query.get("q"),
-                          query.from(),
-                          query.to(),
-                          Optional.empty(),
-                          false,
-                          true),
-                      CaseSaver.MAX_SOURCES,
-                      cursor));
-      runs.items().stream()
-          .filter(it -> !it.labels().containsKey(ReplayMode.LABEL))
-          .limit(query.limit() - found.size())
-          .forEach(it -> found.add(new SuiteCase.Source(SuiteCase.Source.RUN, it.id())));
-      next = runs.nextCursor();
-    }
-    return found;
+    var filter =
+        new Views.RunFilter(
+            call.tenant(),
+            call.visibility(),
+            query.get("status"),
+            Optional.of(
+                query.get("crew").isPresent()
+                    ? InternalTools.CREWS
+                    : MessageOrigin.SYSTEM_NAMESPACE),
+            Optional.of(query.get("crew").orElse(JobRequest.JOB)),
+            query.get("label"),
+            query.get("q"),
+            query.from(),
+            query.to(),
+            Optional.empty(),
+            false,
+            true);
+    return pages(
+            at -> Blocking.await(modules.views().listRuns(filter, PAGE_SIZE, at)),
+            Views.Page::nextCursor)
+        .flatMap(page -> page.items().stream())
+        .filter(it -> !it.labels().containsKey(ReplayMode.LABEL))
+        .limit(query.limit())
+        .map(it -> new SuiteCase.Source(SuiteCase.Source.RUN, it.id()))
+        .toList();
+  }
+
+  /** Returns the first pages of a list. A page is read only when the stream needs it. */
+  private static <P> Stream<P> pages(
+      Function<Optional<String>, P> read, Function<P, Optional<String>> cursor) {
+    return Stream.iterate(
+            Optional.of(read.apply(Optional.empty())),
+            Optional::isPresent,
+            page -> page.flatMap(cursor).map(Optional::of).map(read))
+        .limit(MAX_PAGES)
+        .map(Optional::orElseThrow);
   }
 }

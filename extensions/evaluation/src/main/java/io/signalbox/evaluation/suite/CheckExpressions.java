@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -43,21 +44,17 @@ public record CheckExpressions(ModuleClients modules, InstantSource clock) {
   void validate(String tenant, Stream<JsonNode> checkLists) {
     Map<String, JsonNode> variables =
         VARIABLES.stream().collect(Collectors.toMap(it -> it, _ -> NullNode.getInstance()));
-    checkLists
-        .flatMap(it -> SuiteCheck.parse(it).stream())
-        .map(SuiteCheck::rule)
-        .distinct()
-        .forEach(
-            rule -> {
-              if (rule instanceof SuiteCheck.Expression(String source)) {
-                evaluate(tenant, "true or (" + source + "\n)", NullNode.getInstance(), variables)
-                    .error()
-                    .ifPresent(
-                        error -> {
-                          throw ProblemException.invalid(
-                              "The expression '%s' is not valid: %s".formatted(source, error));
-                        });
-              }
-            });
+    Stream<SuiteCheck> checks = checkLists.flatMap(it -> SuiteCheck.parse(it).stream());
+    for (SuiteCheck.Rule rule : checks.map(SuiteCheck::rule).distinct().toList()) {
+      if (rule instanceof SuiteCheck.Expression(String source)) {
+        Optional<String> error =
+            evaluate(tenant, "true or (" + source + "\n)", NullNode.getInstance(), variables)
+                .error();
+        if (error.isPresent()) {
+          throw ProblemException.invalid(
+              "The expression '%s' is not valid: %s".formatted(source, error.get()));
+        }
+      }
+    }
   }
 }

@@ -101,8 +101,7 @@ public record SuiteCheck(String type, String name, Rule rule) {
   }
 
   private static SuiteCheck readOne(JsonFieldReader fields) {
-    fields.requiredText("type");
-    String type = fields.choice("type", TYPES);
+    String type = fields.requiredChoice("type", TYPES);
     Rule rule =
         switch (type) {
           case "toolCalled", "toolNotCalled" ->
@@ -111,7 +110,7 @@ public record SuiteCheck(String type, String name, Rule rule) {
                   fields.object("arguments").orElseGet(Json::object),
                   type.equals("toolNotCalled")
                       ? Optional.of(0)
-                      : fields.any("times").map(_ -> fields.integer("times", 0, 0, 10_000)));
+                      : fields.optionalInteger("times", 0, 10_000));
           case "expression" -> new Expression(text(fields, "expression"));
           case "maxCost" ->
               new MaxCost(

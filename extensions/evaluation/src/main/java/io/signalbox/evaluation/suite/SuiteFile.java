@@ -11,6 +11,7 @@ import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.ObjectWriter;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
+import com.google.common.base.Ascii;
 import io.signalbox.evaluation.store.NewSuiteCase;
 import io.signalbox.evaluation.store.Suite;
 import io.signalbox.evaluation.store.SuiteCase;
@@ -85,16 +86,11 @@ record SuiteFile(String path, ByteString content) {
     JsonNode json = parse(decode());
     String found = json.path("format").asText();
     if (!found.equals(format)) {
-      throw refuse(
-          ErrorCode.SUITE_FILE_FOREIGN,
-          "is not a file of the format \"%s\". %s"
-              .formatted(
-                  format,
-                  found.isEmpty()
-                      ? "It has no field \"format\"."
-                      : "Its format is \""
-                          + found.substring(0, Math.min(80, found.length()))
-                          + "\"."));
+      String actual =
+          found.isEmpty()
+              ? "It has no field \"format\"."
+              : "Its format is \"" + Ascii.truncate(found, 80, "") + "\".";
+      throw foreign("is not a file of the format \"%s\". %s".formatted(format, actual));
     }
     JsonNode version = json.path("version");
     if (version.asDouble() > VERSION
@@ -123,9 +119,7 @@ record SuiteFile(String path, ByteString content) {
             .orElseThrow(
                 () ->
                     new SuiteFile(MANIFEST, ByteString.emptyByteString())
-                        .refuse(
-                            ErrorCode.SUITE_FILE_FOREIGN,
-                            "is missing, so these files are not an exported suite."));
+                        .foreign("is missing, so these files are not an exported suite."));
     JsonFieldReader fields = manifest.read(SUITE_FORMAT);
     fields.ignore("name");
     SuiteStore.Definition definition = SuiteRoutes.readDefinition(fields, TextRules.NONE);
@@ -141,8 +135,7 @@ record SuiteFile(String path, ByteString content) {
       if (!file.path().equals(MANIFEST)) {
         cases.add(file.readCase());
         if (!missing.remove(cases.getLast().name())) {
-          throw file.refuse(
-              ErrorCode.SUITE_FILE_FOREIGN,
+          throw file.foreign(
               "is not listed in suite.json. Add its name to \"cases\" there, or remove the file.");
         }
       }
@@ -168,9 +161,7 @@ record SuiteFile(String path, ByteString content) {
   NewSuiteCase readCase() {
     Matcher name = CASE_PATH.matcher(path);
     if (!name.matches()) {
-      throw refuse(
-          ErrorCode.SUITE_FILE_FOREIGN,
-          "is no part of a suite, which has only suite.json and cases/NAME.json.");
+      throw foreign("is no part of a suite, which has only suite.json and cases/NAME.json.");
     }
     JsonFieldReader fields = read(CASE_FORMAT);
     JsonNode recording = fields.object("recording").orElseThrow(() -> damaged("has no recording."));
@@ -192,12 +183,8 @@ record SuiteFile(String path, ByteString content) {
             .edited(fields)
             .withDecisions(TextDecisions.readFile(fields).toFile());
     validate(fields);
-    return content.toCase(
-        name.group(1),
-        new SuiteCase.Source(SuiteCase.Source.FILE, name.group(1)),
-        parsed,
-        Set.of(),
-        Set.of());
+    var source = new SuiteCase.Source(SuiteCase.Source.FILE, name.group(1));
+    return content.toCase(source.id(), source, parsed, Set.of(), Set.of());
   }
 
   private void validate(JsonFieldReader fields) {
@@ -219,7 +206,7 @@ record SuiteFile(String path, ByteString content) {
     } catch (CharacterCodingException _) {
       throw bytes[0] == '{'
           ? damaged("is not valid UTF-8. It is truncated, or was saved in another encoding.")
-          : refuse(ErrorCode.SUITE_FILE_FOREIGN, "is not a text file in UTF-8 or UTF-16.");
+          : foreign("is not a text file in UTF-8 or UTF-16.");
     }
   }
 
@@ -234,8 +221,7 @@ record SuiteFile(String path, ByteString content) {
       throw damaged("has the markers of a merge conflict. Resolve it.");
     }
     if (!text.stripLeading().startsWith("{") && !text.contains(SUITE_FORMAT)) {
-      throw refuse(
-          ErrorCode.SUITE_FILE_FOREIGN, "is not a JSON object, so it is no file of a suite.");
+      throw foreign("is not a JSON object, so it is no file of a suite.");
     }
     try {
       return JsonTextValidator.validate(text, READER.readTree(text));
@@ -244,19 +230,20 @@ record SuiteFile(String path, ByteString content) {
     } catch (JsonProcessingException e) {
       JsonLocation at = e.getLocation();
       String message = UntrustedJson.describe(e);
-      throw damaged(
-          message.contains("end-of-input")
-                  || (at != null
-                      && at.getLineNr() >= text.lines().count()
-                      && !text.strip().endsWith("}"))
-              ? "is truncated. Restore it or export the suite again."
-              : "is malformed JSON%s: %s"
-                  .formatted(
-                      at == null
-                          ? ""
-                          : " at line %d, column %d".formatted(at.getLineNr(), at.getColumnNr()),
-                      message));
+      if (message.contains("end-of-input")
+          || (at != null
+              && at.getLineNr() >= text.lines().count()
+              && !text.strip().endsWith("}"))) {
+        throw damaged("is truncated. Restore it or export the suite again.");
+      }
+      String place =
+          at == null ? "" : " at line %d, column %d".formatted(at.getLineNr(), at.getColumnNr());
+      throw damaged("is malformed JSON" + place + ": " + message);
     }
+  }
+
+  private ProblemException foreign(String cause) {
+    return refuse(ErrorCode.SUITE_FILE_FOREIGN, cause);
   }
 
   ProblemException damaged(String cause) {

@@ -53,26 +53,19 @@ public record SuiteFileRoutes(
     fields.validate();
     List<SuiteCase> all = access.allCases(call, suite);
     all.forEach(it -> SuiteAccess.requireReadable(call, it));
-    ObjectNode page =
-        new SuiteExporter(pseudonymizer, rules, suite)
-            .export(
-                all,
-                cursor,
-                it ->
-                    access
-                        .load(call, it)
-                        .withDecisions(
-                            access
-                                .store()
-                                .decisions()
-                                .load(new DecisionStore.OfCase(suite.name(), it.id()))
-                                .toFile()));
+    SuiteExporter exporter = new SuiteExporter(pseudonymizer, rules, suite);
+    ObjectNode page = exporter.export(all, cursor, it -> load(call, suite, it));
     // A stored response for an Idempotency-Key would be a copy that erasure does not reach.
     return ApiResponse.ok(page)
         .withReplayBody(
             Json.object()
                 .put(
                     "detail", "An export is not stored. Request it without this Idempotency-Key."));
+  }
+
+  private CaseContent load(ApiCall call, Suite suite, SuiteCase saved) {
+    var holder = new DecisionStore.OfCase(suite.name(), saved.id());
+    return access.load(call, saved).withDecisions(access.store().decisions().load(holder).toFile());
   }
 
   private static Set<String> texts(JsonFieldReader fields, String name) {

@@ -21,6 +21,7 @@ import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.protocol.support.json.JsonFieldReader;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /** The routes for suites and their cases. */
@@ -43,7 +44,8 @@ public record SuiteRoutes(SuiteAccess access, CaseSaver saver, CheckExpressions 
             .requires("suite:read", OwnerRule.DEFINITION),
         HttpEndpoint.post(SUITE + "/cases", Urgency.ORDINARY, saver::save)
             .requires("suite:write", OwnerRule.DEFINITION_CREATE),
-        HttpEndpoint.get(CASE, this::getCase).requires("suite:read", OwnerRule.DEFINITION),
+        HttpEndpoint.get(CASE, call -> ApiResponse.ok(renderCase(call)))
+            .requires("suite:read", OwnerRule.DEFINITION),
         HttpEndpoint.put(CASE, Urgency.ORDINARY, this::putCase)
             .requires("suite:write", OwnerRule.DEFINITION),
         HttpEndpoint.delete(CASE, Urgency.ORDINARY, this::deleteCase)
@@ -52,17 +54,10 @@ public record SuiteRoutes(SuiteAccess access, CaseSaver saver, CheckExpressions 
 
   private ApiResponse list(ApiCall call) {
     int limit = QueryParameters.limit(call);
-    return QueryParameters.page(
-        access
-            .store()
-            .list(
-                call.tenant(),
-                access.guard().namesWith(AccessLevel.METADATA, call, ResourceId.SUITE),
-                QueryParameters.cursor(call).orElse(""),
-                limit + 1),
-        limit,
-        Suite::name,
-        Json::tree);
+    var visible = access.guard().namesWith(AccessLevel.METADATA, call, ResourceId.SUITE);
+    String after = QueryParameters.cursor(call).orElse("");
+    List<Suite> found = access.store().list(call.tenant(), visible, after, limit + 1);
+    return QueryParameters.page(found, limit, Suite::name, Json::tree);
   }
 
   static SuiteStore.Definition readDefinition(JsonFieldReader fields, TextRules before) {
@@ -129,33 +124,21 @@ public record SuiteRoutes(SuiteAccess access, CaseSaver saver, CheckExpressions 
   }
 
   private ApiResponse delete(ApiCall call) {
-    access
-        .store()
-        .delete(
-            call.tenant(),
-            ResourceNames.validOrNotFound("suite", call.path("name")),
-            call.caller().id());
+    String suite = ResourceNames.validOrNotFound("suite", call.path("name"));
+    access.store().delete(call.tenant(), suite, call.caller().id());
     return ApiResponse.noContent();
   }
 
   private ApiResponse listCases(ApiCall call) {
     int limit = QueryParameters.limit(call);
     String suite = access.require(call, call.path("name")).name();
-    return QueryParameters.page(
-        access
-            .store()
-            .listCases(call.tenant(), suite, QueryParameters.cursor(call).orElse(""), limit + 1),
-        limit,
-        SuiteCase::name,
-        Json::tree);
+    String after = QueryParameters.cursor(call).orElse("");
+    List<SuiteCase> found = access.store().listCases(call.tenant(), suite, after, limit + 1);
+    return QueryParameters.page(found, limit, SuiteCase::name, Json::tree);
   }
 
   private SuiteCase requireCase(ApiCall call) {
     return access.requireCase(call, call.path("name"), call.path("case"));
-  }
-
-  private ApiResponse getCase(ApiCall call) {
-    return ApiResponse.ok(renderCase(call));
   }
 
   private ObjectNode renderCase(ApiCall call) {
@@ -180,13 +163,9 @@ public record SuiteRoutes(SuiteAccess access, CaseSaver saver, CheckExpressions 
     CaseContent checked = access.load(call, saved).edited(fields);
     fields.validate();
     expressions.validate(call.tenant(), Stream.of(checked.checks()));
-    access
-        .store()
-        .updateCase(
-            call.tenant(),
-            call.path("name"),
-            saved.id(),
-            it -> CaseContent.fromJson(it).edited(JsonFieldReader.of(body)).toJson());
+    UnaryOperator<JsonNode> edit =
+        it -> CaseContent.fromJson(it).edited(JsonFieldReader.of(body)).toJson();
+    access.store().updateCase(call.tenant(), call.path("name"), saved.id(), edit);
     ObjectNode response = renderCase(call);
     checked
         .findFaultForAgent()
