@@ -5,7 +5,6 @@ import com.fasterxml.jackson.databind.node.NullNode;
 import io.signalbox.protocol.run.CallTimeline;
 import io.signalbox.protocol.run.CallTimeline.Recorded;
 import io.signalbox.protocol.run.KeptCall;
-import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunEventBatch;
 import io.signalbox.protocol.run.RunStatus;
@@ -26,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** A run's history, grouped by task execution. */
@@ -86,6 +86,11 @@ public final class DiagnosisHistory {
 
   Collection<TaskRecord> executions() {
     return executions.values();
+  }
+
+  /** Returns the newest execution that meets the condition. */
+  Optional<TaskRecord> findLast(Predicate<TaskRecord> condition) {
+    return executions().stream().filter(condition).reduce((_, later) -> later);
   }
 
   /** Returns the tasks that have ended early and whose calls wait for a person. */
@@ -185,14 +190,7 @@ public final class DiagnosisHistory {
   private void completed(RunEvent.TaskCompleted it, long seq, Instant at) {
     TaskRecord execution = execution(it.id());
     execution.output =
-        it.output()
-            .or(
-                () ->
-                    execution
-                        .outcome()
-                        .filter(Outcome.Succeeded.class::isInstance)
-                        .map(ok -> ((Outcome.Succeeded) ok).result()))
-            .or(() -> Optional.of(NullNode.getInstance()));
+        it.output().or(execution::result).or(() -> Optional.of(NullNode.getInstance()));
     it.context()
         .ifPresent(
             context -> {

@@ -22,7 +22,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /**
  * Finds the calls that failed, were refused or have an unknown outcome, even if an agent, a job or
@@ -79,8 +78,7 @@ final class FailedCallFinder {
     return later.contains(argumentsOf(task))
         || task.calls(CallKind.MODEL)
         || error.errorCode() == ErrorCode.ARGUMENTS_INVALID
-        || Stream.iterate(task.parent, Optional::isPresent, it -> it.orElseThrow().parent)
-            .flatMap(Optional::stream)
+        || task.ancestors()
             .anyMatch(it -> it.attempts > 0 && it.output.isPresent() && it.caught.isEmpty());
   }
 
@@ -124,15 +122,11 @@ final class FailedCallFinder {
       case RunEvent.CallUnknown it -> Optional.of(unknown(it.why(), it.errorCode(), task));
       case RunEvent.CallSettled it when it.outcome() instanceof Outcome.Unknown outcome ->
           Optional.of(unknown(outcome.detail(), outcome.errorCode(), task));
-      case RunEvent.CallSettled it when it.outcome() instanceof Outcome.Failed failed ->
-          failed
-              .error()
-              .or(
-                  () ->
-                      Optional.of(
-                          WorkflowError.standard(
-                                  failed.kind(), failed.status(), "", failed.detail(), task)
-                              .withCode(failed.errorCode())));
+      case RunEvent.CallSettled it when it.outcome() instanceof Outcome.Failed failed -> {
+        var error =
+            WorkflowError.standard(failed.kind(), failed.status(), "", failed.detail(), task);
+        yield Optional.of(failed.error().orElse(error.withCode(failed.errorCode())));
+      }
       default -> Optional.empty();
     };
   }
@@ -145,16 +139,13 @@ final class FailedCallFinder {
     Recorded<WorkflowError> recorded = errorOf(task).orElseThrow();
     WorkflowError error = recorded.event();
     String detail = DiagnosisMessages.describe(error);
+    String rule = error.rule().map(it -> " (rule " + it + ")").orElse("");
     String why =
         task.isIn(CallState.UNKNOWN)
             ? "it is unknown whether " + task.name() + " took effect: " + detail
             : task.wasSent()
                 ? DiagnosisMessages.describeFailure(task, error)
-                : task.name()
-                    + " was not sent"
-                    + error.rule().map(it -> " (rule " + it + ")").orElse("")
-                    + ": "
-                    + detail;
+                : task.name() + " was not sent" + rule + ": " + detail;
     Kind kind = ErrorClassifier.classify(task, error);
     return new Finding(
         new Cause(

@@ -6,7 +6,6 @@ import io.signalbox.protocol.run.CallState;
 import io.signalbox.protocol.run.RunEvent;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /**
  * The next step for a faulted run. It recommends only a retry that the run would accept.
@@ -24,30 +23,22 @@ record RetryAdvice(String text, Optional<String> from) {
           Optional.empty());
     }
     Optional<TaskRecord> doubted =
-        history.executions().stream()
-            .filter(it -> it.error.isPresent())
-            .reduce((_, later) -> later)
+        history
+            .findLast(it -> it.error.isPresent())
             .filter(
                 it ->
                     it.isIn(CallState.UNKNOWN)
                         && !it.calls(CallKind.MODEL)
                         && it.last(RunEvent.CallUnknown.class).isPresent());
-    String remedy =
-        doubted
-                .filter(
-                    _ ->
-                        !Set.of(Kind.UNKNOWN_OUTCOME, Kind.LOST_NODE)
-                            .contains(finding.cause().kind()))
-                .map(
-                    it ->
-                        "The call of %s may have taken effect, and a retry can send it again. Check that in the other system first. "
-                            .formatted(it.task))
-                .orElse("")
-            + finding.remedy();
+    String remedy = finding.remedy();
+    if (doubted.isPresent()
+        && !Set.of(Kind.UNKNOWN_OUTCOME, Kind.LOST_NODE).contains(finding.cause().kind())) {
+      remedy =
+          "The call of %s may have taken effect, and a retry can send it again. Check that in the other system first. %s"
+              .formatted(doubted.get().task, remedy);
+    }
     Optional<TaskRecord> blamed =
-        history.executions().stream()
-            .filter(it -> it.task.equals(task) && it.id <= finding.cause().seq())
-            .reduce((_, later) -> later);
+        history.findLast(it -> it.task.equals(task) && it.id <= finding.cause().seq());
     // A plain retry runs neither a completed task again, nor one whose error a handler has taken.
     boolean isPassed = blamed.filter(it -> it.output.isPresent() || isHandled(it)).isPresent();
     boolean needsNewResult = isPassed || finding.cause().kind() == Kind.RESULT;
@@ -66,8 +57,7 @@ record RetryAdvice(String text, Optional<String> from) {
   }
 
   private static boolean isHandled(TaskRecord task) {
-    return Stream.iterate(task.parent, Optional::isPresent, it -> it.orElseThrow().parent)
-        .flatMap(Optional::stream)
+    return task.ancestors()
         .anyMatch(it -> it.caught.filter(caught -> caught.seq() > task.id).isPresent());
   }
 }

@@ -59,9 +59,7 @@ final class RootCauseAnalyzer {
     TaskRecord execution = failed.get();
     boolean raised = definition.at(execution.task).has("raise") && !execution.wasSent();
     Kind kind = raised ? Kind.RAISED : ErrorClassifier.classify(execution, reason);
-    findHandledError(execution)
-        .filter(_ -> depth < MAX_DEPTH)
-        .ifPresent(it -> explain(it, depth + 1));
+    execution.handledError().filter(_ -> depth < MAX_DEPTH).ifPresent(it -> explain(it, depth + 1));
     if (raised) {
       traceConditions(execution, depth);
     } else if (dependsOnValues(kind, reason) && !hasFailedOnOutput(execution)) {
@@ -84,14 +82,10 @@ final class RootCauseAnalyzer {
     if (kind == Kind.LIMIT || kind == Kind.TIMEOUT) {
       inner.forEach(this::add);
     }
-    add(
-        new Finding(
-            new Cause(
-                execution.task,
-                execution.error.map(Recorded::seq).orElse(error.seq()),
-                kind,
-                DiagnosisMessages.describeFailure(execution, reason)),
-            DiagnosisMessages.remedy(kind, execution, reason, true)));
+    long seq = execution.error.orElse(error).seq();
+    Cause cause =
+        new Cause(execution.task, seq, kind, DiagnosisMessages.describeFailure(execution, reason));
+    add(new Finding(cause, DiagnosisMessages.remedy(kind, execution, reason, true)));
     inner.forEach(this::add);
   }
 
@@ -99,56 +93,26 @@ final class RootCauseAnalyzer {
   private void addSlowSteps(TaskRecord timedOut, Instant at) {
     Predicate<TaskRecord> isCutOff =
         it -> it.isCancelled && it.endedAt.filter(end -> !end.isBefore(at)).isPresent();
-    timedOut
-        .descendants()
-        .filter(it -> isCutOff.test(it) && it.children.stream().noneMatch(isCutOff))
-        .forEach(
-            it ->
-                add(
-                    it.task,
-                    it.id,
-                    Kind.TIMEOUT,
-                    "%s %s after %d s"
-                        .formatted(
-                            it.name(),
-                            it.hasApproval("open")
-                                ? "still waited for approval"
-                                : "had not finished",
-                            Duration.between(it.startedAt, at).toSeconds())));
+    for (TaskRecord it : timedOut.descendants().filter(isCutOff).toList()) {
+      if (it.children.stream().noneMatch(isCutOff)) {
+        String state = it.hasApproval("open") ? "still waited for approval" : "had not finished";
+        long seconds = Duration.between(it.startedAt, at).toSeconds();
+        add(it.task, it.id, Kind.TIMEOUT, "%s %s after %d s".formatted(it.name(), state, seconds));
+      }
+    }
   }
 
   /** Finds the last innermost task that failed with exactly this error. */
   private Optional<TaskRecord> findFailedTask(WorkflowError reason) {
-    Optional<TaskRecord> found = Optional.empty();
-    for (TaskRecord it : history.executions()) {
-      if (it.error.filter(error -> error.event().equals(reason)).isPresent()
-          && it.children.stream()
-              .noneMatch(other -> other.error.filter(e -> e.event().equals(reason)).isPresent())) {
-        found = Optional.of(it);
-      }
-    }
-    return found;
+    Predicate<TaskRecord> hasReason =
+        it -> it.error.filter(error -> error.event().equals(reason)).isPresent();
+    return history.findLast(hasReason.and(it -> it.children.stream().noneMatch(hasReason)));
   }
 
   /** Finds the run or the try whose time was over. Neither has an error of its own. */
   private Optional<TaskRecord> findTimedOutTask(WorkflowError reason) {
-    return history.executions().stream()
-        .filter(it -> reason.type().endsWith("/timeout") && it.task.equals(reason.instance()))
-        .reduce((_, later) -> later);
-  }
-
-  /** Finds the error that was being handled when this task ran. */
-  private static Optional<Recorded<WorkflowError>> findHandledError(TaskRecord execution) {
-    for (Optional<TaskRecord> ancestor = execution.parent;
-        ancestor.isPresent();
-        ancestor = ancestor.get().parent) {
-      Optional<Recorded<WorkflowError>> caught =
-          ancestor.get().caught.filter(error -> error.seq() < execution.id);
-      if (caught.isPresent()) {
-        return caught;
-      }
-    }
-    return Optional.empty();
+    return history.findLast(
+        it -> reason.type().endsWith("/timeout") && it.task.equals(reason.instance()));
   }
 
   /** The expressions that follow a task's work read its output, so its input is not to blame. */
@@ -227,26 +191,17 @@ final class RootCauseAnalyzer {
     if (from.caught.isPresent() && depth < MAX_DEPTH) {
       explain(from.caught.get(), depth + 1);
     } else if (from.hasApproval("expired")) {
+      String reason = DiagnosisMessages.expired(from);
       from.last(RunEvent.ApprovalExpired.class)
-          .ifPresent(
-              it ->
-                  add(from.task, it.seq(), Kind.APPROVAL_EXPIRED, DiagnosisMessages.expired(from)));
+          .ifPresent(it -> add(from.task, it.seq(), Kind.APPROVAL_EXPIRED, reason));
     } else if (from.hasApproval("rejected")) {
+      String reason = DiagnosisMessages.rejected(from);
       from.last(RunEvent.ApprovalDecided.class)
-          .ifPresent(
-              it ->
-                  add(
-                      from.task,
-                      it.seq(),
-                      Kind.APPROVAL_REJECTED,
-                      DiagnosisMessages.rejected(from)));
+          .ifPresent(it -> add(from.task, it.seq(), Kind.APPROVAL_REJECTED, reason));
     } else if (from.outcome().isPresent()) {
       String reason = from.name() + " answered without " + description;
-      add(
-          from.task,
-          from.last(RunEvent.CallSettled.class).orElseThrow().seq(),
-          Kind.RESULT,
-          reason);
+      long seq = from.last(RunEvent.CallSettled.class).orElseThrow().seq();
+      add(from.task, seq, Kind.RESULT, reason);
     } else {
       traceComputedValue(from, source.path(), consumer, depth);
     }
@@ -267,7 +222,8 @@ final class RootCauseAnalyzer {
     }
     if (causes.size() == before) {
       String reason =
-          from.name() + " does not produce " + path.text() + ", which " + consumer.name() + " uses";
+          "%s does not produce %s, which %s uses"
+              .formatted(from.name(), path.text(), consumer.name());
       add(from.task, from.id, Kind.EXPRESSION, reason);
     }
   }

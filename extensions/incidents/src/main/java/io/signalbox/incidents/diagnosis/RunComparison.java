@@ -107,12 +107,8 @@ final class RunComparison {
   }
 
   private static Optional<Duration> duration(DiagnosisHistory history, String task) {
-    Optional<Duration> found = Optional.empty();
-    for (TaskRecord it : history.executions()) {
-      if (it.task.equals(task) && !task.isEmpty() && it.endedAt.isPresent()) {
-        found = it.endedAt.map(end -> Duration.between(it.startedAt, end));
-      }
-    }
-    return found;
+    return history
+        .findLast(it -> it.task.equals(task) && !task.isEmpty() && it.endedAt.isPresent())
+        .map(it -> Duration.between(it.startedAt, it.endedAt.orElseThrow()));
   }
 }

@@ -66,29 +66,21 @@ public final class RunDiagnoser {
     }
     boolean needsNoAction =
         !isStuck
-            && waits.stream()
-                .limit(1)
-                .allMatch(
-                    it ->
-                        Set.of(Kind.EVENT, Kind.TIMER, Kind.CHILD_RUN).contains(it.cause().kind()));
+            && (waits.isEmpty()
+                || Set.of(Kind.EVENT, Kind.TIMER, Kind.CHILD_RUN)
+                    .contains(waits.getFirst().cause().kind()));
     List<Cause> causes = causes(waiting, failures);
-    return new RunDiagnosis(
+    return diagnosis(
         waits.isEmpty() ? State.DEGRADED : isStuck ? State.STUCK : State.WAITING,
         causes,
-        chain(causes),
-        List.of(),
-        Alike.NONE,
         (needsNoAction && !failures.isEmpty() ? failures : waiting).getFirst().remedy());
   }
 
   /** Joins two lists of findings, and lists each event once. */
   private static List<Cause> causes(List<Finding> first, List<Finding> second) {
+    List<Long> known = first.stream().map(it -> it.cause().seq()).toList();
     return Stream.concat(
-            first.stream(),
-            second.stream()
-                .filter(
-                    it ->
-                        first.stream().noneMatch(other -> other.cause().seq() == it.cause().seq())))
+            first.stream(), second.stream().filter(it -> !known.contains(it.cause().seq())))
         .map(Finding::cause)
         .limit(MAX_CAUSES)
         .toList();
@@ -103,37 +95,32 @@ public final class RunDiagnoser {
             : run.storedRows() == 0
                 ? "The whole run was lost. If it is started again under this ID, it begins suspended."
                 : "Resume or cancel the run if it is suspended.";
-    return new RunDiagnosis(
+    return diagnosis(
         State.STUCK,
         causes,
-        chain(causes),
-        List.of(),
-        Alike.NONE,
         "Check in the external systems which calls took effect. `signalbox affected` lists them. "
             + next);
+  }
+
+  private static RunDiagnosis diagnosis(State state, List<Cause> causes, String next) {
+    return new RunDiagnosis(
+        state, causes, chain(causes), List.of(), Alike.NONE, next, Optional.empty());
   }
 
   private static RunDiagnosis healthy(DiagnosisHistory history) {
     String next =
         history.status == RunStatus.COMPLETED
             ? "No action is needed. The run completed."
-            : history
-                .stopped
-                .filter(it -> it.event() instanceof RunEvent.RunCancelled)
-                .map(
-                    it ->
-                        "No action is needed: "
-                            + ((RunEvent.RunCancelled) it.event()).by()
-                            + " cancelled it.")
-                .orElse("No action is needed. The run is in progress.");
+            : history.stopped.map(Recorded::event).orElse(null) instanceof RunEvent.RunCancelled it
+                ? "No action is needed: " + it.by() + " cancelled it."
+                : "No action is needed. The run is in progress.";
     String recovered =
         FailedCallFinder.hasAny(history.executions())
             ? " Every call that failed was made again and succeeded."
             : "";
     String refused =
-        history.executions().stream()
-            .filter(it -> it.hasApproval("rejected") || it.hasApproval("expired"))
-            .reduce((_, later) -> later)
+        history
+            .findLast(it -> it.hasApproval("rejected") || it.hasApproval("expired"))
             .map(
                 it ->
                     "The workflow went on after "
@@ -142,8 +129,7 @@ public final class RunDiagnoser {
                             : DiagnosisMessages.rejected(it)))
             .map(it -> it.endsWith(".") ? it + " " : it + ". ")
             .orElse("");
-    return new RunDiagnosis(
-        State.WELL, List.of(), List.of(), List.of(), Alike.NONE, refused + next + recovered);
+    return diagnosis(State.WELL, List.of(), refused + next + recovered);
   }
 
   /** Orders the causes chronologically. */
@@ -217,16 +203,12 @@ public final class RunDiagnoser {
         return findWait(it, it.call.get(), now);
       }
       if (it.retry.isPresent()) {
-        return it.retry.map(
-            retry ->
-                waiting(
-                    it.task,
-                    retry,
-                    ErrorClassifier.classify(it, retry.event().error()),
-                    "it is tried again at "
-                        + retry.event().at()
-                        + " after: "
-                        + DiagnosisMessages.describe(retry.event().error())));
+        RunEvent.RetryScheduled retry = it.retry.get().event();
+        Kind kind = ErrorClassifier.classify(it, retry.error());
+        String reason =
+            "it is tried again at %s after: %s"
+                .formatted(retry.at(), DiagnosisMessages.describe(retry.error()));
+        return Optional.of(waiting(it.task, it.retry.get(), kind, reason));
       }
       return it.waitingFor.map(event -> simpleWait(it, event));
     }
@@ -270,18 +252,11 @@ public final class RunDiagnoser {
     }
 
     private static Optional<Wait> findOverdue(TaskRecord it, Instant now) {
+      String reason = "the call to " + it.name() + " never reported an outcome";
       return it.last(RunEvent.CallDispatched.class)
-          .filter(
-              call ->
-                  !call.event().kind().durable()
-                      && call.event().leaseUntil().plus(OVERDUE).isBefore(now))
-          .map(
-              call ->
-                  stuck(
-                      it.task,
-                      call,
-                      Kind.LOST_NODE,
-                      "the call to " + it.name() + " never reported an outcome"));
+          .filter(call -> !call.event().kind().durable())
+          .filter(call -> call.event().leaseUntil().plus(OVERDUE).isBefore(now))
+          .map(call -> stuck(it.task, call, Kind.LOST_NODE, reason));
     }
 
     private static Wait held(TaskRecord it, Recorded<RunEvent.CallHeld> held) {

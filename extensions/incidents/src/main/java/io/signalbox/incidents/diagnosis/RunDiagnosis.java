@@ -1,9 +1,9 @@
 package io.signalbox.incidents.diagnosis;
 
 import com.fasterxml.jackson.annotation.JsonValue;
+import com.google.common.base.CaseFormat;
 import io.signalbox.protocol.LowerCaseEnum;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -24,15 +24,6 @@ public record RunDiagnosis(
     Alike alike,
     String next,
     Optional<String> retryFrom) {
-  RunDiagnosis(
-      State state,
-      List<Cause> causes,
-      List<Link> chain,
-      List<Difference> differs,
-      Alike alike,
-      String next) {
-    this(state, causes, chain, differs, alike, next, Optional.empty());
-  }
 
   public RunDiagnosis {
     causes = List.copyOf(causes);
@@ -42,14 +33,8 @@ public record RunDiagnosis(
 
   /** Returns a copy with additional differences. */
   public RunDiagnosis withDifferences(List<Difference> others) {
-    return new RunDiagnosis(
-        state,
-        causes,
-        chain,
-        Stream.concat(differs.stream(), others.stream()).toList(),
-        alike,
-        next,
-        retryFrom);
+    List<Difference> all = Stream.concat(differs.stream(), others.stream()).toList();
+    return new RunDiagnosis(state, causes, chain, all, alike, next, retryFrom);
   }
 
   /** Returns a copy that tells which fields of a tool have changed, but not their values. */
@@ -111,10 +96,7 @@ public record RunDiagnosis(
 
     @JsonValue
     public String text() {
-      String[] words = name().toLowerCase(Locale.ROOT).split("_", -1);
-      return words.length == 1
-          ? words[0]
-          : words[0] + Character.toUpperCase(words[1].charAt(0)) + words[1].substring(1);
+      return CaseFormat.UPPER_UNDERSCORE.to(CaseFormat.LOWER_CAMEL, name());
     }
   }
 

@@ -68,13 +68,9 @@ final class TaskRecord {
     if (parent.isEmpty() || parent.get().parallel) {
       return Optional.empty();
     }
-    for (int i = index - 1; i >= 0; i--) {
-      TaskRecord other = parent.get().children.get(i);
-      if (other.output.isPresent()) {
-        return Optional.of(other);
-      }
-    }
-    return Optional.empty();
+    return parent.get().children.subList(0, index).reversed().stream()
+        .filter(it -> it.output.isPresent())
+        .findFirst();
   }
 
   /** Returns the latest event of this type that concerns the task's call. */
@@ -84,6 +80,11 @@ final class TaskRecord {
 
   Optional<Outcome> outcome() {
     return call.flatMap(Call::outcome);
+  }
+
+  /** Returns the result of the task's call, if it has succeeded. */
+  Optional<JsonNode> result() {
+    return outcome().map(it -> it instanceof Outcome.Succeeded ok ? ok.result() : null);
   }
 
   boolean isIn(CallState state) {
@@ -123,5 +124,16 @@ final class TaskRecord {
   /** Returns the tasks below this one, each before its own subtasks. */
   Stream<TaskRecord> descendants() {
     return children.stream().flatMap(it -> Stream.concat(Stream.of(it), it.descendants()));
+  }
+
+  /** Returns the tasks around this one, from the innermost. */
+  Stream<TaskRecord> ancestors() {
+    return Stream.iterate(parent, Optional::isPresent, it -> it.orElseThrow().parent)
+        .flatMap(Optional::stream);
+  }
+
+  /** Finds the error that was being handled when this task ran. */
+  Optional<Recorded<WorkflowError>> handledError() {
+    return ancestors().flatMap(it -> it.caught.stream()).filter(it -> it.seq() < id).findFirst();
   }
 }

@@ -2,7 +2,6 @@ package io.signalbox.incidents.diagnosis;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.incidents.diagnosis.UsedPaths.Path;
-import io.signalbox.protocol.run.Outcome;
 import java.util.Optional;
 
 /**
@@ -57,8 +56,7 @@ record ValueOrigin(Optional<TaskRecord> from, Path path) {
   }
 
   private static boolean returnsCallResult(TaskRecord execution) {
-    return execution.outcome().orElse(null) instanceof Outcome.Succeeded it
-        && execution.output.equals(Optional.of(it.result()));
+    return execution.output.isPresent() && execution.output.equals(execution.result());
   }
 
   /** Returns whether the output still contains every member of the input. */

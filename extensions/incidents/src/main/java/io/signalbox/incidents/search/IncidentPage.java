@@ -111,8 +111,7 @@ final class IncidentPage {
     for (String id : call.newThread().stream().toList()) {
       searchedThreads++;
       threads
-          .findInPeriod(
-              id, position.from(), position.to(), it -> gaps.add(SearchGap.of("thread", id, it)))
+          .findInPeriod(id, position, gaps::add)
           .ifPresent(
               it -> {
                 searcher.readings().note(call.owner(), "thread", id);

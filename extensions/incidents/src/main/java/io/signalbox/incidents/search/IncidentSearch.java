@@ -3,6 +3,7 @@ package io.signalbox.incidents.search;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.collect.Iterables;
 import io.signalbox.extension.ActivityStores;
 import io.signalbox.http.rest.governance.ValueEraser;
 import io.signalbox.incidents.search.IncidentPosition.Stage;
@@ -290,18 +291,15 @@ public final class IncidentSearch implements ValueEraser {
     }
 
     private static void merge(JsonNode part, ObjectNode result) {
-      part.forEachEntry(
-          (name, value) -> {
-            if (value.isArray()) {
-              ArrayNode list = result.withArrayProperty(name);
-              value
-                  .valueStream()
-                  .filter(it -> list.valueStream().noneMatch(it::equals))
-                  .forEach(list::add);
-            } else if (value.booleanValue()) {
-              result.set(name, value);
-            }
-          });
+      for (var field : part.properties()) {
+        JsonNode value = field.getValue();
+        if (value.isArray()) {
+          ArrayNode list = result.withArrayProperty(field.getKey());
+          value.valueStream().filter(it -> !Iterables.contains(list, it)).forEach(list::add);
+        } else if (value.booleanValue()) {
+          result.set(field.getKey(), value);
+        }
+      }
     }
 
     /** Returns whether the stage has ended. */
@@ -324,15 +322,7 @@ public final class IncidentSearch implements ValueEraser {
 
     private void searchThread(SearchCandidates.CallRow call) {
       call.newThread()
-          .filter(
-              id ->
-                  threadFinder
-                      .findInPeriod(
-                          id,
-                          position.from(),
-                          position.to(),
-                          it -> addGap(SearchGap.of("thread", id, it)))
-                      .isPresent())
+          .filter(id -> threadFinder.findInPeriod(id, position, this::addGap).isPresent())
           .ifPresent(threads::add);
       call.failedRun().ifPresent(this::addIfHolder);
       position = position.after(call.startedAt(), call.id());
@@ -355,16 +345,11 @@ public final class IncidentSearch implements ValueEraser {
 
     private List<String> nextSessions() {
       String prefix = "session|" + tenant + "|";
+      Sql.RowMapper<String> name =
+          row -> row.getString("persistence_id").substring(prefix.length());
       return stores
           .database()
-          .callOrRefuse(
-              it ->
-                  Sql.query(
-                      it,
-                      NEXT_SESSIONS,
-                      row -> row.getString("persistence_id").substring(prefix.length()),
-                      prefix + position.id(),
-                      prefix));
+          .callOrRefuse(it -> Sql.query(it, NEXT_SESSIONS, name, prefix + position.id(), prefix));
     }
 
     private void searchSession(String session) {

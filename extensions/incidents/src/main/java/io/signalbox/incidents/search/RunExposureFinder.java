@@ -147,12 +147,12 @@ final class RunExposureFinder {
     }
     state.exposure =
         Stream.concat(
-                inputs.direct().stream(),
+                inputs.direct.stream(),
                 inputs.threads().stream()
                     .flatMap(it -> threads.findInRun(it, run, mask, report).stream()))
             .min(Comparator.comparing(Exposure::at));
     Instant first = state.exposure.map(Exposure::at).orElse(IncidentPosition.LATEST);
-    inputs.inflows().stream().filter(it -> it.at().isBefore(first)).forEach(state.unchecked::add);
+    inputs.inflows.stream().filter(it -> it.at().isBefore(first)).forEach(state.unchecked::add);
     return state;
   }
 
@@ -267,14 +267,6 @@ final class RunExposureFinder {
       } else if (!source.isEmpty() && !source.equals(run) && source.indexOf('\0') < 0) {
         inflows.add(new Inflow(way, source, asOf, event.time(), event.seq()));
       }
-    }
-
-    Optional<Exposure> direct() {
-      return direct;
-    }
-
-    List<Inflow> inflows() {
-      return inflows;
     }
 
     /** Returns the threads that hold the content of the run's model calls. */

@@ -1,6 +1,7 @@
 package io.signalbox.incidents.search;
 
-import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonValue;
+import com.google.common.base.CaseFormat;
 import java.util.Optional;
 
 /**
@@ -13,28 +14,22 @@ import java.util.Optional;
 record SearchGap(String kind, Optional<String> id, Reason reason) {
   /** Why the content could not be read. */
   enum Reason {
-    @JsonProperty("contentNotKept")
     CONTENT_NOT_KEPT,
-    @JsonProperty("erased")
     ERASED,
-    @JsonProperty("archived")
     ARCHIVED,
-    @JsonProperty("unreadable")
     UNREADABLE,
-    @JsonProperty("tooLarge")
     TOO_LARGE,
-    @JsonProperty("tooManySources")
     TOO_MANY_SOURCES,
-    @JsonProperty("valueTooShort")
     VALUE_TOO_SHORT,
-    @JsonProperty("unfinished")
     UNFINISHED,
-    @JsonProperty("inProgress")
     IN_PROGRESS,
-    @JsonProperty("notSupported")
     NOT_SUPPORTED,
-    @JsonProperty("notPermitted")
-    NOT_PERMITTED
+    NOT_PERMITTED;
+
+    @JsonValue
+    String text() {
+      return CaseFormat.UPPER_UNDERSCORE.to(CaseFormat.LOWER_CAMEL, name());
+    }
   }
 
   static SearchGap of(String kind, String id, Reason reason) {

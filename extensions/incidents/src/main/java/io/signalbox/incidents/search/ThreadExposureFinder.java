@@ -17,9 +17,10 @@ record ThreadExposureFinder(ActivityStores stores, String tenant, PassageMatcher
 
   /** Searches the calls of a period, each with all the earlier messages that it sent again. */
   Optional<Exposure> findInPeriod(
-      String thread, Instant from, Instant to, Consumer<SearchGap.Reason> gaps) {
-    return find(
-        new ThreadSearcher.Scope(tenant, thread, Optional.empty(), from, to), matcher::find, gaps);
+      String thread, IncidentPosition period, Consumer<SearchGap> gaps) {
+    var scope =
+        new ThreadSearcher.Scope(tenant, thread, Optional.empty(), period.from(), period.to());
+    return find(scope, matcher::find, it -> gaps.accept(SearchGap.of("thread", thread, it)));
   }
 
   /** Searches the calls of one run, under the mask of its history. */

@@ -43,7 +43,8 @@ final class ToolDifferenceTest {
             List.of(),
             differences,
             new RunDiagnosis.Alike(0, List.of()),
-            "");
+            "",
+            Optional.empty());
     assertThat(diagnosis.withoutToolValues().differs().toString())
         .contains("tool crm config")
         .doesNotContain("crm.example");
