@@ -108,15 +108,9 @@ record ScimRoutes(ScimStore store, Function<ApiCall, String> publicUrl) {
   }
 
   private ApiResponse update(ApiCall call, Kind kind, UnaryOperator<ObjectNode> change) {
-    return ApiResponse.ok(
-        present(
-            call,
-            kind,
-            store.update(
-                call.tenant(),
-                kind,
-                call.path(parameter(kind)),
-                old -> validate(kind, change.apply(old)))));
+    String id = call.path(parameter(kind));
+    var updated = store.update(call.tenant(), kind, id, old -> validate(kind, change.apply(old)));
+    return ApiResponse.ok(present(call, kind, updated));
   }
 
   private ApiResponse delete(ApiCall call, Kind kind) {
@@ -154,13 +148,9 @@ record ScimRoutes(ScimStore store, Function<ApiCall, String> publicUrl) {
     }
     int start = startIndex(parameters);
     Page users = findPage(call, Kind.USER, parameters, start - 1, count(parameters));
+    int offset = Math.max(0, start - 1 - users.total());
     Page groups =
-        findPage(
-            call,
-            Kind.GROUP,
-            parameters,
-            Math.max(0, start - 1 - users.total()),
-            count(parameters) - users.items().size());
+        findPage(call, Kind.GROUP, parameters, offset, count(parameters) - users.items().size());
     List<ScimResource> items =
         Stream.concat(users.items().stream(), groups.items().stream()).toList();
     return ApiResponse.ok(

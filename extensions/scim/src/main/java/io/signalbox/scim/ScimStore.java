@@ -114,13 +114,8 @@ final class ScimStore {
         connection -> {
           Optional<ScimResource> old = load(connection, tenant, kind, id);
           if (old.isPresent()) {
-            change(
-                connection,
-                tenant,
-                kind,
-                id,
-                old.get().attributes(),
-                change.apply(old.get().attributes()));
+            ObjectNode before = old.get().attributes();
+            change(connection, tenant, kind, id, before, change.apply(before));
           }
           return load(connection, tenant, kind, id);
         });
@@ -168,13 +163,8 @@ final class ScimStore {
     if (after.isEmpty()) {
       Sql.update(connection, "delete from scim_resource where id = ?", id);
     } else {
-      save(
-          connection,
-          tenant,
-          kind,
-          id,
-          after,
-          kind == Kind.USER ? principals.of(after) : List.of());
+      Collection<String> aliases = kind == Kind.USER ? principals.of(after) : List.of();
+      save(connection, tenant, kind, id, after, aliases);
     }
     if (kind == Kind.USER) {
       changeUser(connection, principals, before, after);
@@ -206,12 +196,8 @@ final class ScimStore {
       if (isActive && disabledBy.equals(Optional.of(ACTOR))) {
         people.enable(tenant, id, ACTOR);
       } else if (!isActive && disabledBy.isEmpty()) {
-        people.offboard(
-            tenant,
-            id,
-            ACTOR,
-            "The identity provider deactivated, renamed or deleted the user.",
-            Optional.empty());
+        String reason = "The identity provider deactivated, renamed or deleted the user.";
+        people.offboard(tenant, id, ACTOR, reason, Optional.empty());
       }
     }
     for (String id : current) {
@@ -247,12 +233,7 @@ final class ScimStore {
       throws SQLException {
     Set<String> old = members(before);
     Set<String> members = members(after);
-    changeMembers(
-        connection,
-        principals.tenant(),
-        id,
-        Sets.difference(members, old),
-        Sets.difference(old, members));
+    changeMembers(connection, principals.tenant(), id, old, members);
     Set<String> formerNames = Sets.difference(names(before), names(after));
     Set<String> users =
         names(before).equals(names(after))
@@ -273,21 +254,14 @@ final class ScimStore {
   private static void refreshGroups(
       Connection connection, ScimPrincipals principals, String id, Set<String> dropped)
       throws SQLException {
-    Person person = PersonTable.find(connection, principals.tenant(), id).orElseThrow();
+    String tenant = principals.tenant();
+    Person person = PersonTable.find(connection, tenant, id).orElseThrow();
+    String sql =
+        "select coalesce(claims_at, 'epoch') as claims_at from person where tenant = ? and principal = ?";
     Instant claimedAt =
-        Sql.single(
-            connection,
-            "select coalesce(claims_at, 'epoch') as claims_at from person where tenant = ? and principal = ?",
-            row -> Sql.instant(row, "claims_at"),
-            principals.tenant(),
-            id);
-    Set<String> groups =
-        ScimTable.groupsOf(
-            connection,
-            principals.tenant(),
-            id,
-            Sets.difference(person.groups(), dropped),
-            claimedAt);
+        Sql.single(connection, sql, row -> Sql.instant(row, "claims_at"), tenant, id);
+    Set<String> claimed = Sets.difference(person.groups(), dropped);
+    Set<String> groups = ScimTable.groupsOf(connection, tenant, id, claimed, claimedAt);
     Set<String> lostRoles = principals.lostRoles(person.groups(), groups);
     Sql.update(
         connection,
@@ -314,15 +288,9 @@ final class ScimStore {
     String order = " order by created_at, id";
     if (query.filter().isEmpty()) {
       String count = "select count(*) as total from scim_resource where tenant = ? and kind = ?";
+      String page = SELECT + order + " offset ? limit ?";
       return new Page(
-          Sql.query(
-              connection,
-              SELECT + order + " offset ? limit ?",
-              ScimStore::read,
-              tenant,
-              kind,
-              query.offset(),
-              query.limit()),
+          Sql.query(connection, page, ScimStore::read, tenant, kind, query.offset(), query.limit()),
           Sql.single(connection, count, row -> row.getInt("total"), tenant, kind));
     }
     String narrowed =
@@ -331,14 +299,9 @@ final class ScimStore {
             : query.externalId().isPresent() ? " and external_id = ?" : " and ? = ''";
     List<ScimResource> items = new ArrayList<>();
     int total = 0;
+    String value = query.name().or(query::externalId).orElse("");
     try (ResultSet row =
-        Sql.open(
-            connection,
-            FETCH_SIZE,
-            SELECT + narrowed + order,
-            tenant,
-            kind,
-            query.name().or(query::externalId).orElse(""))) {
+        Sql.open(connection, FETCH_SIZE, SELECT + narrowed + order, tenant, kind, value)) {
       while (row.next()) {
         ScimResource resource = read(row);
         if (query.filter().get().test(resource)
@@ -396,8 +359,10 @@ final class ScimStore {
   }
 
   private static void changeMembers(
-      Connection connection, String tenant, String group, Set<String> added, Set<String> removed)
+      Connection connection, String tenant, String group, Set<String> old, Set<String> members)
       throws SQLException {
+    Set<String> added = Sets.difference(members, old);
+    Set<String> removed = Sets.difference(old, members);
     Sql.update(
         connection,
         "delete from scim_member where group_id = ? and user_id = any(?)",

@@ -18,10 +18,12 @@ import io.signalbox.protocol.support.platform.Installation;
 import io.signalbox.runtime.storage.Database;
 import io.signalbox.runtime.storage.Sql;
 import java.nio.file.Path;
+import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.apache.pekko.util.ByteString;
@@ -126,16 +128,12 @@ public final class KnowledgeRepository implements KnowledgeDirectory {
   public KnowledgeCollection put(String tenant, String name, Sources sources) {
     validate(tenant, sources);
     var createScope = memories.prepareReplace(new Id(tenant, name).scope(), "", List.of());
+    String sql =
+        "insert into library values (?, ?, cast(? as jsonb), now()) on conflict (tenant, name)"
+            + " do update set sources = excluded.sources, due = now(), looked_at = null";
     database.callOrRefuse(
         connection -> {
-          Sql.update(
-              connection,
-              "insert into library values (?, ?, cast(? as jsonb), now()) on conflict (tenant,"
-                  + " name) do update set sources = excluded.sources, due = now(), looked_at ="
-                  + " null",
-              tenant,
-              name,
-              Json.tree(sources).toString());
+          Sql.update(connection, sql, tenant, name, Json.tree(sources).toString());
           return createScope.execute(connection);
         });
     return get(tenant, name);
@@ -143,47 +141,39 @@ public final class KnowledgeRepository implements KnowledgeDirectory {
 
   /** Returns the allowed root folder that contains the given folder. */
   Path findAllowedRoot(String tenant, String folder) {
-    return settings.folders().getOrDefault(tenant, List.of()).stream()
-        .filter(Path.of(folder).toAbsolutePath().normalize()::startsWith)
-        .findFirst()
-        .orElseThrow(
-            () ->
-                RefusalException.invalid(
-                    "The folder "
-                        + folder
-                        + " is in none of the folders allowed by"
-                        + " signalbox.runtime.memories.folders."
-                        + tenant
-                        + "."));
+    Path path = Path.of(folder).toAbsolutePath().normalize();
+    for (Path root : settings.folders().getOrDefault(tenant, List.of())) {
+      if (path.startsWith(root)) {
+        return root;
+      }
+    }
+    throw RefusalException.invalid(
+        "The folder %s is in none of the folders allowed by signalbox.runtime.memories.folders.%s."
+            .formatted(folder, tenant));
   }
 
   public KnowledgeCollection get(String tenant, String name) {
+    String sql =
+        "select name, sources, looked_at, coalesce(skipped, '[]') as skipped"
+            + " from library where tenant = ? and name = ?";
     return database
         .callOrRefuse(
-            connection ->
-                Sql.query(
-                    connection,
-                    "select sources, looked_at, coalesce(skipped, '[]') as skipped"
-                        + " from library where tenant = ? and name = ?",
-                    row ->
-                        new KnowledgeCollection(
-                            name,
-                            Sql.json(row, "sources", Sources.class),
-                            Sql.optionalInstant(row, "looked_at"),
-                            Sql.query(
-                                connection,
-                                "select name, passages, read_at, trouble, report, reader, digest from library_document"
-                                    + " where tenant = ? and library = ? order by name limit ?",
-                                KnowledgeRepository::readDocument,
-                                tenant,
-                                name,
-                                MAX_DOCUMENTS),
-                            List.of(Sql.json(row, "skipped", SkippedPart[].class))),
-                    tenant,
-                    name))
-        .stream()
-        .findFirst()
+            it -> Sql.first(it, sql, row -> readCollection(it, tenant, row), tenant, name))
         .orElseThrow(KnowledgeRepository::collectionNotFound);
+  }
+
+  private static KnowledgeCollection readCollection(
+      Connection connection, String tenant, ResultSet row) throws SQLException {
+    String name = row.getString("name");
+    String sql =
+        "select name, passages, read_at, trouble, report, reader, digest from library_document"
+            + " where tenant = ? and library = ? order by name limit ?";
+    return new KnowledgeCollection(
+        name,
+        Sql.json(row, "sources", Sources.class),
+        Sql.optionalInstant(row, "looked_at"),
+        Sql.query(connection, sql, KnowledgeRepository::readDocument, tenant, name, MAX_DOCUMENTS),
+        List.of(Sql.json(row, "skipped", SkippedPart[].class)));
   }
 
   private static Document readDocument(ResultSet row) throws SQLException {
@@ -250,11 +240,10 @@ public final class KnowledgeRepository implements KnowledgeDirectory {
   }
 
   public void delete(String tenant, String name) {
+    String sql = "delete from library where tenant = ? and name = ?";
     database.callOrRefuse(
         connection -> {
-          if (Sql.update(
-                  connection, "delete from library where tenant = ? and name = ?", tenant, name)
-              == 0) {
+          if (Sql.update(connection, sql, tenant, name) == 0) {
             throw collectionNotFound();
           }
           return memories.forgetAll(connection, new Id(tenant, name).scope());
@@ -263,16 +252,8 @@ public final class KnowledgeRepository implements KnowledgeDirectory {
 
   /** Adds a document, replacing any document of the same name. */
   public Document upload(String tenant, String name, String document, DocumentContent content) {
-    if (database
-        .callOrRefuse(
-            connection ->
-                Sql.query(
-                    connection,
-                    "select 1 from library where tenant = ? and name = ?",
-                    _ -> 1,
-                    tenant,
-                    name))
-        .isEmpty()) {
+    String sql = "select 1 from library where tenant = ? and name = ?";
+    if (!database.callOrRefuse(it -> Sql.exists(it, sql, tenant, name))) {
       throw collectionNotFound();
     }
     return index(new Id(tenant, name), "", document, content);
@@ -280,15 +261,10 @@ public final class KnowledgeRepository implements KnowledgeDirectory {
 
   public void remove(String tenant, String name, String document) {
     var removePassages = memories.prepareReplace(new Id(tenant, name).scope(), document, List.of());
+    String sql = "delete from library_document where tenant = ? and library = ? and name = ?";
     database.callOrRefuse(
         connection -> {
-          if (Sql.update(
-                  connection,
-                  "delete from library_document where tenant = ? and library = ? and name = ?",
-                  tenant,
-                  name,
-                  document)
-              == 0) {
+          if (Sql.update(connection, sql, tenant, name, document) == 0) {
             throw RefusalException.notFound(
                 "There is no such document in this knowledge collection.");
           }
@@ -300,24 +276,20 @@ public final class KnowledgeRepository implements KnowledgeDirectory {
     ExtractedDocument extracted =
         extractor.extract(document, content.contentType(), content.bytes().toArrayUnsafe());
     String digest = digest(content);
-    List<MemoryNote> notes =
-        extracted.passages().stream()
-            .map(
-                it -> {
-                  ObjectNode origin =
-                      Json.object().put("document", document).put("page", it.page());
-                  return new MemoryNote(
-                      it.text(),
-                      document.substring(document.lastIndexOf('/') + 1),
-                      MemoryNote.UNTRUSTED,
-                      NodeClock.now(),
-                      Optional.of(
-                          document + "#" + (it.heading().isEmpty() ? it.page() : it.heading())),
-                      Optional.empty(),
-                      MemoryNote.DEFAULT_IMPORTANCE,
-                      it.heading().isEmpty() ? origin : origin.put("heading", it.heading()));
-                })
-            .toList();
+    List<MemoryNote> notes = new ArrayList<>();
+    for (var it : extracted.passages()) {
+      ObjectNode origin = Json.object().put("document", document).put("page", it.page());
+      notes.add(
+          new MemoryNote(
+              it.text(),
+              document.substring(document.lastIndexOf('/') + 1),
+              MemoryNote.UNTRUSTED,
+              NodeClock.now(),
+              Optional.of(document + "#" + (it.heading().isEmpty() ? it.page() : it.heading())),
+              Optional.empty(),
+              MemoryNote.DEFAULT_IMPORTANCE,
+              it.heading().isEmpty() ? origin : origin.put("heading", it.heading())));
+    }
     var replace = memories.prepareReplace(collection.scope(), document, notes);
     database.callOrRefuse(
         connection -> {

@@ -23,6 +23,8 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.sql.ResultSet;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -54,25 +56,21 @@ public record KnowledgeSynchronizer(
   private static final String UNCHANGED = " where tenant = ? and name = ? and due > now()";
   private static final Duration FREEZE_RECHECK = Duration.ofSeconds(5);
 
-  private record DueCollection(KnowledgeRepository.Id id, Sources sources) {}
+  private record DueCollection(KnowledgeRepository.Id id, Sources sources) {
+    static DueCollection read(ResultSet row) throws SQLException {
+      var id = new KnowledgeRepository.Id(row.getString("tenant"), row.getString("name"));
+      return new DueCollection(id, Sql.json(row, "sources", Sources.class));
+    }
+  }
 
-  private record IndexedDocument(String source, String mark) {}
+  private record IndexedDocument(String name, String source, String mark) {}
 
   /** Synchronizes up to 100 collections that are due. */
   public void synchronize() {
     for (int i = 0; i < 100; i++) {
       List<DueCollection> due =
           database.callOrRefuse(
-              connection ->
-                  Sql.queryReadable(
-                      connection,
-                      "library",
-                      CLAIM_DUE,
-                      row ->
-                          new DueCollection(
-                              new KnowledgeRepository.Id(
-                                  row.getString("tenant"), row.getString("name")),
-                              Sql.json(row, "sources", Sources.class))));
+              it -> Sql.queryReadable(it, "library", CLAIM_DUE, DueCollection::read));
       if (due.isEmpty()) {
         return;
       }
@@ -90,27 +88,19 @@ public record KnowledgeSynchronizer(
   /** Returns false if a freeze has interrupted the work. */
   private boolean synchronize(KnowledgeRepository.Id id, Sources sources) {
     Map<String, IndexedDocument> unseen = new HashMap<>();
+    String sql =
+        "select name, source, case when split_part(reader, ':', 2) = digest then reader else '' end as reader"
+            + " from library_document where tenant = ? and library = ? and source <> ''";
+    Sql.RowMapper<IndexedDocument> indexed =
+        row ->
+            new IndexedDocument(
+                row.getString("name"), row.getString("source"), row.getString("reader"));
     database
-        .callOrRefuse(
-            connection ->
-                Sql.query(
-                    connection,
-                    "select name, source, case when split_part(reader, ':', 2) = digest then reader else '' end as reader"
-                        + " from library_document where tenant = ? and library = ? and source <> ''",
-                    row ->
-                        Map.entry(
-                            row.getString("name"),
-                            new IndexedDocument(row.getString("source"), row.getString("reader"))),
-                    id.tenant(),
-                    id.name()))
-        .forEach(it -> unseen.put(it.getKey(), it.getValue()));
+        .callOrRefuse(it -> Sql.query(it, sql, indexed, id.tenant(), id.name()))
+        .forEach(it -> unseen.put(it.name(), it));
     for (String url : sources.urls()) {
-      if (!indexIfChanged(
-          id,
-          url,
-          PlainCredentials.maskText(url),
-          unseen,
-          () -> fetch(id.tenant(), URI.create(url)))) {
+      String name = PlainCredentials.maskText(url);
+      if (!indexIfChanged(id, url, name, unseen, () -> fetch(id.tenant(), URI.create(url)))) {
         return false;
       }
     }
@@ -165,12 +155,8 @@ public record KnowledgeSynchronizer(
         return false;
       }
       // An invalid file is not indexed again until it, the reader or the reader's limits change.
-      collections.recordFailure(
-          id,
-          source,
-          name,
-          e.refusal() instanceof Refusal.Invalid ? digest : "",
-          e.refusal().detail());
+      String refused = e.refusal() instanceof Refusal.Invalid ? digest : "";
+      collections.recordFailure(id, source, name, refused, e.refusal().detail());
     }
     return true;
   }

@@ -144,16 +144,13 @@ final class ModelHubClient {
             if (response.status() == 404) {
               return false;
             }
+            String hint =
+                response.status() == 401 || response.status() == 403
+                    ? " Check the name, and signalbox.agents.hub.token if it is private."
+                    : "";
             throw new IOException(
                 "%s answered %d for %s of %s.%s"
-                    .formatted(
-                        address.getHost(),
-                        response.status(),
-                        file,
-                        name,
-                        response.status() == 401 || response.status() == 403
-                            ? " Check the name, and signalbox.agents.hub.token if it is private."
-                            : ""));
+                    .formatted(address.getHost(), response.status(), file, name, hint));
           }
         }
       } catch (CallException e) {

@@ -31,6 +31,7 @@ import java.util.Optional;
  */
 public record KnowledgeRoutes(KnowledgeRepository knowledge, DefinitionGuard guard) {
   private static final String KNOWLEDGE_PATH = "/v1/knowledge/{name}";
+  private static final String DOCUMENT_PATH = KNOWLEDGE_PATH + "/documents/{document}";
   private static final String WRITE_PERMISSION = "memory:knowledge:{name}:write";
   private static final String KIND = "knowledge";
   private static final int MAX_SOURCES = 100;
@@ -44,33 +45,11 @@ public record KnowledgeRoutes(KnowledgeRepository knowledge, DefinitionGuard gua
         HttpEndpoint.put(KNOWLEDGE_PATH, Urgency.ORDINARY, this::put)
             .requires(WRITE_PERMISSION, OwnerRule.DEFINITION_SAVE)
             .withTrial(HttpEndpoint.blocking(this::tryPut)),
-        HttpEndpoint.delete(
-                KNOWLEDGE_PATH,
-                Urgency.ORDINARY,
-                call -> {
-                  knowledge.delete(call.tenant(), knowledgeName(call));
-                  return ApiResponse.noContent();
-                })
+        HttpEndpoint.delete(KNOWLEDGE_PATH, Urgency.ORDINARY, this::delete)
             .requires(WRITE_PERMISSION, OwnerRule.DEFINITION),
-        HttpEndpoint.put(
-                KNOWLEDGE_PATH + "/documents/{document}",
-                Urgency.ORDINARY,
-                call ->
-                    ApiResponse.ok(
-                        knowledge.upload(
-                            call.tenant(),
-                            knowledgeName(call),
-                            documentName(call),
-                            new KnowledgeRepository.DocumentContent(
-                                call.body(), call.contentType()))))
+        HttpEndpoint.put(DOCUMENT_PATH, Urgency.ORDINARY, this::upload)
             .requires(WRITE_PERMISSION, OwnerRule.DEFINITION),
-        HttpEndpoint.delete(
-                KNOWLEDGE_PATH + "/documents/{document}",
-                Urgency.ORDINARY,
-                call -> {
-                  knowledge.remove(call.tenant(), knowledgeName(call), documentName(call));
-                  return ApiResponse.noContent();
-                })
+        HttpEndpoint.delete(DOCUMENT_PATH, Urgency.ORDINARY, this::removeDocument)
             .requires(WRITE_PERMISSION, OwnerRule.DEFINITION));
   }
 
@@ -87,6 +66,22 @@ public record KnowledgeRoutes(KnowledgeRepository knowledge, DefinitionGuard gua
             .filter(it -> rights.allowsInAllNamespaces("memory:knowledge:" + it.name() + ":read"))
             .toList();
     return QueryParameters.page(found, limit, KnowledgeRepository.Overview::name, Json::tree);
+  }
+
+  private ApiResponse delete(ApiCall call) {
+    knowledge.delete(call.tenant(), knowledgeName(call));
+    return ApiResponse.noContent();
+  }
+
+  private ApiResponse upload(ApiCall call) {
+    var content = new KnowledgeRepository.DocumentContent(call.body(), call.contentType());
+    return ApiResponse.ok(
+        knowledge.upload(call.tenant(), knowledgeName(call), documentName(call), content));
+  }
+
+  private ApiResponse removeDocument(ApiCall call) {
+    knowledge.remove(call.tenant(), knowledgeName(call), documentName(call));
+    return ApiResponse.noContent();
   }
 
   private static String knowledgeName(ApiCall call) {

@@ -56,19 +56,10 @@ public record MemoryRoutes(
         HttpEndpoint.post(SCOPE_PATH, Urgency.ORDINARY, this::add)
             .requires(WRITE_PERMISSION, OwnerRule.MEMORY)
             .inAnyNamespace(),
-        HttpEndpoint.delete(SCOPE_PATH, Urgency.ORDINARY, call -> forget(call, Optional.empty()))
+        HttpEndpoint.delete(SCOPE_PATH, Urgency.ORDINARY, this::forget)
             .requires(WRITE_PERMISSION, OwnerRule.MEMORY)
             .inAnyNamespace(),
-        HttpEndpoint.delete(
-                SCOPE_PATH + "/{id}",
-                Urgency.ORDINARY,
-                call ->
-                    forget(
-                        call,
-                        Optional.of(
-                            call.path("id").matches("\\d{1,18}")
-                                ? Long.parseLong(call.path("id"))
-                                : 0L)))
+        HttpEndpoint.delete(SCOPE_PATH + "/{id}", Urgency.ORDINARY, this::forget)
             .requires(WRITE_PERMISSION, OwnerRule.MEMORY)
             .inAnyNamespace());
   }
@@ -126,19 +117,14 @@ public record MemoryRoutes(
       throw ProblemException.invalid("The query parameter recency must be a number from 0 to 1.");
     }
     Optional<String> query = call.query("query");
-    List<MemoryService.Memory> found =
-        query
-            .map(
-                it ->
-                    memories.search(
-                        List.of(scope),
-                        new MemoryService.Query(it, limit, Double.parseDouble(recency))))
-            .orElseGet(
-                () ->
-                    memories.list(
-                        scope,
-                        QueryParameters.number(call, "cursor", Long.MAX_VALUE, 0, Long.MAX_VALUE),
-                        limit));
+    List<MemoryService.Memory> found;
+    if (query.isPresent()) {
+      var search = new MemoryService.Query(query.get(), limit, Double.parseDouble(recency));
+      found = memories.search(List.of(scope), search);
+    } else {
+      long before = QueryParameters.number(call, "cursor", Long.MAX_VALUE, 0, Long.MAX_VALUE);
+      found = memories.list(scope, before, limit);
+    }
     return QueryParameters.pageResponse(
         found.stream().map(Json::tree).toList(),
         query.isEmpty() && found.size() == limit
@@ -207,7 +193,10 @@ public record MemoryRoutes(
     return it.matching(name, SHORT_LINE, "must be one line of at most 200 characters");
   }
 
-  private ApiResponse forget(ApiCall call, Optional<Long> id) {
+  private ApiResponse forget(ApiCall call) {
+    Optional<Long> id =
+        Optional.ofNullable(call.path().get("id"))
+            .map(it -> it.matches("\\d{1,18}") ? Long.parseLong(it) : 0L);
     int count = memories.forget(access(call).require(AccessLevel.CONTROL), id);
     if (count == 0 && id.isPresent()) {
       throw ProblemException.notFound("The memory does not exist.");
@@ -248,13 +237,8 @@ public record MemoryRoutes(
       if (!call.visibility().ignoresOwners() && !isUnowned && !isOwn(scope)) {
         Owner owner =
             scope.findOwner().or(() -> findSessionOwner(scope)).orElse(Owner.ADMINISTRATORS);
-        call.require(
-            owner,
-            needed,
-            "memory scope",
-            name,
-            () ->
-                ProblemException.notFound("There is no memory scope " + call.path("scope") + "."));
+        String missing = "There is no memory scope " + call.path("scope") + ".";
+        call.require(owner, needed, "memory scope", name, () -> ProblemException.notFound(missing));
       }
       return scope;
     }

@@ -91,13 +91,8 @@ record MemoryScopeRows(
     long next = changes;
     long addedBytes = 0;
     for (NewMemory it : notes) {
-      List<Long> existing =
-          Sql.query(
-              connection,
-              "select id from memory where scope = ? and key = ?",
-              row -> row.getLong("id"),
-              id,
-              it.key());
+      String known = "select id from memory where scope = ? and key = ?";
+      List<Long> existing = Sql.query(connection, known, row -> row.getLong("id"), id, it.key());
       if (!existing.isEmpty()) {
         ids.addAll(existing);
         continue;
@@ -128,16 +123,10 @@ record MemoryScopeRows(
           it.retention().map(Duration::toMillis).orElse(0L));
       ids.add(next);
     }
-    if (Sql.single(
-                connection,
-                "update memory_scope set changes = ?, bytes = bytes + ? where id = ? returning"
-                    + " bytes",
-                row -> row.getLong("bytes"),
-                next,
-                addedBytes,
-                id)
-            > maxBytes
-        && addedBytes > 0) {
+    String grow =
+        "update memory_scope set changes = ?, bytes = bytes + ? where id = ? returning bytes";
+    long total = Sql.single(connection, grow, row -> row.getLong("bytes"), next, addedBytes, id);
+    if (total > maxBytes && addedBytes > 0) {
       throw RefusalException.conflict(
               "The memory scope "
                   + name
@@ -182,16 +171,9 @@ record MemoryScopeRows(
    * superseded.
    */
   int forget(String condition, Object value) throws SQLException {
+    String sql = FORGET.replace("MEANT", condition);
     List<Long> sizes =
-        Sql.query(
-            connection,
-            FORGET.replace("MEANT", condition),
-            row -> row.getLong("bytes"),
-            id,
-            value,
-            id,
-            changes,
-            id);
+        Sql.query(connection, sql, row -> row.getLong("bytes"), id, value, id, changes, id);
     Sql.update(
         connection,
         "update memory_scope set bytes = greatest(0, bytes - ?) where id = ?",
@@ -209,30 +191,25 @@ record MemoryScopeRows(
   }
 
   List<Memory> read(String condition, Object value) throws SQLException {
-    return Sql.query(
-        connection,
-        "select id, note, superseded_by, expires, topic from memory where "
-            + LIVE_IN_SCOPE
-            + " and "
-            + condition,
-        row -> {
-          Optional<Long> supersededBy =
-              Optional.ofNullable(row.getObject("superseded_by", Long.class));
-          return new Memory(
-              name,
-              row.getLong("id"),
-              decodeNote(row.getBytes("note")),
-              supersededBy,
-              Sql.optionalInstant(row, "expires"),
-              supersededBy.isPresent() || row.getString("topic") == null
-                  ? List.of()
-                  : findContradictions(row.getString("topic"), decodeNote(row.getBytes("note"))),
-              Optional.empty(),
-              Optional.empty(),
-              false);
-        },
-        id,
-        value);
+    String sql =
+        "select id, note, superseded_by, expires, topic from memory where " + LIVE_IN_SCOPE;
+    return Sql.query(connection, sql + " and " + condition, this::readMemory, id, value);
+  }
+
+  private Memory readMemory(ResultSet row) throws SQLException {
+    Optional<Long> supersededBy = Optional.ofNullable(row.getObject("superseded_by", Long.class));
+    MemoryNote note = decodeNote(row.getBytes("note"));
+    String topic = row.getString("topic");
+    return new Memory(
+        name,
+        row.getLong("id"),
+        note,
+        supersededBy,
+        Sql.optionalInstant(row, "expires"),
+        supersededBy.isPresent() || topic == null ? List.of() : findContradictions(topic, note),
+        Optional.empty(),
+        Optional.empty(),
+        false);
   }
 
   private List<MemoryService.Contradiction> findContradictions(String topic, MemoryNote reference)
@@ -323,15 +300,11 @@ record MemoryScopeRows(
       throws SQLException {
     boolean maySupersede =
         note.trust().equals(MemoryNote.TRUSTED) || !trust.equals(MemoryNote.TRUSTED);
-    return Sql.single(
-        connection,
+    String sql =
         "update memory set superseded_by = nullif(?, 0), changed = ?, topic = coalesce(topic,"
-            + " ?) where scope = ? and id = ? returning topic",
-        row -> row.getString("topic"),
-        maySupersede ? newId : 0,
-        newId,
-        topic,
-        id,
-        oldId);
+            + " ?) where scope = ? and id = ? returning topic";
+    long successor = maySupersede ? newId : 0;
+    return Sql.single(
+        connection, sql, row -> row.getString("topic"), successor, newId, topic, id, oldId);
   }
 }

@@ -99,11 +99,7 @@ public final class PostgresMemoryStore implements MemoryService {
                     new NewMemory(
                         it.key(), it.note(), it.supersedes(), it.retention().or(settings::keep)))
             .toList();
-    List<byte[]> vectors =
-        embed(
-            embeddingModel,
-            scope,
-            notes.stream().map(NewMemory::note).map(MemoryTextAnalyzer::searchableText));
+    List<byte[]> vectors = embedNotes(scope, notes.stream().map(NewMemory::note));
     return database.callOrRefuse(
         connection ->
             MemoryScopeRows.lock(connection, keys, scope)
@@ -116,6 +112,10 @@ public final class PostgresMemoryStore implements MemoryService {
     List<String> beginnings =
         texts.map(it -> it.substring(0, Math.min(it.length(), MAX_EMBEDDED_CHARACTERS))).toList();
     return model.of(scope, beginnings).stream().map(QuantizedVectors::quantize).toList();
+  }
+
+  private List<byte[]> embedNotes(MemoryScope scope, Stream<MemoryNote> notes) {
+    return embed(embeddingModel, scope, notes.map(MemoryTextAnalyzer::searchableText));
   }
 
   private static void rejectKnowledgeScope(MemoryScope scope) {
@@ -131,8 +131,7 @@ public final class PostgresMemoryStore implements MemoryService {
    */
   public Database.Work<?> prepareReplace(
       MemoryScope scope, String document, List<MemoryNote> passages) {
-    List<byte[]> vectors =
-        embed(embeddingModel, scope, passages.stream().map(MemoryTextAnalyzer::searchableText));
+    List<byte[]> vectors = embedNotes(scope, passages.stream());
     return connection -> {
       MemoryScopeRows rows = MemoryScopeRows.lock(connection, keys, scope);
       rows.forget("document = ?", document);
@@ -276,16 +275,11 @@ public final class PostgresMemoryStore implements MemoryService {
 
   @Override
   public List<String> scopes(String tenant, String after, int limit) {
+    String sql =
+        "select name from memory_scope where tenant = ? and name > ? and (bytes > 0 or name"
+            + " like 'knowledge:%') order by name limit ?";
     return database.callOrRefuse(
-        connection ->
-            Sql.query(
-                connection,
-                "select name from memory_scope where tenant = ? and name > ? and (bytes > 0 or name"
-                    + " like 'knowledge:%') order by name limit ?",
-                row -> row.getString("name"),
-                tenant,
-                after,
-                limit));
+        it -> Sql.query(it, sql, row -> row.getString("name"), tenant, after, limit));
   }
 
   @Override
@@ -307,16 +301,10 @@ public final class PostgresMemoryStore implements MemoryService {
     Map<MemoryScope, CachedIndex> snapshot = Map.copyOf(indexes);
     // Every search compares its index with the database, so this check can be rare.
     if (!snapshot.isEmpty() && maintenanceRounds++ % ROUNDS_PER_INDEX_CHECK == 0) {
-      Set<String> currentVersions =
-          Set.copyOf(
-              Blocking.join(
-                  database.read(
-                      connection ->
-                          Sql.query(
-                              connection,
-                              "select id || '/' || changes as version from memory_scope where id = any (?)",
-                              row -> row.getString("version"),
-                              snapshot.values().stream().mapToLong(it -> it.id).toArray()))));
+      String sql = "select id || '/' || changes as version from memory_scope where id = any (?)";
+      long[] ids = snapshot.values().stream().mapToLong(it -> it.id).toArray();
+      var versions = database.read(it -> Sql.query(it, sql, row -> row.getString("version"), ids));
+      Set<String> currentVersions = Set.copyOf(Blocking.join(versions));
       snapshot.forEach(
           (scope, it) -> {
             if (!currentVersions.contains(it.id + "/" + it.appliedChanges)) {
@@ -355,11 +343,7 @@ public final class PostgresMemoryStore implements MemoryService {
     if (batch.isEmpty()) {
       return;
     }
-    List<byte[]> vectors =
-        embed(
-            embeddingModel,
-            scope,
-            batch.stream().map(Memory::note).map(MemoryTextAnalyzer::searchableText));
+    List<byte[]> vectors = embedNotes(scope, batch.stream().map(Memory::note));
     database.callOrRefuse(
         connection -> {
           MemoryScopeRows rows = MemoryScopeRows.lock(connection, keys, scope);
