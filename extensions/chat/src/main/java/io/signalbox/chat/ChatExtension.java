@@ -59,11 +59,8 @@ public record ChatExtension() implements Extension {
                   post("/chat", AI_SDK, AI_SDK_HEADERS),
                   get("/chat/{session}", call -> history(call, AI_SDK)),
                   get("/chat/{session}/stream", this::resume))
-              .map(
-                  it ->
-                      it.requires("agent:{name}:message", OwnerRule.HANDLER)
-                          .inAnyNamespace()
-                          .forBrowsers())
+              .map(it -> it.requires("agent:{name}:message", OwnerRule.HANDLER))
+              .map(it -> it.inAnyNamespace().forBrowsers())
               .toList());
     }
 
@@ -97,16 +94,11 @@ public record ChatExtension() implements Extension {
     private ApiResponse resume(ApiCall call) {
       WebChatExchange exchange = new WebChatExchange(chats.open(call, call.path("session")), call);
       ChatTranscript transcript = exchange.transcript();
-      return transcript.answeringTurns().stream()
+      var waiting = transcript.openWaits(SessionWait.Kind.CLIENT).stream().map(ChatStep.Wait::turn);
+      return Stream.concat(transcript.answeringTurns().stream(), waiting)
           .findFirst()
-          .or(
-              () ->
-                  transcript.openWaits(SessionWait.Kind.CLIENT).stream()
-                      .findFirst()
-                      .map(ChatStep.Wait::turn))
-          .map(
-              it ->
-                  stream(call, AI_SDK_HEADERS, exchange, UiMessageEncoder.resuming(transcript, it)))
+          .map(turn -> UiMessageEncoder.resuming(transcript, turn))
+          .map(encoder -> stream(call, AI_SDK_HEADERS, exchange, encoder))
           .orElseGet(ApiResponse::noContent);
     }
 

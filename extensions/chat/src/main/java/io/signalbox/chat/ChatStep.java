@@ -13,6 +13,7 @@ import io.signalbox.protocol.run.Outcome;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** One answer of the model within a turn: its text, its tool calls and their waits. */
 final class ChatStep {
@@ -161,18 +162,14 @@ final class ChatStep {
   /** If the user must answer for the call of another agent, that call is added to this step. */
   Wait hold(FeedEvent.Waiting event) {
     complete();
+    String subject = SessionWait.subjectOf(event.waitId());
+    Stream<Call> heldBefore =
+        waits.stream()
+            .filter(it -> SessionWait.subjectOf(it.id()).equals(subject))
+            .flatMap(it -> it.call.stream());
+    Optional<Call> named = findCall(event.callId());
     Optional<Call> call =
-        findCall(event.callId())
-            .filter(it -> it.request.tool().equals(event.tool()))
-            .or(
-                () ->
-                    waits.stream()
-                        .filter(
-                            it ->
-                                SessionWait.subjectOf(it.id())
-                                    .equals(SessionWait.subjectOf(event.waitId())))
-                        .flatMap(it -> it.call.stream())
-                        .findFirst());
+        named.filter(it -> it.request.tool().equals(event.tool())).or(heldBefore::findFirst);
     if (event.kind().isForSender()) {
       // The user gets the arguments with which the call will run, which a guardrail may have
       // changed.
@@ -182,7 +179,7 @@ final class ChatStep {
               event.tool(),
               event
                   .arguments()
-                  .or(() -> findCall(event.callId()).map(it -> it.request.arguments()))
+                  .or(() -> named.map(it -> it.request.arguments()))
                   .orElseGet(Json::object),
               false,
               event.kind() == Kind.CLIENT);
@@ -219,16 +216,11 @@ final class ChatStep {
 
   /** Sets an outcome that is missing or unknown, and returns whether the step has such a call. */
   boolean settle(String callId, Outcome outcome) {
-    Optional<Call> call =
-        findCall(callId)
-            .or(
-                () ->
-                    calls.stream()
-                        .filter(
-                            it ->
-                                it.request.id().equals(callId)
-                                    && it.outcome.orElse(null) instanceof Outcome.Unknown)
-                        .findFirst());
+    Stream<Call> unknown =
+        calls.stream()
+            .filter(it -> it.request.id().equals(callId))
+            .filter(it -> it.outcome.orElse(null) instanceof Outcome.Unknown);
+    Optional<Call> call = findCall(callId).or(unknown::findFirst);
     call.ifPresent(it -> it.outcome = Optional.of(outcome));
     return call.isPresent();
   }

@@ -1,6 +1,7 @@
 package io.signalbox.detectors;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.cache.CacheBuilder;
 import com.typesafe.config.Config;
 import io.signalbox.agents.guardrail.DetectorDescriptor;
 import io.signalbox.agents.guardrail.DetectorOptionRules;
@@ -26,16 +27,14 @@ import io.signalbox.text.pii.DetectorMatch;
 import io.signalbox.text.pii.PiiScanner;
 import java.net.http.HttpClient;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
+import java.util.stream.Collectors;
 
 /**
  * Adds the guardrail detectors that ship with Signalbox. A test compares their names with those of
@@ -323,14 +322,16 @@ public final class DetectorsExtension implements Extension {
   /** Detects the words and regular expressions that a guardrail lists. */
   private static final class KeywordAndPatternDetector {
     private static final int MAX_CACHED_PATTERNS = 1000;
-    private static final Map<String, Pattern> PATTERN_CACHE = new ConcurrentHashMap<>();
+    private static final Map<String, Pattern> PATTERN_CACHE =
+        CacheBuilder.newBuilder().maximumSize(MAX_CACHED_PATTERNS).<String, Pattern>build().asMap();
 
     /** Finds any of the words as whole words, ignoring case. */
     static List<DetectorMatch> findWords(JsonNode words, String text) {
-      StringBuilder alternatives = new StringBuilder();
-      for (JsonNode word : words) {
-        alternatives.append(alternatives.isEmpty() ? "" : "|").append(Pattern.quote(word.asText()));
-      }
+      String alternatives =
+          words
+              .valueStream()
+              .map(it -> Pattern.quote(it.asText()))
+              .collect(Collectors.joining("|"));
       return findAll(
           "words",
           compileCached("(?iu)(?<![\\p{L}\\p{N}_])(?:" + alternatives + ")(?![\\p{L}\\p{N}_])"),
@@ -351,27 +352,16 @@ public final class DetectorsExtension implements Extension {
     }
 
     private static Pattern compileCached(String pattern) {
-      Pattern cached = PATTERN_CACHE.get(pattern);
-      if (cached != null) {
-        return cached;
-      }
-      if (PATTERN_CACHE.size() >= MAX_CACHED_PATTERNS) {
-        PATTERN_CACHE.clear();
-      }
-      Pattern compiled = Pattern.compile(pattern);
-      PATTERN_CACHE.put(pattern, compiled);
-      return compiled;
+      return PATTERN_CACHE.computeIfAbsent(pattern, Pattern::compile);
     }
 
     private static List<DetectorMatch> findAll(String rule, Pattern pattern, CharSequence text) {
-      List<DetectorMatch> hits = new ArrayList<>();
-      Matcher matcher = pattern.matcher(text);
-      while (matcher.find()) {
-        if (matcher.end() > matcher.start()) {
-          hits.add(new DetectorMatch(rule, rule, matcher.start(), matcher.end(), 1));
-        }
-      }
-      return hits;
+      return pattern
+          .matcher(text)
+          .results()
+          .filter(it -> it.end() > it.start())
+          .map(it -> new DetectorMatch(rule, rule, it.start(), it.end(), 1))
+          .toList();
     }
   }
 }

@@ -64,15 +64,12 @@ public final class OpenApiExtension implements Extension {
 
     @Override
     public Map<String, ToolExecutor> kindExecutors(Context node) {
-      return Map.of(
-          OpenApiService.TOOL_KIND,
-          new KindExecutor(
-              new OpenApiCallExecutor(
-                  node.transport(),
-                  node.secrets(),
-                  node.authorizations(),
-                  new OpenApiDocumentLoader(settings)),
-              new OpenApiToolExecutor(node.transport(), node.secrets(), node.users())));
+      var documents = new OpenApiDocumentLoader(settings);
+      var calls =
+          new OpenApiCallExecutor(
+              node.transport(), node.secrets(), node.authorizations(), documents);
+      var tools = new OpenApiToolExecutor(node.transport(), node.secrets(), node.users());
+      return Map.of(OpenApiService.TOOL_KIND, new KindExecutor(calls, tools));
     }
   }
 

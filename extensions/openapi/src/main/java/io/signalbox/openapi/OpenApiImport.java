@@ -287,16 +287,11 @@ record OpenApiImport(
 
     /** Compares the pinned version of a document with the next one. */
     public static OpenApiChanges between(ImportedDocument pinned, ImportedDocument next) {
-      List<Changed> changed =
-          next.operations().stream()
-              .flatMap(
-                  it ->
-                      pinned
-                          .find(it.id())
-                          .map(old -> new Changed(it.id(), compare(old, it)))
-                          .stream())
-              .filter(it -> !it.details().isEmpty())
-              .toList();
+      List<Changed> changed = new ArrayList<>();
+      for (var it : next.operations()) {
+        pinned.find(it.id()).ifPresent(old -> changed.add(new Changed(it.id(), compare(old, it))));
+      }
+      changed.removeIf(it -> it.details().isEmpty());
       return new OpenApiChanges(onlyIn(next, pinned), onlyIn(pinned, next), changed);
     }
 

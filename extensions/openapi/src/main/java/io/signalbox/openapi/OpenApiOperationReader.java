@@ -232,31 +232,26 @@ final class OpenApiOperationReader {
   /** Returns the encoding of each form field for which the document has an Encoding Object. */
   private static Map<String, OpenApiParameter> fieldEncodings(JsonNode encoding) {
     var fields = new HashMap<String, OpenApiParameter>();
-    encoding
-        .properties()
-        .forEach(
-            it -> {
-              var fieldEncoding = it.getValue();
-              var defaults = OpenApiParameter.withDefaults(it.getKey(), "form");
-              boolean styled =
-                  fieldEncoding.has("style")
-                      || fieldEncoding.has("explode")
-                      || fieldEncoding.has("allowReserved");
-              var style = fieldEncoding.path("style").asText(defaults.style());
-              fields.put(
-                  it.getKey(),
-                  new OpenApiParameter(
-                      it.getKey(),
-                      "form",
-                      false,
-                      "",
-                      style,
-                      YamlScalars.toBoolean(fieldEncoding.path("explode"), style.equals("form")),
-                      YamlScalars.flag(fieldEncoding, "allowReserved"),
-                      styled
-                          ? ""
-                          : firstConcreteType(fieldEncoding.path("contentType").asText(""))));
-            });
+    for (var it : encoding.properties()) {
+      var fieldEncoding = it.getValue();
+      var defaults = OpenApiParameter.withDefaults(it.getKey(), "form");
+      boolean styled =
+          fieldEncoding.has("style")
+              || fieldEncoding.has("explode")
+              || fieldEncoding.has("allowReserved");
+      var style = fieldEncoding.path("style").asText(defaults.style());
+      fields.put(
+          it.getKey(),
+          new OpenApiParameter(
+              it.getKey(),
+              "form",
+              false,
+              "",
+              style,
+              YamlScalars.toBoolean(fieldEncoding.path("explode"), style.equals("form")),
+              YamlScalars.flag(fieldEncoding, "allowReserved"),
+              styled ? "" : firstConcreteType(fieldEncoding.path("contentType").asText(""))));
+    }
     return fields;
   }
 

@@ -35,4 +35,9 @@ record OpenApiParameter(
   OpenApiParameter withMediaType(String type) {
     return new OpenApiParameter(name, location, required, schema, style, explode, reserved, type);
   }
+
+  /** Returns a copy whose value is the tool argument with this name. */
+  OpenApiParameter asArgument(String argument, boolean required) {
+    return new OpenApiParameter(name, location, required, argument, style, explode, reserved, type);
+  }
 }

@@ -188,16 +188,11 @@ public final class OpenApiRequest {
     var type = String.join(",", headers.getOrDefault("Content-Type", List.of()));
     var media = OpenApiPayload.choose(definition.formats(), argument.get(), type);
     if (media.isEmpty()) {
+      var accepted = definition.formats().stream().map(OpenApiOperation.BodyFormat::type).toList();
+      var asType = type.isEmpty() ? "" : " as " + type;
       errors.add(
           "/parameters/%s: cannot be sent%s: the operation takes %s"
-              .formatted(
-                  definition.name(),
-                  type.isEmpty() ? "" : " as " + type,
-                  String.join(
-                      ", ",
-                      definition.formats().stream()
-                          .map(OpenApiOperation.BodyFormat::type)
-                          .toList())));
+              .formatted(definition.name(), asType, String.join(", ", accepted)));
       return;
     }
     var schema = operation.schemas().get(media.get().schema());
@@ -265,17 +260,10 @@ public final class OpenApiRequest {
   }
 
   private void reportUnknown(ObjectNode unused) {
-    unused
-        .fieldNames()
-        .forEachRemaining(
-            name ->
-                errors.add(
-                    "/parameters/%s: there is no such parameter; there are %s"
-                        .formatted(
-                            name,
-                            parameterNames.isEmpty()
-                                ? "none"
-                                : String.join(", ", parameterNames))));
+    var known = parameterNames.isEmpty() ? "none" : String.join(", ", parameterNames);
+    for (var it : unused.properties()) {
+      errors.add("/parameters/" + it.getKey() + ": there is no such parameter; there are " + known);
+    }
   }
 
   /** Returns the address, including the query string. */
@@ -325,15 +313,12 @@ public final class OpenApiRequest {
     }
     if (value.isObject()) {
       var object = JsonNodeFactory.instance.objectNode();
-      value
-          .properties()
-          .forEach(
-              it -> {
-                var member = prune(it.getValue());
-                if (!isEmptyValue(member)) {
-                  object.set(it.getKey(), member);
-                }
-              });
+      for (var it : value.properties()) {
+        var member = prune(it.getValue());
+        if (!isEmptyValue(member)) {
+          object.set(it.getKey(), member);
+        }
+      }
       return object;
     }
     return value;

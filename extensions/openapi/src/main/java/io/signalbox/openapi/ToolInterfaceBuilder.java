@@ -180,18 +180,7 @@ final class ToolInterfaceBuilder {
   ToolRequestLayout layout() {
     var parameters = new ArrayList<OpenApiParameter>();
 
-    parametersByArgument.forEach(
-        (name, it) ->
-            parameters.add(
-                new OpenApiParameter(
-                    it.name(),
-                    it.location(),
-                    isRequired(it),
-                    name,
-                    it.style(),
-                    it.explode(),
-                    it.reserved(),
-                    it.type())));
+    parametersByArgument.forEach((name, it) -> parameters.add(it.asArgument(name, isRequired(it))));
     var body =
         format.map(
             it ->

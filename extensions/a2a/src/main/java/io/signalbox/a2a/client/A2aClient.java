@@ -78,9 +78,7 @@ record A2aClient(ToolExecutor http, Perform call, ObjectNode options, boolean le
     try {
       return get(url);
     } catch (CallException e) {
-      if (e.outcome() instanceof Outcome.Failed failed
-          && failed.status() == 404
-          && url.endsWith(A2a.CARD)) {
+      if (e.failedStatus() == 404 && url.endsWith(A2a.CARD)) {
         try {
           return get(url.replace(A2a.CARD, OLD_CARD));
         } catch (CallException _) {
@@ -206,18 +204,11 @@ record A2aClient(ToolExecutor http, Perform call, ObjectNode options, boolean le
           jsonRpcInterfaces(card.path("supportedInterfaces"), "protocolBinding")
               .filter(it -> it.path("protocolVersion").asText().startsWith("1"))
               .findFirst();
-      String url =
-          current
-              .or(
-                  () ->
-                      jsonRpcInterfaces(card.path("supportedInterfaces"), "protocolBinding")
-                          .findFirst())
-              .or(
-                  () ->
-                      jsonRpcInterfaces(card.path("additionalInterfaces"), "transport").findFirst())
-              .orElse(card)
-              .path("url")
-              .asText();
+      Stream<JsonNode> all =
+          Stream.concat(
+              jsonRpcInterfaces(card.path("supportedInterfaces"), "protocolBinding"),
+              jsonRpcInterfaces(card.path("additionalInterfaces"), "transport"));
+      String url = current.or(all::findFirst).orElse(card).path("url").asText();
       if (url.isEmpty()) {
         throw CallException.invalid("The agent card contains no address for JSON-RPC.");
       }

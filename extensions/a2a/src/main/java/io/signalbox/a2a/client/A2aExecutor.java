@@ -152,16 +152,14 @@ record A2aExecutor(ToolExecutor http, Map<String, ToolCredential> credentials, I
   private static JsonNode toResult(JsonNode response) {
     JsonNode task = response.path("task");
     ArrayNode parts = parts(response);
+    String state = A2aLegacyTranslator.toLegacyEnum(task.at("/status/state").asText("completed"));
+    String context = task.path("contextId").asText(response.at("/message/contextId").textValue());
     ObjectNode result =
         Json.object()
-            .put(
-                "state",
-                A2aLegacyTranslator.toLegacyEnum(task.at("/status/state").asText("completed")))
+            .put("state", state)
             .put("message", A2a.text(parts))
             .put("taskId", task.path("id").textValue())
-            .put(
-                "contextId",
-                task.path("contextId").asText(response.at("/message/contextId").textValue()));
+            .put("contextId", context);
     for (JsonNode part : parts) {
       if (A2aFiles.isFile(part)) {
         result.withArrayProperty("files").add(part);
@@ -231,26 +229,23 @@ record A2aExecutor(ToolExecutor http, Map<String, ToolCredential> credentials, I
             Lists.transform(chunks, it -> it.path("raw").asText()), part.path("raw").asText());
   }
 
+  private static String concatenate(List<JsonNode> chunks, String field) {
+    return chunks.stream().map(it -> it.get(field).asText()).collect(Collectors.joining());
+  }
+
   private static JsonNode join(List<JsonNode> chunks) {
     if (chunks.size() == 1 || !(chunks.getFirst() instanceof ObjectNode first)) {
       return chunks.getFirst();
     }
     if (first.has("text")) {
-      return Json.object()
-          .put(
-              "text",
-              chunks.stream().map(it -> it.get("text").asText()).collect(Collectors.joining()));
+      return Json.object().put("text", concatenate(chunks, "text"));
     }
     var bytes = new ByteArrayOutputStream();
     for (JsonNode chunk : chunks) {
       var decoded = A2aFiles.decode(chunk.get("raw").asText());
       if (decoded.isEmpty()) {
         // The chunks are not Base64 each, so the agent may have split the encoded text.
-        return first
-            .deepCopy()
-            .put(
-                "raw",
-                chunks.stream().map(it -> it.get("raw").asText()).collect(Collectors.joining()));
+        return first.deepCopy().put("raw", concatenate(chunks, "raw"));
       }
       bytes.writeBytes(decoded.get());
     }
@@ -411,10 +406,8 @@ record A2aExecutor(ToolExecutor http, Map<String, ToolCredential> credentials, I
         return task.isEmpty()
             ? Optional.of("no longer exists")
             : task.filter(A2a::isTerminal)
-                .map(
-                    it ->
-                        "is already "
-                            + A2aLegacyTranslator.toLegacyEnum(it.at("/status/state").asText()));
+                .map(it -> it.at("/status/state").asText())
+                .map(state -> "is already " + A2aLegacyTranslator.toLegacyEnum(state));
       } catch (CallException _) {
         return Optional.empty();
       }
@@ -515,10 +508,8 @@ record A2aExecutor(ToolExecutor http, Map<String, ToolCredential> credentials, I
     }
 
     private CallException lost(String detail) {
-      return new CallException(
-          classifier()
-              .classify(
-                  new CallEnding.NoResponse(CallException.error("communication", 502, detail))));
+      var error = CallException.error("communication", 502, detail);
+      return new CallException(classifier().classify(new CallEnding.NoResponse(error)));
     }
 
     private OutcomeClassifier classifier() {

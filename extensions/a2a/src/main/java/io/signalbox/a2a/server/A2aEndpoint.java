@@ -35,6 +35,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -101,15 +103,10 @@ public record A2aEndpoint(
             call,
             call.endpoint().pattern().startsWith(LEGACY_PATH)
                 || call.header(A2a.HEADER).orElse("").startsWith(A2aLegacyTranslator.VERSION));
+    String tag = "\"" + JsonDigest.of(card) + "\"";
     return ApiResponse.rawJson(200, card)
         .withHeaders(
-            Map.of(
-                "Cache-Control",
-                "private, max-age=60",
-                "Vary",
-                A2a.HEADER,
-                "ETag",
-                "\"" + JsonDigest.of(card) + "\""));
+            Map.of("Cache-Control", "private, max-age=60", "Vary", A2a.HEADER, "ETag", tag));
   }
 
   private ObjectNode card(ApiCall call, boolean legacy) {
@@ -185,45 +182,35 @@ public record A2aEndpoint(
           awaitResult(tasks, messages.handle(params), params.path("configuration"), toRpcResult);
       case "SendStreamingMessage" ->
           stream(new A2aTaskUpdates(tasks, messages.handle(params), false), toRpcResult);
-      case "SubscribeToTask" ->
-          stream(
-              new A2aTaskUpdates(
-                  tasks,
-                  requireActiveTask(tasks, params, A2aException.Kind.UNSUPPORTED_OPERATION),
-                  true),
-              toRpcResult);
-      default ->
-          ApiResponse.ok(
-              toRpcResult.apply(
-                  switch (method) {
-                    case "GetTask" -> tasks.toTask(tasks.find(params.path("id")), params);
-                    case "ListTasks" -> tasks.list(params);
-                    case "CancelTask" ->
-                        tasks.toTask(
-                            Blocking.await(
-                                api.modules()
-                                    .runs()
-                                    .cancel(
-                                        tasks.id(
-                                            requireActiveTask(
-                                                tasks,
-                                                params,
-                                                A2aException.Kind.TASK_NOT_CANCELABLE)),
-                                        call.caller().id(),
-                                        "The A2A client cancelled its task.")),
-                            Json.object());
-                    case "CreateTaskPushNotificationConfig" ->
-                        pushConfigs.put(
-                            tasks.find(params.path("taskId")), A2aPushConfigs.validate(params));
-                    case "GetTaskPushNotificationConfig" -> pushConfigs.get(params);
-                    case "ListTaskPushNotificationConfigs" ->
-                        Json.tree(Map.of("configs", pushConfigs.list(params)));
-                    case "DeleteTaskPushNotificationConfig" -> pushConfigs.delete(params);
-                    case "GetExtendedAgentCard" -> card(call, legacy);
-                    default ->
-                        throw A2aException.Kind.METHOD_NOT_FOUND.withMessage(
-                            "There is no such method.");
-                  }));
+      case "SubscribeToTask" -> {
+        RunView run = requireActiveTask(tasks, params, A2aException.Kind.UNSUPPORTED_OPERATION);
+        yield stream(new A2aTaskUpdates(tasks, run, true), toRpcResult);
+      }
+      default -> ApiResponse.ok(toRpcResult.apply(answer(method, params, tasks, pushConfigs)));
+    };
+  }
+
+  /** Returns the result of a method that neither waits nor streams. */
+  private JsonNode answer(
+      String method, JsonNode params, A2aTasks tasks, A2aPushConfigs pushConfigs) {
+    return switch (method) {
+      case "GetTask" -> tasks.toTask(tasks.find(params.path("id")), params);
+      case "ListTasks" -> tasks.list(params);
+      case "CancelTask" -> {
+        RunView run = requireActiveTask(tasks, params, A2aException.Kind.TASK_NOT_CANCELABLE);
+        String reason = "The A2A client cancelled its task.";
+        var cancelled =
+            api.modules().runs().cancel(tasks.id(run), tasks.call().caller().id(), reason);
+        yield tasks.toTask(Blocking.await(cancelled), Json.object());
+      }
+      case "CreateTaskPushNotificationConfig" ->
+          pushConfigs.put(tasks.find(params.path("taskId")), A2aPushConfigs.validate(params));
+      case "GetTaskPushNotificationConfig" -> pushConfigs.get(params);
+      case "ListTaskPushNotificationConfigs" ->
+          Json.tree(Map.of("configs", pushConfigs.list(params)));
+      case "DeleteTaskPushNotificationConfig" -> pushConfigs.delete(params);
+      case "GetExtendedAgentCard" -> card(tasks.call(), pushConfigs.legacy());
+      default -> throw A2aException.Kind.METHOD_NOT_FOUND.withMessage("There is no such method.");
     };
   }
 
@@ -266,20 +253,11 @@ public record A2aEndpoint(
         !updates.isFinished() && System.nanoTime() < deadline; ) {
       updates.next();
     }
+    Supplier<JsonNode> result = () -> toRpcResult.apply(result(tasks, updates.run(), options));
     return updates.isFinished()
-        ? ApiResponse.ok(toRpcResult.apply(result(tasks, updates.run(), options)))
+        ? ApiResponse.ok(result.get())
         : StreamingResponses.json(
-            () ->
-                Optional.of(updates)
-                    .filter(it -> !it.isFinished())
-                    .map(A2aTaskUpdates::next)
-                    .map(
-                        _ ->
-                            updates.isFinished()
-                                ? toRpcResult
-                                    .apply(result(tasks, updates.run(), options))
-                                    .toString()
-                                : "\n"));
+            () -> updates.poll().map(_ -> updates.isFinished() ? result.get().toString() : "\n"));
   }
 
   /** Returns the task, or only a message if the workflow's output is an agent message. */
@@ -296,19 +274,13 @@ public record A2aEndpoint(
   }
 
   private static ApiResponse stream(A2aTaskUpdates updates, UnaryOperator<JsonNode> toRpcResult) {
+    Function<JsonNode, String> frame = toRpcResult.andThen(StreamingResponses::sseData);
     return StreamingResponses.sse(
         () ->
-            Optional.of(updates)
-                .filter(it -> !it.isFinished())
-                .map(A2aTaskUpdates::next)
-                .map(
-                    events ->
-                        events.isEmpty()
-                            ? ": still here\n\n"
-                            : events.stream()
-                                .map(toRpcResult)
-                                .map(StreamingResponses::sseData)
-                                .collect(Collectors.joining())));
+            updates
+                .poll()
+                .map(events -> events.stream().map(frame).collect(Collectors.joining()))
+                .map(frames -> frames.isEmpty() ? ": still here\n\n" : frames));
   }
 
   /** Builds an agent card (section 8). */
@@ -396,6 +368,11 @@ public record A2aEndpoint(
       return run;
     }
 
+    /** Returns the next updates, or nothing once the last ones have been returned. */
+    Optional<List<JsonNode>> poll() {
+      return finished ? Optional.empty() : Optional.of(next());
+    }
+
     /**
      * Returns the next updates as {@code StreamResponse} objects. The list is empty if nothing
      * happened for a while.
@@ -425,14 +402,10 @@ public record A2aEndpoint(
         status = initial.path("status");
         updates.add(Json.object().set("task", initial));
       }
-      task.path("artifacts")
-          .forEach(
-              it ->
-                  updates.add(
-                      Json.object()
-                          .set(
-                              "artifactUpdate",
-                              newUpdate().put("lastChunk", true).set("artifact", it))));
+      for (JsonNode artifact : task.path("artifacts")) {
+        JsonNode update = newUpdate().put("lastChunk", true).set("artifact", artifact);
+        updates.add(Json.object().set("artifactUpdate", update));
+      }
       if (!status.equals(task.path("status"))) {
         status = task.path("status");
         updates.add(Json.object().set("statusUpdate", newUpdate().set("status", status)));
@@ -498,18 +471,10 @@ public record A2aEndpoint(
         throw A2aException.invalid(
             "contextId may have at most " + MAX_CONTEXT_ID_LENGTH + " characters.");
       }
-      RunStarter.StartRequest planned =
-          skill.toStartRequest(
-              call,
-              message,
-              context,
-              Map.of(
-                  A2aTasks.OWNER,
-                  call.caller().id(),
-                  A2aTasks.CONTEXT,
-                  context,
-                  A2aTasks.SKILL,
-                  skill.id()));
+      String owner = call.caller().id();
+      Map<String, String> labels =
+          Map.of(A2aTasks.OWNER, owner, A2aTasks.CONTEXT, context, A2aTasks.SKILL, skill.id());
+      RunStarter.StartRequest planned = skill.toStartRequest(call, message, context, labels);
       RunStarter.StartRequest request =
           message.path("role").asText().equals("ROLE_USER")
               ? planned

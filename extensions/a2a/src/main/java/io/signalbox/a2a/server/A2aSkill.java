@@ -46,22 +46,15 @@ record A2aSkill(CatalogResource resource) {
   static A2aSkill find(ModuleClients modules, ApiCall call, String id) {
     String[] parts =
         id.replaceFirst("^crew\\.", WORKFLOW_PREFIX + InternalTools.CREWS + ".").split("\\.", 3);
-    ProblemException missing = ProblemException.notFound("There is no such skill.");
     Catalog catalog = modules.catalogFor(call);
-    try {
-      A2aSkill skill =
-          new A2aSkill(
-              Blocking.await(
-                      parts.length == 3 && parts[0].equals("workflow")
-                          ? catalog
-                              .workflows()
-                              .get(call.tenant(), parts[1], parts[2], Optional.empty())
-                          : catalog.get(call.tenant(), "agent", id))
-                  .resource());
-      return Optional.of(skill).filter(it -> it.isVisibleTo(call)).orElseThrow(() -> missing);
-    } catch (ProblemException e) {
-      throw e.status() == 404 ? missing : e;
-    }
+    var lookup =
+        parts.length == 3 && parts[0].equals("workflow")
+            ? catalog.workflows().get(call.tenant(), parts[1], parts[2], Optional.empty())
+            : catalog.get(call.tenant(), "agent", id);
+    return Blocking.await(ProblemException.emptyIfNotFound(lookup))
+        .map(it -> new A2aSkill(it.resource()))
+        .filter(it -> it.isVisibleTo(call))
+        .orElseThrow(() -> ProblemException.notFound("There is no such skill."));
   }
 
   private boolean isAgent() {

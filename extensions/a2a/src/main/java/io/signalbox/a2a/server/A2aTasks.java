@@ -30,6 +30,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -78,15 +79,11 @@ record A2aTasks(ModuleClients modules, ApiCall call, String publicUrl) {
    */
   Optional<ApprovalView> pendingApproval(RunView run) {
     try {
-      return awaitedId(run, "approval")
-          .map(
-              it ->
-                  Blocking.await(
-                      modules
-                          .runs()
-                          .askApproval(
-                              id(run), replyTo -> new RunCommand.GetApproval(it, replyTo))))
-          .or(() -> awaitedId(run, "run").flatMap(it -> pendingApproval(get(it))));
+      Optional<String> own = awaitedIds(run, "approval").findFirst();
+      return own.map(
+              it -> modules.runs().askApproval(id(run), to -> new RunCommand.GetApproval(it, to)))
+          .map(Blocking::await)
+          .or(() -> awaitedIds(run, "run").findFirst().flatMap(it -> pendingApproval(get(it))));
     } catch (ProblemException e) {
       if (e.status() != 404) {
         throw e;
@@ -101,20 +98,17 @@ record A2aTasks(ModuleClients modules, ApiCall call, String publicUrl) {
         .map(it -> it.remedy(call.tenant(), publicUrl) + "\nThe task then continues by itself.")
         .or(
             () ->
-                run.waitingFor().stream()
-                    .filter(it -> it.kind().equals("run"))
-                    .flatMap(it -> it.id().stream())
+                awaitedIds(run, "run")
                     .map(it -> modules.runs().get(new RunId(call.tenant(), it)))
                     .flatMap(it -> Blocking.await(ProblemException.emptyIfNotFound(it)).stream())
                     .flatMap(it -> missingConsent(it).stream())
                     .findFirst());
   }
 
-  private static Optional<String> awaitedId(RunView run, String kind) {
+  private static Stream<String> awaitedIds(RunView run, String kind) {
     return run.waitingFor().stream()
         .filter(it -> it.kind().equals(kind))
-        .flatMap(it -> it.id().stream())
-        .findFirst();
+        .flatMap(it -> it.id().stream());
   }
 
   /**
@@ -127,29 +121,20 @@ record A2aTasks(ModuleClients modules, ApiCall call, String publicUrl) {
     Optional<ApprovalView> approval = pendingApproval(run);
     Optional<String> consent = missingConsent(run);
     ObjectNode task = Json.object().put("id", run.id()).put("contextId", context(run));
+    Instant changedAt =
+        run.endedAt().or(() -> approval.map(ApprovalView::requestedAt)).orElse(run.startedAt());
     ObjectNode status =
         task.putObject("status")
             .put("state", A2a.state(run.status(), approval.isPresent(), consent.isPresent()))
-            .put(
-                "timestamp",
-                run.endedAt()
-                    .or(() -> approval.map(ApprovalView::requestedAt))
-                    .orElse(run.startedAt())
-                    .truncatedTo(ChronoUnit.MILLIS)
-                    .toString());
+            .put("timestamp", changedAt.truncatedTo(ChronoUnit.MILLIS).toString());
+    Optional<String> error = run.error().map(it -> it.detail().orElse(it.title()));
     approval
         .map(
             it ->
                 toQuestion(it.id(), it.title(), it.details())
                     .<ObjectNode>set("metadata", Json.object().put("approvalId", it.id())))
         .or(() -> consent.map(it -> A2a.message("AGENT", run.id() + "-consent", it)))
-        .or(
-            () ->
-                run.error()
-                    .map(
-                        it ->
-                            A2a.message(
-                                "AGENT", run.id() + "-error", it.detail().orElse(it.title()))))
+        .or(() -> error.map(it -> A2a.message("AGENT", run.id() + "-error", it)))
         .ifPresent(it -> status.set("message", withTaskIds(run, it)));
     run.output().ifPresent(it -> task.putArray("artifacts").add(toArtifact(it)));
     if (max > 0) {
@@ -256,16 +241,7 @@ record A2aTasks(ModuleClients modules, ApiCall call, String publicUrl) {
                 it ->
                     !call.path().containsKey("skill")
                         || call.path("skill").equals(it.labels().get(SKILL)))
-            .filter(
-                it ->
-                    state.isEmpty()
-                        || state.equals(
-                            A2a.state(
-                                RunStatus.parse(it.status()),
-                                it.waitingFor().stream()
-                                    .anyMatch(kind -> kind.startsWith("approval")),
-                                it.waitingFor().stream()
-                                    .anyMatch(kind -> kind.startsWith(ConsentWait.KIND)))))
+            .filter(it -> state.isEmpty() || state.equals(stateOf(it)))
             .sorted(Comparator.comparing(lastChanged).reversed())
             .map(Views.RunRow::id)
             .toList();
@@ -283,34 +259,26 @@ record A2aTasks(ModuleClients modules, ApiCall call, String publicUrl) {
     ObjectNode options =
         Json.object()
             .put("historyLength", intParameter(params, "historyLength", 0, 0, Integer.MAX_VALUE));
-    result
-        .putArray("tasks")
-        .addAll(
-            page.stream()
-                .map(
-                    it ->
-                        toTask(get(it), options)
-                            .remove(
-                                params.path("includeArtifacts").asBoolean()
-                                    ? List.of()
-                                    : List.of("artifacts")))
-                .toList());
+    List<String> omitted =
+        params.path("includeArtifacts").asBoolean() ? List.of() : List.of("artifacts");
+    ArrayNode tasks = result.putArray("tasks");
+    page.forEach(it -> tasks.add(toTask(get(it), options).remove(omitted)));
     return result;
   }
 
+  private static String stateOf(Views.RunRow run) {
+    Predicate<String> waitsFor =
+        kind -> run.waitingFor().stream().anyMatch(it -> it.startsWith(kind));
+    return A2a.state(
+        RunStatus.parse(run.status()), waitsFor.test("approval"), waitsFor.test(ConsentWait.KIND));
+  }
+
   private List<Views.RunRow> listRuns(String label) {
+    Views.RunFilter filter = Views.RunFilter.labelled(call.tenant(), call.visibility(), label);
     List<Views.RunRow> rows = new ArrayList<>();
     Optional<String> next = Optional.empty();
     do {
-      Optional<String> cursor = next;
-      var page =
-          Blocking.await(
-              modules
-                  .views()
-                  .listRuns(
-                      Views.RunFilter.labelled(call.tenant(), call.visibility(), label),
-                      PAGE_SIZE,
-                      cursor));
+      var page = Blocking.await(modules.views().listRuns(filter, PAGE_SIZE, next));
       rows.addAll(page.items());
       next = page.nextCursor();
     } while (next.isPresent() && rows.size() < MAX_LISTED_RUNS);

@@ -101,15 +101,11 @@ public final class A2aLegacyTranslator {
 
   private static void upgrade(ObjectNode it) {
     it.remove(List.of("kind", "final"));
-    Map.of("role", "ROLE_", "state", A2a.STATE)
-        .forEach(
-            (name, prefix) -> {
-              if (it.has(name)) {
-                it.put(
-                    name,
-                    prefix + it.get(name).asText().toUpperCase(Locale.ROOT).replace('-', '_'));
-              }
-            });
+    for (var field : Map.of("role", "ROLE_", "state", A2a.STATE).entrySet()) {
+      it.optional(field.getKey())
+          .map(word -> word.asText().toUpperCase(Locale.ROOT).replace('-', '_'))
+          .ifPresent(word -> it.put(field.getKey(), field.getValue() + word));
+    }
     if (it.remove("file") instanceof ObjectNode file) {
       FILE.forEach((from, to) -> move(file, from, it, to));
     }

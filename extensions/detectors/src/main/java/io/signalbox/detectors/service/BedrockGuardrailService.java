@@ -104,16 +104,10 @@ public record BedrockGuardrailService() implements GuardrailService {
       return Map.of("Authorization", "Bearer " + credential.value());
     }
     String region = request.options().path("region").asText();
-    return new AwsCredentials(
-            keyId.get(),
-            new ConfiguredSecret(key.get()),
-            new ConfiguredSecret(credential.field("sessionToken").orElse("")))
-        .sign(
-            "bedrock",
-            region,
-            request.address(),
-            request.body().getBytes(StandardCharsets.UTF_8),
-            request.now());
+    var token = new ConfiguredSecret(credential.field("sessionToken").orElse(""));
+    byte[] body = request.body().getBytes(StandardCharsets.UTF_8);
+    return new AwsCredentials(keyId.get(), new ConfiguredSecret(key.get()), token)
+        .sign("bedrock", region, request.address(), body, request.now());
   }
 
   @Override

@@ -159,8 +159,7 @@ public final class GuardrailServiceClient {
         .forEach(request::header);
     int characters = query.documents().stream().mapToInt(String::length).sum();
     try (EgressGuard.Permit _ = egress.permit(url)) {
-      return new JudgeCall(service.name(), pipeline, client, source, request.build(), characters)
-          .execute();
+      return new JudgeCall(service.name(), source, request.build(), characters).execute();
     } catch (RefusalException e) {
       throw JudgeCall.notAsked(service.name(), e.getMessage());
     } catch (CallException e) {
@@ -229,7 +228,7 @@ public final class GuardrailServiceClient {
    * One request to a guardrail service, such as a {@code judge}. The service may name its model and
    * report its tokens. Otherwise the call is listed under the service's host and has no price.
    */
-  private static final class JudgeCall implements ModelCall<JsonNode, ProviderResult<JsonNode>> {
+  private final class JudgeCall implements ModelCall<JsonNode, ProviderResult<JsonNode>> {
     private static final String CALLER = "system:guardrail";
     private static final int CHARACTERS_PER_TOKEN = 4;
     private static final String PROVIDER = "judge/";
@@ -238,8 +237,6 @@ public final class GuardrailServiceClient {
     private static final int MAX_RESPONSE_BYTES = 4 * 1024 * 1024;
 
     private final String detector;
-    private final ModelPipeline pipeline;
-    private final HttpClient client;
     private final HttpRequest request;
     private final int characters;
     private final ModelCaller caller;
@@ -268,15 +265,8 @@ public final class GuardrailServiceClient {
     }
 
     JudgeCall(
-        String detector,
-        ModelPipeline pipeline,
-        HttpClient client,
-        DetectorDescriptor.Source source,
-        HttpRequest request,
-        int characters) {
+        String detector, DetectorDescriptor.Source source, HttpRequest request, int characters) {
       this.detector = detector;
-      this.pipeline = pipeline;
-      this.client = client;
       this.request = request;
       this.characters = characters;
       this.caller =
