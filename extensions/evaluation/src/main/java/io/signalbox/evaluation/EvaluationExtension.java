@@ -53,54 +53,41 @@ public final class EvaluationExtension implements Extension {
     JobService jobs = api.jobs();
     InstantSource clock = api.clock();
     CallLog callLog = api.services().callLog();
-    SuiteAccess access =
-        new SuiteAccess(new SuiteStore(node.database(), node.keys()), new DefinitionGuard(modules));
+    SuiteStore suites = new SuiteStore(node.database(), node.keys());
+    SuiteAccess access = new SuiteAccess(suites, new DefinitionGuard(modules));
     RecordingReader reader = new RecordingReader(node.stores(callLog), api.services().journals());
     ReplayService replays = new ReplayService(jobs, new RecordingLoader(jobs, reader));
     ReplayRoutes replayRoutes = new ReplayRoutes(jobs, replays, access);
-    EvaluationStore evaluations = new EvaluationStore(node.database(), access.store().keys());
+    EvaluationStore evaluations = new EvaluationStore(node.database(), suites.keys());
     SecretStore secrets = new SecretStore(node.tools().secrets(), clock);
     CheckExpressions expressions = new CheckExpressions(modules, clock);
 
-    TextReviewer reviewer =
-        new TextReviewer(
-            access.store().decisions(),
-            new ModelJudge(jobs.starter(), modules.runs(), api.models(), access.store()),
-            clock);
-    TrialRunner trials =
-        new TrialRunner(
-            access,
-            evaluations,
-            replays,
-            new SubjectExecutor(
-                replays,
-                new TrialJobClient(jobs, api.models(), api.tools()),
-                access.store(),
-                clock),
-            new TrialGrader(expressions, reviewer));
+    ModelJudge judge = new ModelJudge(jobs.starter(), modules.runs(), api.models(), suites);
+    TextReviewer reviewer = new TextReviewer(suites.decisions(), judge, clock);
+    TrialJobClient client = new TrialJobClient(jobs, api.models(), api.tools());
+    SubjectExecutor subjects = new SubjectExecutor(replays, client, suites, clock);
+    TrialGrader grader = new TrialGrader(expressions, reviewer);
+    TrialRunner trials = new TrialRunner(access, evaluations, replays, subjects, grader);
     EvaluationLookup lookup = new EvaluationLookup(evaluations, trials);
     EvaluationDriver driver = new EvaluationDriver(node.system(), evaluations, api.hasAccess());
     DraftService drafts = new DraftService(modules, new DraftStore(node.database()));
-    TrialRoutes trialRoutes = new TrialRoutes(lookup, trials);
+    TrialRoutes trialRoutes = new TrialRoutes(lookup, trials, suites, replays);
+    CaseSourceSearch search = new CaseSourceSearch(modules, callLog, jobs.services().replays());
+    CaseSaver saver = new CaseSaver(access, search, replays.recordings());
     List<HttpEndpoint> routes =
         Stream.of(
                 replayRoutes.endpoints(),
-                new SuiteRoutes(
-                        access,
-                        new CaseSaver(
-                            access,
-                            new CaseSourceSearch(modules, callLog, jobs.services().replays()),
-                            replays.recordings()),
-                        expressions)
-                    .endpoints(),
+                new SuiteRoutes(access, saver, expressions).endpoints(),
                 new SuiteFileRoutes(access, new DetectorPseudonymizer(secrets), expressions)
                     .endpoints(),
                 new EvaluationRoutes(lookup, trials, drafts, driver).endpoints(),
                 trialRoutes.endpoints(),
                 new DecisionRoutes(trialRoutes, access, replays, reviewer).endpoints(),
-                new ModelComparisonRoutes(lookup, trials, driver, callLog).endpoints(),
-                new DraftRoutes(ResourceId.AGENT, drafts, access.store(), clock).endpoints(),
-                new DraftRoutes(ResourceId.CREW, drafts, access.store(), clock).endpoints())
+                new ModelComparisonRoutes(
+                        lookup, evaluations, suites, trials, client, driver, callLog)
+                    .endpoints(),
+                new DraftRoutes(ResourceId.AGENT, drafts, suites, clock).endpoints(),
+                new DraftRoutes(ResourceId.CREW, drafts, suites, clock).endpoints())
             .flatMap(List::stream)
             .toList();
     return new ApiParts(routes, Optional.of(replayRoutes), Optional.empty(), Optional.empty());

@@ -23,7 +23,7 @@ record EvaluationLookup(EvaluationStore store, TrialRunner trials) {
   private static final Pattern ID = Pattern.compile("[0-9a-f]{24}");
 
   /** Returns a new ID. */
-  static String newId(InstantSource clock) {
+  private static String newId(InstantSource clock) {
     return EvaluationRuns.evaluationId(
         clock.instant(), UUID.randomUUID().getLeastSignificantBits());
   }

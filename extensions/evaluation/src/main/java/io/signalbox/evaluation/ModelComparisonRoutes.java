@@ -9,6 +9,7 @@ import io.signalbox.evaluation.store.Evaluation;
 import io.signalbox.evaluation.store.EvaluationStore;
 import io.signalbox.evaluation.store.NewSuiteCase;
 import io.signalbox.evaluation.store.SuiteCase;
+import io.signalbox.evaluation.store.SuiteStore;
 import io.signalbox.evaluation.store.Trial;
 import io.signalbox.formats.codec.ClientResponses;
 import io.signalbox.http.core.ApiCall;
@@ -36,13 +37,13 @@ import io.signalbox.protocol.thread.ModelCallReference;
 import io.signalbox.replay.ArgumentComparator;
 import io.signalbox.replay.ReplayComparison;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -53,7 +54,13 @@ import java.util.stream.IntStream;
  * tool call in a reply neither runs nor asks anybody for approval.
  */
 record ModelComparisonRoutes(
-    EvaluationLookup lookup, TrialRunner trials, EvaluationDriver driver, CallLog callLog) {
+    EvaluationLookup lookup,
+    EvaluationStore store,
+    SuiteStore suites,
+    TrialRunner trials,
+    TrialJobClient client,
+    EvaluationDriver driver,
+    CallLog callLog) {
   private static final int MAX_CALLS_OF_TURN = 500;
   private static final String COMPARISON = "/v1/model-comparisons/{id}";
   private static final int MAX_TURNS = 1_000;
@@ -70,20 +77,10 @@ record ModelComparisonRoutes(
     return List.of(
         HttpEndpoint.post("/v1/threads/{id}/model-comparisons", Urgency.ORDINARY, this::start)
             .requires("thread:read", OwnerRule.HANDLER),
-        HttpEndpoint.get(
-                COMPARISON,
-                call -> {
-                  requireThread(call);
-                  return respond(call, lookup.await(call), 200);
-                })
+        HttpEndpoint.get(COMPARISON, call -> show(call, lookup::await))
             .requires("thread:read", OwnerRule.HANDLER),
         HttpEndpoint.post(
-                COMPARISON + "/cancel",
-                Urgency.URGENT,
-                call -> {
-                  requireThread(call);
-                  return respond(call, lookup.cancel(call), 200);
-                })
+                COMPARISON + "/cancel", Urgency.URGENT, call -> show(call, lookup::cancel))
             .requires("thread:read", OwnerRule.HANDLER),
         HttpEndpoint.get("/v1/threads/{id}/model-comparisons", this::list)
             .requires("thread:read", OwnerRule.HANDLER));
@@ -112,12 +109,15 @@ record ModelComparisonRoutes(
         () -> EvaluationLookup.notFound(true));
   }
 
+  private ApiResponse show(ApiCall call, Function<ApiCall, Evaluation> action) {
+    requireThread(call);
+    return respond(call, action.apply(call), 200);
+  }
+
   private ApiResponse.JsonResponse respond(ApiCall call, Evaluation comparison, int status) {
-    List<Trial> turns = lookup.store().listTrials(comparison.id(), 0, MAX_TURNS);
+    List<Trial> turns = store.listTrials(comparison.id(), 0, MAX_TURNS);
     SuiteCase link =
-        trials
-            .access()
-            .store()
+        suites
             .findCaseById(call.tenant(), turns.getFirst().caseId())
             .filter(it -> it.status() == SuiteCase.Status.READY)
             .orElseThrow(
@@ -137,18 +137,14 @@ record ModelComparisonRoutes(
             .orElseThrow(
                 () -> ProblemException.notFound("There is no thread " + call.path("id") + "."));
     return QueryParameters.page(
-        lookup
-            .store()
-            .listComparisons(call.tenant(), thread, QueryParameters.cursor(call), limit + 1),
+        store.listComparisons(call.tenant(), thread, QueryParameters.cursor(call), limit + 1),
         limit,
         Evaluation::id,
         this::summarize);
   }
 
   private JsonNode summarize(Evaluation comparison) {
-    return toJson(
-            comparison,
-            lookup.store().listTrials(comparison.id(), 0, comparison.settings().repeats()))
+    return toJson(comparison, store.listTrials(comparison.id(), 0, comparison.settings().repeats()))
         .without("turns");
   }
 
@@ -166,7 +162,7 @@ record ModelComparisonRoutes(
     TrialJobClient.requirePermission(call);
     long began = System.nanoTime();
     Recording recording = trials.replays().recordings().ofThread(call, call.path("id"));
-    trials.subjects().client().models().requireModel(call, model);
+    client.models().requireModel(call, model);
     List<Integer> answered =
         IntStream.range(0, recording.steps().size())
             .filter(
@@ -181,38 +177,20 @@ record ModelComparisonRoutes(
       throw ProblemException.conflict("The thread has no request that a model has answered.");
     }
     EvaluationStore.Lease lease = driver.newLease(call);
-    InstantSource clock = trials.subjects().clock();
     Evaluation.Subject subject =
         Evaluation.Subject.of(Evaluation.Kind.THREAD, Optional.of(recording.source().id()));
-    Evaluation comparison =
-        new Evaluation(
-            EvaluationLookup.newId(clock),
-            Optional.empty(),
-            "",
-            new Evaluation.Settings(subject, model, false, false, steps.size(), 1, 1, limits),
-            Evaluation.Status.RUNNING,
-            Optional.empty(),
-            call.caller().id(),
-            clock.instant(),
-            Optional.empty());
+    var settings =
+        new Evaluation.Settings(subject, model, false, false, steps.size(), 1, 1, limits);
+    Evaluation comparison = lookup.newEvaluation(call, Optional.empty(), settings);
     // This case has no recording. It holds the key of the results, and links them to their sources.
-    SuiteCase link =
-        trials
-            .access()
-            .store()
-            .saveCase(
-                call.tenant(),
-                Optional.empty(),
-                new NewSuiteCase(
-                    comparison.id(),
-                    new SuiteCase.Source(SuiteCase.Source.THREAD, recording.source().id()),
-                    answered.size(),
-                    0,
-                    Json.object(),
-                    Set.copyOf(recording.source().runs()),
-                    Set.of()),
-                Duration.ofNanos(System.nanoTime() - began));
-    lookup.store().create(call.tenant(), comparison, List.of(link), lease);
+    var source = new SuiteCase.Source(SuiteCase.Source.THREAD, recording.source().id());
+    Set<String> runs = Set.copyOf(recording.source().runs());
+    var saved =
+        new NewSuiteCase(
+            comparison.id(), source, answered.size(), 0, Json.object(), runs, Set.of());
+    Duration age = Duration.ofNanos(System.nanoTime() - began);
+    SuiteCase link = suites.saveCase(call.tenant(), Optional.empty(), saved, age);
+    store.create(call.tenant(), comparison, List.of(link), lease);
     ApiCall detached = TrialRuns.detach(call);
     String job = open(detached, comparison, link, recording);
     driver.start(
@@ -220,7 +198,7 @@ record ModelComparisonRoutes(
         comparison,
         lease,
         turn -> compare(detached, comparison, recording, turn, steps.get(turn - 1)),
-        () -> trials.subjects().client().end(detached, job));
+        () -> client.end(detached, job));
     return respond(call, comparison, 201)
         .withHeader("Location", "/v1/model-comparisons/" + comparison.id());
   }
@@ -228,21 +206,14 @@ record ModelComparisonRoutes(
   private String open(ApiCall call, Evaluation comparison, SuiteCase link, Recording recording) {
     Trial first = trials.require(comparison, 1);
     try {
-      if (!trials
-          .access()
-          .store()
-          .registerCopy(new RunId(call.tenant(), TrialRuns.runId(comparison, first)), link.id())) {
+      if (!suites.registerCopy(
+          new RunId(call.tenant(), TrialRuns.runId(comparison, first)), link.id())) {
         throw ProblemException.conflict("The thread was erased.");
       }
-      trials
-          .replays()
-          .openJob(
-              call,
-              TrialRuns.name(comparison, first),
-              recording,
-              new ReplayOptions(ReplayOptions.LIVE, List.of(), true));
+      ReplayOptions options = new ReplayOptions(ReplayOptions.LIVE, List.of(), true);
+      trials.replays().openJob(call, TrialRuns.name(comparison, first), recording, options);
     } catch (ProblemException | RefusalException e) {
-      lookup.store().cancel(comparison.id(), "Its replay could not be opened.");
+      store.cancel(comparison.id(), "Its replay could not be opened.");
       throw e;
     }
     return TrialRuns.name(comparison, first);
@@ -250,13 +221,9 @@ record ModelComparisonRoutes(
 
   private void compare(
       ApiCall call, Evaluation comparison, Recording recording, int turn, int index) {
-    if (lookup
-        .store()
-        .startTrial(comparison.id(), turn, trials.require(comparison, turn).attempt())) {
+    if (store.startTrial(comparison.id(), turn, trials.require(comparison, turn).attempt())) {
       Trial trial = trials.require(comparison, turn);
-      lookup
-          .store()
-          .finishTrial(comparison.id(), trial, ask(call, comparison, trial, recording, index));
+      store.finishTrial(comparison.id(), trial, ask(call, comparison, trial, recording, index));
     }
   }
 
@@ -269,16 +236,13 @@ record ModelComparisonRoutes(
     JsonNode response;
     try {
       response =
-          trials
-              .subjects()
-              .client()
-              .askModel(
-                  call,
-                  TrialRuns.name(comparison, trial),
-                  step.api(),
-                  comparison.settings().model(),
-                  recording.request(index),
-                  comparison.settings().limits().trialTimeout());
+          client.askModel(
+              call,
+              TrialRuns.name(comparison, trial),
+              step.api(),
+              comparison.settings().model(),
+              recording.request(index),
+              comparison.settings().limits().trialTimeout());
     } catch (ProblemException | RefusalException e) {
       ProblemException problem = ProblemMapper.toProblem(e);
       boolean isOverBudget =
@@ -346,49 +310,37 @@ record ModelComparisonRoutes(
             .put("thread", comparison.settings().subject().name().orElse(""))
             .put("model", comparison.settings().model())
             .put("status", comparison.status().text());
-    comparison
-        .detail()
-        .or(
-            () ->
-                Optional.of(EvaluationReport.INTERRUPTED)
-                    .filter(_ -> comparison.status() == Evaluation.Status.INTERRUPTED))
-        .ifPresent(it -> json.put("detail", it));
+    boolean isInterrupted = comparison.status() == Evaluation.Status.INTERRUPTED;
+    if (isInterrupted || comparison.detail().isPresent()) {
+      json.put("detail", comparison.detail().orElse(EvaluationReport.INTERRUPTED));
+    }
     ObjectNode counts = json.putObject("counts").put("total", turns.size());
     OUTCOMES.forEach(
         outcome -> counts.put(outcome, turns.stream().filter(it -> is(it, outcome)).count()));
     List<ObjectNode> judged =
         turns.stream().filter(it -> !is(it, "pending") && !is(it, "skipped")).toList();
     agreement(judged).ifPresent(it -> json.set("agreement", Json.tree(it)));
-    agreement(
-            judged.stream()
-                .filter(
-                    it ->
-                        !it.at("/recorded/toolCalls").isEmpty()
-                            || !it.at("/candidate/toolCalls").isEmpty())
-                .toList())
+    Predicate<JsonNode> callsTool =
+        it -> !it.at("/recorded/toolCalls").isEmpty() || !it.at("/candidate/toolCalls").isEmpty();
+    agreement(judged.stream().filter(callsTool).toList())
         .ifPresent(it -> json.set("toolAgreement", Json.tree(it)));
+    List<ObjectNode> answered = turns.stream().filter(it -> it.has("candidate")).toList();
     for (String side : List.of("recorded", "candidate")) {
-      json.set(
-          side,
-          totals(
-              turns.stream().filter(it -> it.has("candidate")).map(it -> it.path(side)).toList()));
+      json.set(side, totals(answered.stream().map(it -> it.path(side)).toList()));
     }
     json.putArray("turns").addAll(turns);
     return json.put("startedAt", comparison.startedAt().toString());
   }
 
   private static ObjectNode turn(Trial trial) {
-    ObjectNode json =
-        Json.object()
-            .put("turn", trial.number())
-            .put(
-                "outcome",
-                switch (trial.status()) {
-                  case PENDING, RUNNING -> "pending";
-                  case PASSED -> TurnReply.SAME;
-                  case FAILED -> TurnReply.DIFFERENT;
-                  case ERROR, UNDECIDED, SKIPPED -> trial.status().text();
-                });
+    String outcome =
+        switch (trial.status()) {
+          case PENDING, RUNNING -> "pending";
+          case PASSED -> TurnReply.SAME;
+          case FAILED -> TurnReply.DIFFERENT;
+          case ERROR, UNDECIDED, SKIPPED -> trial.status().text();
+        };
+    ObjectNode json = Json.object().put("turn", trial.number()).put("outcome", outcome);
     trial.result().detail().ifPresent(it -> json.put("detail", it));
     trial.result().content().ifPresent(it -> json.setAll((ObjectNode) it));
     return json;
@@ -500,18 +452,14 @@ record ModelComparisonRoutes(
     private static void removePairs(
         List<Call> own, List<Call> others, Predicate<List<ReplayComparison.Change>> isMatch) {
       for (Call call : List.copyOf(own)) {
-        others.stream()
-            .filter(
-                it ->
-                    it.name().equals(call.name())
-                        && isMatch.test(
-                            ArgumentComparator.compare(call.arguments(), it.arguments())))
-            .findFirst()
-            .ifPresent(
-                it -> {
-                  others.remove(it);
-                  own.remove(call);
-                });
+        for (Call other : others) {
+          if (other.name().equals(call.name())
+              && isMatch.test(ArgumentComparator.compare(call.arguments(), other.arguments()))) {
+            others.remove(other);
+            own.remove(call);
+            break;
+          }
+        }
       }
     }
   }

@@ -41,11 +41,9 @@ record TextReviewer(DecisionStore store, ModelJudge judge, InstantSource clock) 
       TextDifference text,
       ReplayVerdict verdict,
       Optional<String> reason) {
-    store(
-        call,
-        subject,
-        text,
-        new TextDecision(verdict, call.caller().id(), Optional.empty(), clock.instant(), reason));
+    var decision =
+        new TextDecision(verdict, call.caller().id(), Optional.empty(), clock.instant(), reason);
+    store(call, subject, text, decision);
   }
 
   /** The audit entry has neither the texts nor the reason, because an erasure cannot reach it. */

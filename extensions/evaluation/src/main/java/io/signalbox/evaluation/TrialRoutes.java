@@ -2,9 +2,11 @@ package io.signalbox.evaluation;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.evaluation.replay.ReplayService;
 import io.signalbox.evaluation.store.Evaluation;
 import io.signalbox.evaluation.store.Suite;
 import io.signalbox.evaluation.store.SuiteCase;
+import io.signalbox.evaluation.store.SuiteStore;
 import io.signalbox.evaluation.store.Trial;
 import io.signalbox.evaluation.suite.SuiteAccess;
 import io.signalbox.http.core.ApiCall;
@@ -33,7 +35,8 @@ import java.util.stream.Stream;
 /**
  * The routes that report trials, and those with which a client runs the trials of its own agent.
  */
-record TrialRoutes(EvaluationLookup lookup, TrialRunner trials) {
+record TrialRoutes(
+    EvaluationLookup lookup, TrialRunner trials, SuiteStore suites, ReplayService replays) {
   static final String TRIAL = EvaluationRoutes.EVALUATION + "/trials/{trial}";
   private static final Pattern NUMBER = Pattern.compile("\\d{1,9}");
 
@@ -54,9 +57,7 @@ record TrialRoutes(EvaluationLookup lookup, TrialRunner trials) {
 
   private Function<Trial, JsonNode> renderer(ApiCall call, Evaluation evaluation) {
     Set<String> readable =
-        trials
-            .access()
-            .store()
+        suites
             .listCases(call.tenant(), evaluation.suite().orElseThrow(), "", Suite.MAX_CASES)
             .stream()
             .filter(it -> SuiteAccess.findMissingPermission(call, it).isEmpty())
@@ -105,9 +106,7 @@ record TrialRoutes(EvaluationLookup lookup, TrialRunner trials) {
 
   private SuiteCase requireReadableCase(ApiCall call, Trial trial) {
     SuiteCase saved =
-        trials
-            .access()
-            .store()
+        suites
             .findCaseById(call.tenant(), trial.caseId())
             .orElseThrow(() -> ProblemException.notFound("The case of this trial was deleted."));
     SuiteAccess.requireReadable(call, saved);
@@ -132,9 +131,7 @@ record TrialRoutes(EvaluationLookup lookup, TrialRunner trials) {
   }
 
   ReplayComparison compare(RunId run) {
-    return trials
-        .replays()
-        .compare(run.tenant(), run.id(), trials.access().review(run.tenant(), run.id()));
+    return replays.compare(run.tenant(), run.id(), trials.access().review(run.tenant(), run.id()));
   }
 
   private Evaluation requireExternal(ApiCall call) {
@@ -162,16 +159,13 @@ record TrialRoutes(EvaluationLookup lookup, TrialRunner trials) {
       return respond(call, evaluation, Json.object());
     }
     RunView job =
-        trials
-            .replays()
-            .openJob(
-                TrialRuns.detach(call),
-                TrialRuns.name(evaluation, trial),
-                started.get().recording(),
-                started.get().options());
+        replays.openJob(
+            TrialRuns.detach(call),
+            TrialRuns.name(evaluation, trial),
+            started.get().recording(),
+            started.get().options());
     ObjectNode more = Json.object().set("input", started.get().content().input());
-    trials
-        .replays()
+    replays
         .jobs()
         .describe(call.tenant(), job)
         .optional("replay")
@@ -208,9 +202,7 @@ record TrialRoutes(EvaluationLookup lookup, TrialRunner trials) {
   private ApiResponse respond(ApiCall call, Evaluation evaluation, ObjectNode more) {
     Trial trial = require(call, evaluation);
     boolean isReadable =
-        trials
-            .access()
-            .store()
+        suites
             .findCaseById(call.tenant(), trial.caseId())
             .filter(it -> SuiteAccess.findMissingPermission(call, it).isEmpty())
             .isPresent();
@@ -308,11 +300,10 @@ record TrialRoutes(EvaluationLookup lookup, TrialRunner trials) {
     }
 
     private static String describe(JsonNode check) {
+      String failure = check.path("verdict").asText().equals("undecided") ? "Undecided" : "Failed";
       return "%s %s%s: %s"
           .formatted(
-              check.path("passed").asBoolean()
-                  ? "Passed"
-                  : check.path("verdict").asText().equals("undecided") ? "Undecided" : "Failed",
+              check.path("passed").asBoolean() ? "Passed" : failure,
               check.path("name").asText(),
               check.has("opinionOf")
                   ? " (the opinion of the model " + check.path("opinionOf").asText() + ")"
@@ -327,20 +318,18 @@ record TrialRoutes(EvaluationLookup lookup, TrialRunner trials) {
     /** Replaces the characters that XML 1.0 cannot hold, and those that reorder the shown text. */
     private static String escape(String text) {
       StringBuilder out = new StringBuilder();
-      text.codePoints()
-          .forEach(
-              it -> {
-                if ("<>&\"\t\n\r".indexOf(it) >= 0) {
-                  out.append("&#").append(it).append(';');
-                } else {
-                  boolean isAllowed =
-                      !Character.isISOControl(it)
-                          && !(it >= 0x202a && it <= 0x202e)
-                          && !(it >= 0x2066 && it <= 0x2069)
-                          && (it < 0xd800 || (it >= 0xe000 && it <= 0xfffd) || it > 0xffff);
-                  out.appendCodePoint(isAllowed ? it : 0xfffd);
-                }
-              });
+      for (int it : text.codePoints().toArray()) {
+        if ("<>&\"\t\n\r".indexOf(it) >= 0) {
+          out.append("&#").append(it).append(';');
+        } else {
+          boolean isAllowed =
+              !Character.isISOControl(it)
+                  && !(it >= 0x202a && it <= 0x202e)
+                  && !(it >= 0x2066 && it <= 0x2069)
+                  && (it < 0xd800 || (it >= 0xe000 && it <= 0xfffd) || it > 0xffff);
+          out.appendCodePoint(isAllowed ? it : 0xfffd);
+        }
+      }
       return out.toString();
     }
   }

@@ -15,7 +15,6 @@ import io.signalbox.runtime.storage.Database;
 import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
 
@@ -59,27 +58,17 @@ public record DecisionStore(Database database, ContentKeyStore keys) {
    * never used again.
    */
   public void bind(RunId replay, String caseId) {
-    database.callOrRefuse(
-        it ->
-            Sql.update(
-                it,
-                "update suite_case_copy set opened = true where (tenant, run, case_id) = (?, ?, ?)",
-                replay.tenant(),
-                replay.id(),
-                caseId));
+    String sql =
+        "update suite_case_copy set opened = true where (tenant, run, case_id) = (?, ?, ?)";
+    database.callOrRefuse(it -> Sql.update(it, sql, replay.tenant(), replay.id(), caseId));
   }
 
   public Holder findHolder(RunId replay) {
+    Sql.RowMapper<Holder> holder = row -> new OfCase(row.getString("suite"), row.getString("id"));
+    boolean isTrial = EvaluationRuns.isReserved(replay.id());
     return database
         .callOrRefuse(
-            it ->
-                Sql.<Holder>first(
-                    it,
-                    CASE_OF_REPLAY,
-                    row -> new OfCase(row.getString("suite"), row.getString("id")),
-                    replay.tenant(),
-                    replay.id(),
-                    EvaluationRuns.isReserved(replay.id())))
+            it -> Sql.first(it, CASE_OF_REPLAY, holder, replay.tenant(), replay.id(), isTrial))
         .orElse(new OfReplay(replay));
   }
 
@@ -134,14 +123,9 @@ public record DecisionStore(Database database, ContentKeyStore keys) {
   static void removeJudge(
       Connection connection, ContentKeyStore keys, String tenant, String suite, String judge)
       throws SQLException {
-    List<String> cases =
-        Sql.query(
-            connection,
-            "select id from suite_case c join text_decisions on holder = 'suite-case|' || id where (tenant, suite) = (?, ?) for no key update of c",
-            row -> row.getString("id"),
-            tenant,
-            suite);
-    for (String id : cases) {
+    String sql =
+        "select id from suite_case c join text_decisions on holder = 'suite-case|' || id where (tenant, suite) = (?, ?) for no key update of c";
+    for (String id : Sql.query(connection, sql, row -> row.getString("id"), tenant, suite)) {
       change(connection, keys, new OfCase(suite, id), it -> it.withoutJudge(judge));
     }
   }
@@ -151,12 +135,8 @@ public record DecisionStore(Database database, ContentKeyStore keys) {
     database.callOrRefuse(
         connection -> {
           lock(connection, holder);
-          return Sql.update(
-              connection,
-              "insert into suite_case_copy (tenant, run, case_id) values (?, ?, ?) on conflict do nothing",
-              run.tenant(),
-              run.id(),
-              holder instanceof OfCase saved ? saved.id() : holder.key());
+          String source = holder instanceof OfCase saved ? saved.id() : holder.key();
+          return Sql.update(connection, SuiteStore.INSERT_COPY, run.tenant(), run.id(), source);
         });
   }
 
