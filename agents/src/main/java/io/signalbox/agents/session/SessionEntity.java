@@ -12,9 +12,9 @@ import io.signalbox.protocol.agent.ModelAnswer;
 import io.signalbox.protocol.agent.SessionCommand;
 import io.signalbox.protocol.agent.SessionEvent;
 import io.signalbox.protocol.agent.SessionEventBatch;
+import io.signalbox.protocol.cluster.FormatLevel;
 import io.signalbox.protocol.journal.JournalRow;
 import io.signalbox.protocol.outage.NodeClock;
-import io.signalbox.protocol.policy.Policy.Effect;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.protocol.support.cluster.RecoveryGuard;
@@ -132,7 +132,8 @@ public final class SessionEntity
     this.actions = dependencies.services().actions();
     this.id = id;
     this.settings = dependencies.settings();
-    this.decider = new SessionDecider(settings.maxQueue());
+    FormatLevel level = FormatLevel.of(context.getSystem());
+    this.decider = new SessionDecider(settings.maxQueue(), () -> level.atLeast(8));
     this.runs = dependencies.runs();
     this.shard = shard;
     this.cipher =

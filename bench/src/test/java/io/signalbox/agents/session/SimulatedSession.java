@@ -51,7 +51,7 @@ public final class SimulatedSession extends SimulatedEntity<SessionState, Sessio
     super(cluster, SessionState.empty(id), SessionEventBatch.class, SNAPSHOTS);
     this.id = id;
     this.dependencies = dependencies;
-    this.decider = new SessionDecider(dependencies.settings().maxQueue());
+    this.decider = new SessionDecider(dependencies.settings().maxQueue(), () -> true);
   }
 
   /** Handles a command without a reply. */

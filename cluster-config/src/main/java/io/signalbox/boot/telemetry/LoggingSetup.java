@@ -55,7 +55,7 @@ public final class LoggingSetup {
           "slick", Level.WARN,
           "kamon", Level.WARN,
           "org.apache.hc", Level.WARN,
-          // It warns that pekko-discovery is older than the other modules, which the build checks.
+          // It warns about different patch releases of the Pekko modules, which the build checks.
           "org.apache.pekko.util.ManifestInfo", Level.ERROR,
           // These two warn about an invalid URL by quoting parts of it, such as the password.
           "org.postgresql.Driver", Level.ERROR,
