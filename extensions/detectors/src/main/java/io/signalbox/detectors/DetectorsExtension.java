@@ -352,7 +352,8 @@ public final class DetectorsExtension implements Extension {
     }
 
     private static Pattern compileCached(String pattern) {
-      return PATTERN_CACHE.computeIfAbsent(pattern, Pattern::compile);
+      Pattern known = PATTERN_CACHE.get(pattern); // A hit takes no lock.
+      return known != null ? known : PATTERN_CACHE.computeIfAbsent(pattern, Pattern::compile);
     }
 
     private static List<DetectorMatch> findAll(String rule, Pattern pattern, CharSequence text) {

@@ -116,7 +116,8 @@ public final class RecordedToolMatcher {
     if (standIn.isEmpty() && call.mayRunLive()) {
       return Optional.empty();
     }
-    boolean areAllUsed = ofTool.all.stream().allMatch(it -> used.contains(it.index()));
+    boolean areAllUsed =
+        standIn.isEmpty() && ofTool.all.stream().allMatch(it -> used.contains(it.index()));
     Outcome outcome = standIn.orElseGet(() -> missing(call, found.isPresent(), areAllUsed));
     ReplayMatch match = standIn.isPresent() ? ReplayMatch.STAND_IN : ReplayMatch.MISSING;
     return Optional.of(
