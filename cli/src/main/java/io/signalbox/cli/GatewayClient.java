@@ -46,8 +46,18 @@ public final class GatewayClient implements AutoCloseable {
     this.http = client.build();
   }
 
+  /** A read that a busy gateway has not answered is repeated twice. */
   public JsonNode get(String path) throws CliException {
-    return send(newRequest(path).GET().header("Accept", JSON), "GET " + path);
+    for (int attempt = 1; ; attempt++) {
+      try {
+        return send(newRequest(path).GET().header("Accept", JSON), "GET " + path);
+      } catch (CliException e) {
+        if (e.status() != 503 || attempt == 3) {
+          throw e;
+        }
+        PollDelay.sleep(Duration.ofSeconds(attempt));
+      }
+    }
   }
 
   /** Returns the response, or nothing if the gateway answers with this status. */

@@ -37,6 +37,8 @@ public final class ClusterMembership implements Extension {
 
   private static final Duration MINORITY_WAIT = Duration.ofSeconds(10);
 
+  private static final Duration NEWCOMER_AGE = Duration.ofMinutes(5);
+
   /** This is longer than a paused node counts as connected. */
   private static final Duration SPLIT_TIMEOUT = Duration.ofSeconds(20);
 
@@ -112,10 +114,17 @@ public final class ClusterMembership implements Extension {
     return silent.isEmpty() ? reported : silent;
   }
 
-  /** Returns whether a larger side reaches the database and will evict this one there. */
+  /**
+   * Returns whether a larger side reaches the database and will evict this one there. A node that
+   * has just started is slow, so it also gives way to an equal side that has the oldest member.
+   */
   boolean hasWorkingMajority(List<Member> others, Roster roster) {
     List<Peer> working = connected(others, roster);
-    return working.size() > members().size() - others.size()
+    int lead = working.size() - (members().size() - others.size());
+    boolean isNewcomer =
+        system.uptime() < NEWCOMER_AGE.toSeconds()
+            && members().stream().min(Member.ageOrdering()).filter(others::contains).isPresent();
+    return (lead > 0 || (lead == 0 && isNewcomer))
         && working.stream().noneMatch(Peer::isPreviousRelease);
   }
 

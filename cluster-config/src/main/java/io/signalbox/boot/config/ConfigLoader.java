@@ -185,8 +185,9 @@ public final class ConfigLoader {
       throw new InvalidConfigurationException("--config: " + path + " cannot be read");
     }
     try {
+      // A bare file name has no folder, so its includes would be skipped.
       return ConfigFactory.parseFile(
-          path.toFile(), ConfigParseOptions.defaults().setAllowMissing(false));
+          path.toAbsolutePath().toFile(), ConfigParseOptions.defaults().setAllowMissing(false));
     } catch (ConfigException.Parse | ConfigException.BadPath | ConfigException.WrongType e) {
       throw syntaxError(e);
     }

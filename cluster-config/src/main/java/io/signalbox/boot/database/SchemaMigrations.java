@@ -149,6 +149,9 @@ public final class SchemaMigrations {
   static void failIfPermanent(SQLException failure, DatabaseAddress address) throws IOException {
     String state = String.valueOf(failure.getSQLState());
     if (state.startsWith("28")
+        // PgBouncer reports every refusal as a protocol violation.
+        || (state.equals("08P01")
+            && String.valueOf(failure.getMessage()).contains("authentication failed"))
         || state.equals("3D000")
         || state.equals(DatabaseSessions.WRONG_SCHEMA)
         || DatabaseSessions.isRefusedParameter(failure)) {

@@ -165,6 +165,20 @@ class ClusterMembershipTest {
   }
 
   @Test
+  void aNewcomerDoesNotEvictTheNodeThatWasServing() throws Exception {
+    Config slow =
+        ConfigFactory.parseString("pekko.cluster.split-brain-resolver.stable-after = 12s")
+            .withFallback(LightNode.config(SECRET));
+    nodes.add(new LightNode(DATABASE, slow).join());
+    add(SECRET).join();
+    awaitCluster(nodes);
+
+    nodes.getFirst().setLink(nodes.getLast(), false);
+
+    awaitCluster(nodes.subList(0, 1));
+  }
+
+  @Test
   void aNewNodeFoundsTheClusterAfterAllWereKilled() throws Exception {
     startAtOnce(1);
     nodes.getFirst().kill(nodes);

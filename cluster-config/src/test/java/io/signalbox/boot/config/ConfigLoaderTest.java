@@ -47,6 +47,21 @@ class ConfigLoaderTest {
   }
 
   @Test
+  void aFileInTheWorkingDirectoryKeepsItsIncludes() throws Exception {
+    Path included = Files.createTempFile(Path.of("target"), "included", ".conf");
+    Path file = Files.createTempFile(Path.of(""), "main", ".conf");
+    try {
+      Files.writeString(included, "signalbox.log.files = 3");
+      Files.writeString(file, "include \"" + included + "\"");
+      assertThat(load(List.of("--config", file.toString()), Map.of()).getInt("signalbox.log.files"))
+          .isEqualTo(3);
+    } finally {
+      Files.delete(file);
+      Files.delete(included);
+    }
+  }
+
+  @Test
   void everyKeyOfAFileIsRead() throws Exception {
     Path file =
         Files.writeString(

@@ -119,7 +119,7 @@ final class BudgetLimitChecker {
                     ErrorCode.MODEL_NOT_PRICED,
                     ("budget %s refuses the model %s because it has no price; run `signalbox prices import`, or add its price to"
                             + " the provider (`signalbox providers add NAME --price MODEL=IN/OUT`) or to"
-                            + " signalbox.agents.models.prices")
+                            + " signalbox.agents.models.prices. Also check that a provider of this name exists")
                         .formatted(budget.name(), model),
                     Optional.empty()));
   }
