@@ -21,9 +21,9 @@ import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
-import org.apache.pekko.actor.Dropped;
+import org.apache.pekko.actor.DeadLetter;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
-import org.apache.pekko.actor.typed.eventstream.EventStream;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.cluster.sharding.typed.HashCodeMessageExtractor;
 import org.apache.pekko.cluster.sharding.typed.ShardingEnvelope;
@@ -190,8 +190,11 @@ class ClusterMembershipTest {
     LightNode node = add(SECRET);
     UndeliverableMessages.watch(node.system);
     TestProbe<RunCommand> entity = TestProbe.create(node.system);
-    TestProbe<Dropped> drops = TestProbe.create(node.system);
-    node.system.eventStream().tell(new EventStream.Subscribe<>(Dropped.class, drops.ref()));
+    TestProbe<DeadLetter> drops = TestProbe.create(node.system);
+    node.system
+        .classicSystem()
+        .eventStream()
+        .subscribe(Adapter.toClassic(drops.ref()), DeadLetter.class);
     var region =
         ClusterSharding.get(node.system)
             .init(

@@ -15,6 +15,7 @@ import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunCommand;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.apache.pekko.actor.AllDeadLetters;
 import org.apache.pekko.actor.Dropped;
 import org.apache.pekko.actor.Status;
 import org.apache.pekko.actor.WrappedMessage;
@@ -23,7 +24,6 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.SupervisorStrategy;
-import org.apache.pekko.actor.typed.eventstream.EventStream;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.cluster.sharding.typed.ShardingEnvelope;
@@ -41,13 +41,15 @@ public final class UndeliverableMessages {
 
   /** Starts answering the messages that {@link NodeMessageSerializer} rejects on this node. */
   public static void watch(ActorSystem<?> system) {
-    Behavior<Dropped> behavior =
+    Behavior<AllDeadLetters> behavior =
         Behaviors.receiveMessage(
-            dropped -> {
+            letter -> {
               // Pekko gives the reason only as text. Its other reasons are temporary.
-              if (dropped.reason().startsWith("Discarding oversized payload")) {
+              if (letter instanceof Dropped dropped
+                  && dropped.reason().startsWith("Discarding oversized payload")) {
                 failRequest(dropped, ClusterSharding.get(system));
-              } else if (dropped.reason().startsWith("Avoiding reordering")
+              } else if (letter.message() instanceof Dropped dropped
+                  && dropped.reason().startsWith("Avoiding reordering")
                   && dropped.message() instanceof ShardingEnvelope<?> envelope) {
                 resendRequest(envelope.entityId(), envelope.message(), ClusterSharding.get(system));
               }
@@ -58,7 +60,11 @@ public final class UndeliverableMessages {
             Behaviors.supervise(behavior).onFailure(SupervisorStrategy.resume()),
             "signalbox-undeliverable",
             Props.empty());
-    system.eventStream().tell(new EventStream.Subscribe<>(Dropped.class, watcher));
+    // Sharding wraps what it drops in a dead letter, and the transport does not.
+    system
+        .classicSystem()
+        .eventStream()
+        .subscribe(Adapter.toClassic(watcher), AllDeadLetters.class);
   }
 
   /** Returns a failure of the same class that takes a result's place, and so keeps its order. */
