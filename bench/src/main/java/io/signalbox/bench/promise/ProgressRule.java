@@ -149,6 +149,7 @@ public final class ProgressRule {
         || wasStopped(booking, request)
         || mayHaveExpired(request)
         || hasServiceFailed(booking, request)
+        || wasStoppedInTransit(booking)
         || hasModelFailed(booking, request)
         || followsFailedPayment(booking, request);
   }
@@ -302,6 +303,16 @@ public final class ProgressRule {
     return booking.deliveries().stream()
             .anyMatch(it -> it.refused() && it.at() > startOfWork(booking, request))
         || (isGivenUp && booking.readings(Reader.HISTORY).stream().anyMatch(Reading::wasUnknown));
+  }
+
+  /**
+   * A chat that is stopped before its run has recorded a call tells the model that the outcome is
+   * unknown.
+   */
+  private static boolean wasStoppedInTransit(BookingEvidence booking) {
+    return occurs(booking.stops(), 0)
+        && booking.readings(Reader.HISTORY).isEmpty()
+        && booking.readings(Reader.CHAT).stream().anyMatch(it -> it.verdict() == Verdict.UNKNOWN);
   }
 
   private boolean hasModelFailed(BookingEvidence booking, Attempt request) {
