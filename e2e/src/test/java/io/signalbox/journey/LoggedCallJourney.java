@@ -283,6 +283,7 @@ class LoggedCallJourney implements AuditFeedScenarios {
         .remove(List.of("alike", "differences"))
         .toString()
         .replace("IDEMPOTENT", "ONCE")
+        .replaceAll("#\\d{10}#\\d{4}", "#ROW") // A slow decision is split over several rows.
         .replaceAll("\\b(?:[0-9a-f-]{36}|[0-9a-f]{32}|[0-9a-f]{16})\\b", "ID")
         .replaceAll("[0-9-]{10}T[0-9:.]+Z|PT[0-9.]+S|(?<=Ms\":|created\":)[0-9.]+", "TIME");
   }

@@ -32,6 +32,11 @@ final class ExchangeRelay {
     return cancellation;
   }
 
+  /** Returns whether an executor on another node has taken a request that is no longer wanted. */
+  boolean hasCancelledExecutor() {
+    return attached && channel.cancelled().toCompletableFuture().isDone();
+  }
+
   ExchangeRelayCommand.Reply handle(
       int attempt, ExchangeRelayCommand.Step step, ExchangeRelayCommand.Piece data) {
     if (step instanceof ExchangeRelayCommand.Step.Cancel it) {

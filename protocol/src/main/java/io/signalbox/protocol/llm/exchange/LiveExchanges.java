@@ -9,6 +9,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
@@ -42,11 +44,19 @@ public final class LiveExchanges implements Extension {
         }
       };
 
+  /**
+   * An executor on another node polls, so it learns of a cancellation after the exchange has
+   * closed.
+   */
+  private static final Executor AFTER_LAST_CHECK =
+      CompletableFuture.delayedExecutor(30, TimeUnit.SECONDS);
+
   private record Key(RunId run, String exchange) {}
 
   private final ActorSystem<?> system;
   private final String node;
   private final Map<Key, ExchangeRelay> open = new ConcurrentHashMap<>();
+  private final Set<Key> cancelled = ConcurrentHashMap.newKeySet();
   private final Set<Runnable> aborts = ConcurrentHashMap.newKeySet();
   private final Set<Thread> callingThreads = ConcurrentHashMap.newKeySet();
   private final InFlightWork requests = new InFlightWork();
@@ -88,11 +98,15 @@ public final class LiveExchanges implements Extension {
       CompletionStage<?> closed) {
     Key key = new Key(run, exchange);
     ExchangeRelay relay = new ExchangeRelay(channel);
+    cancelled.remove(key);
     open.putIfAbsent(key, relay);
     aborts.add(abort);
     requests.track(
         closed.whenComplete(
             (_, _) -> {
+              if (relay.hasCancelledExecutor() && cancelled.add(key)) {
+                AFTER_LAST_CHECK.execute(() -> cancelled.remove(key));
+              }
               open.remove(key, relay);
               aborts.remove(abort);
             }));
@@ -176,10 +190,12 @@ public final class LiveExchanges implements Extension {
   }
 
   private ExchangeRelayCommand.Reply relay(ExchangeRelayCommand command) {
-    ExchangeRelay relay = open.get(new Key(command.run(), command.exchange()));
+    Key key = new Key(command.run(), command.exchange());
+    ExchangeRelay relay = open.get(key);
     try {
       return relay == null
-          ? ExchangeRelayCommand.Reply.CLOSED
+          ? new ExchangeRelayCommand.Reply(
+              false, cancelled.contains(key), Optional.empty(), ExchangeRelayCommand.Piece.NONE)
           : relay.handle(command.attempt(), command.step(), command.data());
     } catch (RuntimeException e) {
       LOG.warn("The exchange of run {} could not be relayed: {}", command.run(), e.toString());
