@@ -116,9 +116,7 @@ record ChatActionLoader(SessionState state) {
     List<WaitSettled> events =
         changed.isEmpty()
             ? List.of()
-            : log.withDetails(tenant, changed).stream()
-                .flatMap(it -> toEvent(it).stream())
-                .toList();
+            : log.withDetails(tenant, changed).stream().flatMap(this::toEvents).toList();
     if (next instanceof SessionCommand.Converse message) {
       List<String> mentioned =
           all.reversed().stream()
@@ -194,7 +192,7 @@ record ChatActionLoader(SessionState state) {
         .findFirst();
   }
 
-  private Optional<WaitSettled> toEvent(Action.Details details) {
+  private Stream<WaitSettled> toEvents(Action.Details details) {
     Action action = details.action();
     JsonNode requested =
         details.request().map(RunEvent.ToolRequested::arguments).orElse(details.arguments());
@@ -207,7 +205,11 @@ record ChatActionLoader(SessionState state) {
                 .map(SessionWait::bounded),
             details.request().filter(it -> it.session().equals(state.id())).isPresent(),
             details.sensitive());
-    return findTurn(action)
+    // The turn before a retry still shows its own call as unknown, so it gets the outcome too.
+    Optional<String> earlier =
+        ActionNote.find(state, subject(action)).filter(ActionNote::own).map(ActionNote::turn);
+    return Stream.concat(earlier.stream(), findTurn(action).stream())
+        .distinct()
         .map(it -> new WaitSettled(it, subject(action), outcome(details), Optional.of(call)));
   }
 
