@@ -20,6 +20,21 @@ import org.junit.jupiter.api.Test;
 /** The shrunk histories of fixed faults in which a guardrail holds a call or its result. */
 final class GuardrailRegressionTest {
   @Test
+  void aReviewPassesNoNewerGuardrailEvenIfTheRunIsCancelledAtOnce() {
+    List<Step> steps =
+        List.of(
+            new PermissionTheme.AddRule(PermissionTheme.Control.GUARDRAIL_ASKS, 0, 0),
+            ASK,
+            PAUSE,
+            new PermissionTheme.AddRule(PermissionTheme.Control.GUARDRAIL_BLOCKS, 0, 0),
+            new Step.Race(new Step.Decide(0, true, 0), new Step.Cancel(ORDER)));
+    for (int seed = 0; seed < 200; seed++) {
+      var history = new History(seed, setup(Entrance.WORKFLOW, Recovery.FAIL), steps);
+      assertThat(play(new Simulation(history, Set.of())).deliveries()).isEmpty();
+    }
+  }
+
+  @Test
   void aCallThatIsCancelledWhileItsResultIsHeldIsShownAsMade() {
     for (Entrance entrance : List.of(Entrance.WORKFLOW, Entrance.AGENT, Entrance.MCP)) {
       var hold = new PermissionTheme.AddRule(PermissionTheme.Control.GUARDRAIL_HOLDS_RESULT, 0, 0);

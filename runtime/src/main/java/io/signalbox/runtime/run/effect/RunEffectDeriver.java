@@ -67,11 +67,34 @@ public final class RunEffectDeriver {
         new ArrayList<>(WaitNotices.changed(run, events, before, after).toList());
     WaitNotices.changedInChild(run, before, after).ifPresent(effects::add);
     for (RunEvent event : events) {
-      of(run, own, event, before, after)
+      of(run, own, event, before, stateFor(event, events, before, after))
           .flatMap(it -> ReplayEffects.confine(after, it))
           .forEach(effects::add);
     }
     return effects;
+  }
+
+  /**
+   * A reviewed call whose task ends in the same batch is still sent. Only the state at its dispatch
+   * says which guardrails the review has passed.
+   */
+  private static RunState stateFor(
+      RunEvent event, List<RunEvent> events, RunState before, RunState after) {
+    if (!(event instanceof RunEvent.CallDispatched call)
+        || call.cleared().isEmpty()
+        || call.kind() == CallKind.AGENT
+        || before.begun().isEmpty()) {
+      return after;
+    }
+    TaskExecution execution = after.live().get(call.id());
+    if (execution != null && execution.work() instanceof TaskState.Calling) {
+      return after;
+    }
+    RunState state = before;
+    for (RunEvent earlier : events.subList(0, events.indexOf(event) + 1)) {
+      state = state.after(earlier, before.startInfo().at()); // No effect depends on the time.
+    }
+    return state;
   }
 
   /** Returns the effects that must be repeated after recovery. All of them are idempotent. */
