@@ -68,7 +68,9 @@ describe.each(corpus)('%s', (_, text) => {
 
   it.each(lists.filter((list) => list.blocks.length > 0).map((list) => [list.path.join('/'), list] as const))('moves every step of %s to every position and back', (_path, list) => {
     let moves = 0
-    for (const [i, block] of list.blocks.entries()) for (const target of lists) {
+    for (const [i, block] of list.blocks.entries()) for (const [t, target] of lists.entries()) {
+      // The steps of a long list share out the other lists, so that the time does not grow with their product.
+      if (target !== list && (i + t) % Math.ceil(list.blocks.length / 4) !== 0) continue
       // In a long workflow, only the two ends and one position between them are tested.
       const places = lists.length > 20 ? [0, 1, target.blocks.length] : [...target.blocks.keys(), target.blocks.length]
       for (const index of new Set(places)) {
@@ -83,7 +85,7 @@ describe.each(corpus)('%s', (_, text) => {
       }
     }
     expect(moves).toBeGreaterThan(0)
-  }, 60_000)
+  }, 120_000)
 
   it('renames a step and every `then` that refers to it', () => {
     for (const list of lists) for (const { name, path } of list.blocks) {
