@@ -2,6 +2,9 @@ import { Link } from '@tanstack/react-router'
 import { useState } from 'react'
 import { gateway, unwrap } from '../api/gateway'
 import { useViewer } from '../api/viewer'
+import { ActionDialog } from '../forms/ActionDialog'
+import { DialogButton } from '../forms/dialogs'
+import { MoreFields } from '../forms/inputs'
 import { ClientSnippets } from '../keys/ClientSnippets'
 import { IssuedKeyCard } from '../keys/IssuedKeyCard'
 import { describeLifetime, LastUse } from '../keys/KeyTable'
@@ -9,8 +12,6 @@ import type { IssuedKey } from '../keys/NewKey'
 import { usePages } from '../operate/usePages'
 import { name } from '../pages/decision'
 import { ButtonLink } from '../ui/Button'
-import { DialogButton, MoreFields } from '../ui/DialogForm'
-import { FormDialog } from '../ui/Form'
 import { Page } from '../ui/Shell'
 import { Card, Table } from '../ui/Table'
 import { timestamp } from '../ui/time'
@@ -53,8 +54,8 @@ function PersonalKeys() {
         { name: 'Team that pays', show: ({ team }) => team ?? <span className="quiet">Not fixed</span> },
         { name: 'Last used', show: (key) => <LastUse {...key} /> },
         { name: 'Actions', acts: true, show: (key) => (
-          <FormDialog button="Revoke …" title={`Revoke ${key.name ?? key.id}?`} act="Revoke key" stop fields={[]}
-            send={() => unwrap(gateway.DELETE('/v1/me/keys/{id}', { params: { path: { id: key.id } } }))}><p>Every program that uses this key stops working.</p></FormDialog>
+          <ActionDialog button="Revoke …" title={`Revoke ${key.name ?? key.id}?`} act="Revoke key" stop
+            send={() => unwrap(gateway.DELETE('/v1/me/keys/{id}', { params: { path: { id: key.id } } }))}><p>Every program that uses this key stops working.</p></ActionDialog>
         ) },
       ]} />
       <MoreFields title="Settings for each client"><ClientSnippets /></MoreFields>

@@ -1,12 +1,12 @@
 import { useSuspenseQuery } from '@tanstack/react-query'
 import { useState } from 'react'
+import { DialogButton } from '../forms/dialogs'
 import { IssuedKeyCard } from '../keys/IssuedKeyCard'
 import type { IssuedKey } from '../keys/NewKey'
 import { ModelTable } from '../models/ModelTable'
 import { NoModels } from '../models/NoModels'
 import { ownModels } from '../models/ownModels'
 import { ButtonLink } from '../ui/Button'
-import { DialogButton } from '../ui/DialogForm'
 import { Card } from '../ui/Table'
 import { PersonalKeyForm } from './PersonalKeyForm'
 

@@ -1,11 +1,11 @@
 import { useState } from 'react'
 import { gateway, unwrap } from '../api/gateway'
 import { useViewer } from '../api/viewer'
+import { DialogForm } from '../forms/dialogs'
+import { SelectInput, TextInput } from '../forms/inputs'
 import { expiryAfter, LIFETIMES } from '../keys/lifetimes'
 import type { IssuedKey } from '../keys/NewKey'
-import { DialogForm } from '../ui/DialogForm'
 import { Picker } from '../ui/Picker'
-import { SelectField, TextInput } from '../ui/TextInput'
 
 /** Creates a key that acts as the signed-in person. */
 export function PersonalKeyForm({ done }: { done: (key: IssuedKey) => void }) {
@@ -19,7 +19,7 @@ export function PersonalKeyForm({ done }: { done: (key: IssuedKey) => void }) {
       <p>The key acts as you. It stops working when you revoke it or leave the company.</p>
       <TextInput label="Name" value={name} onChange={setName} hint="Name the place where you use the key." />
       {team && viewer.teams.length > 1 && (
-        <SelectField label="Team that pays" value={team} options={Object.fromEntries(viewer.teams.map((each) => [each.name, each.name]))} onChange={setTeam} />
+        <SelectInput label="Team that pays" value={team} options={Object.fromEntries(viewer.teams.map((each) => [each.name, each.name]))} onChange={setTeam} />
       )}
       <Picker label="Expires" options={LIFETIMES} value={days} onChange={(next) => setDays(next || days)} />
     </DialogForm>

@@ -1,6 +1,6 @@
 import { useQuery } from '@tanstack/react-query'
 import { gateway, read, unwrap } from '../api/gateway'
-import { FormDialog } from '../ui/Form'
+import { ActionDialog } from '../forms/ActionDialog'
 import { Card, Table } from '../ui/Table'
 import { timestamp } from '../ui/time'
 
@@ -15,8 +15,8 @@ export function SignedInClients() {
         { name: 'Allowed', show: ({ createdAt }) => timestamp(createdAt) },
         { name: 'Last renewed', show: ({ renewedAt }) => timestamp(renewedAt) },
         { name: 'Actions', acts: true, show: ({ id, name }) => (
-          <FormDialog button="Sign out …" title={`Sign out ${name}?`} act="Sign client out" stop fields={[]}
-            send={() => unwrap(gateway.DELETE('/v1/me/clients/{id}', { params: { path: { id } } }))}><p>The client cannot act as you until you allow it again.</p></FormDialog>
+          <ActionDialog button="Sign out …" title={`Sign out ${name}?`} act="Sign client out" stop
+            send={() => unwrap(gateway.DELETE('/v1/me/clients/{id}', { params: { path: { id } } }))}><p>The client cannot act as you until you allow it again.</p></ActionDialog>
         ) },
       ]} />
     </Card>

@@ -1,9 +1,10 @@
 import { useQuery } from '@tanstack/react-query'
 import { gateway, unwrap, type Schemas } from '../api/gateway'
 import { draftQuery, isSuiteNotPassed, loadDraft, saveDraft } from '../drafts/api'
+import { BoundCheck, BoundJson, BoundLines, BoundMultiPicker, BoundNumber, BoundPicker, BoundSelect, BoundText } from '../forms/boundInputs'
 import { definitionOf, type Draft } from '../forms/draft'
-import { Checkbox, FieldRow, JsonInput, LinesInput, MultiPickerInput, NumberInput, PickerInput, SelectInput, TextInput } from '../forms/fields'
-import { MoreFields, ResourceDialog, useDraft } from '../forms/ResourceDialog'
+import { FieldRow } from '../forms/inputs'
+import { BoundMoreFields, ResourceDialog, useDraft } from '../forms/ResourceDialog'
 import { useNameChoices, useUserChoices } from '../forms/useChoices'
 import { modelChoices, routeChoices } from '../models/modelCatalog'
 import { useModelCatalog } from '../models/useModelCatalog'
@@ -54,59 +55,59 @@ function AgentFields() {
   const isScripted = String(draft.model).startsWith('scripted/') || draft.script !== undefined
   return (
     <>
-      <PickerInput at="/model" label="Model" required options={models} hint="Choose one, or type a provider and its model, such as openai/gpt-5-mini."
+      <BoundPicker at="/model" label="Model" required options={models} hint="Choose one, or type a provider and its model, such as openai/gpt-5-mini."
         empty="No models are listed. Connect a provider on the Providers page." />
       <FieldRow>
-        <TextInput at="/role" label="Role" placeholder="a support agent" />
-        <TextInput at="/goal" label="Goal" />
+        <BoundText at="/role" label="Role" placeholder="a support agent" />
+        <BoundText at="/goal" label="Goal" />
       </FieldRow>
-      <TextInput at="/instructions" label="Instructions" rows={6} />
-      <MultiPickerInput at="/tools" label="Tools" options={tools} hint="A pattern such as jira.* includes all matching tools." />
-      <MultiPickerInput at="/knowledge" label="Knowledge bases" options={useNameChoices('/v1/knowledge')} empty="There are none yet. Create one on the Knowledge page." />
-      {isScripted && <JsonInput at="/script" label="Script" hint="The replies that a scripted model plays, as JSON." />}
-      <MoreFields title="Limits and safety">
-        <MultiPickerInput at="/guardrails" label="Additional guardrails" options={useNameChoices('/v1/guardrails')} />
+      <BoundText at="/instructions" label="Instructions" rows={6} />
+      <BoundMultiPicker at="/tools" label="Tools" options={tools} hint="A pattern such as jira.* includes all matching tools." />
+      <BoundMultiPicker at="/knowledge" label="Knowledge bases" options={useNameChoices('/v1/knowledge')} empty="There are none yet. Create one on the Knowledge page." />
+      {isScripted && <BoundJson at="/script" label="Script" hint="The replies that a scripted model plays, as JSON." />}
+      <BoundMoreFields title="Limits and safety">
+        <BoundMultiPicker at="/guardrails" label="Additional guardrails" options={useNameChoices('/v1/guardrails')} />
         <FieldRow>
-          <NumberInput at="/limits/modelCalls" label="Model calls per message" min={1} max={100} />
-          <NumberInput at="/limits/maxOutputTokens" label="Output tokens per call" min={1} />
-          <NumberInput at="/limits/tokens" label="Tokens per message" />
-          <NumberInput at="/limits/money" label="Dollars per message" fraction />
-          <NumberInput at="/limits/repairs" label="Corrections of invalid output" />
-          <NumberInput at="/limits/hops" label="Messages in a chain of agents" />
+          <BoundNumber at="/limits/modelCalls" label="Model calls per message" min={1} max={100} />
+          <BoundNumber at="/limits/maxOutputTokens" label="Output tokens per call" min={1} />
+          <BoundNumber at="/limits/tokens" label="Tokens per message" />
+          <BoundNumber at="/limits/money" label="Dollars per message" fraction />
+          <BoundNumber at="/limits/repairs" label="Corrections of invalid output" />
+          <BoundNumber at="/limits/hops" label="Messages in a chain of agents" />
         </FieldRow>
-        <PickerInput at="/owner" label="Owner" options={useUserChoices()} hint="A tool can exclude the owner from approving this agent’s calls." />
-        <Checkbox at="/stopLoops" label="Stop the agent when it repeats itself" />
-      </MoreFields>
-      <MoreFields title="Chat in a web page">
-        <LinesInput at="/browser/origins" label="Allowed origins" hint="Enter one on each line, such as https://shop.example. Only these pages can use a browser token." />
-        <MultiPickerInput at="/browser/results" label="Tools whose results the end user sees" options={tools} />
-        <JsonInput at="/clientTools" label="Tools that run in the page" hint="A JSON list of objects with a name, a description and parameters." />
-      </MoreFields>
-      <MoreFields title="Model options">
-        <MultiPickerInput at="/fallbacks" label="Fallback models" options={models} hint="They are tried in order when the model fails." />
+        <BoundPicker at="/owner" label="Owner" options={useUserChoices()} hint="A tool can exclude the owner from approving this agent’s calls." />
+        <BoundCheck at="/stopLoops" label="Stop the agent when it repeats itself" />
+      </BoundMoreFields>
+      <BoundMoreFields title="Chat in a web page">
+        <BoundLines at="/browser/origins" label="Allowed origins" hint="Enter one on each line, such as https://shop.example. Only these pages can use a browser token." />
+        <BoundMultiPicker at="/browser/results" label="Tools whose results the end user sees" options={tools} />
+        <BoundJson at="/clientTools" label="Tools that run in the page" hint="A JSON list of objects with a name, a description and parameters." />
+      </BoundMoreFields>
+      <BoundMoreFields title="Model options">
+        <BoundMultiPicker at="/fallbacks" label="Fallback models" options={models} hint="They are tried in order when the model fails." />
         <FieldRow>
-          <SelectInput at="/modelOptions/reasoningEffort" label="Reasoning effort" options={EFFORTS} />
-          <NumberInput at="/modelOptions/reasoningTokens" label="Reasoning tokens" />
-          <NumberInput at="/modelOptions/temperature" label="Temperature" max={2} fraction />
-          <NumberInput at="/modelOptions/topP" label="Top P" max={1} fraction />
+          <BoundSelect at="/modelOptions/reasoningEffort" label="Reasoning effort" options={EFFORTS} />
+          <BoundNumber at="/modelOptions/reasoningTokens" label="Reasoning tokens" />
+          <BoundNumber at="/modelOptions/temperature" label="Temperature" max={2} fraction />
+          <BoundNumber at="/modelOptions/topP" label="Top P" max={1} fraction />
         </FieldRow>
-        <Checkbox at="/modelOptions/promptCaching" label="Ask the provider to cache the prompt" fallback />
-        <Checkbox at="/modelOptions/separateReasoning" label="Leave a <think> block out of the reply" fallback />
-        <Checkbox at="/planning" label="Make a plan before acting" />
-        <Checkbox at="/stream" label="Stream the reply as it arrives" />
-        <JsonInput at="/outputSchema" label="Output schema" hint="A JSON Schema for the data of each reply." />
-      </MoreFields>
-      <MoreFields title="Memory and other agents">
-        <MultiPickerInput at="/memory" label="Memory scopes" options={MEMORY_SCOPES} />
-        <PickerInput at="/record" label="Record conversations in" options={MEMORY_SCOPES} />
-        <NumberInput at="/window/exchanges" label="Recent exchanges that the model sees" min={1} />
-        <Checkbox at="/window/summarise" label="Summarise older exchanges" />
-        <Checkbox at="/window/pin" label="Let the model pin facts to its prompt" />
-        <MultiPickerInput at="/messages" label="May send messages to" options={agents} />
-        <MultiPickerInput at="/handoffs" label="May hand off to" options={agents} />
-        <LinesInput at="/topics" label="Topics that it follows" hint="Enter one on each line." />
-        <SelectInput at="/whenBusy" label="If a message arrives while it is busy" options={WHEN_BUSY} />
-      </MoreFields>
+        <BoundCheck at="/modelOptions/promptCaching" label="Ask the provider to cache the prompt" fallback />
+        <BoundCheck at="/modelOptions/separateReasoning" label="Leave a <think> block out of the reply" fallback />
+        <BoundCheck at="/planning" label="Make a plan before acting" />
+        <BoundCheck at="/stream" label="Stream the reply as it arrives" />
+        <BoundJson at="/outputSchema" label="Output schema" hint="A JSON Schema for the data of each reply." />
+      </BoundMoreFields>
+      <BoundMoreFields title="Memory and other agents">
+        <BoundMultiPicker at="/memory" label="Memory scopes" options={MEMORY_SCOPES} />
+        <BoundPicker at="/record" label="Record conversations in" options={MEMORY_SCOPES} />
+        <BoundNumber at="/window/exchanges" label="Recent exchanges that the model sees" min={1} />
+        <BoundCheck at="/window/summarise" label="Summarise older exchanges" />
+        <BoundCheck at="/window/pin" label="Let the model pin facts to its prompt" />
+        <BoundMultiPicker at="/messages" label="May send messages to" options={agents} />
+        <BoundMultiPicker at="/handoffs" label="May hand off to" options={agents} />
+        <BoundLines at="/topics" label="Topics that it follows" hint="Enter one on each line." />
+        <BoundSelect at="/whenBusy" label="If a message arrives while it is busy" options={WHEN_BUSY} />
+      </BoundMoreFields>
     </>
   )
 }

@@ -4,11 +4,11 @@ import { lazy, Suspense, useState } from 'react'
 import { randomId, gateway, unwrap, read, type Schemas } from '../api/gateway'
 import { useViewer } from '../api/viewer'
 import { liveQuery } from '../drafts/api'
+import { ActionDialog } from '../forms/ActionDialog'
 import { usePages } from '../operate/usePages'
 import { isUseOnly, ShareButton } from '../teams/Ownership'
 import { Button, ButtonLink } from '../ui/Button'
 import { DeleteDialog } from '../ui/DeleteDialog'
-import { FormDialog } from '../ui/Form'
 import { SaveWarnings } from '../ui/Notice'
 import { Page } from '../ui/Shell'
 import { moment } from '../ui/time'
@@ -83,7 +83,7 @@ function LiveAgent({ agent }: { agent: Agent }) {
         <div className={css.acts}>
           <Button onPress={() => open(`console-${randomId().slice(0, 8)}`)}>New session</Button>
           {sessions.more && <Button look="quiet" onPress={sessions.more}>Show more</Button>}
-          <FormDialog button="Open by name …" title="Open a session" act="Open" fields={[{ name: 'session', label: 'Session name', needed: true, hint: 'Workflows often use the run ID as the session name' }]} send={async (filled) => open(filled.session!.trim())} />
+          <ActionDialog button="Open by name …" title="Open a session" act="Open" fields={[{ name: 'session', label: 'Session name', needed: true, hint: 'Workflows often use the run ID as the session name' }]} send={async (filled) => open(filled.session!.trim())} />
           <Suspense>{now && !isReplay && <SaveToSuite what="this session" sources={{ sessions: [`${name}/${now.split('~')[0]}`] }} owner={query} />}</Suspense>
         </div>
         {!isUseOnly(agent) && <Suspense><RequiredSuite owner={{ kind: 'agent', name }} /><CheaperModelHint /></Suspense>}

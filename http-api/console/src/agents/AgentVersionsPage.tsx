@@ -5,10 +5,10 @@ import { gateway, unwrap, type Schemas } from '../api/gateway'
 import { usePermissions } from '../api/permissions'
 import { saveDraft, useRequiredSuite } from '../drafts/api'
 import { Diff } from '../editor/Diff'
+import { ActionDialog } from '../forms/ActionDialog'
 import { definitionOf } from '../forms/draft'
 import { usePages } from '../operate/usePages'
 import { Button, ButtonLink } from '../ui/Button'
-import { FormDialog } from '../ui/Form'
 import { SaveWarnings } from '../ui/Notice'
 import { Page } from '../ui/Shell'
 import { Toolbar } from '../ui/Table'
@@ -68,15 +68,15 @@ function Comparison({ shown, versions, restored }: ComparisonProps) {
         {!shown.current && (
           <div className={css.tools}>
             {may('agent:write') && versions.some(({ current }) => current) && (
-              <FormDialog button="Save as draft …" title={`Save version ${version} as the draft?`} act="Save as draft" fields={[]}
+              <ActionDialog button="Save as draft …" title={`Save version ${version} as the draft?`} act="Save as draft"
                 send={() => saveDraft({ kind: 'agent', name }, toDefinition(shown))} done={() => void navigate({ to: '/agents/$name', params: { name } })}>
                 <p>You can then run it against a suite and publish it. It replaces the agent’s draft, if there is one.</p>
-              </FormDialog>
+              </ActionDialog>
             )}
-            <FormDialog button="Roll back …" look="plain" title={`Roll back to version ${version}?`} act="Roll back" fields={[]} send={rollBack} done={restored}>
+            <ActionDialog button="Roll back …" look="plain" title={`Roll back to version ${version}?`} act="Roll back" send={rollBack} done={restored}>
               <p>This definition is saved as a new version and takes effect at once. The other versions are kept.</p>
               {required && <p>It must have passed the suite {required.suite} as that is now. If it has not, select “Save as draft” and run it against the suite.</p>}
-            </FormDialog>
+            </ActionDialog>
           </div>
         )}
       </header>

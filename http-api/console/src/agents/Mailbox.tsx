@@ -1,8 +1,8 @@
 import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query'
 import { gateway, unwrap, read } from '../api/gateway'
+import { ActionDialog } from '../forms/ActionDialog'
 import { StatusBadge } from '../ui/StatusBadge'
 import { Button } from '../ui/Button'
-import { FormDialog } from '../ui/Form'
 import css from './AgentPage.module.css'
 import { usePendingApprovals } from './usePendingApprovals'
 import { useSessionOwner } from './useSessionOwner'
@@ -31,8 +31,8 @@ export function Mailbox({ agent, session }: { agent: string; session: string }) 
           {why && <p className={css.fault}>{why}</p>}
           {state !== 'working' && <div className={css.acts}>
             <Button onPress={() => act.mutate({ action: 'step', key })}>{why ? 'Resend' : 'Deliver now'}</Button>
-            <FormDialog button="Edit message …" title="Edit message" act="Save" fields={[{ name: 'message', label: 'Message text', needed: true, lines: 5, prose: true, ...(cut ? { hint: 'The message is too long to display. Your text replaces the whole message.' } : { value: message }) }]} send={(filled) => send({ action: 'edit', key, ...filled })} />
-            <FormDialog button="Drop …" title="Drop this message?" act="Drop message" stop fields={[]} send={() => send({ action: 'drop', key })}><p>The agent will not receive the message. The run records that you dropped it.</p></FormDialog>
+            <ActionDialog button="Edit message …" title="Edit message" act="Save" fields={[{ name: 'message', label: 'Message text', needed: true, lines: 5, prose: true, ...(cut ? { hint: 'The message is too long to display. Your text replaces the whole message.' } : { value: message }) }]} send={(filled) => send({ action: 'edit', key, ...filled })} />
+            <ActionDialog button="Drop …" title="Drop this message?" act="Drop message" stop send={() => send({ action: 'drop', key })}><p>The agent will not receive the message. The run records that you dropped it.</p></ActionDialog>
           </div>}
         </article>
       ))}

@@ -3,11 +3,11 @@ import { Link, useLocation, useNavigate, useSearch } from '@tanstack/react-route
 import { useState } from 'react'
 import { gateway, unwrap, read, type Schemas } from '../api/gateway'
 import { Parts } from '../conversation/Parts'
-import { SelectInput, TextInput } from '../crews/Inputs'
+import { ActionDialog } from '../forms/ActionDialog'
+import { SelectInput, TextInput } from '../forms/inputs'
 import { usePages } from '../operate/usePages'
 import { StatusBadge } from '../ui/StatusBadge'
 import { Button } from '../ui/Button'
-import { FormDialog } from '../ui/Form'
 import { Page } from '../ui/Shell'
 import { Toolbar, Card, Table } from '../ui/Table'
 import { moment } from '../ui/time'
@@ -28,12 +28,12 @@ export default function MemoryPage() {
   const [draft, write] = useState(query)
   return (
     <Page title="Memory" lead="Agent memories and knowledge base documents." actions={
-      <FormDialog button="Add memory …" look="main" title="Add memory" act="Save" fields={[{ name: 'scope', label: 'Scope', needed: true, value: scope, hint: 'For example, agent:scout or person:ada' }, TEXT]} send={async (it) => { await remember(it.scope!, { text: it.text! }); open(it.scope!) }} />
+      <ActionDialog button="Add memory …" look="main" title="Add memory" act="Save" fields={[{ name: 'scope', label: 'Scope', needed: true, value: scope, hint: 'For example, agent:scout or person:ada' }, TEXT]} send={async (it) => { await remember(it.scope!, { text: it.text! }); open(it.scope!) }} />
     }>
       {!scope ? <p className="quiet">No memories yet. Select “Add memory” to create one.</p> : (
         <Card title={query ? 'Best matches' : 'Recent memories'}>
           <form onSubmit={(event) => { event.preventDefault(); search(draft.trim()) }}>
-            <Toolbar><SelectInput label="Scope" value={scope} options={[...new Set([...scopes, scope])]} change={open} /><TextInput label="Query" value={query} change={write} /><Button type="submit">Search</Button></Toolbar>
+            <Toolbar><SelectInput label="Scope" value={scope} options={[...new Set([...scopes, scope])]} onChange={open} /><TextInput label="Query" value={query} onChange={write} /><Button type="submit">Search</Button></Toolbar>
           </form>
           {scope.startsWith('knowledge:') && <DocumentErrors name={scope.replace('knowledge:', '')} />}
           <Memories scope={scope} query={query} />
@@ -80,14 +80,14 @@ function MemoryActions({ memory }: { memory: Schemas['Memory'] }) {
   return (
     <>
       {!supersededBy && (
-        <FormDialog button="Edit …" title="Edit memory" act="Save" fields={[{ ...TEXT, value: text }]} send={(it) => remember(scope, correction(memory, it.text!))}>
+        <ActionDialog button="Edit …" title="Edit memory" act="Save" fields={[{ ...TEXT, value: text }]} send={(it) => remember(scope, correction(memory, it.text!))}>
           {expires && <p>The memory keeps its expiry: {moment(expires)}.</p>}
-        </FormDialog>
+        </ActionDialog>
       )}
-      <FormDialog button="Delete …" title="Delete this memory?" act="Delete" stop fields={duplicates ? [{ name: 'copies', label: 'Copies to delete', options, value: options[0] }] : []} send={(it) => remove(it.copies)}>
+      <ActionDialog button="Delete …" title="Delete this memory?" act="Delete" stop fields={duplicates ? [{ name: 'copies', label: 'Copies to delete', options, value: options[0] }] : []} send={(it) => remove(it.copies)}>
         <p>The memory and its earlier versions are deleted permanently. Runs that have read it keep a copy until they are erased.</p>
         {duplicates && <p>This text is stored {duplicates.count + 1} times. Searches find it until every copy is deleted.</p>}
-      </FormDialog>
+      </ActionDialog>
     </>
   )
 }

@@ -1,7 +1,8 @@
 import { gateway, unwrap, type Schemas } from '../api/gateway'
+import { BoundCheck, BoundList, BoundMultiPicker, BoundNumber, BoundPicker, BoundSelect, BoundText } from '../forms/boundInputs'
 import { definitionOf, valueAt, type Draft } from '../forms/draft'
-import { Checkbox, FieldRow, ListInput, MultiPickerInput, NumberInput, PickerInput, SelectInput, TextInput } from '../forms/fields'
-import { MoreFields, ResourceDialog, useDraft } from '../forms/ResourceDialog'
+import { FieldRow } from '../forms/inputs'
+import { BoundMoreFields, ResourceDialog, useDraft } from '../forms/ResourceDialog'
 import { useNameChoices, useRoleChoices, useUserChoices } from '../forms/useChoices'
 import { KIND_LABELS, withKind, type ChannelKind } from './kinds'
 
@@ -26,22 +27,22 @@ function ChannelFields() {
   const addressLabel = kind === 'slack' ? 'Slack user ID' : kind === 'email' ? 'Email address' : null
   return (
     <>
-      <SelectInput at="/kind" label="Type" options={KIND_LABELS} onChange={(next) => setDraft(withKind(draft, next))} />
+      <BoundSelect at="/kind" label="Type" options={KIND_LABELS} onChange={(next) => setDraft(withKind(draft, next))} />
       <Settings key={kind} kind={kind} needsPassword={valueAt(draft, '/config/username') !== undefined && !usesOAuth} usesOAuth={usesOAuth} />
-      <Checkbox at="/config/showUserRequest" label="Quote the user’s request in each message" />
+      <BoundCheck at="/config/showUserRequest" label="Quote the user’s request in each message" />
       <h3>People who can decide</h3>
       <p className="quiet">
         {addressLabel ? 'Each person decides as the user and with the roles that you choose here.' : 'Everybody who sees a message gets the same link, so it decides as one user.'}
       </p>
-      <ListInput at="/people" noun="person" initial={{}} min={kind === 'email' ? 1 : 0} max={addressLabel ? 100 : 1}>
+      <BoundList at="/people" noun="person" initial={{}} min={kind === 'email' ? 1 : 0} max={addressLabel ? 100 : 1}>
         {(at) => <>
           <FieldRow>
-            {addressLabel && <TextInput at={`${at}/address`} label={addressLabel} required placeholder={kind === 'slack' ? 'U012AB3CD' : undefined} />}
-            <PickerInput at={`${at}/principal`} label="Decides as" required options={users} hint="A user, such as user:ada." />
+            {addressLabel && <BoundText at={`${at}/address`} label={addressLabel} required placeholder={kind === 'slack' ? 'U012AB3CD' : undefined} />}
+            <BoundPicker at={`${at}/principal`} label="Decides as" required options={users} hint="A user, such as user:ada." />
           </FieldRow>
-          <MultiPickerInput at={`${at}/roles`} label="Roles" options={roles} />
+          <BoundMultiPicker at={`${at}/roles`} label="Roles" options={roles} />
         </>}
-      </ListInput>
+      </BoundList>
     </>
   )
 }
@@ -49,37 +50,37 @@ function ChannelFields() {
 function Settings({ kind, needsPassword, usesOAuth }: { kind: ChannelKind; needsPassword: boolean; usesOAuth: boolean }) {
   switch (kind) {
     case 'slack': return <>
-      <TextInput at="/config/channel" label="Slack channel" required placeholder="#approvals" />
+      <BoundText at="/config/channel" label="Slack channel" required placeholder="#approvals" />
       <SecretInput at="/config/token" label="Bot token" holds="the token of a Slack app with the scope chat:write" />
-      <MoreFields title="Workspace and API address">
-        <TextInput at="/config/team" label="Workspace ID" />
-        <TextInput at="/config/baseUrl" label="API address" />
-      </MoreFields>
+      <BoundMoreFields title="Workspace and API address">
+        <BoundText at="/config/team" label="Workspace ID" />
+        <BoundText at="/config/baseUrl" label="API address" />
+      </BoundMoreFields>
     </>
     case 'teams': return <SecretInput at="/config/url" label="Webhook URL" holds="the URL of a Teams Workflows webhook" />
     case 'email': return <>
       <FieldRow>
-        <TextInput at="/config/host" label="SMTP server" required placeholder="smtp.example.com" />
-        <TextInput at="/config/from" label="Sender address" required />
+        <BoundText at="/config/host" label="SMTP server" required placeholder="smtp.example.com" />
+        <BoundText at="/config/from" label="Sender address" required />
       </FieldRow>
       <FieldRow>
-        <NumberInput at="/config/port" label="Port" min={1} max={65_535} hint="The default is 587." />
-        <SelectInput at="/config/security" label="Encryption" options={SECURITY} />
+        <BoundNumber at="/config/port" label="Port" min={1} max={65_535} hint="The default is 587." />
+        <BoundSelect at="/config/security" label="Encryption" options={SECURITY} />
       </FieldRow>
-      <TextInput at="/config/username" label="User name" />
+      <BoundText at="/config/username" label="User name" />
       <SecretInput at="/config/password" label="Password" holds="the password of that user" required={needsPassword} />
-      <MoreFields title="OAuth instead of a password">
-        <TextInput at="/config/oauth/tokenUrl" label="Token URL" required={usesOAuth} placeholder="https://login.microsoftonline.com/TENANT/oauth2/v2.0/token" />
+      <BoundMoreFields title="OAuth instead of a password">
+        <BoundText at="/config/oauth/tokenUrl" label="Token URL" required={usesOAuth} placeholder="https://login.microsoftonline.com/TENANT/oauth2/v2.0/token" />
         <FieldRow>
-          <TextInput at="/config/oauth/clientId" label="Client ID" required={usesOAuth} />
-          <TextInput at="/config/oauth/scope" label="Scope" placeholder="https://outlook.office365.com/.default" />
+          <BoundText at="/config/oauth/clientId" label="Client ID" required={usesOAuth} />
+          <BoundText at="/config/oauth/scope" label="Scope" placeholder="https://outlook.office365.com/.default" />
         </FieldRow>
         <SecretInput at="/config/oauth/clientSecret" label="Client secret" holds="the secret of that client" required={usesOAuth} />
         <SecretInput at="/config/oauth/refreshToken" label="Refresh token" holds="a person’s refresh token, if the issuer needs one" required={false} />
-      </MoreFields>
+      </BoundMoreFields>
     </>
     case 'webhook': return <>
-      <TextInput at="/config/url" label="URL" required placeholder="https://ops.example.com/approvals" />
+      <BoundText at="/config/url" label="URL" required placeholder="https://ops.example.com/approvals" />
       <SecretInput at="/config/secret" label="Signing secret" holds="the key that signs each request" />
     </>
   }
@@ -88,7 +89,7 @@ function Settings({ kind, needsPassword, usesOAuth }: { kind: ChannelKind; needs
 /** Only listed secrets can be chosen, so that a password typed here by mistake is never stored as a name. */
 function SecretInput({ at, label, holds, required = true }: { at: string; label: string; holds: string; required?: boolean }) {
   return (
-    <PickerInput at={at} label={label} required={required} allowCustom={false} options={useNameChoices('/v1/secrets')}
+    <BoundPicker at={at} label={label} required={required} allowCustom={false} options={useNameChoices('/v1/secrets')}
       hint={`Choose the secret that holds ${holds}.`} empty="There are no secrets yet. Add one on the Secrets page." />
   )
 }

@@ -1,9 +1,9 @@
 import { useState } from 'react'
 import { gateway, unwrap, type Schemas } from '../api/gateway'
 import { PREFIX } from '../api/prefix'
+import { DialogButton, DialogForm } from '../forms/dialogs'
+import { TextInput } from '../forms/inputs'
 import { ExternalLink } from '../ui/Button'
-import { DialogButton, DialogForm } from '../ui/DialogForm'
-import { TextInput } from '../ui/TextInput'
 
 export type Connection = Schemas['Connection']
 

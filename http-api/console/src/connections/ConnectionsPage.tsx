@@ -3,10 +3,10 @@ import { Suspense, useEffect } from 'react'
 import { gateway, read, unwrap } from '../api/gateway'
 import { PREFIX } from '../api/prefix'
 import { useViewer } from '../api/viewer'
+import { ActionDialog } from '../forms/ActionDialog'
+import { DialogButton } from '../forms/dialogs'
 import { name } from '../pages/decision'
 import { ExternalLink } from '../ui/Button'
-import { DialogButton } from '../ui/DialogForm'
-import { FormDialog } from '../ui/Form'
 import { Notice } from '../ui/Notice'
 import { Page } from '../ui/Shell'
 import { StatusBadge } from '../ui/StatusBadge'
@@ -73,10 +73,10 @@ function ConnectionCard({ connection }: { connection: Connection }) {
       <ConnectButton connection={connection} />
       {exists && isPerson && <DialogButton button="Lend …"><LoanForm server={server} /></DialogButton>}
       {exists && (
-        <FormDialog button="Disconnect …" title={`Disconnect ${server}?`} act="Disconnect" stop fields={[]}
+        <ActionDialog button="Disconnect …" title={`Disconnect ${server}?`} act="Disconnect" stop
           send={() => unwrap(gateway.DELETE('/v1/me/connections/{server}', { params: { path: { server } } }))}>
           <p>The gateway destroys your token, and your loans of this connection end. Later calls wait until you connect again.</p>
-        </FormDialog>
+        </ActionDialog>
       )}
     </>
   )

@@ -3,11 +3,11 @@ import { Link } from '@tanstack/react-router'
 import { useState } from 'react'
 import { gateway, read, unwrap } from '../api/gateway'
 import { useList } from '../api/lists'
+import { ActionDialog } from '../forms/ActionDialog'
+import { DialogForm } from '../forms/dialogs'
 import { useNameChoices } from '../forms/useChoices'
 import { expiryAfter, LIFETIMES } from '../keys/lifetimes'
 import { sourceOf } from '../tools/toolSources'
-import { DialogForm } from '../ui/DialogForm'
-import { FormDialog } from '../ui/Form'
 import { Notice } from '../ui/Notice'
 import { MultiPicker, Picker } from '../ui/Picker'
 import { Table } from '../ui/Table'
@@ -60,10 +60,10 @@ export function LoanTable({ server }: { server: string }) {
       { name: 'Tools', wraps: true, show: ({ tools }) => tools.join(', ') },
       { name: 'Until', show: ({ until }) => timestamp(until) },
       { name: 'Actions', acts: true, show: ({ id, agent }) => (
-        <FormDialog button="End …" title={`End the loan to ${agent}?`} act="End loan" stop fields={[]}
+        <ActionDialog button="End …" title={`End the loan to ${agent}?`} act="End loan" stop
           send={() => unwrap(gateway.DELETE('/v1/me/connections/{server}/grants/{id}', { params: { path: { server, id } } }))}>
           <p>Its next call waits until the owner of its run connects an account.</p>
-        </FormDialog>
+        </ActionDialog>
       ) },
     ]} />
   )

@@ -5,12 +5,12 @@ import { gateway, unwrap, read, ApiError, type Schemas } from '../api/gateway'
 import { requireNew } from '../api/lists'
 import { usePermissions } from '../api/permissions'
 import { draftQuery, isSuiteNotPassed, saveDraft } from '../drafts/api'
+import { SelectInput, TextInput } from '../forms/inputs'
 import { Button } from '../ui/Button'
-import { splitList } from '../ui/Form'
+import { splitList } from '../ui/formValues'
 import { Card } from '../ui/Table'
 import css from './Crews.module.css'
 import { stopValue, withStopCondition, has, nameOf, formatPointer, PROCESSES, toRequest, type Crew, type Member, type Process } from './draft'
-import { SelectInput, TextInput } from './Inputs'
 
 interface Part { crew: Crew; set: (change: Partial<Crew>) => void }
 
@@ -62,14 +62,14 @@ export function Builder({ kept, draft }: { kept?: Schemas['Crew']; draft?: Schem
       <Fragment key={base}>
         <Card title="General" lead={draft && 'This form edits the draft.'}>
           <div className={css.row}>
-            {isNew && <TextInput label="Name" needed change={(text) => setName(text.trim().replace(/\s+/g, '-'))} />}
-            <TextInput label="Description" value={crew.description} change={(text) => set({ description: text || undefined })} />
-            <SelectInput label="Process" value={crew.process ?? 'sequential'} options={Object.entries(PROCESSES)} change={(process) => set({ process: process as Process })} />
-            {has(crew, 'manager') && <SelectInput label="Manager" none="Select …" value={crew.manager} options={agents} change={(manager) => set({ manager })} />}
-            {has(crew, 'selector') && <SelectInput label="Selector agent" none={crew.selector?.expression ? 'An expression' : 'Select …'} value={crew.selector?.agent} options={agents} change={(agent) => set({ selector: { agent } })} />}
+            {isNew && <TextInput label="Name" required onChange={(text) => setName(text.trim().replace(/\s+/g, '-'))} />}
+            <TextInput label="Description" defaultValue={crew.description} onChange={(text) => set({ description: text || undefined })} />
+            <SelectInput label="Process" value={crew.process ?? 'sequential'} options={PROCESSES} onChange={(process) => set({ process: process as Process })} />
+            {has(crew, 'manager') && <SelectInput label="Manager" none="Select …" value={crew.manager} options={agents} onChange={(manager) => set({ manager })} />}
+            {has(crew, 'selector') && <SelectInput label="Selector agent" none={crew.selector?.expression ? 'An expression' : 'Select …'} value={crew.selector?.agent} options={agents} onChange={(agent) => set({ selector: { agent } })} />}
             {has(crew, 'vote') && <>
-              <TextInput label="Vote options (comma-separated)" value={crew.vote?.options?.join(', ')} change={(text) => set({ vote: { ...crew.vote, options: splitList(text) } })} />
-              <SelectInput label="Tie-breaker" none="None" value={crew.vote?.judge} options={agents} change={(judge) => set({ vote: { ...crew.vote, judge: judge || undefined } })} />
+              <TextInput label="Vote options (comma-separated)" defaultValue={crew.vote?.options?.join(', ')} onChange={(text) => set({ vote: { ...crew.vote, options: splitList(text) } })} />
+              <SelectInput label="Tie-breaker" none="None" value={crew.vote?.judge} options={agents} onChange={(judge) => set({ vote: { ...crew.vote, judge: judge || undefined } })} />
             </>}
           </div>
         </Card>
@@ -77,13 +77,13 @@ export function Builder({ kept, draft }: { kept?: Schemas['Crew']; draft?: Schem
         {has(crew, 'tasks') && <Tasks crew={crew} set={set} />}
         <Card title="Stop conditions" lead="The crew stops when its work is done or when any of these conditions is met.">
           <div className={css.row}>
-            <TextInput label="Maximum messages" number value={stopValue(crew, 'messages')} change={(text) => set({ until: withStopCondition(crew, 'messages', text) })} />
-            <TextInput label="Stop phrase" value={stopValue(crew, 'text')} change={(text) => set({ until: withStopCondition(crew, 'text', text) })} />
-            <TextInput label="Budget (USD)" number value={stopValue(crew, 'budget')} change={(text) => set({ until: withStopCondition(crew, 'budget', text) })} />
+            <TextInput label="Maximum messages" kind="bounded" defaultValue={stopValue(crew, 'messages')} onChange={(text) => set({ until: withStopCondition(crew, 'messages', text) })} />
+            <TextInput label="Stop phrase" defaultValue={stopValue(crew, 'text')} onChange={(text) => set({ until: withStopCondition(crew, 'text', text) })} />
+            <TextInput label="Budget (USD)" kind="bounded" defaultValue={stopValue(crew, 'budget')} onChange={(text) => set({ until: withStopCondition(crew, 'budget', text) })} />
           </div>
         </Card>
         <Card title="Chat in a web page" lead="Only the pages of these origins, such as https://shop.example, can use a browser token.">
-          <TextInput label="Allowed origins (comma-separated)" value={crew.browser?.origins?.join(', ')} change={(text) => set({ browser: { ...crew.browser, origins: splitList(text) } })} />
+          <TextInput label="Allowed origins (comma-separated)" defaultValue={crew.browser?.origins?.join(', ')} onChange={(text) => set({ browser: { ...crew.browser, origins: splitList(text) } })} />
         </Card>
       </Fragment>
       {keep.error && <div role="alert" className={css.fault}>{faults?.map(({ pointer, message }) => <p key={pointer + message}>{formatPointer(pointer)}{pointer && ': '}{message}</p>) ?? keep.error.message}</div>}
@@ -107,8 +107,8 @@ function Members({ crew, set, agents, name }: Part & { agents: string[]; name: s
     <Card title="Members">
       {crew.members.length > 0 && <ol className={css.members}>{crew.members.map((it) => <li key={nameOf(it)}><b>{nameOf(it)}</b><Button look="quiet" aria-label={`Remove ${nameOf(it)}`} onPress={() => set({ members: crew.members.filter((other) => other !== it) })}>Remove</Button></li>)}</ol>}
       <div className={css.row}>
-        <SelectInput label="New member" none="Select …" value={chosen} change={choose} options={[...agents.filter(free), ...crews.filter(free).map((it): [string, string] => [`crew:${it}`, `Crew: ${it}`]), [':', 'A person']]} />
-        {chosen === ':' && <TextInput label="User name" value={person} change={(text) => setPerson(text.trim())} />}
+        <SelectInput label="New member" none="Select …" value={chosen} onChange={choose} options={Object.fromEntries([...agents.filter(free).map((it) => [it, it]), ...crews.filter(free).map((it) => [`crew:${it}`, `Crew: ${it}`]), [':', 'A person']])} />
+        {chosen === ':' && <TextInput label="User name" defaultValue={person} onChange={(text) => setPerson(text.trim())} />}
         <p><Button isDisabled={!nameOf(member) || !free(nameOf(member))} onPress={() => { set({ members: [...crew.members, member] }); choose('') }}>Add member</Button></p>
       </div>
       <label className={css.check}><input type="checkbox" checked={!!crew.messages} onChange={(event) => set({ messages: event.target.checked })} /> Allow agents to message each other while they work</label>
@@ -128,10 +128,10 @@ function Tasks({ crew, set }: Part) {
         const after = task.after ?? []
         return (
           <fieldset key={task.name} className={css.task}>
-            <TextInput label={`Task ${i + 1}`} needed value={task.description} change={(description) => edit({ description })} />
+            <TextInput label={`Task ${i + 1}`} required defaultValue={task.description} onChange={(description) => edit({ description })} />
             <div className={css.row}>
-              <SelectInput label={`Assignee of task ${i + 1}`} none={led ? 'Chosen by the manager' : 'Select …'} value={task.member} options={crew.members.map(nameOf)} change={(member) => edit({ member: member || undefined })} />
-              <TextInput label="Expected output" value={task.expected} change={(text) => edit({ expected: text || undefined })} />
+              <SelectInput label={`Assignee of task ${i + 1}`} none={led ? 'Chosen by the manager' : 'Select …'} value={task.member} options={crew.members.map(nameOf)} onChange={(member) => edit({ member: member || undefined })} />
+              <TextInput label="Expected output" defaultValue={task.expected} onChange={(text) => edit({ expected: text || undefined })} />
               <p><Button look="quiet" onPress={() => remove(task.name)}>Remove task {i + 1}</Button></p>
             </div>
             {['parallel', 'graph'].includes(crew.process ?? '') && tasks.slice(0, i).map(({ name }, k) => <label key={name} className={css.check}><input type="checkbox" checked={after.includes(name)} onChange={(event) => edit({ after: event.target.checked ? [...after, name] : after.filter((it) => it !== name) })} /> Depends on task {k + 1}</label>)}

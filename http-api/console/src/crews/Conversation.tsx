@@ -4,9 +4,9 @@ import { follow } from '../api/stream'
 import { ConversationView } from '../conversation/ConversationView'
 import { fromCrew } from '../conversation/fromCrew'
 import { mergeByTime, type Entry } from '../conversation/model'
+import { ActionDialog } from '../forms/ActionDialog'
 import type { HistoryEvent } from '../run/history'
 import { Button } from '../ui/Button'
-import { FormDialog } from '../ui/Form'
 import { Card } from '../ui/Table'
 import css from './Crews.module.css'
 import { applyEvents, nestedEntries, NO_WORDS, ownRemarks, partialEntries, type WordsEvent } from './words'
@@ -45,7 +45,7 @@ export default function Conversation({ run, name, live, events }: { run: string;
   }
   return (
     <Card title={name === MAIN ? 'Conversation' : `Conversation: ${name}`} actions={live && remarks.length > 0 && (
-      <FormDialog button="Send message …" look="plain" title="Send a message to the crew" act="Send" fields={[{ name: 'text', label: 'Message', needed: true, lines: 3, prose: true, hint: 'Each member receives the message before its next model call' }]}
+      <ActionDialog button="Send message …" look="plain" title="Send a message to the crew" act="Send" fields={[{ name: 'text', label: 'Message', needed: true, lines: 3, prose: true, hint: 'Each member receives the message before its next model call' }]}
         send={({ text }) => unwrap(gateway.POST('/v1/runs/{id}/conversations/{conversation}', { params: { path: { id: run, conversation: name } }, body: { text: text! } }))} />
     )}>
       {all.length > most && <Button look="quiet" onPress={() => show(most + 10 * SHOWN)}>Show earlier messages ({all.length - most})</Button>}

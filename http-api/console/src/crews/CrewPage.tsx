@@ -5,10 +5,10 @@ import { gateway, unwrap, type Schemas } from '../api/gateway'
 import { workflowYaml } from '../api/reads'
 import { Blocks } from '../blocks/Blocks'
 import { draftQuery, liveQuery } from '../drafts/api'
+import { ActionDialog } from '../forms/ActionDialog'
 import { isUseOnly, ShareButton } from '../teams/Ownership'
 import { ButtonLink } from '../ui/Button'
 import { DeleteDialog } from '../ui/DeleteDialog'
-import { FormDialog } from '../ui/Form'
 import { Page } from '../ui/Shell'
 import { heading } from '../workflow/names'
 import { read as parse } from '../workflow/tree'
@@ -35,7 +35,7 @@ function StartButton({ crew: { name, version } }: { crew: Crew }) {
   const go = useNavigate()
   const workflow = { namespace: 'crews', name, version }
   return (
-    <FormDialog button="Start …" look="main" title={`Start ${name}`} act="Start run" fields={[{ name: 'topic', label: 'Topic', needed: true, lines: 3, prose: true }]}
+    <ActionDialog button="Start …" look="main" title={`Start ${name}`} act="Start run" fields={[{ name: 'topic', label: 'Topic', needed: true, lines: 3, prose: true }]}
       send={(input) => unwrap(gateway.POST('/v1/runs', { body: { workflow, input: input as never } }))} done={(run) => void go({ to: `/runs/${(run as Schemas['Run']).id}` })} />
   )
 }

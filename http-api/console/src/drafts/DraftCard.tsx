@@ -5,10 +5,10 @@ import { useGrants, usePermissions } from '../api/permissions'
 import { mayEvaluate } from '../evaluations/access'
 import { EvaluateForm } from '../evaluations/EvaluateForm'
 import { shortDigest } from '../evaluations/report'
+import { ActionDialog } from '../forms/ActionDialog'
+import { DialogButton } from '../forms/dialogs'
 import { MarkedText } from '../replay/MarkedText'
-import { DialogButton } from '../ui/DialogForm'
 import { FocusTarget } from '../ui/FocusTarget'
-import { FormDialog } from '../ui/Form'
 import { Notice, SaveWarnings } from '../ui/Notice'
 import { countOf } from '../ui/quantities'
 import { Card, Table } from '../ui/Table'
@@ -43,18 +43,18 @@ export default function DraftCard({ owner, isNew, edit }: { owner: Owner; isNew:
   // The digest is the key of the dialogs, so that they close if another user changes the draft while one is open.
   return (
     <Card title="Draft" lead={`Draft ${shortDigest(digest)} was saved by ${formatPrincipal(author)}, ${moment(updatedAt)}. ${liveState}`} actions={may(writePermission(owner)) && <>
-      <FormDialog key={`discard ${digest}`} button="Discard …" title="Discard the draft?" act="Discard" stop fields={[]} send={() => discardDraft(owner)} done={() => setDiscarded(true)}>
+      <ActionDialog key={`discard ${digest}`} button="Discard …" title="Discard the draft?" act="Discard" stop send={() => discardDraft(owner)} done={() => setDiscarded(true)}>
         <p>{isNew ? `The ${owner.kind} has no live version, so its whole definition is lost.` : `Its changes are lost. The live ${owner.kind} stays as it is.`}</p>
-      </FormDialog>
+      </ActionDialog>
       {edit?.(draft)}
       {mayEvaluate(grants, owner) && (
         <DialogButton button="Run against a suite …" look={publishable ? 'plain' : 'main'}><EvaluateForm draft={owner} requirements={runnable} first={nextRequirement(runnable)} /></DialogButton>
       )}
       {publishable && (
-        <FormDialog key={`publish ${digest}`} button="Publish …" look="main" title="Publish the draft?" act="Publish" fields={[]} send={() => publishDraft(owner, digest)}
+        <ActionDialog key={`publish ${digest}`} button="Publish …" look="main" title="Publish the draft?" act="Publish" send={() => publishDraft(owner, digest)}
           done={(saved) => { setDiscarded(false); setPublished(saved) }}>
           <p>The draft becomes the {isNew ? 'live' : 'next'} version of {owner.name} and takes effect at once. It has {countOf(changes.length, 'change')}.</p>
-        </FormDialog>
+        </ActionDialog>
       )}
     </>}>
       <SaveWarnings saved={{ name: 'The draft', warnings: draft.warnings }} />

@@ -4,12 +4,12 @@ import type { Schemas } from '../api/gateway'
 import { useList } from '../api/lists'
 import { usePermissions } from '../api/permissions'
 import { exactPercent, parsePassRate } from '../evaluations/report'
-import { DialogButton, DialogForm, FieldRow } from '../ui/DialogForm'
-import { FormDialog } from '../ui/Form'
+import { ActionDialog } from '../forms/ActionDialog'
+import { DialogButton, DialogForm } from '../forms/dialogs'
+import { FieldRow, TextInput } from '../forms/inputs'
 import { parseAmount, parseName } from '../ui/formValues'
 import { Picker } from '../ui/Picker'
 import { countOf } from '../ui/quantities'
-import { TextInput } from '../ui/TextInput'
 import { setRequiredSuite, useRequiredSuite, type Owner } from './api'
 import css from './Drafts.module.css'
 
@@ -32,9 +32,9 @@ export default function RequiredSuite({ owner }: { owner: Owner }) {
         <div>
           <DialogButton button={required ? 'Change requirement …' : 'Require a suite …'} look="plain"><RequirementForm owner={owner} required={required} /></DialogButton>
           {required && (
-            <FormDialog button="Stop requiring …" title={`Stop requiring ${required.suite}?`} act="Stop requiring" stop fields={[]} send={() => setRequiredSuite(owner, undefined)}>
+            <ActionDialog button="Stop requiring …" title={`Stop requiring ${required.suite}?`} act="Stop requiring" stop send={() => setRequiredSuite(owner, undefined)}>
               <p>A change of {owner.name} can then become live without a test.</p>
-            </FormDialog>
+            </ActionDialog>
           )}
         </div>
       )}

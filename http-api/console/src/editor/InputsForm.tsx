@@ -1,6 +1,6 @@
 import { useState } from 'react'
 import { Button } from '../ui/Button'
-import { splitList } from '../ui/Form'
+import { splitList } from '../ui/formValues'
 import { Add, Delete } from '../ui/icons'
 import {
   addInput, INPUT_TYPES, inputsOf, removeInput, renameInput, setKeyword, setRequired, setType,

@@ -1,7 +1,9 @@
 import { useMutation, useQuery } from '@tanstack/react-query'
 import { useMemo, useState, type ReactNode } from 'react'
-import { Dialog, Heading, Modal, ModalOverlay } from 'react-aria-components'
+import { Heading } from 'react-aria-components'
 import { ApiError } from '../api/gateway'
+import { ModalDialog } from '../forms/dialogs'
+import { TextInput } from '../forms/inputs'
 import { Button } from '../ui/Button'
 import { changes } from '../workflow/changes'
 import { put } from '../workflow/edit'
@@ -15,9 +17,9 @@ import css from './EditorPage.module.css'
 
 function Sheet({ title, close, children }: { title: string; close: () => void; children: ReactNode }) {
   return (
-    <ModalOverlay isOpen isDismissable onOpenChange={(open) => !open && close()} className={css.overlay!}>
-      <Modal className={css.modal!}><Dialog className={css.dialog!}><Heading slot="title">{title}</Heading>{children}</Dialog></Modal>
-    </ModalOverlay>
+    <ModalDialog size="large" onClose={close}>
+      <div className={css.dialog}><Heading slot="title">{title}</Heading>{children}</div>
+    </ModalDialog>
   )
 }
 
@@ -42,7 +44,7 @@ export function Publish({ base, newest, text, underWay, close, published, overta
       <ChangeList changes={base ? changes(base.text, text) : ['New workflow']} />
       <Diff before={base?.text ?? ''} after={after} />
       {error && <p role="alert" className={css.refusal}>{faster ? `Another user has already published version ${version}.` : problem ? [problem.detail || problem.title, ...(problem.errors ?? []).map(({ message }) => message)].join(' ') : error.message}</p>}
-      <label>Version<input value={version} onChange={({ target }) => setVersion(target.value.trim())} /></label>
+      <TextInput label="Version" kind="code" value={version} onChange={(text) => setVersion(text.trim())} />
       <footer>
         <Button onPress={close}>Cancel</Button>
         {faster ? <Button look="main" onPress={() => void overtaken()}>Merge …</Button> : <Button look="main" isDisabled={isPending || version === ''} onPress={() => mutate()}>Publish</Button>}

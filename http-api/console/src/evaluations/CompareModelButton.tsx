@@ -2,12 +2,12 @@ import { useNavigate } from '@tanstack/react-router'
 import { useState } from 'react'
 import { gateway, unwrap } from '../api/gateway'
 import { usePermissions } from '../api/permissions'
+import { DialogButton, DialogForm } from '../forms/dialogs'
+import { FieldRow, TextInput } from '../forms/inputs'
 import { modelChoices, routeChoices } from '../models/modelCatalog'
 import { useModelCatalog } from '../models/useModelCatalog'
-import { DialogButton, DialogForm, FieldRow } from '../ui/DialogForm'
 import { parseAmount } from '../ui/formValues'
 import { Picker } from '../ui/Picker'
-import { TextInput } from '../ui/TextInput'
 
 /** Starts a comparison of another model on a thread. The comparison runs in a job, so it needs the permission to open one. */
 export default function CompareModelButton({ thread, label = 'Would a cheaper model do?' }: { thread: string; label?: string }) {

@@ -6,15 +6,15 @@ import { useList } from '../api/lists'
 import { useGrants } from '../api/permissions'
 import type { Owner } from '../drafts/api'
 import { isOwn, nextRequirement, subjectFor, type Requirement } from '../drafts/requirements'
+import { DialogButton, DialogForm } from '../forms/dialogs'
+import { FieldRow, MoreFields, SelectInput, TextInput } from '../forms/inputs'
 import { DEFAULT_OPTIONS, ReplayModelFields } from '../replay/ReplayModelFields'
 import { casesQuery } from '../suites/casesQuery'
 import { CommandLine } from '../ui/CommandLine'
-import { DialogButton, DialogForm, FieldRow, MoreFields } from '../ui/DialogForm'
 import { parseAmount, parseName } from '../ui/formValues'
 import { Notice } from '../ui/Notice'
 import { Picker } from '../ui/Picker'
 import { countOf } from '../ui/quantities'
-import { SelectField, TextInput } from '../ui/TextInput'
 import { mayEvaluate, mayReadCase } from './access'
 import { exactPercent, parsePassRate, type Subject } from './report'
 
@@ -80,9 +80,9 @@ export function EvaluateForm({ suite, draft, requirements = [], first }: Evaluat
           empty="There is no suite yet. Open a session or a run, and select “Save to a suite”." />
       )}
       {draft && ofSuite.some((it) => !isOwn(draft, it)) && (
-        <SelectField label="Subject" value={required ? keyOf(required) : ALONE} options={describeSubjects(draft, ofSuite)} onChange={(key) => aimAt(ofSuite.find((it) => keyOf(it) === key))} />
+        <SelectInput label="Subject" value={required ? keyOf(required) : ALONE} options={describeSubjects(draft, ofSuite)} onChange={(key) => aimAt(ofSuite.find((it) => keyOf(it) === key))} />
       )}
-      {suite && hasAgent && <SelectField label="Version" value={version} options={VERSIONS} onChange={setVersion} />}
+      {suite && hasAgent && <SelectInput label="Version" value={version} options={VERSIONS} onChange={setVersion} />}
       {hasAgent && version === 'member' && <MemberPicker subject={chosen} value={member} onChange={setMember} />}
       {hasAgent && <ReplayModelFields value={options} onChange={setOptions} />}
       <FieldRow>

@@ -5,10 +5,10 @@ import { gateway, read, unwrap } from '../api/gateway'
 import { usePermissions } from '../api/permissions'
 import { me } from '../api/reads'
 import { cost } from '../conversation/usage'
+import { ActionDialog } from '../forms/ActionDialog'
 import { Button, ButtonLink } from '../ui/Button'
 import { download } from '../ui/download'
 import { FocusTarget } from '../ui/FocusTarget'
-import { FormDialog } from '../ui/Form'
 import { Notice } from '../ui/Notice'
 import { RefreshError } from '../ui/RefreshError'
 import { dollars } from '../ui/runs'
@@ -81,14 +81,14 @@ function Actions({ evaluation: { id, suite, subject, status, passed, startedBy }
     <>
       {error && <Notice tone="failure">{error.message}</Notice>}
       {may('suite:write') && hasEnded && (
-        <FormDialog button="Delete …" title="Delete this evaluation?" act="Delete" stop fields={[]} send={remove}>
+        <ActionDialog button="Delete …" title="Delete this evaluation?" act="Delete" stop send={remove}>
           <p>Its results are deleted permanently. The suite and the runs of the trials stay.</p>
-        </FormDialog>
+        </ActionDialog>
       )}
       {mayEvaluate && !hasEnded && (
-        <FormDialog button="Cancel evaluation …" title="Cancel this evaluation?" act="Cancel evaluation" stop fields={[]} send={() => unwrap(gateway.POST('/v1/evaluations/{id}/cancel', { params }))}>
+        <ActionDialog button="Cancel evaluation …" title="Cancel this evaluation?" act="Cancel evaluation" stop send={() => unwrap(gateway.POST('/v1/evaluations/{id}/cancel', { params }))}>
           <p>The results so far are kept, and the remaining trials are skipped. A cancelled evaluation cannot be resumed.</p>
-        </FormDialog>
+        </ActionDialog>
       )}
       {status !== 'running' && <Button isPending={junit.isPending} onPress={() => junit.mutate()}>Download JUnit XML</Button>}
       {mayEvaluate && isOwn && status === 'interrupted' && subject.kind !== 'external' && <Button look="main" isPending={resume.isPending} onPress={() => resume.mutate()}>Resume</Button>}

@@ -3,6 +3,7 @@ import { Link, useParams } from '@tanstack/react-router'
 import { useState } from 'react'
 import { gateway, read, unwrap, type Schemas } from '../api/gateway'
 import { cost } from '../conversation/usage'
+import { ActionDialog } from '../forms/ActionDialog'
 import { CallFields, type Side } from '../replay/CallFields'
 import { pairFields } from '../replay/comparison'
 import { Measures } from '../replay/ComparisonSummary'
@@ -10,7 +11,6 @@ import { MarkedText } from '../replay/MarkedText'
 import replayCss from '../replay/Replay.module.css'
 import { Button } from '../ui/Button'
 import { FocusTarget } from '../ui/FocusTarget'
-import { FormDialog } from '../ui/Form'
 import { Notice } from '../ui/Notice'
 import { countOf } from '../ui/quantities'
 import { RefreshError } from '../ui/RefreshError'
@@ -46,7 +46,7 @@ export default function ModelComparisonPage() {
     <Page wide title={<FocusTarget key={`${id} ${status === 'cancelled'}`}>{title}</FocusTarget>}
       lead={<>Every turn gets the recorded history of <Link to="/threads/$id" params={{ id: thread }}>the thread</Link>, so this does not show where the model would have gone after a difference.</>}
       actions={status === 'running'
-        ? <FormDialog button="Cancel comparison …" title="Cancel this comparison?" act="Cancel comparison" stop fields={[]} send={cancel}><p>The remaining turns are skipped.</p></FormDialog>
+        ? <ActionDialog button="Cancel comparison …" title="Cancel this comparison?" act="Cancel comparison" stop send={cancel}><p>The remaining turns are skipped.</p></ActionDialog>
         : <CompareModelButton thread={thread} label="Try another model …" />}>
       <RefreshError error={error} />
       {(status === 'cancelled' || status === 'interrupted') && <Notice>The comparison was {status}. {detail}</Notice>}

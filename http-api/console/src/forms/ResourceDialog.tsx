@@ -1,13 +1,19 @@
 import { useMutation, useQueryClient } from '@tanstack/react-query'
-import { createContext, useContext, useEffect, useState, type Dispatch, type ReactNode, type SetStateAction } from 'react'
-import { Dialog, DialogTrigger, Heading, Input, Label, Modal, ModalOverlay, TextField } from 'react-aria-components'
+import {
+  createContext,
+  useContext,
+  useEffect,
+  useState,
+  type Dispatch,
+  type ReactNode,
+  type SetStateAction,
+} from 'react'
 import { ApiError } from '../api/gateway'
 import { Button } from '../ui/Button'
-import dialog from '../ui/Dialog.module.css'
 import { formatFieldError } from '../ui/fieldError'
-import { focusEmptyField } from '../ui/focusEmptyField'
+import { DialogButton, fieldErrorsOf, FormLayout, useCloseDialog } from './dialogs'
 import { isAbout, valueAt, withValue, type Draft } from './draft'
-import css from './Forms.module.css'
+import { MoreFields, TextInput } from './inputs'
 
 interface FormState {
   draft: Draft
@@ -35,7 +41,10 @@ export function useField<T>(pointer: string, label: string) {
   return {
     value: valueAt(draft, pointer) as T | undefined,
     set: (value: T | undefined) => setDraft((before) => withValue(before, pointer, value)),
-    error: errors.filter((error) => isAbout(error, pointer)).map(({ message }) => formatFieldError(label, { pointer: '', message })).join(' '),
+    error: errors
+      .filter((error) => isAbout(error, pointer))
+      .map(({ message }) => formatFieldError(label, { pointer: '', message }))
+      .join(' '),
   }
 }
 
@@ -53,7 +62,13 @@ interface Props<T> {
   /** Replaces the label of the button, the title and the label of the button that saves. */
   wording?: { button: string; title: string; act?: string }
   /** A second way to save the form. `advise` may return a sentence that recommends it after an error. */
-  alternative?: { label: string; save: (name: string, draft: Draft) => Promise<unknown>; advise: (error: Error) => string | undefined } | undefined
+  alternative?:
+    | {
+        label: string
+        save: (name: string, draft: Draft) => Promise<unknown>
+        advise: (error: Error) => string | undefined
+      }
+    | undefined
   children: ReactNode
 }
 
@@ -61,18 +76,14 @@ interface Props<T> {
 export function ResourceDialog<T>(props: Props<T>) {
   const { noun, name, look = name ? 'quiet' : 'main' } = props
   return (
-    <DialogTrigger>
-      <Button look={look}>{props.wording?.button ?? (name ? 'Edit …' : `New ${noun} …`)}</Button>
-      <ModalOverlay className={dialog.overlay!}>
-        <Modal>
-          <Dialog className={`${dialog.dialog} ${css.wide}`}>{({ close }) => <ResourceForm {...props} close={close} />}</Dialog>
-        </Modal>
-      </ModalOverlay>
-    </DialogTrigger>
+    <DialogButton look={look} button={props.wording?.button ?? (name ? 'Edit …' : `New ${noun} …`)}>
+      <ResourceForm {...props} />
+    </DialogButton>
   )
 }
 
-function ResourceForm<T>({ noun, name, initial, load, save, done, wording, alternative, children, close }: Props<T> & { close: () => void }) {
+function ResourceForm<T>({ noun, name, initial, load, save, done, wording, alternative, children }: Props<T>) {
+  const close = useCloseDialog()
   const cache = useQueryClient()
   const [original] = useState(initial)
   const [draft, setDraft] = useState(initial)
@@ -84,34 +95,53 @@ function ResourceForm<T>({ noun, name, initial, load, save, done, wording, alter
       const stored = await load(target).catch(nullIfAbsent)
       if (stored && !name) throw new Error(`The ${noun} ${target} already exists. Choose another name.`)
       if (name && JSON.stringify(stored) !== JSON.stringify(original)) {
-        throw new Error(`The ${noun} ${name} was changed or deleted after you opened this form. Cancel and open it again.`)
+        throw new Error(
+          `The ${noun} ${name} was changed or deleted after you opened this form. Cancel and open it again.`,
+        )
       }
       if (isAlternative) await alternative!.save(target, draft)
       else return { saved: await save(target, draft) }
     },
-    onSuccess: (result) => { close(); if (result) done?.(result.saved, target) },
+    onSuccess: (result) => {
+      close()
+      if (result) done?.(result.saved, target)
+    },
     onSettled: () => void cache.invalidateQueries(),
   })
-  const errors = submit.error instanceof ApiError ? (submit.error.problem.errors ?? []) : []
+  const errors = fieldErrorsOf(submit.error)
   const elsewhere = errors.filter((error) => !visible.some((pointer) => isAbout(error, pointer)))
+  const explain = (failure: Error) =>
+    [
+      errors.length === 0
+        ? failure.message
+        : `The ${noun} was not saved.${errors.length > elsewhere.length ? ' Correct the marked fields.' : ''}`,
+      alternative?.advise(failure) ?? [],
+      elsewhere.map((error) => formatFieldError(error.pointer.slice(1), error)),
+    ].flat()
+  const otherButton = alternative && (
+    <Button
+      isDisabled={submit.isPending}
+      onPress={({ target: button }) => {
+        if (button.closest('form')!.reportValidity()) submit.mutate(true)
+      }}
+    >
+      {alternative.label}
+    </Button>
+  )
   return (
-    <form ref={name ? undefined : focusEmptyField} onSubmit={(event) => { event.preventDefault(); if (!submit.isPending) submit.mutate(false) }}>
-      <Heading slot="title">{wording?.title ?? (name ? `Edit ${name}` : `New ${noun}`)}</Heading>
-      {!name && <TextField value={newName} onChange={setNewName} isRequired><Label>Name</Label><Input /></TextField>}
+    <FormLayout
+      title={wording?.title ?? (name ? `Edit ${name}` : `New ${noun}`)}
+      act={wording?.act}
+      ready={target !== ''}
+      focusesField={!name}
+      otherButton={otherButton}
+      errors={submit.error ? explain(submit.error) : []}
+      isPending={submit.isPending}
+      onSubmit={() => submit.mutate(false)}
+    >
+      {!name && <TextInput label="Name" required value={newName} onChange={setNewName} />}
       <FormContext value={{ draft, setDraft, errors, setVisible }}>{children}</FormContext>
-      {submit.error && (
-        <div role="alert" className={dialog.fault}>
-          <p>{errors.length > 0 ? `The ${noun} was not saved.` : submit.error.message}{errors.length > elsewhere.length && ' Correct the marked fields.'}</p>
-          {alternative?.advise(submit.error) && <p>{alternative.advise(submit.error)}</p>}
-          {elsewhere.map((error) => <p key={error.pointer + error.message}>{formatFieldError(error.pointer.slice(1), error)}</p>)}
-        </div>
-      )}
-      <div className={dialog.acts}>
-        <Button look="quiet" onPress={close}>Cancel</Button>
-        {alternative && <Button isDisabled={submit.isPending} onPress={({ target: button }) => { if (button.closest('form')!.reportValidity()) submit.mutate(true) }}>{alternative.label}</Button>}
-        <Button type="submit" look="main" isDisabled={target === ''} isPending={submit.isPending}>{wording?.act ?? 'Save'}</Button>
-      </div>
-    </form>
+    </FormLayout>
   )
 }
 
@@ -121,7 +151,11 @@ function nullIfAbsent(error: unknown): null {
 }
 
 /** A group of rarely needed fields. It opens when the gateway reports an error. */
-export function MoreFields({ title, children }: { title: string; children: ReactNode }) {
+export function BoundMoreFields({ title, children }: { title: string; children: ReactNode }) {
   const { errors } = useContext(FormContext)!
-  return <details className={css.more} open={errors.length > 0 || undefined}><summary>{title}</summary><div>{children}</div></details>
+  return (
+    <MoreFields title={title} open={errors.length > 0 || undefined}>
+      {children}
+    </MoreFields>
+  )
 }

@@ -5,9 +5,25 @@ import { describeSources } from '../knowledge/sources'
 import { definitionOf, isAbout, withValue } from './draft'
 
 it('changes one field and keeps those that the form does not know', () => {
-  const stored = { name: 'a', version: '2', model: 'x/y', future: { a: 1 }, limits: { hops: 3, tokens: 5 }, people: [{ extra: true }, {}] }
-  const draft = withValue(withValue(definitionOf(stored), '/limits/tokens', undefined), '/people/0/principal', 'user:ada')
-  expect(draft).toEqual({ model: 'x/y', future: { a: 1 }, limits: { hops: 3 }, people: [{ extra: true, principal: 'user:ada' }, {}] })
+  const stored = {
+    name: 'a',
+    version: '2',
+    model: 'x/y',
+    future: { a: 1 },
+    limits: { hops: 3, tokens: 5 },
+    people: [{ extra: true }, {}],
+  }
+  const draft = withValue(
+    withValue(definitionOf(stored), '/limits/tokens', undefined),
+    '/people/0/principal',
+    'user:ada',
+  )
+  expect(draft).toEqual({
+    model: 'x/y',
+    future: { a: 1 },
+    limits: { hops: 3 },
+    people: [{ extra: true, principal: 'user:ada' }, {}],
+  })
   expect(stored.limits.tokens).toBe(5)
 })
 
@@ -18,7 +34,11 @@ it('removes an object with its last field, but never an item of a list', () => {
 })
 
 it('assigns an error to its own field only', () => {
-  expect(['/checks/1', '/checks/1/on', '/checks/10'].map((pointer) => isAbout({ pointer }, '/checks/1'))).toEqual([true, true, false])
+  expect(['/checks/1', '/checks/1/on', '/checks/10'].map((pointer) => isAbout({ pointer }, '/checks/1'))).toEqual([
+    true,
+    true,
+    false,
+  ])
 })
 
 it('sends the options of a stored check as its fields, and drops them with their detector', () => {
@@ -29,5 +49,8 @@ it('sends the options of a stored check as its fields, and drops them with their
 })
 
 it('describes the sources of a knowledge base in words', () => {
-  expect([{}, { urls: ['a'], folders: ['b', 'c'], every: 'PT1H' }].map(describeSources)).toEqual(['Uploads only', '1 URL and 2 folders, read every hour'])
+  expect([{}, { urls: ['a'], folders: ['b', 'c'], every: 'PT1H' }].map(describeSources)).toEqual([
+    'Uploads only',
+    '1 URL and 2 folders, read every hour',
+  ])
 })

@@ -8,11 +8,13 @@ export const valueAt = (draft: Draft, pointer: string): unknown =>
   keysOf(pointer).reduce<unknown>((node, key) => (node as Draft | undefined)?.[key], draft)
 
 /** Returns a copy with another value at a pointer. An undefined value removes the field, and an object that this leaves empty. */
-export const withValue = (draft: Draft, pointer: string, value: unknown): Draft => (replace(draft, keysOf(pointer), value) ?? {}) as Draft
+export const withValue = (draft: Draft, pointer: string, value: unknown): Draft =>
+  (replace(draft, keysOf(pointer), value) ?? {}) as Draft
 
 function replace(node: unknown, [key, ...rest]: string[], value: unknown): unknown {
   if (key === undefined) return value
-  if (Array.isArray(node)) return node.map((item, index) => (String(index) === key ? (replace(item, rest, value) ?? {}) : item))
+  if (Array.isArray(node))
+    return node.map((item, index) => (String(index) === key ? (replace(item, rest, value) ?? {}) : item))
   const copy = { ...(node as Draft | undefined) }
   copy[key] = replace(copy[key], rest, value)
   if (copy[key] === undefined) delete copy[key]
@@ -26,4 +28,5 @@ export const definitionOf = (resource: object): Draft =>
   Object.fromEntries(Object.entries(resource).filter(([key]) => !ADDED_BY_GATEWAY.includes(key)))
 
 /** Returns whether a validation error belongs to the field at a pointer, or to one of its items. */
-export const isAbout = (error: { pointer: string }, pointer: string) => error.pointer === pointer || error.pointer.startsWith(`${pointer}/`)
+export const isAbout = (error: { pointer: string }, pointer: string) =>
+  error.pointer === pointer || error.pointer.startsWith(`${pointer}/`)

@@ -2,14 +2,35 @@ import { useQuery } from '@tanstack/react-query'
 import { fetchAll } from '../api/lists'
 import type { Choice } from '../ui/Picker'
 
-interface Item { id?: string; name?: string; description?: string; principal?: string; roles?: string[]; namespace?: string }
+interface Item {
+  id?: string
+  name?: string
+  description?: string
+  principal?: string
+  roles?: string[]
+  namespace?: string
+}
 
 /** Loads a list for a picker. The list is empty while it loads, and for a user who may not read it. */
 function useItems(path: string): Item[] {
-  return useQuery({ queryKey: [path, 'choices'], queryFn: ({ signal }) => fetchAll<Item>(path, { limit: 500 }, signal), staleTime: 30_000 }).data ?? []
+  return (
+    useQuery({
+      queryKey: [path, 'choices'],
+      queryFn: ({ signal }) => fetchAll<Item>(path, { limit: 500 }, signal),
+      staleTime: 30_000,
+    }).data ?? []
+  )
 }
 
-type ListPath = '/v1/tools' | '/v1/agents' | '/v1/guardrails' | '/v1/knowledge' | '/v1/secrets' | '/v1/channels' | '/v1/teams' | '/v1/model-routes'
+type ListPath =
+  | '/v1/tools'
+  | '/v1/agents'
+  | '/v1/guardrails'
+  | '/v1/knowledge'
+  | '/v1/secrets'
+  | '/v1/channels'
+  | '/v1/teams'
+  | '/v1/model-routes'
 
 export function useNameChoices(path: ListPath): Choice[] {
   return useItems(path).map(({ name = '', description }) => ({ value: name, description: description?.slice(0, 120) }))

@@ -1,9 +1,8 @@
 import { gateway, unwrap, type Schemas } from '../api/gateway'
+import { BoundCheck, BoundChecks, BoundDuration, BoundJson, BoundLines, BoundList, BoundMultiPicker, BoundNumber, BoundSelect, BoundText } from '../forms/boundInputs'
 import { valueAt, withValue, type Draft } from '../forms/draft'
-import {
-  Checkbox, CheckboxGroup, DurationInput, FieldRow, JsonInput, LinesInput, ListInput, MultiPickerInput, NumberInput, SelectInput, TextInput,
-} from '../forms/fields'
-import { MoreFields, ResourceDialog, useDraft } from '../forms/ResourceDialog'
+import { FieldRow } from '../forms/inputs'
+import { BoundMoreFields, ResourceDialog, useDraft } from '../forms/ResourceDialog'
 import { useApproverChoices, useNameChoices, useNamespaceChoices, useUserChoices } from '../forms/useChoices'
 import { ACTIONS, DETECTOR_LABELS, DETECTORS, guardrailDraft, STAGES, withDetector, type Detector, type Option } from './detectors'
 
@@ -34,23 +33,23 @@ function GuardrailFields() {
   return (
     <>
       <h3>Checks</h3>
-      <ListInput at="/checks" noun="check" initial={NEW_CHECK} min={1} max={50}>{(at, check) => <CheckFields at={at} check={check} />}</ListInput>
-      {(asks || hasApprovers) && <MultiPickerInput at="/approvers" label="Approvers" required={asks} options={approvers} hint="They review the content that a check holds." />}
-      <SelectInput at="/onBlock" label="If a model request is blocked" options={ON_BLOCK} hint="A notice lets the conversation continue." />
+      <BoundList at="/checks" noun="check" initial={NEW_CHECK} min={1} max={50}>{(at, check) => <CheckFields at={at} check={check} />}</BoundList>
+      {(asks || hasApprovers) && <BoundMultiPicker at="/approvers" label="Approvers" required={asks} options={approvers} hint="They review the content that a check holds." />}
+      <BoundSelect at="/onBlock" label="If a model request is blocked" options={ON_BLOCK} hint="A notice lets the conversation continue." />
       <h3>Scope</h3>
       <p className="quiet">Leave these empty to apply the guardrail everywhere. In a name, * matches any text.</p>
-      <MultiPickerInput at="/teams" label="Teams" options={useNameChoices('/v1/teams')} />
-      <MultiPickerInput at="/principals" label="People and services" options={useUserChoices()} hint="Write user:NAME or service:NAME." />
-      <MultiPickerInput at="/models" label="Models and routes" options={useNameChoices('/v1/model-routes')} hint="Write a route, or a model such as openai/*." />
-      <MultiPickerInput at="/agents" label="Agents" options={useNameChoices('/v1/agents')} />
-      <MultiPickerInput at="/tools" label="Tools" options={tools} />
-      <MultiPickerInput at="/namespaces" label="Namespaces" options={useNamespaceChoices()} />
-      <MoreFields title="Real values and failures">
-        <MultiPickerInput at="/reveal/tools" label="Reveal redacted values to" options={tools} hint="These tools receive real values in place of pseudonyms." />
-        <MultiPickerInput at="/reveal/kinds" label="Kinds to reveal" hint="Leave empty to reveal every kind."
+      <BoundMultiPicker at="/teams" label="Teams" options={useNameChoices('/v1/teams')} />
+      <BoundMultiPicker at="/principals" label="People and services" options={useUserChoices()} hint="Write user:NAME or service:NAME." />
+      <BoundMultiPicker at="/models" label="Models and routes" options={useNameChoices('/v1/model-routes')} hint="Write a route, or a model such as openai/*." />
+      <BoundMultiPicker at="/agents" label="Agents" options={useNameChoices('/v1/agents')} />
+      <BoundMultiPicker at="/tools" label="Tools" options={tools} />
+      <BoundMultiPicker at="/namespaces" label="Namespaces" options={useNamespaceChoices()} />
+      <BoundMoreFields title="Real values and failures">
+        <BoundMultiPicker at="/reveal/tools" label="Reveal redacted values to" options={tools} hint="These tools receive real values in place of pseudonyms." />
+        <BoundMultiPicker at="/reveal/kinds" label="Kinds to reveal" hint="Leave empty to reveal every kind."
           options={REVEALED_KINDS.map((value) => ({ value, label: DETECTOR_LABELS[value] }))} />
-        <SelectInput at="/onError" label="If a detector is unavailable" options={ON_ERROR} />
-      </MoreFields>
+        <BoundSelect at="/onError" label="If a detector is unavailable" options={ON_ERROR} />
+      </BoundMoreFields>
     </>
   )
 }
@@ -62,11 +61,11 @@ function CheckFields({ at, check }: { at: string; check: Draft }) {
   return (
     <>
       <FieldRow>
-        <SelectInput at={`${at}/detector`} label="Detect" options={DETECTOR_LABELS} hint={hint}
+        <BoundSelect at={`${at}/detector`} label="Detect" options={DETECTOR_LABELS} hint={hint}
           onChange={(next) => setDraft(withValue(draft, at, withDetector(check, next)))} />
-        <SelectInput at={`${at}/action`} label="Action" options={ACTIONS} />
+        <BoundSelect at={`${at}/action`} label="Action" options={ACTIONS} />
       </FieldRow>
-      <CheckboxGroup at={`${at}/on`} label="Inspect" options={STAGES} />
+      <BoundChecks at={`${at}/on`} label="Inspect" options={STAGES} />
       {options.map((option) => <OptionField key={option} at={`${at}/${option}`} option={option} detector={detector} />)}
     </>
   )
@@ -75,32 +74,32 @@ function CheckFields({ at, check }: { at: string; check: Draft }) {
 function OptionField({ at, option, detector }: { at: string; option: Option; detector: Detector }) {
   switch (option) {
     case 'threshold':
-      return <NumberInput at={at} label="Threshold" max={1} fraction hint={`From 0 to 1. A lower value finds more. The default is ${THRESHOLDS[detector] ?? 0.5}.`} />
-    case 'model': return <Checkbox at={at} label="Use the embedding model as well as the rules" fallback />
+      return <BoundNumber at={at} label="Threshold" max={1} fraction hint={`From 0 to 1. A lower value finds more. The default is ${THRESHOLDS[detector] ?? 0.5}.`} />
+    case 'model': return <BoundCheck at={at} label="Use the embedding model as well as the rules" fallback />
     case 'region':
       return detector === 'bedrock-guardrail'
-        ? <TextInput at={at} label="AWS region" required placeholder="eu-west-1" />
-        : <TextInput at={at} label="Region" hint="The country of phone numbers without a country code, such as DE." />
-    case 'any': return <LinesInput at={at} label="Words" required hint="Enter one on each line. Only whole words match, in any case." />
-    case 'pattern': return <TextInput at={at} label="Pattern" required placeholder="ORD-\d{6}" />
-    case 'examples': return <LinesInput at={at} label="Examples" required hint="Enter one sentence about the topic on each line." />
-    case 'max': return <NumberInput at={at} label={detector === 'loop' ? 'Maximum identical calls' : 'Maximum characters'} required min={1} />
+        ? <BoundText at={at} label="AWS region" required placeholder="eu-west-1" />
+        : <BoundText at={at} label="Region" hint="The country of phone numbers without a country code, such as DE." />
+    case 'any': return <BoundLines at={at} label="Words" required hint="Enter one on each line. Only whole words match, in any case." />
+    case 'pattern': return <BoundText at={at} label="Pattern" required placeholder="ORD-\d{6}" />
+    case 'examples': return <BoundLines at={at} label="Examples" required hint="Enter one sentence about the topic on each line." />
+    case 'max': return <BoundNumber at={at} label={detector === 'loop' ? 'Maximum identical calls' : 'Maximum characters'} required min={1} />
     case 'url':
       return WITH_DEFAULT_URL.includes(detector)
-        ? <TextInput at={at} label="URL" hint="Leave empty to use the vendor’s address." />
-        : <TextInput at={at} label="URL" required hint={detector === 'judge' ? 'It receives the text and the stage by POST, and returns a score.' : 'The address of the service.'} />
-    case 'timeout': return <DurationInput at={at} label="Timeout" fallback="PT5S" options={['PT1S', 'PT2S', 'PT10S', 'PT30S', 'PT1M']} />
-    case 'credential': return <TextInput at={at} label="Credential" required={WITH_REQUIRED_KEY.includes(detector)} hint="The name of the secret that holds the key." />
-    case 'header': return <TextInput at={at} label="Header for the credential" placeholder={detector === 'generic-guardrail' ? 'x-api-key' : 'Authorization'} />
-    case 'batchCharacters': return <NumberInput at={at} label="Characters in a batch" hint="Short texts share a request up to this length. The default is 2000." />
-    case 'commands': return <Checkbox at={at} label="Judge only shell commands that are not routine" />
-    case 'language': return <TextInput at={at} label="Language" placeholder="en" />
-    case 'entities': return <LinesInput at={at} label="Entity types" hint="Enter one on each line, such as PERSON. Leave empty to find all of them." />
-    case 'allowList': return <LinesInput at={at} label="Allowed values" hint="Enter one on each line. These are never a finding." />
-    case 'modelName': return <TextInput at={at} label="Model" placeholder="omni-moderation-latest" />
-    case 'categories': return <LinesInput at={at} label="Categories" hint="Enter one on each line, such as violence. Leave empty to use all of them." />
-    case 'guardrail': return <TextInput at={at} label="Guardrail ID or ARN" required />
-    case 'version': return <TextInput at={at} label="Version" required hint="A number, or DRAFT." />
-    case 'params': return <JsonInput at={at} label="Parameters" hint="The service’s own parameters, as a JSON object." />
+        ? <BoundText at={at} label="URL" hint="Leave empty to use the vendor’s address." />
+        : <BoundText at={at} label="URL" required hint={detector === 'judge' ? 'It receives the text and the stage by POST, and returns a score.' : 'The address of the service.'} />
+    case 'timeout': return <BoundDuration at={at} label="Timeout" fallback="PT5S" options={['PT1S', 'PT2S', 'PT10S', 'PT30S', 'PT1M']} />
+    case 'credential': return <BoundText at={at} label="Credential" required={WITH_REQUIRED_KEY.includes(detector)} hint="The name of the secret that holds the key." />
+    case 'header': return <BoundText at={at} label="Header for the credential" placeholder={detector === 'generic-guardrail' ? 'x-api-key' : 'Authorization'} />
+    case 'batchCharacters': return <BoundNumber at={at} label="Characters in a batch" hint="Short texts share a request up to this length. The default is 2000." />
+    case 'commands': return <BoundCheck at={at} label="Judge only shell commands that are not routine" />
+    case 'language': return <BoundText at={at} label="Language" placeholder="en" />
+    case 'entities': return <BoundLines at={at} label="Entity types" hint="Enter one on each line, such as PERSON. Leave empty to find all of them." />
+    case 'allowList': return <BoundLines at={at} label="Allowed values" hint="Enter one on each line. These are never a finding." />
+    case 'modelName': return <BoundText at={at} label="Model" placeholder="omni-moderation-latest" />
+    case 'categories': return <BoundLines at={at} label="Categories" hint="Enter one on each line, such as violence. Leave empty to use all of them." />
+    case 'guardrail': return <BoundText at={at} label="Guardrail ID or ARN" required />
+    case 'version': return <BoundText at={at} label="Version" required hint="A number, or DRAFT." />
+    case 'params': return <BoundJson at={at} label="Parameters" hint="The service’s own parameters, as a JSON object." />
   }
 }

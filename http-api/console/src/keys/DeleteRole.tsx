@@ -1,8 +1,8 @@
 import { useState } from 'react'
 import { ApiError, gateway, unwrap, type Schemas } from '../api/gateway'
+import { CheckInput } from '../forms/inputs'
 import { DeleteDialog } from '../ui/DeleteDialog'
 import { Notice } from '../ui/Notice'
-import { CheckInput } from '../ui/TextInput'
 import { joinWords } from '../workflow/names'
 
 /** Deletes a role after naming its holders. If the gateway objects that somebody would gain rights, the user can confirm that separately. */

@@ -1,5 +1,5 @@
+import { MoreFields } from '../forms/inputs'
 import { Button } from '../ui/Button'
-import { MoreFields } from '../ui/DialogForm'
 import { Card } from '../ui/Table'
 import { ClientSnippets } from './ClientSnippets'
 import { NewKey, type IssuedKey } from './NewKey'

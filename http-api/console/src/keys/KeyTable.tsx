@@ -1,9 +1,9 @@
 import type { ReactNode } from 'react'
 import { gateway, unwrap, type Schemas } from '../api/gateway'
 import { useList } from '../api/lists'
+import { ActionDialog } from '../forms/ActionDialog'
 import { describeKeyAccess, describeModels } from '../operate/keyAccess'
 import { usePages } from '../operate/usePages'
-import { FormDialog } from '../ui/Form'
 import { SearchBox } from '../ui/SearchBox'
 import { Table, Toolbar } from '../ui/Table'
 import { moment } from '../ui/time'
@@ -40,11 +40,11 @@ export function KeyTable({ team, mayWrite, onRotated, capOf }: { team?: string; 
         ...(capOf ? [{ name: 'Cap', show: (key: Schemas['Key']) => capOf(key.principal) }] : []),
         { name: 'Actions', acts: true, show: ({ id, principal, personal }) => mayWrite && <>
           {!personal && (
-            <FormDialog button="Rotate …" title={`Rotate the key of ${principal}?`} act="Rotate key" done={(key) => onRotated(key as IssuedKey)} fields={[]}
-              send={() => unwrap(gateway.POST('/v1/keys/{id}/rotate', { params: { path: { id } }, body: {} }))}><p>The old secret of {id} expires after one hour.</p></FormDialog>
+            <ActionDialog button="Rotate …" title={`Rotate the key of ${principal}?`} act="Rotate key" done={(key) => onRotated(key as IssuedKey)}
+              send={() => unwrap(gateway.POST('/v1/keys/{id}/rotate', { params: { path: { id } }, body: {} }))}><p>The old secret of {id} expires after one hour.</p></ActionDialog>
           )}
-          <FormDialog button="Revoke …" title={`Revoke the key of ${principal}?`} act="Revoke key" stop fields={[]}
-            send={() => unwrap(gateway.DELETE('/v1/keys/{id}', { params: { path: { id } } }))}><p>The key {id} then stops working.</p></FormDialog>
+          <ActionDialog button="Revoke …" title={`Revoke the key of ${principal}?`} act="Revoke key" stop
+            send={() => unwrap(gateway.DELETE('/v1/keys/{id}', { params: { path: { id } } }))}><p>The key {id} then stops working.</p></ActionDialog>
         </> },
       ]} />
     </>

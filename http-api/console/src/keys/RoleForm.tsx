@@ -1,11 +1,11 @@
 import { useState } from 'react'
 import { gateway, unwrap, type Schemas } from '../api/gateway'
 import { requireNew, useList } from '../api/lists'
+import { DialogForm } from '../forms/dialogs'
+import { TextInput } from '../forms/inputs'
 import { formatPermission } from '../operate/keyAccess'
-import { DialogForm } from '../ui/DialogForm'
 import { parseName } from '../ui/formValues'
 import { MultiPicker } from '../ui/Picker'
-import { TextInput } from '../ui/TextInput'
 import { parsePermission, usePermissionChoices } from './permissionChoices'
 
 /** Creates or edits a role. */

@@ -1,6 +1,6 @@
 import { gateway, unwrap, type Schemas } from '../api/gateway'
+import { BoundDuration, BoundLines } from '../forms/boundInputs'
 import type { Draft } from '../forms/draft'
-import { DurationInput, LinesInput } from '../forms/fields'
 import { ResourceDialog } from '../forms/ResourceDialog'
 
 const load = async (name: string) => (await unwrap(gateway.GET('/v1/knowledge/{name}', { params: { path: { name } } }))).sources
@@ -12,9 +12,9 @@ export function KnowledgeForm({ knowledge, created }: { knowledge?: Schemas['Kno
     <ResourceDialog noun="knowledge base" name={knowledge?.name} look={knowledge ? 'plain' : 'main'} initial={knowledge?.sources ?? {}}
       load={load} save={save} done={(_, name) => created?.(name)}>
       <p className="quiet">You can upload documents on its page. The gateway can also read these sources and keep them up to date.</p>
-      <LinesInput at="/urls" label="URLs" hint="Enter one on each line." />
-      <LinesInput at="/folders" label="Folders on the server" hint="Enter one on each line. The setting signalbox.runtime.memories.folders must allow them." />
-      <DurationInput at="/every" label="Read them again every" fallback="PT10M" options={['PT1M', 'PT1H', 'PT6H', 'PT24H']} />
+      <BoundLines at="/urls" label="URLs" hint="Enter one on each line." />
+      <BoundLines at="/folders" label="Folders on the server" hint="Enter one on each line. The setting signalbox.runtime.memories.folders must allow them." />
+      <BoundDuration at="/every" label="Read them again every" fallback="PT10M" options={['PT1M', 'PT1H', 'PT6H', 'PT24H']} />
     </ResourceDialog>
   )
 }

@@ -4,9 +4,9 @@ import { useState } from 'react'
 import { Input, Label, TextField } from 'react-aria-components'
 import { gateway, read, unwrap, type Schemas } from '../api/gateway'
 import { usePermissions } from '../api/permissions'
+import { ActionDialog } from '../forms/ActionDialog'
 import { Button } from '../ui/Button'
 import { DeleteDialog } from '../ui/DeleteDialog'
-import { FormDialog } from '../ui/Form'
 import { withVisibleCodes } from '../ui/invisible'
 import { RefreshError } from '../ui/RefreshError'
 import { ShareButton } from '../teams/Ownership'
@@ -53,10 +53,10 @@ function Documents({ knowledge: { name, documents }, mayWrite }: { knowledge: Sc
   const { search, rows, more } = useLongList(failedFirst, 'Find a document', (document) => document.name, SHOWN_ROWS)
   // The name of an uploaded document has no slash. The others come from a URL or a folder and would be read again.
   const actions: Column<Schemas['KnowledgeDocument']> = { name: 'Actions', acts: true, show: ({ name: document }) => !document.includes('/') && (
-    <FormDialog button="Remove …" title="Remove this document?" act="Remove" stop fields={[]}
+    <ActionDialog button="Remove …" title="Remove this document?" act="Remove" stop
       send={() => unwrap(gateway.DELETE('/v1/knowledge/{name}/documents/{document}', { params: { path: { name, document } } }))}>
       <p className={css.passage}>Agents no longer find the passages of {document}.</p>
-    </FormDialog>
+    </ActionDialog>
   ) }
   return (
     <>

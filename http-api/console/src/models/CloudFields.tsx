@@ -1,7 +1,6 @@
-import { FieldRow } from '../ui/DialogForm'
+import { FieldRow, SelectInput, TextInput } from '../forms/inputs'
 import { Notice } from '../ui/Notice'
 import { Picker } from '../ui/Picker'
-import { SelectField, TextInput } from '../ui/TextInput'
 import { methodsOf, type CloudForm, type Method } from './cloudAccess'
 
 interface CloudFieldsProps { kind: string; form: CloudForm; secrets: string[]; onChange: (form: CloudForm) => void }
@@ -20,7 +19,7 @@ export function CloudFields({ kind, form, secrets, onChange }: CloudFieldsProps)
           <TextInput label="Location" optional placeholder="global" {...field('location')} />
         </FieldRow>
       )}
-      <SelectField label="Credentials" value={method} options={methodsOf(kind)} onChange={(next) => onChange({ ...form, method: next as Method })} />
+      <SelectInput label="Credentials" value={method} options={methodsOf(kind)} onChange={(next) => onChange({ ...form, method: next as Method })} />
       {method === 'accessKey' && (
         <>
           <FieldRow>

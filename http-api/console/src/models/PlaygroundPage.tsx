@@ -5,13 +5,12 @@ import { read } from '../api/gateway'
 import { useViewer } from '../api/viewer'
 import { Markdown, PlainText } from '../conversation/Markdown'
 import { describeUsage } from '../conversation/usage'
+import { MoreFields, SelectInput, TextInput } from '../forms/inputs'
 import { Button, ButtonLink } from '../ui/Button'
-import { MoreFields } from '../ui/DialogForm'
 import { Notice } from '../ui/Notice'
 import { Picker } from '../ui/Picker'
 import { Page } from '../ui/Shell'
 import { StatusBadge } from '../ui/StatusBadge'
-import { SelectField, TextInput } from '../ui/TextInput'
 import { useAddress } from '../ui/useAddress'
 import { NoModels } from './NoModels'
 import { formatPrice, ownModels } from './ownModels'
@@ -49,7 +48,7 @@ export default function PlaygroundPage() {
       <div className={css.playground}>
         <div className={css.settings}>
           <Picker label="Model" options={choices} allowCustom value={model} onChange={(next) => change({ model: next, team: undefined })} />
-          {team && <SelectField label="Team that pays" value={team} options={Object.fromEntries(viewer.teams.map(({ name }) => [name, name]))} onChange={(next) => change({ team: next })} />}
+          {team && <SelectInput label="Team that pays" value={team} options={Object.fromEntries(viewer.teams.map(({ name }) => [name, name]))} onChange={(next) => change({ team: next })} />}
         </div>
         <MoreFields title="Instructions"><TextInput label="System prompt" optional rows={3} value={instructions} onChange={setInstructions} /></MoreFields>
         {turns.length > 0 && <ol aria-label="Conversation" aria-live="polite" aria-busy={isStreaming}>{turns.map((turn) => <TurnView key={turn.id} turn={turn} />)}</ol>}

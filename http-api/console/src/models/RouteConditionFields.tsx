@@ -1,9 +1,7 @@
 import { useState } from 'react'
 import { useList } from '../api/lists'
-import { SelectInput } from '../tools/fields'
-import { FieldRow, MoreFields } from '../ui/DialogForm'
+import { FieldRow, MoreFields, SelectInput, TextInput } from '../forms/inputs'
 import { MultiPicker } from '../ui/Picker'
-import { TextInput } from '../ui/TextInput'
 import css from './Models.module.css'
 import type { ConditionDraft } from './routeConditions'
 

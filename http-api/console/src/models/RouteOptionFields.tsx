@@ -1,6 +1,5 @@
 import { useState } from 'react'
-import { MoreFields } from '../ui/DialogForm'
-import { TextInput } from '../ui/TextInput'
+import { MoreFields, TextInput } from '../forms/inputs'
 import css from './Models.module.css'
 import type { OptionDraft } from './routeOptions'
 

@@ -1,10 +1,10 @@
 import { useState } from 'react'
 import { usePermissions } from '../api/permissions'
+import { DialogButton } from '../forms/dialogs'
 import { IssuedKeyCard } from '../keys/IssuedKeyCard'
 import { KeyForm } from '../keys/KeyForm'
 import { KeyTable } from '../keys/KeyTable'
 import type { IssuedKey } from '../keys/NewKey'
-import { DialogButton } from '../ui/DialogForm'
 import { Page } from '../ui/Shell'
 import { Card } from '../ui/Table'
 

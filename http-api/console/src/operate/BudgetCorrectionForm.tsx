@@ -1,10 +1,10 @@
 import { useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
 import { gateway, read, unwrap } from '../api/gateway'
-import { DialogForm, FieldRow } from '../ui/DialogForm'
+import { DialogForm } from '../forms/dialogs'
+import { FieldRow, TextInput } from '../forms/inputs'
 import { Picker } from '../ui/Picker'
 import { dollars } from '../ui/runs'
-import { TextInput } from '../ui/TextInput'
 import { toTotals } from './budgetDraft'
 import { currentUsage } from './budgets'
 

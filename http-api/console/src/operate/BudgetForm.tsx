@@ -1,14 +1,14 @@
 import { useState } from 'react'
 import { gateway, unwrap, type Schemas } from '../api/gateway'
 import { requireNew, useList } from '../api/lists'
+import { DialogForm } from '../forms/dialogs'
+import { CheckInput, FieldRow, MoreFields, SelectInput, TextInput } from '../forms/inputs'
 import { teamOf } from '../keys/keyBudgets'
 import { modelChoices } from '../models/modelCatalog'
 import { useModelCatalog } from '../models/useModelCatalog'
-import { DialogForm, FieldRow, MoreFields } from '../ui/DialogForm'
 import { parseName } from '../ui/formValues'
 import { MultiPicker, Picker } from '../ui/Picker'
 import { plainInterval } from '../ui/quantities'
-import { CheckInput, SelectField, TextInput } from '../ui/TextInput'
 import { hasTimeZone, toBudget, toDraft, type BudgetDraft } from './budgetDraft'
 import { describeScope, periodChoices } from './budgets'
 import { scopesOf, useScopeChoices } from './useScopeChoices'
@@ -68,7 +68,7 @@ export function BudgetForm({ budget, done }: { budget?: Schemas['Budget']; done:
           <MultiPicker label="Channels to warn" optional options={channels} empty="Create one on the page Channels." values={form.channels} onChange={set('channels')} />
           <TextInput label="Warn at" optional kind="number" placeholder="80" value={form.percent} onChange={set('percent')} hint="Percent of a limit" />
         </FieldRow>
-        <SelectField label="Models without a price" options={UNPRICED} value={form.unpriced} onChange={set('unpriced')} />
+        <SelectInput label="Models without a price" options={UNPRICED} value={form.unpriced} onChange={set('unpriced')} />
         <CheckInput checked={form.wait} onChange={set('wait')}>Let workflows and agents wait at the limit instead of failing</CheckInput>
       </MoreFields>
     </DialogForm>

@@ -1,7 +1,7 @@
 import { useSuspenseQuery } from '@tanstack/react-query'
 import { gateway, unwrap, read } from '../api/gateway'
+import { ActionDialog } from '../forms/ActionDialog'
 import { StatusBadge } from '../ui/StatusBadge'
-import { FormDialog } from '../ui/Form'
 import { Page } from '../ui/Shell'
 import { Card, Table } from '../ui/Table'
 import { moment } from '../ui/time'
@@ -22,7 +22,7 @@ export default function ClusterPage() {
           { name: 'Status', show: ({ status, reachable }) => <StatusBadge small state={!reachable ? 'failed' : status.toLowerCase() === 'up' ? 'done' : 'caution'} word={reachable ? status : 'Unreachable'} /> },
           { name: 'Version', show: ({ address, version }) => <>{version}{address === self && commit && <p className="quiet">{commit}</p>}</> },
           { name: 'Active entities', figures: true, show: ({ address }) => count(address).toLocaleString('en') },
-          { name: 'Actions', acts: true, show: ({ address }) => members.length > 1 && <FormDialog button="Drain …" title={`Drain ${short(address)}?`} act="Drain node" stop fields={[]} send={() => unwrap(gateway.POST('/v1/cluster/members/{address}/drain', { params: { path: { address } } }))}><p>Its runs move to other nodes immediately, and then the node shuts down.</p></FormDialog> },
+          { name: 'Actions', acts: true, show: ({ address }) => members.length > 1 && <ActionDialog button="Drain …" title={`Drain ${short(address)}?`} act="Drain node" stop send={() => unwrap(gateway.POST('/v1/cluster/members/{address}/drain', { params: { path: { address } } }))}><p>Its runs move to other nodes immediately, and then the node shuts down.</p></ActionDialog> },
         ]} />
       </Card>
       <Card title="Connectors" lead="Connectors execute tool calls inside private networks.">

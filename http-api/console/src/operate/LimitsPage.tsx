@@ -4,9 +4,9 @@ import { useState } from 'react'
 import { gateway, unwrap } from '../api/gateway'
 import { wholeList } from '../api/lists'
 import { usePermissions } from '../api/permissions'
+import { ActionDialog } from '../forms/ActionDialog'
+import { DialogButton } from '../forms/dialogs'
 import { name } from '../pages/decision'
-import { DialogButton } from '../ui/DialogForm'
-import { FormDialog } from '../ui/Form'
 import { SaveWarnings } from '../ui/Notice'
 import { Page } from '../ui/Shell'
 import { Card, Table } from '../ui/Table'
@@ -35,7 +35,7 @@ export default function LimitsPage() {
             { name: 'Frozen by', show: ({ by }) => name(by) },
             { name: 'Since', show: ({ at }) => moment(at) },
             { name: 'Actions', acts: true, show: ({ id, scope }) => mayFreeze && (
-              <FormDialog button="Unfreeze …" title={`Unfreeze ${scope.replace(':', ' ')}?`} act="Unfreeze" fields={[]}
+              <ActionDialog button="Unfreeze …" title={`Unfreeze ${scope.replace(':', ' ')}?`} act="Unfreeze"
                 send={() => unwrap(gateway.DELETE('/v1/freezes/{id}', { params: { path: { id } } }))} />
             ) },
           ]} />
@@ -50,11 +50,11 @@ function Freeze() {
   const localTools = useLocalToolNames().map((tool) => ({ value: `tool:${tool}`, label: `local tool ${tool}` }))
   const choices = [{ value: 'everything' }, ...useScopeChoices('user'), ...localTools]
   return (
-    <FormDialog button="Freeze …" title="Freeze calls" act="Freeze" look="plain" stop
+    <ActionDialog button="Freeze …" title="Freeze calls" act="Freeze" look="plain" stop
       fields={[{ name: 'scope', needed: true, value: 'everything', choices, allowCustom: true }, { name: 'reason', needed: true }]}
       send={({ scope, reason }) => unwrap(gateway.POST('/v1/freezes', { body: { scope: scope!, reason: reason! } }))}>
       <p>New calls in this scope stop within two seconds. Runs wait until you unfreeze the scope, and direct model calls fail. Calls of a frozen local tool are denied. Enter tool:NAME for one that is not listed.</p>
-    </FormDialog>
+    </ActionDialog>
   )
 }
 
@@ -79,10 +79,10 @@ function Budgets() {
           { name: 'At the limit', show: ({ onLimit }) => (onLimit === 'wait' ? 'Runs wait' : 'Calls fail') },
           { name: 'Actions', acts: true, show: (budget) => budget.source === 'team' ? <Link to="/teams/$name" params={{ name: budget.name!.split(':')[1]! }}>Open the team</Link> : mayWrite && <>
             <DialogButton button="Edit …"><BudgetForm budget={budget} done={setSaved} /></DialogButton>
-            <FormDialog button="Delete …" title={`Delete ${budget.name}?`} act="Delete" stop fields={[]}
+            <ActionDialog button="Delete …" title={`Delete ${budget.name}?`} act="Delete" stop
               send={() => unwrap(gateway.DELETE('/v1/budgets/{name}', { params: { path: { name: budget.name! } } }))}>
               <p>Its calls are then no longer limited, and the usage that it has counted is discarded.</p>
-            </FormDialog>
+            </ActionDialog>
           </> },
         ]} />
     </Card>

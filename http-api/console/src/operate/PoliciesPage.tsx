@@ -2,10 +2,11 @@ import { useMutation } from '@tanstack/react-query'
 import { useState } from 'react'
 import { Input, Label, TextField } from 'react-aria-components'
 import { gateway, unwrap } from '../api/gateway'
+import { ActionDialog, type FormValues } from '../forms/ActionDialog'
+import { DialogButton } from '../forms/dialogs'
+import { json, splitList } from '../ui/formValues'
 import { StatusBadge } from '../ui/StatusBadge'
 import { Button } from '../ui/Button'
-import { DialogButton } from '../ui/DialogForm'
-import { FormDialog, json, splitList, type FormValues } from '../ui/Form'
 import { SaveWarnings } from '../ui/Notice'
 import { Page } from '../ui/Shell'
 import { Toolbar, Card } from '../ui/Table'
@@ -26,8 +27,8 @@ export default function PoliciesPage() {
   }
   return (
     <Page title="Policies" lead="Policies allow a call, deny it or require approval. When several rules match, the strictest one applies."
-      actions={<><DialogButton button="Add the starter policy …" look="plain"><StarterPolicyForm done={setSaved} /></DialogButton><FormDialog button="New policy …" title="New policy" act="Save" look="main" fields={[{ name: 'name', needed: true }, { name: 'description' }, ...ruleFields()]} send={create} done={setSaved}>
-        <p className="quiet">The policy starts in shadow mode with this rule. Shadow mode records decisions without enforcing them.</p></FormDialog></>}>
+      actions={<><DialogButton button="Add the starter policy …" look="plain"><StarterPolicyForm done={setSaved} /></DialogButton><ActionDialog button="New policy …" title="New policy" act="Save" look="main" fields={[{ name: 'name', needed: true }, { name: 'description' }, ...ruleFields()]} send={create} done={setSaved}>
+        <p className="quiet">The policy starts in shadow mode with this rule. Shadow mode records decisions without enforcing them.</p></ActionDialog></>}>
       <SaveWarnings saved={saved} />
       <Simulate />
       {ready && rows.length === 0 && <Card title="No policies yet"><p>Tool settings and roles decide every call. Select “New policy” to add rules.</p></Card>}

@@ -2,8 +2,8 @@ import { useQuery } from '@tanstack/react-query'
 import { Link } from '@tanstack/react-router'
 import { useState } from 'react'
 import { gateway, unwrap } from '../api/gateway'
+import { ActionDialog } from '../forms/ActionDialog'
 import { StatusBadge } from '../ui/StatusBadge'
-import { FormDialog } from '../ui/Form'
 import { Notice, SaveWarnings } from '../ui/Notice'
 import { Card, Table } from '../ui/Table'
 import { moment } from '../ui/time'
@@ -22,9 +22,9 @@ export function PolicyCard({ policy }: { policy: Policy }) {
   const shadow = policy.mode === 'shadow'
   return (
     <Card title={name} lead={<>{shadow && 'Shadow mode: decisions are recorded but not enforced. '}{policy.description}</>} actions={<>
-      <FormDialog button="Delete …" title={`Delete ${name}?`} act="Delete" stop fields={[]} send={() => unwrap(gateway.DELETE('/v1/policies/{name}', { params: { path: { name } } }))} />
-      <FormDialog button="Add rule …" title={`Add a rule to ${name}`} act="Save" fields={ruleFields()} done={setSaved} send={(filled) => savePolicy({ ...policy, rules: [...rules, ruleOf(filled)] })} />
-      <FormDialog button={shadow ? 'Enforce …' : 'Switch to shadow mode …'} title={shadow ? `Enforce ${name}?` : `Stop enforcing ${name}?`} act={shadow ? 'Enforce' : 'Stop enforcing'} look="plain" fields={[]} send={() => savePolicy({ ...policy, mode: shadow ? 'enforce' : 'shadow' })} />
+      <ActionDialog button="Delete …" title={`Delete ${name}?`} act="Delete" stop send={() => unwrap(gateway.DELETE('/v1/policies/{name}', { params: { path: { name } } }))} />
+      <ActionDialog button="Add rule …" title={`Add a rule to ${name}`} act="Save" fields={ruleFields()} done={setSaved} send={(filled) => savePolicy({ ...policy, rules: [...rules, ruleOf(filled)] })} />
+      <ActionDialog button={shadow ? 'Enforce …' : 'Switch to shadow mode …'} title={shadow ? `Enforce ${name}?` : `Stop enforcing ${name}?`} act={shadow ? 'Enforce' : 'Stop enforcing'} look="plain" send={() => savePolicy({ ...policy, mode: shadow ? 'enforce' : 'shadow' })} />
     </>}>
       <SaveWarnings saved={saved} />
       <Table label={`Rules of ${name}`} rows={rules} of={(rule) => rule.id ?? rules.indexOf(rule)} empty="This policy has no rules." columns={[
@@ -34,8 +34,8 @@ export function PolicyCard({ policy }: { policy: Policy }) {
         { name: 'When', show: ({ when }) => (when ? <code>{when}</code> : 'Always') },
         { name: 'Reason', show: ({ reason }) => reason },
         { name: 'Actions', acts: true, show: (rule) => <>
-          <FormDialog button="Edit …" title="Edit rule" act="Save" fields={ruleFields(rule)} done={setSaved} send={(filled) => savePolicy({ ...policy, rules: rules.map((each) => (each === rule ? { ...rule, ...ruleOf(filled, rule.id) } : each)) })} />
-          {rules.length > 1 && <FormDialog button="Remove …" title="Remove this rule?" act="Remove" stop fields={[]} send={() => savePolicy({ ...policy, rules: rules.filter((each) => each !== rule) })} />}
+          <ActionDialog button="Edit …" title="Edit rule" act="Save" fields={ruleFields(rule)} done={setSaved} send={(filled) => savePolicy({ ...policy, rules: rules.map((each) => (each === rule ? { ...rule, ...ruleOf(filled, rule.id) } : each)) })} />
+          {rules.length > 1 && <ActionDialog button="Remove …" title="Remove this rule?" act="Remove" stop send={() => savePolicy({ ...policy, rules: rules.filter((each) => each !== rule) })} />}
         </> },
       ]} />
       {shadow && <Shadow policy={policy} />}

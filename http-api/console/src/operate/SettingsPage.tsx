@@ -2,9 +2,9 @@ import { useSuspenseQuery } from '@tanstack/react-query'
 import { gateway, read, unwrap } from '../api/gateway'
 import { useList } from '../api/lists'
 import { usePermissions } from '../api/permissions'
+import { ActionDialog } from '../forms/ActionDialog'
+import { DialogButton } from '../forms/dialogs'
 import { SeparationForm } from '../teams/SeparationForm'
-import { DialogButton } from '../ui/DialogForm'
-import { FormDialog } from '../ui/Form'
 import { Page } from '../ui/Shell'
 import { StatusBadge } from '../ui/StatusBadge'
 import { Card } from '../ui/Table'
@@ -15,9 +15,9 @@ export default function SettingsPage() {
   const mayWrite = usePermissions()('admin:role:write')
   const isSeparated = separation === 'teams'
   const separationSwitch = isSeparated ? (
-    <FormDialog button="Turn separation off …" title="Turn separation off?" act="Turn off" look="plain" stop fields={[]} send={() => unwrap(gateway.PUT('/v1/access-settings', { body: { separation: 'off' } }))}>
+    <ActionDialog button="Turn separation off …" title="Turn separation off?" act="Turn off" look="plain" stop send={() => unwrap(gateway.PUT('/v1/access-settings', { body: { separation: 'off' } }))}>
       <p>Everybody with a permission to read can then read the conversations of all people and teams, including earlier ones. Their owners are not told.</p>
-    </FormDialog>
+    </ActionDialog>
   ) : <DialogButton button="Turn separation on …" look="main"><SeparationForm /></DialogButton>
   return (
     <Page title="Access settings">
@@ -38,8 +38,8 @@ function MemberDefaultSwitch({ isOn }: { isOn: boolean }) {
   const keys = useList('/v1/keys', 'admin:key:read')
   const act = isOn ? 'Switch off' : 'Switch on'
   return (
-    <FormDialog button={`${act} …`} title={`${act} the member default?`} act={act} look="plain" stop fields={[]} send={() => unwrap(gateway.PUT('/v1/access-settings', { body: { memberDefault: !isOn } }))}>
+    <ActionDialog button={`${act} …`} title={`${act} the member default?`} act={act} look="plain" stop send={() => unwrap(gateway.PUT('/v1/access-settings', { body: { memberDefault: !isOn } }))}>
       <p>{isOn ? describeMemberDefaultLoss(keys) : 'Keys without an exclusive role can then do everything except administration, within their scopes.'}</p>
-    </FormDialog>
+    </ActionDialog>
   )
 }

@@ -1,6 +1,7 @@
 import { randomId, gateway, unwrap, type Schemas } from '../api/gateway'
+import { type Field, type FormValues } from '../forms/ActionDialog'
 import { useApproverChoices, useNameChoices } from '../forms/useChoices'
-import { splitList, type Field, type FormValues } from '../ui/Form'
+import { splitList } from '../ui/formValues'
 import { useLocalToolNames } from './localTools'
 
 export type Policy = Schemas['Policy']

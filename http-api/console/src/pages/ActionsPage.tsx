@@ -1,9 +1,9 @@
 import { gateway, unwrap } from '../api/gateway'
+import { SelectInput } from '../forms/inputs'
 import { usePages } from '../operate/usePages'
 import { SearchBox } from '../ui/SearchBox'
 import { Page } from '../ui/Shell'
 import { Toolbar } from '../ui/Table'
-import { SelectField } from '../ui/TextInput'
 import { useAddress } from '../ui/useAddress'
 import { ACTION_STATES, ActionTable, type Action } from './ActionTable'
 import { CorrectAction } from './CorrectAction'
@@ -23,7 +23,7 @@ export default function ActionsPage() {
       <Toolbar>
         <SearchBox label="End user" placeholder="Exact name" words={endUser ?? ''} find={(words) => change({ endUser: words })} />
         <SearchBox label="Tool" placeholder="Exact name" words={tool ?? ''} find={(words) => change({ tool: words })} />
-        <SelectField label="State" value={state ?? ANY_STATE} options={STATE_OPTIONS} onChange={(chosen) => change({ state: chosen === ANY_STATE ? '' : chosen })} />
+        <SelectInput label="State" value={state ?? ANY_STATE} options={STATE_OPTIONS} onChange={(chosen) => change({ state: chosen === ANY_STATE ? '' : chosen })} />
       </Toolbar>
       {actions.ready && <ActionTable label="Actions" actions={actions.rows} empty={empty} more={actions.more} control={(action) => <CorrectAction action={action} />} />}
     </Page>

@@ -1,9 +1,7 @@
-import { useMutation, useQueryClient } from '@tanstack/react-query'
 import { useState } from 'react'
-import { Input, Label, TextField } from 'react-aria-components'
 import { randomId, gateway, unwrap } from '../api/gateway'
-import { ActionDialog } from '../ui/ActionDialog'
-import dialog from '../ui/Dialog.module.css'
+import { ActionDialog } from '../forms/ActionDialog'
+import { CheckInput, TextInput } from '../forms/inputs'
 import { ExactText, InvisibleCharacterWarning } from '../ui/ExactText'
 import { holdsInvisible, withVisibleCodes } from '../ui/invisible'
 import { Value } from '../ui/Value'
@@ -12,17 +10,13 @@ import { agentOf, type Approval, type Arguments } from './decision'
 
 /** Delegates the decision to another user. The two users share one vote. */
 export function Delegate({ approval }: { approval: Approval }) {
-  const cache = useQueryClient()
   const [to, setTo] = useState('')
   const [reason, setReason] = useState('')
-  const hand = useMutation({
-    mutationFn: () => unwrap(gateway.POST('/v1/approvals/{id}/delegations', { params: { path: { id: approval.id } }, body: { to: to.includes(':') ? to.trim() : `user:${to.trim()}`, ...(reason.trim() && { reason: reason.trim() }) } })),
-    onSettled: () => cache.invalidateQueries(),
-  })
+  const hand = () => unwrap(gateway.POST('/v1/approvals/{id}/delegations', { params: { path: { id: approval.id } }, body: { to: to.includes(':') ? to.trim() : `user:${to.trim()}`, ...(reason.trim() && { reason: reason.trim() }) } }))
   return (
-    <ActionDialog button="Delegate …" title="Delegate this approval" act="Delegate" run={hand} ready={to.trim() !== ''}>
-      <TextField value={to} onChange={setTo}><Label>User</Label><Input placeholder="carol" /></TextField>
-      <TextField value={reason} onChange={setReason}><Label>Reason <span>optional</span></Label><Input /></TextField>
+    <ActionDialog button="Delegate …" title="Delegate this approval" act="Delegate" send={hand} ready={to.trim() !== ''}>
+      <TextInput label="User" placeholder="carol" value={to} onChange={setTo} />
+      <TextInput label="Reason" optional kind="prose" value={reason} onChange={setReason} />
     </ActionDialog>
   )
 }
@@ -35,39 +29,35 @@ export function StandingGrant({ approval }: { approval: Approval }) {
   const principal = approval.local && onlyRequester ? approval.requestedBy : undefined
   const [days, setDays] = useState('7')
   const [reason, setReason] = useState('')
-  const grant = useMutation({
-    mutationFn: () => unwrap(gateway.PUT('/v1/grants/{name}', { params: { path: { name: `${approval.tool!.replace(/[^\w.-]/g, '-').slice(0, 100)}-${randomId().slice(0, 6)}` } }, body: {
-      ...(approval.local ? { localTool: approval.tool!, principal } : { tool: approval.tool! }), until: new Date(Date.now() + Number(days) * 86_400_000).toISOString(), ...(reason.trim() && { reason: reason.trim() }),
-      agent: agentOf(approval),
-      arguments: Object.fromEntries(Object.entries(given).map(([key, value]) => [key, free.includes(key) ? {} : { const: value }])) as never,
-    } })),
-  })
+  const grant = () => unwrap(gateway.PUT('/v1/grants/{name}', { params: { path: { name: `${approval.tool!.replace(/[^\w.-]/g, '-').slice(0, 100)}-${randomId().slice(0, 6)}` } }, body: {
+    ...(approval.local ? { localTool: approval.tool!, principal } : { tool: approval.tool! }), until: new Date(Date.now() + Number(days) * 86_400_000).toISOString(), ...(reason.trim() && { reason: reason.trim() }),
+    agent: agentOf(approval),
+    arguments: Object.fromEntries(Object.entries(given).map(([key, value]) => [key, free.includes(key) ? {} : { const: value }])) as never,
+  } }))
   return (
-    <ActionDialog button="Approve in advance …" title={`Allow ${approval.tool} without approval?`} act="Create grant" run={grant} ready={Number(days) > 0 && Number(days) <= 365}>
+    <ActionDialog button="Approve in advance …" title={`Allow ${approval.tool} without approval?`} act="Create grant" send={grant} ready={Number(days) > 0 && Number(days) <= 365}>
       <p className="quiet">
         Matching calls by {principal ?? agentOf(approval) ?? 'any caller'}{approval.local && ', in any folder,'} will not require approval until the grant expires. This request stays open.
       </p>
       <InvisibleCharacterWarning value={given} />
       {approval.local && (
-        <label className={dialog.check}>
-          <input type="checkbox" checked={onlyRequester} onChange={() => setOnlyRequester(!onlyRequester)} />
+        <CheckInput checked={onlyRequester} onChange={() => setOnlyRequester(!onlyRequester)}>
           <span>Only for {approval.requestedBy}</span>
-        </label>
+        </CheckInput>
       )}
       <fieldset>
         <legend>Only with these arguments</legend>
         {Object.entries(given).map(([key, value]) => (
-          <label key={key} className={dialog.check}>
-            <input type="checkbox" checked={!free.includes(key)} onChange={() => setFree(free.includes(key) ? free.filter((other) => other !== key) : [...free, key])} />
+          <CheckInput key={key} checked={!free.includes(key)} onChange={() => setFree(free.includes(key) ? free.filter((other) => other !== key) : [...free, key])}>
             <span>
               {withVisibleCodes(heading(key))}:{' '}
               {free.includes(key) ? <i>any value</i> : approval.local || holdsInvisible(value) ? <ExactText value={value} /> : <Value value={value} depth={3} />}
             </span>
-          </label>
+          </CheckInput>
         ))}
       </fieldset>
-      <TextField value={days} onChange={setDays}><Label>Valid for (days)</Label><Input inputMode="numeric" /></TextField>
-      <TextField value={reason} onChange={setReason}><Label>Reason <span>optional</span></Label><Input /></TextField>
+      <TextInput label="Valid for (days)" kind="number" value={days} onChange={setDays} />
+      <TextInput label="Reason" optional kind="prose" value={reason} onChange={setReason} />
     </ActionDialog>
   )
 }

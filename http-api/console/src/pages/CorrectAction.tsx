@@ -1,7 +1,7 @@
 import { Link } from '@tanstack/react-router'
 import { gateway, unwrap } from '../api/gateway'
 import { usePermissions } from '../api/permissions'
-import { FormDialog } from '../ui/Form'
+import { ActionDialog } from '../forms/ActionDialog'
 import type { Action } from './ActionTable'
 
 type Outcome = 'reversed' | 'succeeded' | 'failed'
@@ -23,11 +23,11 @@ export function CorrectAction({ action: { id, run, tool, state } }: { action: Ac
     return unwrap(gateway.POST('/v1/runs/{id}/resolve', { params, body: { task, call: id, outcome, reason } }))
   }
   return (
-    <FormDialog button={state === 'unknown' ? 'Settle …' : 'Correct …'} title={`What has become of this call of ${tool}?`} act="Record outcome" look="quiet"
+    <ActionDialog button={state === 'unknown' ? 'Settle …' : 'Correct …'} title={`What has become of this call of ${tool}?`} act="Record outcome" look="quiet"
       fields={[{ name: 'outcome', needed: true, options, value: options[0]! }, { name: 'reason', needed: true }]}
       send={({ outcome, reason }) => send(outcome as Outcome, reason!)}>
       <p>This is the call <code>{id}</code>. <Link to="/runs/$id" params={{ id: run }}>Its run</Link> shows the arguments.</p>
       <p>Check in the service first, because Signalbox undoes nothing. After a failed or reversed action, the same call is no repetition, and its amount leaves every sum.</p>
-    </FormDialog>
+    </ActionDialog>
   )
 }

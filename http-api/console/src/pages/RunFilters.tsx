@@ -1,9 +1,9 @@
 import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query'
 import type { ReactNode } from 'react'
 import { randomId, gateway, unwrap, read, type Schemas } from '../api/gateway'
+import { ActionDialog } from '../forms/ActionDialog'
 import { Button } from '../ui/Button'
 import { day, Day, on } from '../ui/Day'
-import { FormDialog } from '../ui/Form'
 import { Toolbar } from '../ui/Table'
 import { heading } from '../workflow/names'
 import { workflows } from '../workflows/list'
@@ -41,7 +41,7 @@ export function RunFilters({ search, narrow, replace, children }: { children: Re
         </select>
       </div>}
       {now ? <Button look="quiet" onPress={() => forget.mutate(now.id)}>Delete saved search</Button> : narrowed && (
-        <FormDialog button="Save search …" title="Save search" act="Save" fields={[{ name: 'title', needed: true, hint: 'Saved searches are private and available on all your devices' }]}
+        <ActionDialog button="Save search …" title="Save search" act="Save" fields={[{ name: 'title', needed: true, hint: 'Saved searches are private and available on all your devices' }]}
           send={({ title }) => unwrap(gateway.PUT('/v1/searches/{name}', { params: { path: { name: randomId() } }, body: { title: title!.trim(), query: { ...search } } }))} />
       )}
       {narrowed && <Button look="quiet" onPress={() => replace({})}>Clear filters</Button>}

@@ -1,7 +1,7 @@
+import { CheckInput } from '../forms/inputs'
 import { modelChoices, routeChoices } from '../models/modelCatalog'
 import { useModelCatalog } from '../models/useModelCatalog'
 import { Picker, type Choice } from '../ui/Picker'
-import { CheckInput } from '../ui/TextInput'
 
 export interface ReplayOptions { model: string; liveReads: boolean }
 

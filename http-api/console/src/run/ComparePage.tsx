@@ -2,9 +2,9 @@ import { useSuspenseQuery } from '@tanstack/react-query'
 import { Link, useNavigate, useParams, useSearch } from '@tanstack/react-router'
 import type { ReactNode } from 'react'
 import { read } from '../api/gateway'
+import { ActionDialog } from '../forms/ActionDialog'
 import { StatusBadge, STATE_LABELS } from '../ui/StatusBadge'
 import { ButtonLink } from '../ui/Button'
-import { FormDialog } from '../ui/Form'
 import { about, dollars, stateOf } from '../ui/runs'
 import { Page } from '../ui/Shell'
 import { Toolbar, Card, Table } from '../ui/Table'
@@ -33,7 +33,7 @@ export default function ComparePage() {
         {!others.some((line) => line.id === other) && <option>{other}</option>}
         {others.map((line) => <option key={line.id} value={line.id}>{about(line)}, {moment(line.startedAt)}: {STATE_LABELS[stateOf(line)]}</option>)}
       </select>}
-      <FormDialog button="Other run …" title="Compare with another run" act="Compare" fields={[{ name: 'number', label: 'Run ID', needed: true }]} send={({ number }) => choose(number!.trim())} />
+      <ActionDialog button="Other run …" title="Compare with another run" act="Compare" fields={[{ name: 'number', label: 'Run ID', needed: true }]} send={({ number }) => choose(number!.trim())} />
       <ButtonLink href={`/runs/${id}`}>Back to run</ButtonLink>
     </Toolbar>
   )

@@ -1,15 +1,14 @@
 import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query'
 import { Link, useParams } from '@tanstack/react-router'
 import { lazy, Suspense, useMemo, useState, type ReactNode } from 'react'
-import { Input, Label, TextField } from 'react-aria-components'
 import { gateway, unwrap, read, ApiError } from '../api/gateway'
 import { diagnosis, workflowYaml } from '../api/reads'
 import { Blocks, key } from '../blocks/Blocks'
 import { useViewer } from '../api/viewer'
 import { parseConsentWait } from '../connections/consent'
+import { ActionDialog } from '../forms/ActionDialog'
 import { formatRequester } from '../pages/decision'
 import { describeCauses } from './causes'
-import { ActionDialog } from '../ui/ActionDialog'
 import { ErrorPage, LoadingPage } from '../ui/Fallbacks'
 import { Button, ButtonLink } from '../ui/Button'
 import { CommandLine } from '../ui/CommandLine'
@@ -156,12 +155,10 @@ function RunActions({ run, approval }: { run: Run; approval?: string }) {
   const cache = useQueryClient()
   const viewer = useViewer()
   const consent = run.waitingFor.map(({ id }) => parseConsentWait(id)).find((wait) => wait?.principal === viewer.principal)
-  const [reason, setReason] = useState('')
   const path = { path: { id: run.id } }
-  const body = reason.trim() ? { reason: reason.trim() } : {}
   const onSettled = () => cache.invalidateQueries()
   const suspend = useMutation({ mutationFn: () => unwrap(gateway.POST('/v1/runs/{id}/suspend', { params: path, body: {} })), onSettled })
-  const cancel = useMutation({ mutationFn: () => unwrap(gateway.POST('/v1/runs/{id}/cancel', { params: path, body })), onSettled })
+  const cancel = ({ reason }: { reason: string }) => unwrap(gateway.POST('/v1/runs/{id}/cancel', { params: path, body: { reason: reason.trim() || undefined } }))
   const retryFrom = useQuery({ ...diagnosis(run.id), enabled: canRetry(run) }).data?.retryFrom
   const retry = useMutation({ mutationFn: (task: string | undefined) => unwrap(gateway.POST('/v1/runs/{id}/retry', { params: path, body: task ? { task } : {} })), onSettled })
   const error = suspend.error ?? retry.error
@@ -176,9 +173,8 @@ function RunActions({ run, approval }: { run: Run; approval?: string }) {
       {canMigrate && <MigrateButton run={run} />}
       {run.status === 'suspended' ? <ResumeButton id={run.id} /> : !ended && <Button look="quiet" onPress={() => suspend.mutate()}>Pause</Button>}
       {!ended && (
-        <ActionDialog button="Cancel run …" title="Cancel this run?" act="Cancel run" stop run={cancel}>
+        <ActionDialog button="Cancel run …" title="Cancel this run?" act="Cancel run" stop fields={[{ name: 'reason' }]} send={cancel}>
           <p>Completed steps are not undone unless the workflow defines compensation. A cancelled run cannot be resumed.</p>
-          <TextField value={reason} onChange={setReason}><Label>Reason <span>optional</span></Label><Input /></TextField>
         </ActionDialog>
       )}
       {canRetry(run) && <Button look="main" isDisabled={retry.isPending} onPress={() => retry.mutate(undefined)}>Retry failed step</Button>}

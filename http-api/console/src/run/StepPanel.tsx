@@ -1,9 +1,9 @@
-import { useMutation } from '@tanstack/react-query'
 import { useNavigate } from '@tanstack/react-router'
 import { useState } from 'react'
-import { Input, Label, Tab, TabList, TabPanel, Tabs, TextField } from 'react-aria-components'
+import { Input, Tab, TabList, TabPanel, Tabs } from 'react-aria-components'
 import { gateway, unwrap } from '../api/gateway'
-import { ActionDialog } from '../ui/ActionDialog'
+import { ActionDialog } from '../forms/ActionDialog'
+import { TextInput } from '../forms/inputs'
 import { StatusBadge, type State } from '../ui/StatusBadge'
 import { clock } from '../ui/time'
 import { Raw, Value } from '../ui/Value'
@@ -72,15 +72,12 @@ function EventList({ events, empty }: { events: HistoryEvent[]; empty: string })
 function Fork({ run, before }: { run: Run; before?: HistoryEvent }) {
   const go = useNavigate()
   const [version, setVersion] = useState('')
-  const fork = useMutation({
-    mutationFn: () => unwrap(gateway.POST('/v1/runs/{id}/fork', { params: { path: { id: run.id } }, body: { atSeq: before!.seq, ...(version.trim() && { workflowVersion: version.trim() }) } })),
-    onSuccess: ({ id }) => go({ to: '/runs/$id', params: { id } }),
-  })
+  const fork = () => unwrap(gateway.POST('/v1/runs/{id}/fork', { params: { path: { id: run.id } }, body: { atSeq: before!.seq, ...(version.trim() && { workflowVersion: version.trim() }) } }))
   if (!before) return null
   return (
-    <ActionDialog button="Fork from here …" title="Fork a new run from this step?" act="Fork run" run={fork}>
+    <ActionDialog button="Fork from here …" title="Fork a new run from this step?" act="Fork run" send={fork} done={({ id }) => go({ to: '/runs/$id', params: { id } })}>
       <p>The new run shares the history before this step. Later calls are executed again, and later approvals are requested again.</p>
-      <TextField value={version} onChange={setVersion}><Label>Workflow version <span>optional</span></Label><Input placeholder={run.workflow.version} /></TextField>
+      <TextInput label="Workflow version" optional placeholder={run.workflow.version} value={version} onChange={setVersion} />
     </ActionDialog>
   )
 }

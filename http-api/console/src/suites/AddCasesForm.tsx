@@ -1,7 +1,7 @@
 import { useState } from 'react'
 import { useList } from '../api/lists'
+import { SelectInput, TextInput } from '../forms/inputs'
 import { Picker } from '../ui/Picker'
-import { SelectField, TextInput } from '../ui/TextInput'
 import { SaveCasesForm } from './SaveToSuite'
 
 const KINDS = { q: 'Jobs', agent: 'Sessions of an agent', crew: 'Runs of a crew', caller: 'Threads of a caller' }
@@ -22,7 +22,7 @@ export function AddCasesForm({ suite }: { suite: string }) {
   }
   return (
     <SaveCasesForm title={`Add cases to ${suite}`} suite={suite} sources={sources} isSearch>
-      <SelectField label="Source" value={kind} options={KINDS} onChange={(next) => { setKind(next); setValue('') }} />
+      <SelectInput label="Source" value={kind} options={KINDS} onChange={(next) => { setKind(next); setValue('') }} />
       {kind === 'q'
         ? <TextInput label="Search" optional placeholder="Name, label or ID" value={value} onChange={setValue} />
         : <Picker label={LABELS[kind]} allowCustom options={options[kind]} value={value} onChange={setValue} />}

@@ -1,9 +1,8 @@
 import formCss from '../forms/Forms.module.css'
+import { CheckInput, FieldRow, SelectInput, TextInput } from '../forms/inputs'
 import { JudgePicker } from '../replay/ReplayModelFields'
 import { Button } from '../ui/Button'
-import { FieldRow } from '../ui/DialogForm'
 import { Add, Delete } from '../ui/icons'
-import { CheckInput, SelectField, TextInput } from '../ui/TextInput'
 import { CHECK_TYPES, toDraft, type CheckDraft } from './checks'
 import { keepFocusNear } from './keepFocusNear'
 import css from './Suites.module.css'
@@ -22,7 +21,7 @@ export function CheckFields({ checks, onChange }: { checks: CheckDraft[]; onChan
         return (
           <div key={i} role="group" aria-label={`Check ${i + 1}`} className={formCss.item}>
             <FieldRow>
-              <SelectField label={`Check ${i + 1}`} value={check.type} options={CHECK_TYPES} onChange={(type) => set({ type, amount: '' })} />
+              <SelectInput label={`Check ${i + 1}`} value={check.type} options={CHECK_TYPES} onChange={(type) => set({ type, amount: '' })} />
               <TextInput label="Name in reports" optional value={check.name} onChange={(name) => set({ name })} />
             </FieldRow>
             <TypeFields check={check} set={set} />

@@ -1,7 +1,7 @@
 import formCss from '../forms/Forms.module.css'
+import { SelectInput, TextInput } from '../forms/inputs'
 import { Button } from '../ui/Button'
 import { Add, Delete } from '../ui/icons'
-import { SelectField, TextInput } from '../ui/TextInput'
 import { keepFocusNear } from './keepFocusNear'
 import { ANSWERS, EMPTY_STAND_IN, type StandInDraft } from './standIns'
 import css from './Suites.module.css'
@@ -18,7 +18,7 @@ export function StandInFields({ standIns, onChange }: { standIns: StandInDraft[]
         return (
           <div key={i} role="group" aria-label={`Stand-in ${i + 1}`} className={formCss.item}>
             <ToolCallFields call={standIn} set={set} />
-            <SelectField label="Answer" value={standIn.answer} options={ANSWERS} onChange={(answer) => set({ answer })} />
+            <SelectInput label="Answer" value={standIn.answer} options={ANSWERS} onChange={(answer) => set({ answer })} />
             {standIn.answer === 'result'
               ? <TextInput label="Result" kind="code" rows={3} value={standIn.result} onChange={(result) => set({ result })} hint="JSON or plain text." />
               : <TextInput label="Error" rows={2} value={standIn.error} onChange={(error) => set({ error })} />}

@@ -1,11 +1,11 @@
 import { Link, useNavigate } from '@tanstack/react-router'
 import { useId, useRef, useState } from 'react'
 import { requireNew } from '../api/lists'
-import { DialogForm, MoreFields } from '../ui/DialogForm'
+import { DialogForm } from '../forms/dialogs'
+import { CheckInput, MoreFields, TextInput } from '../forms/inputs'
 import { parseName } from '../ui/formValues'
 import { Notice } from '../ui/Notice'
 import { countOf } from '../ui/quantities'
-import { CheckInput, TextInput } from '../ui/TextInput'
 import { exportSuite, importSuite, type ExportReport } from './suiteFiles'
 import { warningsOf } from './SuiteForms'
 

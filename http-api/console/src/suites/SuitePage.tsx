@@ -10,9 +10,9 @@ import { EvaluateButton } from '../evaluations/EvaluateForm'
 import { EvaluationBadge } from '../evaluations/EvaluationBadge'
 import { RateBar } from '../evaluations/RateBar'
 import { describeSkipped, describeSubject, describeVariant } from '../evaluations/report'
+import { ActionDialog } from '../forms/ActionDialog'
+import { DialogButton } from '../forms/dialogs'
 import { usePages } from '../operate/usePages'
-import { DialogButton } from '../ui/DialogForm'
-import { FormDialog } from '../ui/Form'
 import { Notice } from '../ui/Notice'
 import { countOf } from '../ui/quantities'
 import { RefreshError } from '../ui/RefreshError'
@@ -49,9 +49,9 @@ export default function SuitePage() {
     <Page title={name} lead={lead} actions={<>
       {mayWrite && <ShareButton kind="suite" name={name} ownership={suite.ownership} />}
       {mayWrite && !isRequired && (
-        <FormDialog button="Delete …" title={`Delete ${name}?`} act="Delete" stop fields={[]} send={remove}>
+        <ActionDialog button="Delete …" title={`Delete ${name}?`} act="Delete" stop send={remove}>
           <p>The suite, its {countOf(suite.cases, 'case')} and its evaluations are deleted permanently.</p>
-        </FormDialog>
+        </ActionDialog>
       )}
       {mayWrite && <DialogButton button="Import …"><ImportForm suite={name} /></DialogButton>}
       {may('suite:export') && suite.cases > 0 && <DialogButton button="Export …" look="plain"><ExportForm suite={name} /></DialogButton>}
@@ -104,10 +104,10 @@ function Cases({ suite: { name, cases }, mayWrite }: { suite: Schemas['Suite']; 
   const actions: Column<SuiteCase> = { name: 'Actions', acts: true, show: (saved) => (
     <>
       {saved.status === 'ready' && mayReadCase(grants, saved.source.kind) && <DialogButton button="Edit …"><CaseForm suite={name} name={saved.name} /></DialogButton>}
-      <FormDialog button="Remove …" title={`Remove ${saved.name}?`} act="Remove" stop fields={[]}
+      <ActionDialog button="Remove …" title={`Remove ${saved.name}?`} act="Remove" stop
         send={() => unwrap(gateway.DELETE('/v1/suites/{name}/cases/{case}', { params: { path: { name, case: saved.name } } }))}>
         <p>The case and the runs of its trials are deleted permanently.</p>
-      </FormDialog>
+      </ActionDialog>
     </>
   ) }
   return (

@@ -2,14 +2,14 @@ import { useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
 import type { Schemas } from '../api/gateway'
 import { fetchAll, useList } from '../api/lists'
+import { ActionDialog } from '../forms/ActionDialog'
+import { DialogButton, DialogForm } from '../forms/dialogs'
+import { FieldRow, SelectInput, TextInput } from '../forms/inputs'
 import { name } from '../pages/decision'
-import { DialogButton, DialogForm, FieldRow } from '../ui/DialogForm'
-import { FormDialog } from '../ui/Form'
 import { Notice } from '../ui/Notice'
 import { MultiPicker } from '../ui/Picker'
 import { countOf } from '../ui/quantities'
 import { Card, Table } from '../ui/Table'
-import { SelectField, TextInput } from '../ui/TextInput'
 import { useLongList } from '../ui/useLongList'
 import { LowMark, useLowAmounts } from '../usage/LowBudgets'
 import { isSameName, MonthSpend, useMonthUsage } from '../usage/MonthSpend'
@@ -49,10 +49,10 @@ export function Members({ team, mayWrite }: { team: Team; mayWrite: boolean }) {
           </> },
           { name: 'Actions', acts: true, show: (id) => mayWrite && <>
             {team.members.includes(id) && !team.leads.includes(id) && (
-              <FormDialog button="Remove …" title={`Remove ${name(id)} from ${team.name}?`} act="Remove" stop fields={[]}
+              <ActionDialog button="Remove …" title={`Remove ${name(id)} from ${team.name}?`} act="Remove" stop
                 send={() => changeTeam(team.name, (stored) => ({ members: stored.members.filter((other) => other !== id), allowances: without(stored.allowances, id) }))}>
                 <p>This member loses the team’s models and tools{team.groups.length > 0 && ', unless they are in one of its groups'}.</p>
-              </FormDialog>
+              </ActionDialog>
             )}
             {id.startsWith('user:') && <DialogButton button="Set allowance …"><AllowanceForm team={team} person={id} /></DialogButton>}
           </> },
@@ -87,7 +87,7 @@ export function AllowanceForm({ team, person }: { team: Team; person?: string })
     <DialogForm title={person ? `${person.startsWith('user:') ? 'Allowance' : 'Cap'} of ${name(person)}` : 'Allowance for each member'} send={save}>
       <FieldRow>
         <TextInput label="US dollars" optional kind="number" value={form.money} onChange={(money) => setForm({ ...form, money })} />
-        <SelectField label="Period" value={form.period} options={PERIODS} onChange={(period) => setForm({ ...form, period })} />
+        <SelectInput label="Period" value={form.period} options={PERIODS} onChange={(period) => setForm({ ...form, period })} />
       </FieldRow>
       <p>{person?.startsWith('service:') ? 'It limits all keys of this service. Without an amount, the service has no cap.' : person ? `Without an amount, the default applies (${describeAmount(team.memberBudget)}).` : 'Without an amount, members have no limit of their own.'} The team’s budget always applies too.</p>
     </DialogForm>

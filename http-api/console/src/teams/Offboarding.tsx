@@ -1,10 +1,10 @@
 import { useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
 import { gateway, read, unwrap, type Schemas } from '../api/gateway'
+import { DialogForm } from '../forms/dialogs'
+import { CheckInput } from '../forms/inputs'
 import { name } from '../pages/decision'
-import { DialogForm } from '../ui/DialogForm'
 import { Notice } from '../ui/Notice'
-import { CheckInput } from '../ui/TextInput'
 import { Fields } from '../ui/Value'
 
 type Person = Schemas['Person']

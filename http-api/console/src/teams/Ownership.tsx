@@ -2,11 +2,11 @@ import { useState, type ReactNode } from 'react'
 import { gateway, unwrap, type Schemas } from '../api/gateway'
 import { useList } from '../api/lists'
 import { useViewer } from '../api/viewer'
+import { DialogButton, DialogForm } from '../forms/dialogs'
+import { CheckInput } from '../forms/inputs'
 import { name as shortName } from '../pages/decision'
-import { DialogButton, DialogForm } from '../ui/DialogForm'
 import { Picker } from '../ui/Picker'
 import type { Column } from '../ui/Table'
-import { CheckInput } from '../ui/TextInput'
 
 type Ownership = Schemas['Ownership']
 type Kind = 'agent' | 'crew' | 'knowledge' | 'openapi-service' | 'suite' | 'tool'

@@ -4,17 +4,17 @@ import { gateway, unwrap, type Schemas } from '../api/gateway'
 import { useList } from '../api/lists'
 import { usePermissions } from '../api/permissions'
 import { useViewer } from '../api/viewer'
+import { ActionDialog } from '../forms/ActionDialog'
+import { DialogButton } from '../forms/dialogs'
+import { SelectInput } from '../forms/inputs'
 import { usePages } from '../operate/usePages'
 import { name } from '../pages/decision'
 import { Button } from '../ui/Button'
-import { DialogButton } from '../ui/DialogForm'
-import { FormDialog } from '../ui/Form'
 import { Picker } from '../ui/Picker'
 import { SearchBox } from '../ui/SearchBox'
 import { Page } from '../ui/Shell'
 import { StatusBadge } from '../ui/StatusBadge'
 import { Card, Table, Toolbar } from '../ui/Table'
-import { SelectField } from '../ui/TextInput'
 import { moment } from '../ui/time'
 import { useAddress } from '../ui/useAddress'
 import { OffboardForm, OwnedThings } from './Offboarding'
@@ -36,8 +36,8 @@ export default function PeoplePage() {
   const action = ({ id, status }: Person) => (status === 'active'
     ? <DialogButton button="Offboard …"><OffboardForm id={id} done={setOffboarded} /></DialogButton>
     : (
-      <FormDialog button="Restore access …" title={`Restore the access of ${name(id)}?`} act="Restore access" fields={[]} done={() => setOffboarded(undefined)}
-        send={() => unwrap(gateway.POST('/v1/people/{id}/enable', { params: { path: { id } } }))}><p>The person can sign in again. Their former keys stay revoked.</p></FormDialog>
+      <ActionDialog button="Restore access …" title={`Restore the access of ${name(id)}?`} act="Restore access" done={() => setOffboarded(undefined)}
+        send={() => unwrap(gateway.POST('/v1/people/{id}/enable', { params: { path: { id } } }))}><p>The person can sign in again. Their former keys stay revoked.</p></ActionDialog>
     ))
   return (
     <Page title="People" lead="A person appears at their first sign-in, through SCIM, or when a team lists them.">
@@ -50,7 +50,7 @@ export default function PeoplePage() {
       <Toolbar>
         <SearchBox label="Search people" placeholder="Name or email address" words={filters.q ?? ''} find={(q) => change({ q })} />
         <Picker label="Team" placeholder="Any" options={teams} allowCustom value={filters.team ?? ''} onChange={(team) => change({ team })} />
-        <SelectField label="Status" value={(filters.status ?? '') as ''} options={STATUSES} onChange={(status) => change({ status })} />
+        <SelectInput label="Status" value={(filters.status ?? '') as ''} options={STATUSES} onChange={(status) => change({ status })} />
       </Toolbar>
       <Card title="By name">
         <Table label="People" rows={people.rows} of={({ id }) => id} more={people.more} empty={people.ready ? empty : 'Loading …'} columns={[

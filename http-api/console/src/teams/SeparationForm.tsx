@@ -1,5 +1,5 @@
 import { useQuery } from '@tanstack/react-query'
-import { DialogForm } from '../ui/DialogForm'
+import { DialogForm } from '../forms/dialogs'
 import { Notice } from '../ui/Notice'
 import { countOf } from '../ui/quantities'
 import { Table } from '../ui/Table'

@@ -1,7 +1,7 @@
 import { useQuery } from '@tanstack/react-query'
 import { useEffect, useState } from 'react'
+import { CheckInput } from '../forms/inputs'
 import { abridge } from '../ui/quantities'
-import { CheckInput } from '../ui/TextInput'
 import { previewSeparation } from './separation'
 
 /** Offers separation with the first team. It is preselected only if no key is known to lose access. */

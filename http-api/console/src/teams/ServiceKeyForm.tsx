@@ -1,12 +1,12 @@
 import { useState } from 'react'
 import { gateway, unwrap } from '../api/gateway'
 import { usePermissions } from '../api/permissions'
+import { DialogForm } from '../forms/dialogs'
+import { TextInput } from '../forms/inputs'
 import { expiryAfter, LIFETIMES } from '../keys/lifetimes'
 import type { IssuedKey } from '../keys/NewKey'
-import { DialogForm } from '../ui/DialogForm'
 import { parseName } from '../ui/formValues'
 import { Picker } from '../ui/Picker'
-import { TextInput } from '../ui/TextInput'
 import type { Team } from './team'
 
 /** Creates a key for one of a team's applications. */

@@ -1,15 +1,15 @@
 import { useState } from 'react'
 import { useList } from '../api/lists'
+import { BoundMultiPicker, BoundText } from '../forms/boundInputs'
 import { definitionOf, type Draft } from '../forms/draft'
-import { FieldRow, MultiPickerInput, TextInput } from '../forms/fields'
+import { FieldRow, SelectInput, TextInput } from '../forms/inputs'
 import { ResourceDialog, useDraft, useField } from '../forms/ResourceDialog'
 import { useNameChoices } from '../forms/useChoices'
 import { findUnpriced, modelChoices, routeChoices } from '../models/modelCatalog'
 import { useModelCatalog } from '../models/useModelCatalog'
-import dialog from '../ui/Dialog.module.css'
+import dialog from '../forms/Forms.module.css'
 import { Notice } from '../ui/Notice'
 import { abridge } from '../ui/quantities'
-import { SelectField, TextInput as PlainInput } from '../ui/TextInput'
 import { PERIODS, splitAmount, toPrincipal } from './amounts'
 import { separateTeams } from './separation'
 import { SeparationOffer } from './SeparationOffer'
@@ -52,15 +52,15 @@ function TeamFields() {
   const unpriced = budget || memberBudget ? findUnpriced(catalog, models) : []
   return (
     <>
-      <TextInput at="/description" label="Description" />
-      <MultiPickerInput at="/groups" label="SSO groups" options={[...new Set(people.flatMap(({ groups }) => groups))].sort()} empty="Type the name of a group."
+      <BoundText at="/description" label="Description" />
+      <BoundMultiPicker at="/groups" label="SSO groups" options={[...new Set(people.flatMap(({ groups }) => groups))].sort()} empty="Type the name of a group."
         hint="Everybody in these groups of your identity provider is a member." />
-      <MultiPickerInput at="/leads" label="Leads" options={names} empty="Type the name or email address with which the person signs in."
+      <BoundMultiPicker at="/leads" label="Leads" options={names} empty="Type the name or email address with which the person signs in."
         hint="A lead manages the team’s members, keys and allowances." />
-      <MultiPickerInput at="/members" label="Other members" options={names} empty="Type the name or email address with which the person signs in." />
-      <MultiPickerInput at="/models" label="Models" options={[...routeChoices(catalog), ...wholeProviders, ...modelChoices(catalog)]} empty="Type PROVIDER/MODEL, or connect a provider first." />
-      <MultiPickerInput at="/tools" label="Tools" options={useNameChoices('/v1/tools')} hint="In a name, * matches any text." />
-      <MultiPickerInput at="/forbiddenOptions" label="Forbidden options" options={DEARER_OPTIONS} hint="A model call that asks for one of these is refused." />
+      <BoundMultiPicker at="/members" label="Other members" options={names} empty="Type the name or email address with which the person signs in." />
+      <BoundMultiPicker at="/models" label="Models" options={[...routeChoices(catalog), ...wholeProviders, ...modelChoices(catalog)]} empty="Type PROVIDER/MODEL, or connect a provider first." />
+      <BoundMultiPicker at="/tools" label="Tools" options={useNameChoices('/v1/tools')} hint="In a name, * matches any text." />
+      <BoundMultiPicker at="/forbiddenOptions" label="Forbidden options" options={DEARER_OPTIONS} hint="A model call that asks for one of these is refused." />
       <AmountInput at="/budget" label="Team budget" />
       <AmountInput at="/memberBudget" label="Allowance for each member" />
       {unpriced.length > 0 && <Notice>The gateway lists no price for {abridge(unpriced, 5)}. The team’s budget counts an estimate for a hosted model, and refuses a self-hosted one. Add prices under Providers.</Notice>}
@@ -79,8 +79,8 @@ function AmountInput({ at, label }: { at: string; label: string }) {
   return (
     <div>
       <FieldRow>
-        <PlainInput label={label} optional kind="number" placeholder="US dollars" value={form.money} onChange={(money) => change({ ...form, money })} />
-        <SelectField label={`Period of the ${at === '/budget' ? 'budget' : 'allowance'}`} value={form.period} options={PERIODS} onChange={(period) => change({ ...form, period })} />
+        <TextInput label={label} optional kind="number" placeholder="US dollars" value={form.money} onChange={(money) => change({ ...form, money })} />
+        <SelectInput label={`Period of the ${at === '/budget' ? 'budget' : 'allowance'}`} value={form.period} options={PERIODS} onChange={(period) => change({ ...form, period })} />
       </FieldRow>
       {error && <p className={dialog.fault}>{error}</p>}
     </div>

@@ -2,16 +2,16 @@ import { useQuery } from '@tanstack/react-query'
 import { gateway, unwrap, type Schemas } from '../api/gateway'
 import { fetchAll } from '../api/lists'
 import { usePermissions } from '../api/permissions'
+import { ActionDialog } from '../forms/ActionDialog'
 import { name } from '../pages/decision'
-import { FormDialog } from '../ui/Form'
 import { Notice } from '../ui/Notice'
 
 export function FreezeTeam({ team }: { team: string }) {
   return (
-    <FormDialog button="Freeze …" title={`Freeze ${team}?`} act="Freeze" look="plain" stop fields={[{ name: 'reason', needed: true }]}
+    <ActionDialog button="Freeze …" title={`Freeze ${team}?`} act="Freeze" look="plain" stop fields={[{ name: 'reason', needed: true }]}
       send={({ reason }) => unwrap(gateway.POST('/v1/freezes', { body: { scope: `team:${team}`, reason: reason! } }))}>
       <p>The calls that this team pays for stop within two seconds. Runs wait until the freeze is lifted, and direct model calls fail.</p>
-    </FormDialog>
+    </ActionDialog>
   )
 }
 
@@ -23,7 +23,7 @@ export function TeamFreezes({ team }: { team: string }) {
     <Notice key={id} tone="failure">
       <p>{name(by)} has frozen this team: {reason}</p>
       {mayLiftAll || byLead
-        ? <FormDialog button="Unfreeze …" title={`Unfreeze ${team}?`} act="Unfreeze" look="plain" fields={[]} send={() => unwrap(gateway.DELETE('/v1/freezes/{id}', { params: { path: { id } } }))} />
+        ? <ActionDialog button="Unfreeze …" title={`Unfreeze ${team}?`} act="Unfreeze" look="plain" send={() => unwrap(gateway.DELETE('/v1/freezes/{id}', { params: { path: { id } } }))} />
         : <p>Only an administrator can lift this freeze.</p>}
     </Notice>
   ))

@@ -3,11 +3,11 @@ import { useState } from 'react'
 import { gateway, unwrap, type Schemas } from '../api/gateway'
 import { requireNew } from '../api/lists'
 import { usePermissions } from '../api/permissions'
-import { DialogForm, FieldRow } from '../ui/DialogForm'
-import { editable, FormDialog, json } from '../ui/Form'
-import { definitionOf, parseName } from '../ui/formValues'
-import { CheckInput, TextInput } from '../ui/TextInput'
-import { SecretInput, SelectInput } from './fields'
+import { ActionDialog } from '../forms/ActionDialog'
+import { DialogForm } from '../forms/dialogs'
+import { CheckInput, FieldRow, SelectInput, TextInput } from '../forms/inputs'
+import { definitionOf, editable, json, parseName } from '../ui/formValues'
+import { SecretInput } from './fields'
 import type { Risk, Tool } from './toolSources'
 import { withUrlArguments } from './urlArguments'
 import { UserAuthenticationFields } from './UserAuthenticationFields'
@@ -85,7 +85,7 @@ const EXAMPLE = {
 export function ToolJsonDialog({ tool }: { tool?: Tool }) {
   const definition = { name: 'definition', needed: true, lines: 16, value: editable(tool ?? EXAMPLE) }
   return (
-    <FormDialog button={tool ? 'Edit definition …' : 'Define with JSON …'} title={tool ? `Edit ${tool.name}` : 'New tool'} act="Save"
+    <ActionDialog button={tool ? 'Edit definition …' : 'Define with JSON …'} title={tool ? `Edit ${tool.name}` : 'New tool'} act="Save"
       fields={tool ? [definition] : [{ name: 'name', needed: true }, definition]}
       send={async (filled) => saveTool(tool?.name ?? filled.name!, json(filled.definition!))} />
   )

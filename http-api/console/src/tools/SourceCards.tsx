@@ -1,8 +1,8 @@
-import { useMutation, useQueryClient } from '@tanstack/react-query'
+import { useQueryClient } from '@tanstack/react-query'
 import { gateway, unwrap, type Schemas } from '../api/gateway'
 import { usePermissions } from '../api/permissions'
+import { ActionDialog } from '../forms/ActionDialog'
 import { ShareButton } from '../teams/Ownership'
-import { ActionDialog } from '../ui/ActionDialog'
 import { ButtonLink } from '../ui/Button'
 import { DeleteDialog } from '../ui/DeleteDialog'
 import { Notice, SaveWarnings } from '../ui/Notice'
@@ -77,12 +77,9 @@ function ReviewChanges({ server: { name, changes } }: { server: Schemas['McpServ
   const cache = useQueryClient()
   // Only the listed items are accepted, so that an item that arrives later stays blocked.
   const body = { items: changes.map(({ item = '' }) => item) }
-  const accept = useMutation({
-    mutationFn: () => unwrap(gateway.POST('/v1/mcp-servers/{name}/accept', { params: { path: { name } }, body })),
-    onSettled: () => cache.invalidateQueries(),
-  })
+  const accept = () => unwrap(gateway.POST('/v1/mcp-servers/{name}/accept', { params: { path: { name } }, body }))
   return (
-    <ActionDialog button="Review changes …" look="main" title={`Accept the changes of ${name}?`} act="Accept" run={accept}>
+    <ActionDialog button="Review changes …" look="main" title={`Accept the changes of ${name}?`} act="Accept" send={accept} failed={() => void cache.invalidateQueries()}>
       <div className={css.changes}>
         {changes.map(({ item, kind, accepted, offered }) => (
           <details key={item} open={changes.length === 1}>

@@ -1,7 +1,7 @@
 import { useState } from 'react'
 import type { Schemas } from '../api/gateway'
-import { TextInput } from '../ui/TextInput'
-import { SecretInput, SelectInput } from './fields'
+import { SelectInput, TextInput } from '../forms/inputs'
+import { SecretInput } from './fields'
 
 type UserAuthentication = Schemas['UserAuthentication']
 

@@ -1,28 +1,12 @@
-import { useId, useState, type ReactNode } from 'react'
+import { useState } from 'react'
 import { ApiError, gateway, unwrap } from '../api/gateway'
 import { requireNew, useList } from '../api/lists'
 import { usePermissions } from '../api/permissions'
-import { DialogButton, DialogForm } from '../ui/DialogForm'
+import { DialogButton, DialogForm } from '../forms/dialogs'
+import { TextInput } from '../forms/inputs'
 import { parseName } from '../ui/formValues'
 import { MultiPicker, Picker } from '../ui/Picker'
-import { TextInput } from '../ui/TextInput'
 import css from './Tools.module.css'
-
-interface SelectProps<T> { label: string; value: T; options: Record<string, string>; onChange: (value: T) => void; hint?: ReactNode }
-
-/** Chooses one of a few fixed options. */
-export function SelectInput<T extends string>({ label, value, options, onChange, hint }: SelectProps<T>) {
-  const id = useId()
-  return (
-    <div>
-      <label htmlFor={id}>{label}</label>
-      <select id={id} value={value} onChange={({ target }) => onChange(target.value as T)}>
-        {Object.entries(options).map(([key, text]) => <option key={key} value={key}>{text}</option>)}
-      </select>
-      {hint && <p className="quiet">{hint}</p>}
-    </div>
-  )
-}
 
 interface SecretProps { label?: string; value: string; onChange: (name: string) => void; optional?: boolean; hint?: string; isLogin?: boolean }
 

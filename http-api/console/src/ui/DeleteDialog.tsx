@@ -1,7 +1,7 @@
-import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query'
+import { useQuery } from '@tanstack/react-query'
 import type { ReactNode } from 'react'
 import { read, type Schemas } from '../api/gateway'
-import { ActionDialog } from './ActionDialog'
+import { ActionDialog } from '../forms/ActionDialog'
 import { Notice } from './Notice'
 import { countOf } from './quantities'
 
@@ -30,20 +30,12 @@ interface DeleteDialogProps {
 
 /** A button that deletes a resource after a dialog has named the resources that use it. */
 export function DeleteDialog({ kind, name, remove, done, look, children }: DeleteDialogProps) {
-  const cache = useQueryClient()
   // The dialog's content starts this query, so that a table does not send one request for each row.
   const users = useQuery({ ...references(kind, name), enabled: false })
   const inUse = !!users.data && describeUsers(users.data).length > 0
-  const run = useMutation({
-    mutationFn: () => remove(inUse),
-    onSuccess: async () => {
-      await done?.()
-      void cache.invalidateQueries()
-    },
-    onError: () => void users.refetch(),
-  })
   return (
-    <ActionDialog button="Delete …" title={`Delete ${name}?`} act={inUse ? 'Delete anyway' : 'Delete'} stop look={look} run={run} ready={!users.isFetching}>
+    <ActionDialog button="Delete …" title={`Delete ${name}?`} act={inUse ? 'Delete anyway' : 'Delete'} stop look={look} ready={!users.isFetching}
+      send={() => remove(inUse)} done={done} failed={() => void users.refetch()}>
       <Users kind={kind} name={name} />
       {children}
     </ActionDialog>

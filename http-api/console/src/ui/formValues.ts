@@ -1,3 +1,5 @@
+import { parseExactJson } from '../api/exactJson'
+
 /** Parses a number that is not negative. Empty text has no value, and any other text is an error, so a limit is never dropped unnoticed. */
 export function parseAmount(label: string, text: string, form: 'decimal' | 'whole' = 'decimal'): number | undefined {
   const digits = text.trim().replace(/^\$\s*/, '')
@@ -28,3 +30,20 @@ const READ_ONLY = ['name', 'version', 'digest', 'createdAt', 'warnings', 'source
 /** Returns a stored resource without the fields that the gateway adds. A form saves on top of it, which keeps the fields that it does not show. */
 export const definitionOf = <T extends object>(stored: T | undefined): Partial<T> =>
   Object.fromEntries(Object.entries(stored ?? {}).filter(([key]) => !READ_ONLY.includes(key))) as Partial<T>
+
+/** Parses user input as JSON and throws a readable error if it is invalid. */
+export function json(text: string): unknown {
+  if (text.trim() === '') return undefined
+  try {
+    return parseExactJson(text)
+  } catch (error) {
+    throw new Error(`Invalid JSON: ${(error as Error).message}`)
+  }
+}
+
+export const splitList = (text: string) => text.split(/[\n,]/).map((part) => part.trim()).filter(Boolean)
+
+const ADDED = ['name', 'version', 'digest', 'createdAt', 'health']
+
+/** Formats a resource as editable JSON, without the fields that the gateway adds. */
+export const editable = (kept: object) => JSON.stringify(Object.fromEntries(Object.entries(kept).filter(([key]) => !ADDED.includes(key))), null, 2)

@@ -4,12 +4,12 @@ import { useState } from 'react'
 import { gateway, unwrap } from '../api/gateway'
 import { fetchAll } from '../api/lists'
 import { useViewer } from '../api/viewer'
+import { SelectInput, TextInput } from '../forms/inputs'
 import { Button, ButtonLink } from '../ui/Button'
 import { download } from '../ui/download'
 import { Notice } from '../ui/Notice'
 import { Page } from '../ui/Shell'
 import { Toolbar } from '../ui/Table'
-import { SelectField, TextInput } from '../ui/TextInput'
 import { useAddress } from '../ui/useAddress'
 import { OwnerFilters } from './OwnerFilters'
 import { daysOf, DIMENSIONS, formatPeriod, METRICS, presetPeriods, timesOf, wholeMonths, type Dimension, type Interval, type Metric, type Period, type UsageFilters, type UsageRow } from './report'
@@ -49,15 +49,15 @@ export default function UsagePage() {
     </>}>
       <div className={css.controls}>
         <Toolbar>
-          <SelectField label="Period" value={periodName} options={Object.fromEntries(periodNames.map((name) => [name, name]))}
+          <SelectInput label="Period" value={periodName} options={Object.fromEntries(periodNames.map((name) => [name, name]))}
             onChange={(name) => change({ period: name, per: undefined, ...(name === CUSTOM ? period : { from: undefined, to: undefined }) })} />
           {periodName === CUSTOM && <>
             <DayInput label="First day" initial={selected.from} onChange={(day) => change({ from: day })} />
             <DayInput label="Last day" initial={selected.to} onChange={(day) => change({ to: day })} />
           </>}
-          <SelectField label="Interval" value={interval} options={{ day: 'Day', month: 'Month' }} onChange={(next) => change({ per: next })} />
-          <SelectField label="Group by" value={dimension} options={DIMENSIONS} onChange={(next) => change({ by: next })} />
-          <SelectField<string> label="Show" value={metric} options={METRIC_LABELS} onChange={(next) => change({ show: next })} />
+          <SelectInput label="Interval" value={interval} options={{ day: 'Day', month: 'Month' }} onChange={(next) => change({ per: next })} />
+          <SelectInput label="Group by" value={dimension} options={DIMENSIONS} onChange={(next) => change({ by: next })} />
+          <SelectInput<string> label="Show" value={metric} options={METRIC_LABELS} onChange={(next) => change({ show: next })} />
         </Toolbar>
         <Toolbar>
           <OwnerFilters filters={filters} onChange={change} />

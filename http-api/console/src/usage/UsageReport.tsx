@@ -1,6 +1,6 @@
 import { Link } from '@tanstack/react-router'
 import { lazy, Suspense } from 'react'
-import { MoreFields } from '../ui/DialogForm'
+import { MoreFields } from '../forms/inputs'
 import { Notice } from '../ui/Notice'
 import { countOf } from '../ui/quantities'
 import { dollars } from '../ui/runs'

@@ -2,9 +2,9 @@ import { useSuspenseQuery } from '@tanstack/react-query'
 import { Link } from '@tanstack/react-router'
 import { gateway, unwrap } from '../api/gateway'
 import { useViewer } from '../api/viewer'
+import { ActionDialog } from '../forms/ActionDialog'
 import { formatRequester } from '../pages/decision'
 import { ButtonLink } from '../ui/Button'
-import { FormDialog } from '../ui/Form'
 import { Page } from '../ui/Shell'
 import { moment } from '../ui/time'
 import { heading } from '../workflow/names'
@@ -32,10 +32,10 @@ export default function SchedulesPage() {
                 <span>{describeSchedule(one)}</span>
                 <span className={css.when}>{one.pausedAt ? `paused ${moment(one.pausedAt)}` : one.nextAt ? `next ${moment(one.nextAt)}` : 'after the previous run ends'}</span>
                 {one.pausedAt && mayAdopt ? (
-                  <FormDialog button="Adopt …" title={`Adopt the schedule of ${heading(name)}?`} act="Adopt and continue" fields={[]}
+                  <ActionDialog button="Adopt …" title={`Adopt the schedule of ${heading(name)}?`} act="Adopt and continue"
                     send={() => unwrap(gateway.POST('/v1/schedules/{namespace}/{name}/adopt', { params: { path: { namespace, name } } }))}>
                     <p>Its runs then count against your allowance, and you cannot approve them. If a start time has passed, one run starts at once.</p>
-                  </FormDialog>
+                  </ActionDialog>
                 ) : one.lastRun ? <Link to="/runs/$id" params={{ id: one.lastRun }}>last {one.lastAt ? moment(one.lastAt) : 'run'}</Link> : <span className={css.when}>no runs yet</span>}
               </div>
             )

@@ -1,0 +1,140 @@
+import { useMutation, useQueryClient } from '@tanstack/react-query'
+import { useState } from 'react'
+import { formatFieldError } from '../ui/fieldError'
+import { MultiPicker, Picker, type Choice } from '../ui/Picker'
+import { heading } from '../workflow/names'
+import {
+  DialogButton,
+  fieldErrorsOf,
+  FormLayout,
+  useCloseDialog,
+  type DialogButtonProps,
+  type SubmitProps,
+} from './dialogs'
+import { isAbout } from './draft'
+import { SelectInput, TextInput } from './inputs'
+
+/** A question of an `ActionDialog`. The gateway's errors about the request field of that name appear beside it. */
+export interface Field<Name extends string = string> {
+  name: Name
+  label?: string
+  hint?: string
+  value?: string
+  needed?: boolean
+  lines?: number
+  /** Marks a multi-line field as prose instead of code. */
+  prose?: boolean
+  options?: string[]
+  /** Shows a picker. With `multiple`, the value has one line for each choice. */
+  choices?: readonly (Choice | string)[]
+  multiple?: boolean
+  allowCustom?: boolean
+}
+
+export type FormValues<Name extends string = string> = Record<Name, string>
+
+interface ActionProps<Name extends string, Result> extends SubmitProps {
+  fields?: Field<Name>[]
+  send: (values: FormValues<Name>) => Promise<Result>
+  done?: (result: Result) => unknown
+  failed?: () => void
+}
+
+/** A button that asks for a confirmation and a few texts. Its dialog closes when the page shows the result. */
+export function ActionDialog<Name extends string, Result>({
+  button,
+  look,
+  ...action
+}: DialogButtonProps & ActionProps<Name, Result>) {
+  return (
+    <DialogButton button={button} look={look} size="small">
+      <ActionForm {...action} />
+    </DialogButton>
+  )
+}
+
+function ActionForm<Name extends string, Result>(props: ActionProps<Name, Result>) {
+  const { fields = [], send, done, failed, ready = true, children, ...layout } = props
+  const cache = useQueryClient()
+  const close = useCloseDialog()
+  const [typed, setTyped] = useState<Partial<FormValues<Name>>>({})
+  const values = Object.fromEntries(
+    fields.map(({ name, value = '' }) => [name, typed[name] ?? value]),
+  ) as FormValues<Name>
+  const isReady = ready && fields.every(({ name, needed }) => !needed || values[name].trim() !== '')
+  // Enter in a field would confirm a dialog that needs no input.
+  const [focusesField] = useState(!isReady)
+  const action = useMutation({
+    mutationFn: () => send(values),
+    onSuccess: async (result) => {
+      await done?.(result)
+      await cache.invalidateQueries()
+    },
+    onError: failed,
+  })
+  const invalid = fieldErrorsOf(action.error)
+  const elsewhere = invalid.filter((error) => !fields.some(({ name }) => isAbout(error, `/${name}`)))
+  const errors =
+    action.error && invalid.length === 0
+      ? [action.error.message]
+      : elsewhere.map((error) => formatFieldError(error.pointer.slice(1), error))
+  if (invalid.length > elsewhere.length) errors.push('Correct the marked fields.')
+  return (
+    <FormLayout
+      {...layout}
+      ready={isReady}
+      focusesField={focusesField}
+      errors={errors}
+      isPending={action.isPending}
+      onSubmit={() => action.mutate(undefined, { onSuccess: close })}
+    >
+      {children}
+      {fields.map((field) => (
+        <ActionField
+          key={field.name}
+          field={field}
+          errors={invalid.filter((error) => isAbout(error, `/${field.name}`))}
+          value={values[field.name]}
+          onChange={(value) => setTyped({ ...typed, [field.name]: value })}
+        />
+      ))}
+    </FormLayout>
+  )
+}
+
+interface ActionFieldProps {
+  field: Field
+  errors: ReturnType<typeof fieldErrorsOf>
+  value: string
+  onChange: (value: string) => void
+}
+
+function ActionField({ field, errors, value, onChange }: ActionFieldProps) {
+  const { label = heading(field.name), hint, needed, lines, options, choices, allowCustom } = field
+  const error = errors.map((each) => formatFieldError(label, each).replace(/\.?$/, '.')).join(' ')
+  const labels = { label, hint, error, optional: !needed && !options }
+  if (choices && field.multiple) {
+    return (
+      <MultiPicker
+        {...labels}
+        options={choices}
+        allowCustom={allowCustom}
+        values={value.split('\n').filter(Boolean)}
+        onChange={(chosen) => onChange(chosen.join('\n'))}
+      />
+    )
+  }
+  if (choices)
+    return <Picker {...labels} options={choices} allowCustom={allowCustom} value={value} onChange={onChange} />
+  if (options) return <SelectInput {...labels} options={options} value={value} onChange={onChange} />
+  return (
+    <TextInput
+      {...labels}
+      required={needed}
+      rows={lines}
+      kind={lines && !field.prose ? 'code' : 'prose'}
+      value={value}
+      onChange={onChange}
+    />
+  )
+}
