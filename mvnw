@@ -18,7 +18,7 @@ setting() {
 
 fetch() { # URL FILE
   if command -v curl >/dev/null 2>&1; then
-    curl -fsSL --retry 3 --max-time 600 -o "$2" "$1"
+    curl -fsSL --retry 3 --connect-timeout 30 --speed-limit 1000 --speed-time 60 -o "$2" "$1"
   elif command -v wget >/dev/null 2>&1; then
     wget -q -T 60 -t 3 -O "$2" "$1"
   else

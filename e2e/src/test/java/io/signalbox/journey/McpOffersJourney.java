@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.boot.OptionalPrograms;
 import io.signalbox.journey.RecordingService.Said;
 import io.signalbox.protocol.Json;
 import java.util.ArrayList;
@@ -68,6 +69,7 @@ class McpOffersJourney {
 
   @Test
   void everyToolCanBeCalledByANameThatModelsAccept() throws Exception {
+    OptionalPrograms.require("python3");
     ObjectNode odd = Json.object().put("transport", "stdio").put("command", "python3");
     odd.putArray("args").add("-c").add(ODD);
     admin.put("/v1/mcp-servers/odd", odd.toString()).expect(200);
@@ -91,6 +93,7 @@ class McpOffersJourney {
 
   @Test
   void aServersErrorMessageReachesTheCaller() throws Exception {
+    OptionalPrograms.require("python3");
     ObjectNode odd = Json.object().put("transport", "stdio").put("command", "python3");
     odd.putArray("args").add("-c").add(ODD);
     admin.put("/v1/mcp-servers/notes", odd.toString()).expect(200);
@@ -121,6 +124,7 @@ class McpOffersJourney {
   @Test
   void aToolThatIsLeftOutSaysWhy() throws Exception {
     tool("kitchen.fine", "");
+    OptionalPrograms.require("python3");
     ObjectNode odd = Json.object().put("transport", "stdio").put("command", "python3");
     odd.putArray("args").add("-c").add(ODD);
     admin.put("/v1/mcp-servers/kitchen", odd.toString()).expect(200);

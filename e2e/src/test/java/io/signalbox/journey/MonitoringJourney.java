@@ -1,9 +1,9 @@
 package io.signalbox.journey;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.boot.OptionalPrograms;
 import io.signalbox.boot.deploy.DeploymentTools;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.support.platform.BuildInfo;
@@ -83,7 +83,7 @@ class MonitoringJourney {
   @Test
   void aRealPrometheusFillsEveryPanelAndNoticesTheUnknownOutcome(@TempDir Path folder)
       throws Exception {
-    assumeTrue(Prometheus.installed(), "there is no prometheus on the PATH");
+    OptionalPrograms.require("prometheus");
     try (Prometheus prometheus =
         Prometheus.start(folder, GATEWAY.client(), MONITORING.resolve("alerts.yaml"))) {
       prometheus.shows("ALERTS{alertname='SignalboxUnknownOutcome'}");
@@ -116,7 +116,7 @@ class MonitoringJourney {
 
   @Test
   void everyAlertCanFire() throws Exception {
-    assumeTrue(Prometheus.installed(), "there is no prometheus on the PATH");
+    OptionalPrograms.require("prometheus");
     Process test =
         new ProcessBuilder(
                 "promtool", "test", "rules", MONITORING.resolve("alerts.test.yaml").toString())

@@ -8,15 +8,9 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.stream.Stream;
 
 /** The Prometheus of this machine, scraping one gateway every second. */
 record Prometheus(Process process, Client client) implements AutoCloseable {
-  static boolean installed() {
-    return Stream.of(System.getenv().getOrDefault("PATH", "").split(":"))
-        .anyMatch(it -> Files.isExecutable(Path.of(it, "prometheus")));
-  }
-
   static Prometheus start(Path folder, Client gateway, Path rules) throws IOException {
     Path settings =
         Files.writeString(

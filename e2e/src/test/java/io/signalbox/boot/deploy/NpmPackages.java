@@ -1,5 +1,6 @@
 package io.signalbox.boot.deploy;
 
+import io.signalbox.boot.OptionalPrograms;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
@@ -17,6 +18,7 @@ public final class NpmPackages {
 
   /** Runs {@code npm ci} in the folder unless its lock file is already installed. */
   public static synchronized Path install(Path folder) throws IOException, InterruptedException {
+    OptionalPrograms.require("npm");
     Path lockFile = folder.resolve("package-lock.json");
     Path installed = folder.resolve("node_modules/.installed-lock.json");
     Path log = Path.of("target", "npm-" + folder.getFileName() + ".log").toAbsolutePath();

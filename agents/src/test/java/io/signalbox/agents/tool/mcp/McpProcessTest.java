@@ -3,6 +3,7 @@ package io.signalbox.agents.tool.mcp;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
+import io.signalbox.agents.tool.ScriptInterpreters;
 import io.signalbox.agents.tool.ToolSettings;
 import io.signalbox.agents.tool.support.CallException;
 import io.signalbox.protocol.Json;
@@ -28,6 +29,7 @@ import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -65,6 +67,11 @@ class McpProcessTest {
         toolSettings.http(),
         toolSettings.egress(),
         McpSessionClient.none());
+  }
+
+  @BeforeEach
+  void requirePython() {
+    ScriptInterpreters.require("python3");
   }
 
   @AfterEach

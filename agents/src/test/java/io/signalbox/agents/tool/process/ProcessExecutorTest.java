@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.typesafe.config.ConfigFactory;
+import io.signalbox.agents.tool.ScriptInterpreters;
 import io.signalbox.agents.tool.process.ProcessExecutor.ProcessSpecParser;
 import io.signalbox.agents.tool.process.ProcessRunner.SandboxCommandLine;
 import io.signalbox.agents.tool.support.CallException;
@@ -116,6 +117,7 @@ class ProcessExecutorTest {
 
   @Test
   void aListOfArgumentsIsForTheCommandOrScriptToUse() {
+    ScriptInterpreters.require("python3", "node");
     assertThat(listed("shell", "echo $2 $3 $1")).isEqualTo("-x 3 a b");
     assertThat(listed("script:python", "import sys; print(sys.argv[1:])"))
         .isEqualTo("['a b', '-x', '3']");
@@ -153,6 +155,7 @@ class ProcessExecutorTest {
 
   @Test
   void limitsOfMemoryAndFilesHold() {
+    ScriptInterpreters.require("python3");
     String eat = "{\"process\":\"script:python\",\"code\":\"x = bytearray(900 * 1024 * 1024)\"}";
     assertThat(failure(run(ALL + ", limits.memory = 400 MiB", eat))).contains("MemoryError");
     String write =
@@ -162,6 +165,7 @@ class ProcessExecutorTest {
 
   @Test
   void aScriptSeesItsArgumentsAsVariables() {
+    ScriptInterpreters.require("python3", "node");
     String python =
         """
         {"process":"script:python","code":"import sys\\nprint(greeting + ', ' + names[1])\\nprint(sys.stdin.read())",

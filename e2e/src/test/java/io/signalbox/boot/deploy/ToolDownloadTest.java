@@ -1,0 +1,160 @@
+package io.signalbox.boot.deploy;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+import io.signalbox.boot.OptionalPrograms;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.security.MessageDigest;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Runs the launcher of a checkout against a mirror with the makers' file names. Java, Node.js and
+ * Maven are stand-in scripts, and the launcher demands a Java that no machine has.
+ */
+@EnabledOnOs(value = OS.LINUX, architectures = "amd64")
+class ToolDownloadTest {
+  private static final String JDK =
+      "/jdk-25.0.5.1+2/OpenJDK25U-jdk_x64_linux_hotspot_25.0.5.1_2.tar.gz";
+  private static final String NODE = "/v22.23.3/node-v22.23.3-linux-x64.tar.gz";
+  private static final String MAVEN =
+      """
+      mkdir -p cluster-config/target/classes cluster-config/target/lib
+      http-api/console/bundle http-api/target fast
+      """;
+
+  private final Map<String, byte[]> files = new ConcurrentHashMap<>();
+  private final HttpServer mirror =
+      HttpServer.create(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0), 0);
+  private final String url = "http://user:hidden@127.0.0.1:" + mirror.getAddress().getPort() + "/";
+  private final Path home;
+
+  ToolDownloadTest(@TempDir Path folder) throws IOException {
+    home = folder.resolve("my home");
+  }
+
+  @BeforeEach
+  void prepare() throws Exception {
+    mirror.createContext("/", this::serve);
+    mirror.start();
+    OptionalPrograms.require("curl");
+    for (String file : List.of("signalbox", "scripts/download", "http-api/console/bundle")) {
+      write(
+          file,
+          Files.readString(Path.of("..", file)).replace("JAVA_AT_LEAST=25", "JAVA_AT_LEAST=99"));
+    }
+    write("pom.xml", "");
+    write("bin/mvn", MAVEN);
+    write("bin/node", "echo v18.0.0");
+    write("jdk/bin/java", "echo The downloaded Java runs.");
+    write("jdk/lib/security/cacerts", "");
+    write("node/bin/npm", "");
+    write("node/bin/node", "echo v22.23.3; [ \"$1\" = --version ] || touch \"$HOME/bundled\"");
+    publish("jdk", JDK, JDK + ".sha256.txt");
+    publish("node", NODE, "/v22.23.3/SHASUMS256.txt");
+  }
+
+  @AfterEach
+  void stop() {
+    mirror.stop(0);
+  }
+
+  @Test
+  void missingToolsAreDownloadedOnce() throws Exception {
+    assertThat(launch(url, 0))
+        .contains("Downloading Eclipse Temurin", "Downloading Node.js", "The downloaded Java runs.")
+        .doesNotContain("hidden");
+    assertThat(home.resolve("bundled")).exists();
+    assertThat(launch("off", 0))
+        .contains("The downloaded Java runs.")
+        .doesNotContain("not installed", "Built");
+  }
+
+  @Test
+  void anArchiveWithoutItsPublishedChecksumIsNotKept() throws Exception {
+    files.put(JDK, Files.readAllBytes(home.resolve("node.tar.gz")));
+    assertThat(launch(url, 1)).contains("does not match its published checksum");
+    files.put(JDK + ".sha256.txt", "<html>Sign in to the proxy</html>".getBytes(UTF_8));
+    assertThat(launch(url, 1)).contains("has no checksum");
+    assertThat(home.resolve(".cache/signalbox")).isEmptyDirectory();
+  }
+
+  @Test
+  void withoutADownloadTheErrorSaysWhatToInstall() throws Exception {
+    assertThat(launch("off", 1)).contains("SIGNALBOX_DOWNLOADS is off", "temurin-25-jdk");
+    assertThat(launch("false", 1)).contains("must be `off` or a URL").doesNotContain("Downloading");
+    mirror.removeContext("/");
+    mirror.createContext("/", HttpExchange::close);
+    assertThat(launch(url, 1))
+        .contains("could not be downloaded", "temurin-25-jdk")
+        .doesNotContain("hidden");
+  }
+
+  @Test
+  void installingNodeLaterAddsTheConsole() throws Exception {
+    files.remove(NODE);
+    assertThat(launch(url, 0)).contains("Install Node.js 20", "The console is omitted");
+    assertThat(launch(url, 0)).doesNotContain("Built", "Downloading");
+    assertThat(home.resolve("bundled")).doesNotExist();
+
+    write("bin/node", Files.readString(home.resolve("node/bin/node")));
+    write("bin/npm", "");
+    assertThat(launch(url, 0)).contains("Built");
+    assertThat(home.resolve("bundled")).exists();
+    assertThat(launch(url, 0)).doesNotContain("Built");
+  }
+
+  private void write(String name, String script) throws IOException {
+    Path file = home.resolve(name);
+    Files.createDirectories(file.getParent());
+    Files.writeString(file, "#!/bin/sh\n" + script + "\n");
+    Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwx------"));
+  }
+
+  private void publish(String tool, String path, String checksums) throws Exception {
+    var tar = new ProcessBuilder("tar", "-czf", tool + ".tar.gz", tool).directory(home.toFile());
+    assertThat(tar.start().waitFor()).isZero();
+    byte[] archive = Files.readAllBytes(home.resolve(tool + ".tar.gz"));
+    String digest = HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(archive));
+    String lines =
+        "0".repeat(64) + "  other.tar.gz\n" + digest + "  " + Path.of(path).getFileName();
+    files.put(path, archive);
+    files.put(checksums, lines.getBytes(UTF_8));
+  }
+
+  private void serve(HttpExchange exchange) throws IOException {
+    try (exchange) {
+      byte[] body = files.getOrDefault(exchange.getRequestURI().getPath(), new byte[0]);
+      exchange.sendResponseHeaders(body.length == 0 ? 404 : 200, body.length);
+      exchange.getResponseBody().write(body);
+    }
+  }
+
+  private String launch(String downloads, int exitCode) throws Exception {
+    var launcher = new ProcessBuilder("sh", home + "/signalbox", "serve").redirectErrorStream(true);
+    launcher.environment().clear();
+    launcher.environment().put("HOME", home.toString());
+    launcher.environment().put("PATH", home + "/bin:" + System.getenv("PATH"));
+    launcher.environment().put("SIGNALBOX_DOWNLOADS", downloads);
+    Process process = launcher.start();
+    String output = new String(process.getInputStream().readAllBytes(), UTF_8);
+    assertThat(process.waitFor()).as(output).isEqualTo(exitCode);
+    return output;
+  }
+}
