@@ -1,13 +1,23 @@
 package io.signalbox.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.cli.admin.SearchCommand;
 import java.util.Optional;
 import picocli.CommandLine;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** The {@code runs} command, which lists runs or shows one. */
-@CommandLine.Command(name = "runs", description = "List runs, newest first, or show one.")
+@CommandLine.Command(
+    name = "runs",
+    description = "List runs, newest first, or show one.",
+    subcommands = {
+      RunControlCommand.RetryCommand.class,
+      RunControlCommand.CancelCommand.class,
+      RunControlCommand.MigrateCommand.class,
+      RunControlCommand.ForkCommand.class,
+      SearchCommand.class
+    })
 final class RunsCommand extends PageCommand {
   @Parameters(
       index = "0",
@@ -78,6 +88,12 @@ final class RunsCommand extends PageCommand {
         "  ",
         AnsiStyle.ofStatus(run.path("status").asText()));
     out.printFields(run, "started  {startedAt:time}  took %s", elapsed(run));
+    if (run.path("owner").has("endUser")) {
+      out.printFields(run, "for      {owner/endUser}");
+    }
+    if (run.path("subject").has("session")) {
+      out.printFields(run, "session  {subject/session}");
+    }
     for (JsonNode cause : run.path("causedBy")) {
       out.printFields(cause, "cause    {person} ({via})");
     }
@@ -94,7 +110,8 @@ final class RunsCommand extends PageCommand {
       out.println(AnsiStyle.YELLOW.apply("waits"), JsonText.fill(wait, "    for {kind} "), subject);
     }
     if (run.hasNonNull("error")) {
-      String error = JsonText.fill(run.path("error"), "{status} {title}: {detail} at {instance}");
+      String task = run.at("/subject/task").asText(run.at("/error/instance").asText());
+      String error = JsonText.fill(run.path("error"), "{status} {title}: {detail} at %s", task);
       out.println(AnsiStyle.RED.apply("error"), "    ", error);
     }
     if (run.hasNonNull("output")) {
@@ -103,6 +120,10 @@ final class RunsCommand extends PageCommand {
   }
 
   private static String workflowName(JsonNode run) {
+    if (run.at("/workflow/namespace").asText().equals("signalbox")
+        && run.path("subject").has("name")) {
+      return JsonText.fill(run, "{subject/kind}/{subject/name}");
+    }
     return JsonText.fill(run.path("workflow"), "{namespace}/{name}:{version}");
   }
 

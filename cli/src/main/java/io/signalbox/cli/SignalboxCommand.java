@@ -64,7 +64,7 @@ import picocli.CommandLine.Spec;
       DecisionCommand.ApproveCommand.class,
       DecisionCommand.RejectCommand.class,
       ResolveCommand.class,
-      RetryCommand.class,
+      RunControlCommand.RetryCommand.class,
       AgentsCommand.class,
       EventsCommand.class,
       ProvidersCommand.class,

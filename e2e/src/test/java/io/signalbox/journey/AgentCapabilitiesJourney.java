@@ -4,6 +4,7 @@ import static io.signalbox.journey.Crews.is;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AfterAll;
@@ -12,6 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the options of an agent definition and the operations on its sessions. */
 class AgentCapabilitiesJourney {
@@ -341,6 +343,11 @@ class AgentCapabilitiesJourney {
   @Test
   void anIncidentSearchFindsAThreadWithItsLocalCallsAndSaysWhatItCouldNotRead() throws Exception {
     new IncidentScenarios(client, crews, MODEL).findAThreadWithItsLocalCalls();
+  }
+
+  @Test
+  void anOrderNumberFindsTheCustomersChatAndThread(@TempDir Path data) throws Exception {
+    new IncidentScenarios(client, crews, MODEL).findACustomersCase(CliSession.of(client, data));
   }
 
   @Test

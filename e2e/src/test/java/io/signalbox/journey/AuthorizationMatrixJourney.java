@@ -312,7 +312,7 @@ class AuthorizationMatrixJourney {
       boolean list = route.method().equals("GET") && !route.pattern().contains("{");
       // of a session that is the caller's own, and empty
       list |= route.pattern().endsWith("{session}/events");
-      list |= route.pattern().equals("/v1/incidents/search");
+      list |= route.pattern().matches("/v1/(incidents/)?search");
       soft.assertThat(
               reply.status() == 403 || reply.status() == 404 || (list && reply.status() == 200))
           .as("elsewhere: %s %s %s", route, reply.status(), reply.response().body())

@@ -89,9 +89,47 @@ record IncidentScenarios(Client client, Crews crews, StubOpenAiModel model) {
         "the search is audited without its passage",
         () -> crews.items("audit?action=incident.search"),
         it -> !it.isEmpty() && !it.toString().contains("keys"));
-    for (String invalid : List.of("{}", "{text: short}", "{text: long enough, cursor: x}")) {
+    for (String invalid : List.of("{}", "{text: ab}", "{text: long enough, cursor: x}")) {
       client.post("/v1/incidents/search", invalid).problem(422);
     }
+  }
+
+  void findACustomersCase(CliSession cli) throws Exception {
+    crews.agent("returns", "script: [{reply: Your voucher is ZX81}]");
+    model.answers(_ -> StubOpenAiModel.message("{content: ok}"));
+    Client app = client.keyFor("service:case", "member");
+    ask(app, "longer", "{role: user, content: Order 1482139}").expect(200);
+    ask(app, "case", "{role: user, content: Order 48213}").expect(200);
+    app.post(
+            "/v1/agents/returns/sessions/visit/messages",
+            "{message: 'Where is #48213? 退款'}",
+            "Signalbox-On-Behalf-Of",
+            "cust-7")
+        .expect(200);
+
+    JsonNode found =
+        Eventually.get("the chat is listed", () -> find(client, "48213"), it -> it.size() >= 2);
+    assertThat(found.valueStream().map(it -> it.path("kind").asText()))
+        .containsExactly("run", "thread");
+    Crews.is(found.at("/0/subject"), "{kind: agent, name: returns}");
+    String run = found.at("/0/id").asText();
+    Crews.is(client.run(run).path("subject"), "{kind: agent, name: returns, session: visit}");
+    Crews.is(
+        crews.items("runs?hidden=true&q=" + run).at("/0/subject"), "{kind: agent, name: returns}");
+    assertThat(find(client, "退款")).hasSize(1);
+    assertThat(cli.run("runs", "search", "zx81").expect(0))
+        .contains("agent returns  for cust-7", "(response)", "Searched ");
+    assertThat(cli.run("runs", run).expect(0)).contains("agent/returns", "cust-7");
+
+    crews.put("roles/case-outsider", "bindings: [{namespace: other, permissions: ['run:read']}]");
+    assertThat(find(client.keyFor("service:outsider", "case-outsider"), "48213")).isEmpty();
+    for (String invalid : List.of("{}", "{text: ab}", "{text: abc, cursor: x}")) {
+      client.post("/v1/search", invalid).problem(422);
+    }
+  }
+
+  private static JsonNode find(Client reader, String text) throws Exception {
+    return reader.post("/v1/search", "{text: '" + text + "'}").expect(200).json().path("items");
   }
 
   void followRunsAtSecondHand() throws Exception {

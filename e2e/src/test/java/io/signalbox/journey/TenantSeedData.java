@@ -536,7 +536,7 @@ final class TenantSeedData {
           case "PUT /v1/guardrails/{name}" ->
               "{tools: [own], checks: [{detector: words, any: [own], 'on': [result], action:"
                   + " flag}]}";
-          case "POST /v1/incidents/search" -> "{text: startedBy}";
+          case "POST /v1/incidents/search", "POST /v1/search" -> "{text: startedBy}";
           case "POST /v1/policies/replay" -> "{policies: []}";
           case "PUT /v1/taint-rules/{name}" -> "{onSteered: ask}";
           case "PUT /v1/access-settings" -> "{memberDefault: true}";

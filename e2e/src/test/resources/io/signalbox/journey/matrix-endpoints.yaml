@@ -249,6 +249,7 @@ unrelated:
     /v1/threads: GET
     /v1/threads/{id}: GET
     /v1/incidents/search: POST
+    /v1/search: POST
     /v1/audit: GET
     /v1/audit/verify: GET
     /v1/audit/export: GET

@@ -1019,6 +1019,31 @@ paths:
                     properties: {offset: {type: integer, description: The number of calls before this page. Present if `offset` or `around` chose the page.}, items: {type: array, items: {$ref: "#/components/schemas/TranscriptCall"}}, nextCursor: {type: string}, unreadable: {$ref: "#/components/schemas/UnreadableItems"}}
         default: {$ref: "#/components/responses/Problem"}
 
+  /v1/search:
+    post:
+      operationId: searchContent
+      summary: Find the threads and runs that hold a text
+      description: >-
+        Searches the content that the caller may read, newest first, for about two seconds. A page may be empty, so repeat the
+        request with `cursor` to look further back. Runs need `run:read`, and a caller without `thread:read` searches only its
+        own threads. It fails with 503 while too many searches are in progress.
+      tags: [usage]
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required: [text]
+              properties:
+                text: {type: string, maxLength: 2000, description: "At least 3 characters, or 2 ideographs. A text under 8 characters matches only whole words."}
+                from: {type: string, format: date-time, description: The earliest start of a call or run. The default is no limit.}
+                to: {type: string, format: date-time}
+                cursor: {type: string}
+      responses:
+        "200": {description: One page., content: {application/json: {schema: {$ref: "#/components/schemas/ContentSearchPage"}}}}
+        default: {$ref: "#/components/responses/Problem"}
   /v1/incidents/search:
     post:
       operationId: searchIncident
@@ -1038,7 +1063,7 @@ paths:
               additionalProperties: false
               description: Give exactly one of `text`, `url`, `document` and `call`.
               properties:
-                text: {type: string, maxLength: 2000, description: "A passage of at least 8 characters. Case, white space, invisible characters and JSON escapes are ignored."}
+                text: {type: string, maxLength: 2000, description: "A passage of at least 3 characters. Under 8, it matches only whole words. Case, white space, invisible characters and JSON escapes are ignored."}
                 url: {type: string, maxLength: 2000, description: "An address, or the beginning of several. Its scheme and fragment are ignored."}
                 document: {type: string, maxLength: 2000, description: The name of a document in a knowledge base.}
                 knowledge: {type: string, description: The knowledge base of `document`. The default is any.}
@@ -5111,6 +5136,87 @@ components:
                 isError: {type: boolean}
                 content: {description: Absent if content is not kept.}
                 shortened: {type: boolean, description: "Whether `content` is only the first 16,000 characters."}
+    RunSubject:
+      type: object
+      description: The definition that a run executes, as its author knows it. Reading, listing and searching runs return it.
+      required: [kind]
+      properties:
+        kind: {enum: [workflow, crew, agent, tool, model, job]}
+        name: {type: string}
+        session: {type: string, description: The session of a chat. Lists omit it.}
+        task: {type: string, description: The task of a crew that failed. Lists omit it.}
+    ContentSearchPage:
+      type: object
+      required: [items, searched, notSearched]
+      properties:
+        items:
+          type: array
+          items:
+            type: object
+            required: [kind, id, at, where, excerpt, subject, owner]
+            properties:
+              kind: {enum: [thread, run]}
+              id: {type: string}
+              at: {type: string, format: date-time}
+              where: {enum: [toolResult, toolCall, message, system, tools, input, event, response, childOutput, step]}
+              excerpt: {type: string}
+              seq: {type: integer, description: The number of the event in the run's history.}
+              call: {type: string, description: The ID of the model call.}
+              subject: {$ref: "#/components/schemas/RunSubject"}
+              owner: {$ref: "#/components/schemas/ContentOwner"}
+        searched: {type: object, required: [threads, runs], description: What this page has searched., properties: {threads: {type: integer}, runs: {type: integer}}}
+        notSearched:
+          type: array
+          items:
+            type: object
+            required: [kind, reason]
+            properties:
+              kind: {enum: [thread, run]}
+              id: {type: string}
+              reason: {enum: [contentNotKept, erased, archived, unreadable, tooLarge, tooManySources, notPermitted]}
+        searchedBackTo: {type: string, format: date-time, description: Absent when the search is complete.}
+        nextCursor: {type: string, description: Absent when the search is complete.}
+    RepairPreview:
+      type: object
+      required: [dryRun, total, excluded, runs]
+      properties:
+        dryRun: {type: boolean}
+        total: {type: integer, description: The faulted runs that a repair would cover.}
+        excluded: {type: integer, description: "The problem's other runs, such as chats, jobs, runs that are not faulted and runs that the caller may not control."}
+        runs:
+          type: array
+          description: The runs that were checked within 10 seconds, at most 1000.
+          items:
+            type: object
+            required: [run, action, sends, keptWrites]
+            properties:
+              run: {type: string}
+              action: {enum: [continue, reread, skip]}
+              from: {type: string, description: The earlier task at which the retry starts.}
+              reason: {type: string, description: Why the run needs a person.}
+              sends: {type: array, description: The calls that are made again., items: {type: object, required: [task, target, writes], properties: {task: {type: string}, target: {type: string}, writes: {type: boolean}}}}
+              keptWrites: {type: integer, description: The completed writes. They are not sent again.}
+    Repair:
+      type: object
+      required: [id, problem, status, startedBy, startedAt, total, counts, runs]
+      properties:
+        id: {type: string}
+        problem: {type: string}
+        status: {enum: [trying, running, completed, stopped], description: A repair is `trying` until its first run has succeeded.}
+        detail: {type: string, description: Why it stopped.}
+        workflowVersion: {type: string}
+        startedBy: {type: string}
+        startedAt: {type: string, format: date-time}
+        endedAt: {type: string, format: date-time}
+        total: {type: integer}
+        counts:
+          type: object
+          required: [pending, running, repaired, waiting, failed, skipped]
+          properties: {pending: {type: integer}, running: {type: integer}, repaired: {type: integer}, waiting: {type: integer}, failed: {type: integer}, skipped: {type: integer}}
+        runs:
+          type: array
+          description: Up to 100 runs that are neither pending nor repaired.
+          items: {type: object, required: [run, state], properties: {run: {type: string}, state: {enum: [running, waiting, failed, skipped]}, detail: {type: string}}}
     IncidentPage:
       type: object
       required: [passage, from, to, progress, searched, items, notSearched]
@@ -5140,6 +5246,7 @@ components:
         id: {type: string}
         name: {type: string, description: The thread's name.}
         caller: {type: string, description: The thread's caller.}
+        owner: {$ref: "#/components/schemas/ContentOwner"}
         modelCalls: {type: integer, description: The thread's model calls from the first read on.}
         namespace: {type: string}
         workflow: {type: string}
@@ -5740,6 +5847,7 @@ components:
       type: object
       required: [id, workflow, digest, status, input, labels, startedAt, waitingFor, currentTasks, usage]
       properties:
+        subject: {$ref: "#/components/schemas/RunSubject"}
         causedBy: {$ref: "#/components/schemas/CausingPeople"}
         owner: {$ref: "#/components/schemas/ContentOwner"}
         replay:
@@ -5827,6 +5935,7 @@ components:
       type: object
       required: [id, workflow, status, labels, startedAt, waitingFor]
       properties:
+        subject: {$ref: "#/components/schemas/RunSubject"}
         causedBy: {$ref: "#/components/schemas/CausingPeople"}
         owner: {$ref: "#/components/schemas/ContentOwner"}
         id: {type: string}

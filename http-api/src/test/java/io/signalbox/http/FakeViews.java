@@ -9,6 +9,7 @@ import io.signalbox.protocol.WorkflowRef;
 import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.run.ApprovalView;
+import io.signalbox.protocol.run.RunSubject;
 import io.signalbox.protocol.run.Usage;
 import io.signalbox.protocol.support.concurrent.ClientPolicy;
 import io.signalbox.protocol.view.AffectedRun;
@@ -45,7 +46,8 @@ record FakeViews(FakeBackendState world) implements Views {
                     List.of(),
                     Optional.empty(),
                     Optional.empty(),
-                    Owner.ADMINISTRATORS)),
+                    Owner.ADMINISTRATORS,
+                    RunSubject.of("acme", "hello", Optional.empty()))),
             Optional.of("c2")));
   }
 

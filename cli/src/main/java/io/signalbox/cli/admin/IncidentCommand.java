@@ -65,7 +65,7 @@ public final class IncidentCommand extends ServerCommand {
     ObjectNode request = request();
     IncidentReport report = new IncidentReport();
     while (true) {
-      JsonNode found = search(client, request);
+      JsonNode found = search(client, "/v1/incidents/search", request);
       report.add(found);
       if (!isJsonOutput()) {
         found.path("items").forEach(it -> IncidentReport.format(it).forEach(out::println));
@@ -115,10 +115,10 @@ public final class IncidentCommand extends ServerCommand {
   }
 
   /** The gateway limits concurrent searches, and a long one must not fail because of another. */
-  private static JsonNode search(GatewayClient client, JsonNode request) throws CliException {
+  static JsonNode search(GatewayClient client, String path, JsonNode request) throws CliException {
     for (int retries = 0; ; retries++) {
       try {
-        return client.query("/v1/incidents/search", request);
+        return client.query(path, request);
       } catch (CliException e) {
         if (e.status() != 503 || retries == MAX_RETRIES) {
           throw e;

@@ -56,7 +56,9 @@ final class IncidentReport {
 
   JsonNode toJson() {
     ObjectNode json = CliJson.object();
-    List.of("passage", "from", "to").forEach(it -> json.set(it, last.path(it)));
+    Stream.of("passage", "from", "to", "searchedBackTo", "nextCursor")
+        .filter(last::has)
+        .forEach(it -> json.set(it, last.path(it)));
     json.putObject("searched").put("threads", threads).put("runs", runs);
     json.putArray("items").addAll(items);
     json.putArray("notSearched").addAll(gaps);
@@ -70,6 +72,20 @@ final class IncidentReport {
             .formatted(count(items.size(), "reader"), count(threads, "thread"), count(runs, "run"));
     lines.add(AnsiStyle.BOLD.apply(found + JsonText.fill(last, " from {from:time} to {to:time}.")));
     lines.add(StyledText.plain("Searched for: " + last.path("passage").asText()));
+    lines.addAll(describeGaps());
+    return lines;
+  }
+
+  /** Says how far the search for a customer's case has looked. */
+  String extent() {
+    return "Searched %s and %s".formatted(count(threads, "thread"), count(runs, "run"))
+        + (last.has("nextCursor")
+            ? JsonText.fill(last, " back to {searchedBackTo:time}. Older: --cursor {nextCursor}")
+            : ". Nothing older is left.");
+  }
+
+  List<StyledText> describeGaps() {
+    List<StyledText> lines = new ArrayList<>();
     Map<List<String>, List<String>> groups = new LinkedHashMap<>();
     for (JsonNode gap : gaps) {
       List<String> ids =
@@ -99,9 +115,9 @@ final class IncidentReport {
     List<StyledText> lines = new ArrayList<>();
     lines.add(
         AnsiStyle.BOLD.apply(
-            Stream.of("kind", "id", "name", "caller", "workflow", "status")
-                .filter(item::has)
-                .map(it -> item.path(it).asText())
+            Stream.of("kind", "id", "name", "caller", "workflow", "status", "owner/endUser")
+                .map(it -> item.at("/" + it).asText())
+                .filter(it -> !it.isEmpty())
                 .collect(Collectors.joining("  "))));
     String source =
         read.has("via")
@@ -148,7 +164,7 @@ final class IncidentReport {
         + (outcome.startsWith("reported") ? outcome + " by the client" : outcome);
   }
 
-  private static String words(JsonNode holder, String field) {
+  static String words(JsonNode holder, String field) {
     return holder.path(field).asText().replaceAll("(?=[A-Z])", " ").toLowerCase(Locale.ROOT);
   }
 

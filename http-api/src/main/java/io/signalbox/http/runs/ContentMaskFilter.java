@@ -31,7 +31,7 @@ public record ContentMaskFilter(ModuleClients modules) {
   private static final Pattern CONTENT_ROUTES =
       Pattern.compile(
           "/v1/(runs|approvals|threads|model-calls|model-comparisons|evaluations|incidents|memory"
-              + "|mailboxes|dead-letters|affected-runs|policies/replay|audit/report|suites/\\{name}/cases"
+              + "|search|mailboxes|dead-letters|affected-runs|policies/replay|audit/report|suites/\\{name}/cases"
               + "|(agents|crews)/\\{name}/sessions)(/.*)?|/v1/audit|/jobs/\\{job}/(recording|comparison)");
 
   /** These routes answer a caller's own message, hand out a trial's task, or serve a feed. */

@@ -7,6 +7,7 @@ import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.access.Visibility;
 import io.signalbox.protocol.run.ApprovalView;
+import io.signalbox.protocol.run.RunSubject;
 import io.signalbox.protocol.run.Usage;
 import io.signalbox.protocol.support.concurrent.ClientPolicy;
 import java.time.Duration;
@@ -271,7 +272,8 @@ public interface Views {
       List<String> waitingFor,
       Optional<String> startedBy,
       Optional<Long> costMicros,
-      Owner owner) {
+      Owner owner,
+      RunSubject subject) {
     public RunRow {
       labels = Map.copyOf(labels);
       waitingFor = List.copyOf(waitingFor);

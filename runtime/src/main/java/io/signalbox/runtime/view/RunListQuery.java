@@ -6,6 +6,7 @@ import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.access.Visibility;
 import io.signalbox.protocol.account.ConsentWait;
 import io.signalbox.protocol.run.RunStatus;
+import io.signalbox.protocol.run.RunSubject;
 import io.signalbox.protocol.view.Views.Page;
 import io.signalbox.protocol.view.Views.RunFilter;
 import io.signalbox.protocol.view.Views.RunRow;
@@ -24,7 +25,15 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Reads pages of the list of runs. */
-final class RunListQuery {
+public final class RunListQuery {
+  /** Selects the agent, tool or model that a built-in workflow calls, for a row of run_view. */
+  public static final String TARGET =
+      """
+      case when namespace = 'signalbox' and workflow <> 'job' then (select target from audit_entry e
+        where e.persistence_id = 'run|' || run_view.tenant || '|' || run_view.id
+          and e.action in ('agent.call', 'tool.call', 'model.call') order by e.seq_nr limit 1) end as called
+      """;
+
   private static final TypeReference<Map<String, String>> LABELS = new TypeReference<>() {};
   private static final TypeReference<List<String>> TEXTS = new TypeReference<>() {};
 
@@ -41,8 +50,9 @@ final class RunListQuery {
         case when (namespace, workflow) = ('signalbox', 'ask-model') then owner end) as started_by,
       (select caused_by from run_view r where (r.tenant, r.id) = (run_view.tenant, run_view.id)) as caused_by,
       (select cast(sum(cost_micros) as bigint) from model_call c
-        where c.run = run_view.id and c.tenant || '' = run_view.tenant) as cost_micros
-      """;
+        where c.run = run_view.id and c.tenant || '' = run_view.tenant) as cost_micros,
+      """
+          + TARGET;
 
   /** Only an evaluation may start a run with such an ID. */
   private static final String TRIAL_ID = "^eval-[0-9a-f]{24}-(b[0-9]{1,15}-)?t[0-9]";
@@ -166,7 +176,14 @@ final class RunListQuery {
         ViewRows.fromJson(row.getString("waiting_for"), TEXTS),
         Sql.optionalText(row, "started_by"),
         Optional.ofNullable(row.getObject("cost_micros", Long.class)),
-        owner.withCausedBy(CausedByColumn.read(row)));
+        owner.withCausedBy(CausedByColumn.read(row)),
+        readSubject(row));
+  }
+
+  /** Reads the subject from a row that has the workflow and the {@link #TARGET}. */
+  public static RunSubject readSubject(ResultSet row) throws SQLException {
+    return RunSubject.of(
+        row.getString("namespace"), row.getString("workflow"), Sql.optionalText(row, "called"));
   }
 
   private static String validateStatus(String text) {

@@ -21,9 +21,9 @@ import java.util.stream.Stream;
 
 /** Searches from a position until the time limit is reached or the page is full. It blocks. */
 final class IncidentPage {
-  private static final Duration MAX_TIME = Duration.ofSeconds(2);
-  private static final int MAX_ITEMS = 50;
-  private static final int MAX_GAPS = 500;
+  static final Duration MAX_TIME = Duration.ofSeconds(2);
+  static final int MAX_ITEMS = 50;
+  static final int MAX_GAPS = 500;
 
   private final IncidentSearch.Searcher searcher;
   private final SearchCandidates candidates;
@@ -115,7 +115,10 @@ final class IncidentPage {
           .ifPresent(
               it -> {
                 searcher.readings().note(call.owner(), "thread", id);
-                items.add(describer.describeThread(id, it));
+                items.add(
+                    describer
+                        .describeThread(id, it)
+                        .<ObjectNode>set("owner", Json.tree(call.owner())));
               });
     }
     position = position.after(call.startedAt(), call.id());
@@ -154,11 +157,7 @@ final class IncidentPage {
                     .toList();
             case IncidentSource.CallResult it -> List.of(longestLine(resultOf(it, runs)));
           };
-      if (PassageMatcher.normalize(passages.getFirst()).length() < PassageMatcher.MIN_LENGTH) {
-        throw RefusalException.invalid(
-            "The passage \"%s\" is too short. Search for at least %d characters besides white space."
-                .formatted(passages.getFirst(), PassageMatcher.MIN_LENGTH));
-      }
+      PassageMatcher.requireSearchable(passages.getFirst());
       return passages;
     }
 
@@ -223,7 +222,8 @@ final class IncidentPage {
           begin("run", run.id(), exposure)
               .put("namespace", run.namespace())
               .put("workflow", run.workflow())
-              .put("status", run.status());
+              .put("status", run.status())
+              .set("owner", Json.tree(scanner.ownerOf(run.id())));
       return withActions(
           item,
           reader.actions(exposure::precedes).stream()

@@ -1,6 +1,5 @@
 package io.signalbox.incidents.search;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import com.google.common.collect.Comparators;
 import io.signalbox.http.core.ApiCall;
@@ -10,6 +9,7 @@ import io.signalbox.http.core.OwnerRule;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.core.Urgency;
 import io.signalbox.http.runs.ModuleClients;
+import io.signalbox.http.runs.NamespaceScopeGuard;
 import io.signalbox.http.runs.RunCredentialMask;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
@@ -32,8 +32,8 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /**
- * The route that searches for the readers of poisoned content. Besides its own permission, the
- * caller needs the permissions to read the threads and runs themselves.
+ * The routes that search stored content, for the readers of poisoned content or for a customer's
+ * case. The caller needs the permissions to read the threads and runs themselves.
  */
 public record IncidentRoutes(
     ModuleClients modules, IncidentSearch search, AuditTrail audit, InstantSource clock) {
@@ -47,7 +47,27 @@ public record IncidentRoutes(
     return List.of(
         HttpEndpoint.post("/v1/incidents/search", Urgency.ORDINARY, this::search)
             .requires("incident:search", OwnerRule.HANDLER)
+            .inAnyNamespace(),
+        HttpEndpoint.post("/v1/search", Urgency.ORDINARY, this::findHolders)
+            .ownOr("thread:read", OwnerRule.HANDLER)
             .inAnyNamespace());
+  }
+
+  private ApiResponse findHolders(ApiCall call) {
+    JsonFieldReader fields = JsonFieldReader.of(call.json());
+    String text = text(fields, "text").orElseGet(() -> fields.requiredText("text"));
+    Instant to = time(fields, "to").orElseGet(clock::instant);
+    Instant from = time(fields, "from").orElse(Instant.EPOCH);
+    if (!from.isBefore(to)) {
+      fields.addError("from", "must be before to");
+    }
+    Optional<String> cursor = fields.text("cursor");
+    fields.validate();
+    var newest = new IncidentPosition(from, to, IncidentPosition.Stage.RUNS, to, "", 0, 0);
+    IncidentPosition position = cursor.map(IncidentPosition::parse).orElse(newest);
+    boolean readsThreads = NamespaceScopeGuard.canSee(call, MessageOrigin.SYSTEM_NAMESPACE);
+    var searcher = searcher(call, CallLog.Visibility.of(call.caller(), "run:read"), readsThreads);
+    return unstored(search.findHolders(searcher, call.visibility(), text, position));
   }
 
   private ApiResponse search(ApiCall call) {
@@ -72,8 +92,11 @@ public record IncidentRoutes(
     }
     // Every page is recorded, because a client can make up a cursor.
     Blocking.await(audit.recordAndConfirm(note(call, sources.getFirst(), position), AUDIT_TIMEOUT));
-    ObjectNode page = search.search(searcher(call), sources.getFirst(), position);
-    // A stored response would keep a copy of content that may be erased later.
+    return unstored(search.search(searcher(call), sources.getFirst(), position));
+  }
+
+  /** A stored response would keep a copy of content that may be erased later. */
+  private static ApiResponse unstored(Object page) {
     return ApiResponse.ok(page)
         .withReplayBody(
             Json.object()
@@ -124,13 +147,21 @@ public record IncidentRoutes(
         rights.allowsInAllNamespaces(PERMISSION) && rights.allowsInAllNamespaces("run:read");
     Predicate<String> readsRuns =
         it -> rights.allowsIn(it, PERMISSION) && rights.allowsIn(it, "run:read");
-    return new IncidentSearch.Searcher(
+    return searcher(
+        call,
         new CallLog.Visibility(
             call.tenant(),
             everywhere ? Optional.empty() : Optional.of(readsRuns),
             call.visibility()),
         rights.allowsIn(MessageOrigin.SYSTEM_NAMESPACE, PERMISSION)
-            && rights.allowsIn(MessageOrigin.SYSTEM_NAMESPACE, "thread:read"),
+            && rights.allowsIn(MessageOrigin.SYSTEM_NAMESPACE, "thread:read"));
+  }
+
+  private IncidentSearch.Searcher searcher(
+      ApiCall call, CallLog.Visibility runs, boolean readsThreads) {
+    return new IncidentSearch.Searcher(
+        runs,
+        readsThreads,
         run ->
             Blocking.await(RunCredentialMask.load(modules, call, new RunId(call.tenant(), run)))
                 ::apply,

@@ -13,6 +13,7 @@ import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.access.AccessLevel;
 import io.signalbox.protocol.access.Owner;
+import io.signalbox.protocol.access.Visibility;
 import io.signalbox.protocol.audit.ErasureRequest;
 import io.signalbox.protocol.memory.MemoryNote;
 import io.signalbox.protocol.memory.MemoryScope;
@@ -101,6 +102,14 @@ public final class IncidentSearch implements ValueEraser {
         searcher.tenant(), () -> new IncidentPage(stores, searcher, source, position).search());
   }
 
+  /** Like {@link #search}, but finds only the holders of the text, from newest to oldest. */
+  ContentSearch.Page findHolders(
+      Searcher searcher, Visibility threadOwners, String text, IncidentPosition position) {
+    return withPermit(
+        searcher.tenant(),
+        new ContentSearch(stores, searcher, threadOwners, text, position)::search);
+  }
+
   /** Erases the rest of the request first, and then searches for up to about 15 seconds. */
   @Override
   public JsonNode erase(
@@ -133,7 +142,7 @@ public final class IncidentSearch implements ValueEraser {
     if (searchingTenants.size() >= MAX_SEARCHES
         || Collections.frequency(searchingTenants, tenant) >= MAX_SEARCHES_PER_TENANT) {
       throw RefusalException.busy(
-          ("This node runs at most %d incident searches at a time, and %d for one tenant."
+          ("This node runs at most %d searches at a time, and %d for one tenant."
                   + " Send the same request again in a moment.")
               .formatted(MAX_SEARCHES, MAX_SEARCHES_PER_TENANT));
     }
@@ -338,7 +347,7 @@ public final class IncidentSearch implements ValueEraser {
       if (!runs.contains(run)
           && !stores.database().callOrRefuse(it -> stores.keys().isErased(it, key)).orElse(false)
           && (stores.database().callOrRefuse(it -> names.own(it, run))
-              || runFinder.holds(run, this::addGap))) {
+              || runFinder.findOwn(run, this::addGap).isPresent())) {
         runs.add(run);
       }
     }

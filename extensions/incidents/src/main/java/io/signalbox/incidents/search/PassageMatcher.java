@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.signalbox.analysis.text.LinePrefixes;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.RefusalException;
 import io.signalbox.text.credential.CredentialMasker;
 import java.io.IOException;
 import java.text.Normalizer;
@@ -25,7 +26,7 @@ import java.util.stream.Stream;
  * invisible characters, Unicode normalization, and the prefixes that tools add to lines.
  */
 final class PassageMatcher {
-  /** A shorter passage would match nearly everything. */
+  /** A shorter passage would match nearly everything, so it must be a whole word. */
   static final int MIN_LENGTH = 8;
 
   private static final int CONTEXT_LENGTH = 80;
@@ -86,6 +87,16 @@ final class PassageMatcher {
             .filter(it -> it.folded().length() >= MIN_LENGTH)
             .distinct()
             .toList();
+  }
+
+  /** Refuses a passage that is too short to search for. Two ideographs can be a word. */
+  static void requireSearchable(String passage) {
+    String folded = normalize(passage);
+    if (folded.length() < (folded.codePoints().anyMatch(Character::isIdeographic) ? 2 : 3)) {
+      throw RefusalException.invalid(
+          "The passage \"%s\" is too short. Search for at least 3 characters besides white space."
+              .formatted(passage));
+    }
   }
 
   boolean isForErasure() {
@@ -194,7 +205,7 @@ final class PassageMatcher {
   private Optional<String> cut(String shown, String searched, String folded, String needle) {
     int index = folded.indexOf(needle);
     for (int tries = 0;
-        isForErasure
+        (isForErasure || needle.length() < MIN_LENGTH)
             && index >= 0
             && tries < MAX_PARTIAL_MATCHES
             && !isWholeWord(searched, index, needle.length());

@@ -115,7 +115,7 @@ final class RunEventScanner {
     searcher.readings().note(ownerOf(run), "run", run);
   }
 
-  private Owner ownerOf(String run) {
+  Owner ownerOf(String run) {
     return new SearchCandidates(stores.database(), searcher).ownerOf(run);
   }
 }

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -74,11 +75,11 @@ final class RunExposureFinder {
     return state.exposure;
   }
 
-  /** Returns whether the run itself holds the passage, and reports what could not be searched. */
-  boolean holds(String run, Consumer<SearchGap> gaps) {
+  /** Returns where the run itself holds the passage, and reports what could not be searched. */
+  Optional<Exposure> findOwn(String run, Consumer<SearchGap> gaps) {
     KnownRun state = read(run);
     state.gaps.forEach(gaps);
-    return state.exposure.isPresent();
+    return state.exposure;
   }
 
   /**
@@ -196,6 +197,7 @@ final class RunExposureFinder {
     private final String run;
     private final Function<JsonNode, Optional<String>> find;
     private final Map<Long, String> children = new HashMap<>();
+    private final Set<Long> messages = new HashSet<>();
     private final Set<String> threads = new LinkedHashSet<>();
     private final List<Inflow> inflows = new ArrayList<>();
     private Optional<Exposure> direct = Optional.empty();
@@ -210,13 +212,15 @@ final class RunExposureFinder {
     /** Reads the next event, and returns whether later ones still matter. */
     boolean read(HistoryEvent event) {
       JsonNode data = event.data();
-      direct =
-          find.apply(data)
-              .map(it -> Exposure.inEvent(event, PLACES.getOrDefault(event.type(), "step"), it));
+      long id = data.path("id").asLong();
+      // The history records an agent's reply like a tool's result.
+      boolean isReply = event.type().equals("tool.returned") && messages.contains(id);
+      String place = isReply ? "response" : PLACES.getOrDefault(event.type(), "step");
+      direct = find.apply(data).map(it -> Exposure.inEvent(event, place, it));
       if (direct.isPresent()) {
         return false;
       }
-      long id = data.path("id").asLong();
+
       switch (event.type()) {
         case "workflow.started" -> add("parent", data.at("/parent/run").asText(), event);
         case "run.started" -> children.put(id, data.path("run").asText());
@@ -240,6 +244,7 @@ final class RunExposureFinder {
     }
 
     private void addSession(JsonNode data, HistoryEvent event) {
+      messages.add(data.path("id").asLong());
       String session = data.at("/arguments/session").asText();
       if (!session.isEmpty() && !session.equals(run)) {
         add("session", data.path("target").asText() + "|" + session, event);

@@ -1,13 +1,18 @@
 package io.signalbox.incidents.search;
 
 import io.signalbox.protocol.access.Owner;
+import io.signalbox.protocol.access.Visibility;
 import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.run.RunStatus;
+import io.signalbox.protocol.run.RunSubject;
 import io.signalbox.runtime.storage.Database;
 import io.signalbox.runtime.storage.Sql;
 import io.signalbox.runtime.storage.VisibilitySql;
 import io.signalbox.runtime.thread.CallOwnerColumns;
 import io.signalbox.runtime.view.OwnerColumns;
+import io.signalbox.runtime.view.RunListQuery;
+import java.sql.ResultSet;
+import java.sql.SQLException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -17,7 +22,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Lists the model calls and the runs of a search's period, from oldest to newest. */
+/** Lists the model calls and the runs of a search's period. */
 record SearchCandidates(Database database, IncidentSearch.Searcher searcher) {
   private static final int ROWS_PER_QUERY = 500;
   private static final String SET_TIMEOUT = "set local statement_timeout = 15000";
@@ -71,6 +76,35 @@ record SearchCandidates(Database database, IncidentSearch.Searcher searcher) {
           order by started_at, id
           """
               .formatted(MessageOrigin.SYSTEM_NAMESPACE, ROWS_PER_QUERY);
+
+  /** A thread is searched at its last call in the period, and covers the run of a single call. */
+  private static final String PREVIOUS =
+      """
+      (select started_at, id, replace(cast(thread as text), '-', '') as thread, exists (
+           select from model_call e where e.thread = c.thread and e.started_at < ?
+             and e.started_at >= c.started_at and (e.started_at, e.id) > (c.started_at, c.id)) as is_covered,
+         'signalbox' as namespace, 'ask-model' as workflow, caller, team, end_user, requested_model as called
+       from model_call c where tenant = ? and started_at between ? and ? and (started_at, id) < (?, ?)
+         and thread is not null and {calls} order by started_at desc, id desc limit 200)
+      union all
+      (select started_at, id, null, (namespace, workflow) = ('signalbox', 'ask-model') and exists (
+           select from model_call c where c.run = run_view.id and c.tenant || '' = run_view.tenant and c.thread is not null),
+         namespace, workflow, coalesce(owner, 'administrators'), owner_team, end_user, %s
+       from run_view where tenant = ? and started_at between ? and ? and (started_at, id) < (?, ?)
+         and {readable} order by started_at desc, id desc limit 200)
+      order by started_at desc, id desc limit 200
+      """
+          .formatted(RunListQuery.TARGET);
+
+  /** A model call with its thread, or else a run. It is covered if another row has its content. */
+  record ContentRow(
+      Instant at,
+      String id,
+      Optional<String> thread,
+      boolean isCovered,
+      String namespace,
+      RunSubject subject,
+      Owner owner) {}
 
   /**
    * A model call.
@@ -145,6 +179,29 @@ record SearchCandidates(Database database, IncidentSearch.Searcher searcher) {
             List.of(from, searcher.tenant(), from, after.to()),
             readableCalls().parameters(),
             List.of(after.at(), after.at(), after.id())));
+  }
+
+  /** Lists the calls and runs before a position together, from newest to oldest. */
+  List<ContentRow> previous(IncidentPosition before, Visibility threadOwners) {
+    VisibilitySql.Condition calls = CallOwnerColumns.SQL.readable(threadOwners);
+    List<?> range =
+        List.of(searcher.tenant(), before.from(), before.at(), before.at(), before.id());
+    return query(
+        PREVIOUS.replace("{calls}", calls.sql()).replace(READABLE, readableRuns().sql()),
+        SearchCandidates::readContentRow,
+        concat(
+            List.of(before.to()), range, calls.parameters(), range, readableRuns().parameters()));
+  }
+
+  private static ContentRow readContentRow(ResultSet row) throws SQLException {
+    return new ContentRow(
+        Sql.instant(row, "started_at"),
+        row.getString("id"),
+        Sql.optionalText(row, "thread"),
+        row.getBoolean("is_covered"),
+        row.getString("namespace"),
+        RunListQuery.readSubject(row),
+        CallOwnerColumns.read(row));
   }
 
   List<RunRow> nextRuns(IncidentPosition after) {

@@ -25,6 +25,8 @@ import io.signalbox.protocol.account.ConsentWait;
 import io.signalbox.protocol.mcp.McpRunIds;
 import io.signalbox.protocol.run.ReservedLabels;
 import io.signalbox.protocol.run.RunStatus;
+import io.signalbox.protocol.run.RunSubject;
+import io.signalbox.protocol.run.RunView;
 import io.signalbox.protocol.support.json.JsonFieldReader;
 import io.signalbox.protocol.view.Views;
 import java.time.Duration;
@@ -105,7 +107,13 @@ public record RunRoutes(
   }
 
   private CompletionStage<ApiResponse> get(ApiCall call) {
-    return modules.runs().get(RunIds.fromPathOrNotFound(call)).thenApply(ApiResponse::ok);
+    return modules.runs().get(RunIds.fromPathOrNotFound(call)).thenApply(RunRoutes::withSubject);
+  }
+
+  private static ApiResponse withSubject(RunView run) {
+    ObjectNode body = (ObjectNode) Json.tree(run);
+    body.set("subject", Json.tree(RunSubject.of(run)));
+    return ApiResponse.ok(body);
   }
 
   private ApiResponse list(ApiCall call) {
@@ -156,6 +164,7 @@ public record RunRoutes(
         .put("name", row.workflow())
         .put("version", row.version());
     item.put("status", row.status());
+    item.set("subject", Json.tree(row.subject()));
     item.set("labels", Json.tree(row.labels()));
     item.put("startedAt", row.startedAt().toString());
     row.endedAt().ifPresent(at -> item.put("endedAt", at.toString()));
