@@ -9,6 +9,7 @@
     <dependency><groupId>io.signalbox</groupId><artifactId>formats</artifactId></dependency>
     <dependency><groupId>io.signalbox</groupId><artifactId>replay</artifactId></dependency>
     <dependency><groupId>io.signalbox</groupId><artifactId>text</artifactId></dependency>
+    <dependency><groupId>io.signalbox</groupId><artifactId>jq</artifactId></dependency>
     <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-slf4j_${scala}</artifactId></dependency>
     <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-stream_${scala}</artifactId></dependency>
     <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-http_${scala}</artifactId></dependency>

@@ -6224,6 +6224,7 @@ components:
         approvers: {type: array, items: {type: string}, description: "Approvers as `role:NAME` or `user:ID`. If any are listed, every call requires approval."}
         approval: {$ref: "#/components/schemas/ApprovalPolicy"}
         confirm: {type: boolean, description: "Whether the end user must confirm each call in a chat, before any approval."}
+        failsWhen: {type: string, description: "A jq condition on the result, such as `.ok == false`. If it is true, the call has failed without an effect."}
         action: {$ref: "#/components/schemas/ActionDeclaration"}
         config: {type: object, description: "The settings for the tool's kind. `http` takes `url`, and optionally `method`, `headers`, `query`, `body`, `output` and `idempotencyHeader`. With `onUnknownOutcome: probe`, it also takes a `probe` whose `url` contains `{idempotencyKey}`. That URL must return 2xx if the call took effect and 404 if it did not. `sql` takes `datasource`, `query`, and optionally `rowLimit`."}
         taint: {$ref: "#/components/schemas/ToolTaint"}
@@ -6260,6 +6261,7 @@ components:
               approvers: {type: array, items: {type: string}}
               approval: {$ref: "#/components/schemas/ApprovalPolicy"}
               confirm: {type: boolean, description: "Whether the end user must confirm each call in a chat, before any approval."}
+              failsWhen: {type: string, description: "A jq condition on the result, such as `.ok == false`. If it is true, the call has failed without an effect."}
               action: {$ref: "#/components/schemas/ActionDeclaration"}
     OpenApiServiceDefinition:
       allOf: [{$ref: "#/components/schemas/OpenApiServiceSettings"}]
@@ -6337,6 +6339,7 @@ components:
               approvers: {type: array, items: {type: string}}
               hidden: {type: boolean}
               confirm: {type: boolean, description: "Whether the end user must confirm each call in a chat, before any approval."}
+              failsWhen: {type: string, description: "A jq condition on the result, such as `.ok == false`. If it is true, the call has failed without an effect."}
               action: {$ref: "#/components/schemas/ActionDeclaration"}
     McpServer:
       type: object
@@ -6433,6 +6436,7 @@ components:
         approval: {$ref: "#/components/schemas/ApprovalPolicy"}
         config: {type: object}
         confirm: {type: boolean, description: "Whether the end user must confirm each call in a chat, before any approval."}
+        failsWhen: {type: string, description: "A jq condition on the result, such as `.ok == false`. If it is true, the call has failed without an effect."}
         action: {$ref: "#/components/schemas/ActionDeclaration"}
         connector: {type: string, pattern: "^[A-Za-z0-9._-]{1,128}$", description: "The connector that executes the calls inside a private network. If omitted, the gateway executes them."}
         fuse:

@@ -311,6 +311,10 @@ public enum ErrorCode {
       Category.CALLS,
       "The result does not match the declared output schema, although the call may have taken effect.",
       "Correct the schema, the tool or the agent's instructions."),
+  TOOL_ERROR(
+      Category.CALLS,
+      "The tool answered, but its result matches the tool's `failsWhen`.",
+      "Read the tool's answer in the detail."),
   TOOL_CHANGED(
       Category.CALLS,
       "An MCP server changed a tool after it was accepted, or a tool was changed while its call waited.",

@@ -23,7 +23,6 @@ import io.signalbox.agents.trace.SpanContent;
 import io.signalbox.agents.trace.SpanContentGate;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.definition.CallKind;
-import io.signalbox.protocol.openapi.OpenApiService;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Perform;
 import io.signalbox.protocol.tool.InternalTools;
@@ -37,6 +36,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -163,8 +163,8 @@ public final class ToolExecutorRegistry implements AutoCloseable {
     credentials.addTo(masker, call);
     return masker.mask(
         switch (call.mode()) {
-          case SEND -> send(call);
-          case PROBE -> probe(call);
+          case SEND -> send(call, masker);
+          case PROBE -> probe(call, masker);
         });
   }
 
@@ -182,16 +182,14 @@ public final class ToolExecutorRegistry implements AutoCloseable {
         .isPresent();
   }
 
-  private Outcome send(Perform call) {
+  private Outcome send(Perform call, SecretMasker masker) {
     try {
       var executor = findExecutor(call);
       validateArguments(call);
       if (!call.mayStartAt(clock.instant())) {
         throw CallException.leaseExpired();
       }
-      var outcome = executor.send(call);
-      validateResult(call, outcome);
-      return outcome;
+      return validateResult(call, executor.send(call), masker);
     } catch (CallException e) {
       return e.outcome();
     } catch (RuntimeException | LinkageError e) { // An extension may lack one of its libraries.
@@ -207,9 +205,9 @@ public final class ToolExecutorRegistry implements AutoCloseable {
   /**
    * Checks whether an earlier call took effect. If the probe fails, the outcome remains unknown.
    */
-  private Outcome probe(Perform call) {
+  private Outcome probe(Perform call, SecretMasker masker) {
     try {
-      return findExecutor(call).probe(call);
+      return validateResult(call, findExecutor(call).probe(call), masker);
     } catch (CallException e) {
       return e.outcome() instanceof Outcome.Failed it
               && it.errorCode() == ErrorCode.CONNECTION_REQUIRED
@@ -269,28 +267,20 @@ public final class ToolExecutorRegistry implements AutoCloseable {
     }
   }
 
-  private static void validateResult(Perform call, Outcome outcome) throws CallException {
-    // Services often deviate from their OpenAPI documents, so an imported schema only describes.
-    var resultSchema =
-        call.tool()
-            .filter(it -> !it.kind().equals(OpenApiService.TOOL_KIND))
-            .flatMap(ToolDefinition::result);
-    if (resultSchema.isPresent()
-        && outcome instanceof Outcome.Succeeded(var result, var _, var _)) {
-      var errors = ToolSchemaValidator.validate(resultSchema.get(), result);
-      if (!errors.isEmpty()) {
-        var error =
-            CallException.error(
-                    "runtime",
-                    502,
-                    "The tool responded, but the result does not fit its declared schema: "
-                        + ToolSchemaValidator.describe(errors))
-                .withCode(ErrorCode.RESULT_INVALID);
-        throw new CallException(
-            OutcomeClassifier.of(hasEffect(call), call)
-                .classify(new CallEnding.ResultInvalid(error)));
-      }
+  private static Outcome validateResult(Perform call, Outcome outcome, SecretMasker masker) {
+    if (call.tool().isEmpty() || !(outcome instanceof Outcome.Succeeded ok)) {
+      return outcome;
     }
+    ToolDefinition tool = call.tool().get();
+    // The failure of a probe says nothing about the call for which it looks.
+    boolean isProbe = call.mode() == Perform.Mode.PROBE;
+    var classifier =
+        isProbe ? OutcomeClassifier.WRITE_AGAIN : OutcomeClassifier.of(hasEffect(call), call);
+    var validator = new ToolResultValidator(tool, classifier);
+    return tool.failsWhen()
+        .flatMap(it -> validator.findFailure(it, masker.mask(ok.result())))
+        .or(() -> isProbe ? Optional.empty() : validator.findMismatch(ok.result()))
+        .orElse(outcome);
   }
 
   private static boolean hasEffect(Perform call) {

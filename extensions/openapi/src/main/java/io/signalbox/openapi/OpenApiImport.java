@@ -262,7 +262,8 @@ record OpenApiImport(
             config)
         .withApproval(rule.approval())
         .withConfirm(rule.confirm())
-        .withAction(rule.action());
+        .withAction(rule.action())
+        .withFailsWhen(rule.failsWhen());
   }
 
   private static ProblemException invalid(String field, String message) {

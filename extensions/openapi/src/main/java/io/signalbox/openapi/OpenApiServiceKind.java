@@ -20,6 +20,7 @@ import io.signalbox.http.rest.resource.ResourceKind;
 import io.signalbox.http.rest.support.DefinitionCredentials;
 import io.signalbox.http.rest.support.NamedResourceHandler;
 import io.signalbox.http.runs.ModuleClients;
+import io.signalbox.jq.Expressions;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.account.ConnectionTarget;
 import io.signalbox.protocol.catalog.Catalog;
@@ -94,6 +95,9 @@ public record OpenApiServiceKind(OpenApiDocumentImporter importer, SecretUseChec
   public Catalog.Saved store(ResourceContext context, String name, Spec spec) {
     context.requireActionSupport(
         spec.service().tools().values().stream().flatMap(it -> it.action().stream()));
+    if (spec.service().tools().values().stream().anyMatch(it -> it.failsWhen().isPresent())) {
+      context.formatLevel().require(9, "The field failsWhen");
+    }
     secrets.require(context.call(), spec.service().secret().stream().toList());
     OpenApiImport.Prepared it =
         new OpenApiImport(importer, spec.service(), spec.source(), findPinned(context, name))
@@ -262,6 +266,7 @@ public record OpenApiServiceKind(OpenApiDocumentImporter importer, SecretUseChec
         approvers,
         ApprovalPolicyParser.parse(fields, approvers),
         fields.flag("confirm", false),
-        ActionDeclaration.parse(fields));
+        ActionDeclaration.parse(fields),
+        Expressions.parseField(fields, "failsWhen"));
   }
 }

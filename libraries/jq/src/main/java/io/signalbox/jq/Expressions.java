@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.protocol.support.json.JsonFieldReader;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
@@ -101,6 +102,14 @@ public final class Expressions {
     } catch (ExpressionException e) {
       return Optional.of(e.reason());
     }
+  }
+
+  /** Reads an optional field with an expression that has no variables, and reports its errors. */
+  public static Optional<String> parseField(JsonFieldReader fields, String name) {
+    Optional<String> text = fields.text(name);
+    text.flatMap(it -> validate(it, Set.of()))
+        .ifPresent(it -> fields.addError(name, "is not a valid expression: " + it));
+    return text;
   }
 
   /** Returns whether a string in a template is an expression rather than a literal. */

@@ -21,7 +21,8 @@ public record McpToolRule(
     List<String> approvers,
     boolean hidden,
     @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean confirm,
-    Optional<ActionDeclaration> action) {
+    Optional<ActionDeclaration> action,
+    Optional<String> failsWhen) {
   /** No overrides. */
   public static final McpToolRule NONE =
       new McpToolRule(
@@ -31,6 +32,7 @@ public record McpToolRule(
           List.of(),
           false,
           false,
+          Optional.empty(),
           Optional.empty());
 
   public McpToolRule {

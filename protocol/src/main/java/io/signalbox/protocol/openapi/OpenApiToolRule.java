@@ -24,7 +24,8 @@ public record OpenApiToolRule(
     List<String> approvers,
     Optional<ApprovalPolicy> approval,
     @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean confirm,
-    Optional<ActionDeclaration> action) {
+    Optional<ActionDeclaration> action,
+    Optional<String> failsWhen) {
   /** No overrides. */
   public static final OpenApiToolRule NONE =
       new OpenApiToolRule(
@@ -36,6 +37,7 @@ public record OpenApiToolRule(
           List.of(),
           Optional.empty(),
           false,
+          Optional.empty(),
           Optional.empty());
 
   public OpenApiToolRule {

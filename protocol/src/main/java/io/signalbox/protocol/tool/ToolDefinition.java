@@ -26,6 +26,7 @@ import java.util.function.Consumer;
  *     them if absent
  * @param confirm whether the end user must confirm each call, before any approval
  * @param action the arguments that are a call's identity and its amount
+ * @param failsWhen a jq condition that is true for a result which reports a failure
  */
 public record ToolDefinition(
     String name,
@@ -43,7 +44,8 @@ public record ToolDefinition(
     Optional<ToolCircuitBreakerConfig> fuse,
     Optional<String> connector,
     @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean confirm,
-    Optional<ActionDeclaration> action) {
+    Optional<ActionDeclaration> action,
+    Optional<String> failsWhen) {
   @JsonCreator
   public ToolDefinition {
     approvers = List.copyOf(approvers);
@@ -80,12 +82,18 @@ public record ToolDefinition(
         Optional.empty(),
         Optional.empty(),
         false,
+        Optional.empty(),
         Optional.empty());
   }
 
   /** Returns a copy with the given identity and amount. */
   public ToolDefinition withAction(Optional<ActionDeclaration> other) {
     return copy(it -> it.action = other);
+  }
+
+  /** Returns a copy with the given condition for a failure. */
+  public ToolDefinition withFailsWhen(Optional<String> other) {
+    return copy(it -> it.failsWhen = other);
   }
 
   /** Returns a copy with the given approval policy. */
@@ -137,7 +145,8 @@ public record ToolDefinition(
         fuse,
         it.connector,
         it.confirm,
-        it.action);
+        it.action,
+        it.failsWhen);
   }
 
   /** The components that a copy may replace. */
@@ -148,5 +157,6 @@ public record ToolDefinition(
     Optional<String> connector = connector();
     boolean confirm = confirm();
     Optional<ActionDeclaration> action = action();
+    Optional<String> failsWhen = failsWhen();
   }
 }

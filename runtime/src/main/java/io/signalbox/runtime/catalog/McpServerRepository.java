@@ -492,7 +492,8 @@ final class McpServerRepository {
               rule.approvers(),
               config)
           .withConfirm(rule.confirm())
-          .withAction(rule.action());
+          .withAction(rule.action())
+          .withFailsWhen(rule.failsWhen());
     }
 
     /** A server's own hints count only if the operator trusts them. */

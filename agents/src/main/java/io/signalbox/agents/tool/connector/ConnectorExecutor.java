@@ -329,6 +329,7 @@ public final class ConnectorExecutor implements ToolExecutor {
             ErrorCode.OVERLOADED,
             ErrorCode.PROCESS_FAILED,
             ErrorCode.RESULT_INVALID,
+            ErrorCode.TOOL_ERROR,
             ErrorCode.SECRET_INVALID,
             ErrorCode.SECRET_MISSING,
             ErrorCode.SERVICE_UNREACHABLE,

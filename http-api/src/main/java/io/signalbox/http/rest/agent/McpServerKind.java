@@ -17,6 +17,7 @@ import io.signalbox.http.rest.resource.ResourceContext;
 import io.signalbox.http.rest.resource.ResourceKind;
 import io.signalbox.http.rest.support.DefinitionCredentials;
 import io.signalbox.http.runs.ModuleClients;
+import io.signalbox.jq.Expressions;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.ValidationError;
 import io.signalbox.protocol.account.ConnectionTarget;
@@ -84,6 +85,9 @@ public record McpServerKind(SecretUseCheck secrets) implements ResourceKind<McpS
   public Catalog.Saved store(ResourceContext context, String name, McpServerDefinition server) {
     context.requireActionSupport(
         server.tools().values().stream().flatMap(it -> it.action().stream()));
+    if (server.tools().values().stream().anyMatch(it -> it.failsWhen().isPresent())) {
+      context.formatLevel().require(9, "The field failsWhen");
+    }
     secrets.require(context.call(), server.reach().secretReferences());
     ConnectionTarget.of(name, server.reach())
         .ifPresent(it -> UserAuthenticationCheck.require(context, secrets, it));
@@ -191,7 +195,8 @@ public record McpServerKind(SecretUseCheck secrets) implements ResourceKind<McpS
         fields.texts("approvers"),
         isHidden(fields),
         fields.flag("confirm", false),
-        ActionDeclaration.parse(fields));
+        ActionDeclaration.parse(fields),
+        Expressions.parseField(fields, "failsWhen"));
   }
 
   /** Text such as {@code yes} is refused, because reading it as false would offer the tool. */

@@ -11,6 +11,7 @@ import io.signalbox.http.rest.connection.SecretUseCheck;
 import io.signalbox.http.rest.resource.ResourceAccess;
 import io.signalbox.http.rest.resource.ResourceContext;
 import io.signalbox.http.rest.resource.ResourceKind;
+import io.signalbox.jq.Expressions;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.ValidationError;
 import io.signalbox.protocol.account.ActingAccount;
@@ -113,6 +114,7 @@ public record ToolKind(
   @Override
   public Catalog.Saved store(ResourceContext context, String name, ToolDefinition tool) {
     context.requireActionSupport(tool.action().stream());
+    tool.failsWhen().ifPresent(_ -> context.formatLevel().require(9, "The field failsWhen"));
     if (!tool.trust().directories().isEmpty()) {
       context.formatLevel().require(9, "A directory in knownRecipients");
     }
@@ -209,6 +211,7 @@ public record ToolKind(
     if (action.isPresent() && risk == ToolRisk.READ) {
       fields.addError(ActionDeclaration.FIELD, "needs the risk write or destructive");
     }
+    Optional<String> failsWhen = Expressions.parseField(fields, "failsWhen");
     fields.validate();
     return new ToolDefinition(
         name,
@@ -226,7 +229,8 @@ public record ToolKind(
         circuitBreaker,
         connector,
         confirm,
-        action);
+        action,
+        failsWhen);
   }
 
   /** A credential is the name of one in the settings, or an object that names a secret. */

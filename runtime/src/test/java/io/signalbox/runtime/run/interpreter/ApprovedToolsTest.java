@@ -48,6 +48,7 @@ class ApprovedToolsTest {
         Optional.empty(),
         Optional.of(connector).filter(it -> !it.isEmpty()),
         false,
+        Optional.empty(),
         Optional.empty());
   }
 
