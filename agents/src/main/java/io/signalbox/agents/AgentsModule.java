@@ -196,14 +196,10 @@ public final class AgentsModule {
             settings.estimate(),
             sharedServices.replays(),
             settings.sessions().modelTimeout());
-    ModelCallExecutor modelExecutor =
+    var exchanges = LiveExchanges.of(system);
+    var modelExecutor =
         new ModelCallExecutor(
-            models,
-            modelCalls,
-            guardrails,
-            sharedServices.threads(),
-            LiveExchanges.of(system),
-            transcripts);
+            models, modelCalls, guardrails, sharedServices.threads(), exchanges, transcripts);
     RunCommandSender runs = new BlobOffloadingRunClient(RunCommandSender.sharded(system), blobs);
     SessionDependencies dependencies =
         new SessionDependencies(
@@ -225,14 +221,10 @@ public final class AgentsModule {
             // flight.
             .withSettings(ClusterShardingSettings.create(system).withNoPassivationStrategy())
             .withRole(NodeRole.AGENTS.text()));
+    var sessions = McpSessionClient.sharded(system, sharedServices.actions());
     McpConnectionPool servers =
         McpConnectionPool.open(
-            tools.mcp(),
-            tools.secrets(),
-            tools.tokens(),
-            tools.http(),
-            tools.egress(),
-            McpSessionClient.sharded(system, sharedServices.actions()));
+            tools.mcp(), tools.secrets(), tools.tokens(), tools.http(), tools.egress(), sessions);
     McpDirectRequest.Sender mcp = McpQueryService.start(system, servers);
     InlineExecutor inlineExecutor = new InlineExecutor();
     FairConcurrencyLimiter permits = new FairConcurrencyLimiter(tools.maxInFlight());

@@ -178,19 +178,17 @@ public final class GatewayNode implements AutoCloseable {
         var discovery = settings.cluster().discovery();
         ContactPoint.start(system, discovery.port(), discovery.secret());
       }
-      NodeAssembly assembly =
-          new NodeAssembly(
-              system,
-              store.database(),
-              store.monitor(system),
-              NodeAssembly.ModuleSettings.from(
-                  config,
-                  key,
-                  Optional.of(store.gatewayDatabase()),
-                  Optional.of(store.database()),
-                  extensions),
-              MetricsSetup.start(fullConfig, system.getWhenTerminated()),
+      var monitor = store.monitor(system);
+      var modules =
+          NodeAssembly.ModuleSettings.from(
+              config,
+              key,
+              Optional.of(store.gatewayDatabase()),
+              Optional.of(store.database()),
               extensions);
+      var metrics = MetricsSetup.start(fullConfig, system.getWhenTerminated());
+      var assembly =
+          new NodeAssembly(system, store.database(), monitor, modules, metrics, extensions);
       NodeMetrics.watch(system);
       freePort.run();
       URI address = assembly.startHttp();

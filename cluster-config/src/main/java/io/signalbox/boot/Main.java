@@ -23,6 +23,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -103,47 +104,38 @@ public final class Main {
     if (firstStart) {
       stderr.println(adminKeyNotice(AdminKey.file(settings.data())));
     }
-    var _ =
-        gateway
-            .ready()
-            .whenComplete(
-                (ready, failure) -> {
-                  if (failure == null) {
-                    stdout.println("ready " + gateway.address());
-                  } else {
-                    stderr.println(cannotStart(failure) + " (see " + log + ")");
-                    System.exit(1);
-                  }
-                });
-    var _ =
-        gateway
-            .drained()
-            .thenRun(
-                () -> {
-                  stderr.println("This node was drained. See " + log + ".");
-                  Thread.ofPlatform().start(() -> System.exit(0));
-                });
-    var _ =
-        gateway
-            .downed()
-            .thenRun(
-                () -> {
-                  stderr.println(
-                      "The cluster went on without this node, so it stops. See " + log + ".");
-                  // Halt immediately. Other nodes have taken over the work, and all durable state
-                  // is in the journal.
-                  Runtime.getRuntime().halt(1);
-                });
-    var _ =
-        gateway
-            .terminated()
-            .thenRun(
-                () -> {
-                  if (!gateway.isStopping()) {
-                    stderr.println("This node has ended unexpectedly. See " + log + ".");
-                    Thread.ofPlatform().start(() -> System.exit(1));
-                  }
-                });
+    BiConsumer<Object, Throwable> announce =
+        (ready, failure) -> {
+          if (failure == null) {
+            stdout.println("ready " + gateway.address());
+          } else {
+            stderr.println(cannotStart(failure) + " (see " + log + ")");
+            System.exit(1);
+          }
+        };
+    var _ = gateway.ready().whenComplete(announce);
+    Runnable exitDrained =
+        () -> {
+          stderr.println("This node was drained. See " + log + ".");
+          Thread.ofPlatform().start(() -> System.exit(0));
+        };
+    var _ = gateway.drained().thenRun(exitDrained);
+    Runnable haltDowned =
+        () -> {
+          stderr.println("The cluster went on without this node, so it stops. See " + log + ".");
+          // Halt immediately. Other nodes have taken over the work, and all durable state
+          // is in the journal.
+          Runtime.getRuntime().halt(1);
+        };
+    var _ = gateway.downed().thenRun(haltDowned);
+    Runnable exitIfUnexpected =
+        () -> {
+          if (!gateway.isStopping()) {
+            stderr.println("This node has ended unexpectedly. See " + log + ".");
+            Thread.ofPlatform().start(() -> System.exit(1));
+          }
+        };
+    var _ = gateway.terminated().thenRun(exitIfUnexpected);
   }
 
   private static String cannotStart(Throwable failure) {

@@ -25,8 +25,11 @@ import io.signalbox.protocol.access.SignOnServices;
 import io.signalbox.protocol.agent.SharedAgentServices;
 import io.signalbox.protocol.blob.BlobStore;
 import io.signalbox.protocol.cluster.ClusterUpgrade;
+import io.signalbox.protocol.connection.ConnectionDirectory;
 import io.signalbox.protocol.connection.TenantConnectionSource;
 import io.signalbox.protocol.outage.OutageSettings;
+import io.signalbox.protocol.reference.ExternalResources;
+import io.signalbox.protocol.reference.ResourceId;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.protocol.thread.CallLog;
 import io.signalbox.protocol.transcript.TranscriptAnalyzer;
@@ -37,6 +40,7 @@ import io.signalbox.runtime.SharedServicesModule;
 import io.signalbox.runtime.access.JdbcTerminalLoginStore;
 import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.erasure.ExtensionEraser;
+import io.signalbox.runtime.oidc.OidcIssuer;
 import io.signalbox.runtime.storage.Database;
 import io.signalbox.runtime.view.ForeignTenantFinder;
 import java.io.IOException;
@@ -46,10 +50,13 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -231,17 +238,15 @@ final class NodeAssembly implements AutoCloseable {
       SharedAgentServices sharedServices,
       ClusterUpgrade upgrade) {
     var missingCredentials = ToolSourceAssembly.missingCredentials(settings.agents().tools());
-    ResourceKindRegistry resourceKinds =
-        extensions.addKindsTo(
-            ResourceKindRegistry.builtIn(
-                agents.detectors(),
-                settings.agents().models().providerNames(),
-                agents.connections(),
-                agents.models(),
-                missingCredentials,
-                agents.tools()),
-            node,
-            agents.connections());
+    var builtIn =
+        ResourceKindRegistry.builtIn(
+            agents.detectors(),
+            settings.agents().models().providerNames(),
+            agents.connections(),
+            agents.models(),
+            missingCredentials,
+            agents.tools());
+    ResourceKindRegistry resourceKinds = extensions.addKindsTo(builtIn, node, agents.connections());
     return new HttpDependencies(
         runtime.catalog(),
         runtime.events(),
@@ -343,5 +348,50 @@ final class NodeAssembly implements AutoCloseable {
       return "localhost";
     }
     return host.contains(":") ? "[" + host + "]" : host;
+  }
+
+  /**
+   * The providers, secrets and roles that this node's settings define.
+   *
+   * @param issuers the single sign-on issuers, whose claims are mapped to roles
+   * @param judgeCredentials the credentials in the settings that a judge can name in place of a
+   *     secret
+   */
+  private record ConfiguredResources(
+      ConnectionDirectory connections, List<OidcIssuer> issuers, Set<String> judgeCredentials)
+      implements ExternalResources {
+
+    @Override
+    public Set<String> names(String tenant, String kind) {
+      Stream<String> names =
+          switch (kind) {
+            case ResourceId.SECRET -> connections.configuredSecrets().stream();
+            case ResourceId.PROVIDER -> usableProviders();
+            case ResourceId.ROLE ->
+                issuers.stream()
+                    .filter(it -> it.tenant().map(tenant::equals).orElse(true))
+                    .flatMap(it -> it.roles().values().values().stream())
+                    .flatMap(Set::stream);
+            default -> Stream.empty();
+          };
+      return names.collect(Collectors.toSet());
+    }
+
+    /** A built-in provider that needs no key works without any setting. */
+    private Stream<String> usableProviders() {
+      return Stream.concat(
+          connections.configuredProviders().stream()
+              .map(ConnectionDirectory.ConfiguredProvider::name),
+          connections.kinds().stream()
+              .filter(it -> !it.requiresKey())
+              .map(ConnectionDirectory.Kind::kind));
+    }
+
+    /** The secret {@code shop-key} can come from the environment as {@code SHOP_KEY}. */
+    @Override
+    public boolean hasUnlisted(String tenant, ResourceId id) {
+      return id.kind().equals(ResourceId.SECRET)
+          && (connections.isConfiguredSecret(id.name()) || judgeCredentials.contains(id.name()));
+    }
   }
 }

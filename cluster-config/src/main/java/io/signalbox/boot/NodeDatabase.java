@@ -71,13 +71,10 @@ final class NodeDatabase implements AutoCloseable {
     this.pool =
         ConnectionPools.open(
             "signalbox", OutageDetector.Path.POOL, connections, settings.poolSize(), settings);
+    int size = settings.journalConnections();
     this.journalPool =
         ConnectionPools.open(
-            "journal",
-            OutageDetector.Path.JOURNAL_POOL,
-            connections,
-            settings.journalConnections(),
-            settings);
+            "journal", OutageDetector.Path.JOURNAL_POOL, connections, size, settings);
   }
 
   /** Validates the database address and the master key file. */

@@ -42,17 +42,14 @@ final class NodeSafetyCheck {
               samples));
     }
     if (java.compareToIgnoreOptional(FIXED_JAVA) < 0) {
-      states.add(
-          UnsafeState.of(
-              "java_vulnerable",
-              "Java %s is vulnerable to CVE-2026-114938, a heap overflow in Base64 decoding. This node runs %s the workaround %s."
-                  .formatted(
-                      java,
-                      javaOptions.contains(JAVA_MITIGATION) ? "with" : "without",
-                      JAVA_MITIGATION),
-              "Install Java %s or newer on every node, point JAVA_HOME to it, and restart."
-                  .formatted(FIXED_JAVA),
-              List.of()));
+      String mitigation = javaOptions.contains(JAVA_MITIGATION) ? "with" : "without";
+      String problem =
+          "Java %s is vulnerable to CVE-2026-114938, a heap overflow in Base64 decoding. This node runs %s the workaround %s."
+              .formatted(java, mitigation, JAVA_MITIGATION);
+      String remedy =
+          "Install Java %s or newer on every node, point JAVA_HOME to it, and restart."
+              .formatted(FIXED_JAVA);
+      states.add(UnsafeState.of("java_vulnerable", problem, remedy, List.of()));
     }
     return states;
   }

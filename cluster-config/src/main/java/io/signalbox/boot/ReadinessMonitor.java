@@ -116,13 +116,9 @@ final class ReadinessMonitor implements AutoCloseable {
 
   /** Publishes the latest results, and returns whether the node is healthy. It does not block. */
   private synchronized boolean report() {
+    var current = outage.detector().outage().filter(_ -> probed.up());
     HealthCheck database =
-        outage
-            .detector()
-            .outage()
-            .filter(_ -> probed.up())
-            .map(it -> new HealthCheck("database", false, it.symptom()))
-            .orElse(probed);
+        current.map(it -> new HealthCheck("database", false, it.symptom())).orElse(probed);
     HealthCheck lists = database.up() ? viewsChecked : VIEWS_WAITING;
     if (lists.up()) {
       lastHealthyNanos = System.nanoTime();
@@ -151,13 +147,12 @@ final class ReadinessMonitor implements AutoCloseable {
     Duration offset = NodeClock.SOURCE.machineOffset();
     NodeMetrics.recordClockOffset(offset);
     boolean isRight = offset.abs().compareTo(NodeClock.TOLERANCE) <= 0;
+    long seconds = Math.round(offset.abs().toMillis() / 1e3);
+    String direction = offset.isNegative() ? "behind" : "ahead of";
     String detail =
         isRight
             ? "agrees with the database's clock"
-            : "is %d s %s the database's clock"
-                .formatted(
-                    Math.round(offset.abs().toMillis() / 1e3),
-                    offset.isNegative() ? "behind" : "ahead of");
+            : "is %d s %s the database's clock".formatted(seconds, direction);
     if (wasClockRight && !isRight) {
       log.warn(
           "The clock of this machine {}. The node uses the database's time. Correct the clock that is wrong.",

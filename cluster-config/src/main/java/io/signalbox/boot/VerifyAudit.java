@@ -173,16 +173,11 @@ public final class VerifyAudit {
                 verdict.path("entities").asLong(),
                 verdict.path("deleted").asLong(),
                 verdict.path("erased").asLong()));
-    verdict
-        .path("broken")
-        .forEach(
-            problem ->
-                args.append(
-                    "broken: %s row %d: %s%n"
-                        .formatted(
-                            problem.path("id").asText(),
-                            problem.path("row").asLong(),
-                            problem.path("why").asText())));
+    for (JsonNode problem : verdict.path("broken")) {
+      String id = problem.path("id").asText();
+      long row = problem.path("row").asLong();
+      args.append("broken: %s row %d: %s%n".formatted(id, row, problem.path("why").asText()));
+    }
     return args.append(
             verdict.path("valid").asBoolean()
                 ? "The journal is intact."

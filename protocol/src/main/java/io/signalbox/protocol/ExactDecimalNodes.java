@@ -17,8 +17,6 @@ import org.jspecify.annotations.Nullable;
 public final class ExactDecimalNodes extends JsonNodeFactory {
   public static final ExactDecimalNodes EXACT = new ExactDecimalNodes();
 
-  private static final long serialVersionUID = 1L;
-
   /**
    * Numbers with a larger exponent become doubles, because writing out their digits would exhaust
    * memory.

@@ -8,7 +8,9 @@ import com.fasterxml.jackson.databind.deser.std.DelegatingDeserializer;
 import java.io.IOException;
 import java.time.DateTimeException;
 import java.time.Instant;
+import java.time.LocalDate;
 import java.time.LocalDateTime;
+import java.time.LocalTime;
 import java.time.ZoneOffset;
 import java.util.Optional;
 
@@ -17,8 +19,6 @@ import java.util.Optional;
  * general parser accounts for 40% of the time spent reading a journal row.
  */
 final class FastInstantDeserializer extends DelegatingDeserializer {
-  private static final long serialVersionUID = 1L;
-
   /** Each 0 stands for a digit. The fraction may end at any position and is followed by Z. */
   private static final String TEMPLATE = "0000-00-00T00:00:00.000000000";
 
@@ -59,16 +59,10 @@ final class FastInstantDeserializer extends DelegatingDeserializer {
       nanos = nanos * 10 + (i < end ? text.charAt(i) - '0' : 0);
     }
     try {
-      return Optional.of(
-          LocalDateTime.of(
-                  twoDigits(text, 0) * 100 + twoDigits(text, 2),
-                  twoDigits(text, 5),
-                  twoDigits(text, 8),
-                  twoDigits(text, 11),
-                  twoDigits(text, 14),
-                  twoDigits(text, 17),
-                  nanos)
-              .toInstant(ZoneOffset.UTC));
+      int year = twoDigits(text, 0) * 100 + twoDigits(text, 2);
+      var date = LocalDate.of(year, twoDigits(text, 5), twoDigits(text, 8));
+      var time = LocalTime.of(twoDigits(text, 11), twoDigits(text, 14), twoDigits(text, 17), nanos);
+      return Optional.of(LocalDateTime.of(date, time).toInstant(ZoneOffset.UTC));
     } catch (DateTimeException unusual) {
       return Optional.empty(); // The text is a leap second or not a valid time.
     }

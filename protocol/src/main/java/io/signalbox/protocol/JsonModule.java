@@ -26,8 +26,6 @@ import java.util.Optional;
  * present null. The module also preserves all digits of numbers in such values.
  */
 public final class JsonModule extends SimpleModule {
-  private static final long serialVersionUID = 1L;
-
   public JsonModule() {
     super("signalbox");
   }
@@ -48,8 +46,6 @@ public final class JsonModule extends SimpleModule {
   }
 
   private static final class DeserializerOverrides extends BeanDeserializerModifier {
-    private static final long serialVersionUID = 1L;
-
     @Override
     public JsonDeserializer<?> modifyDeserializer(
         DeserializationConfig config, BeanDescription description, JsonDeserializer<?> delegate) {
@@ -71,8 +67,6 @@ public final class JsonModule extends SimpleModule {
   }
 
   private static final class OptionalNodeDeserializer extends StdDeserializer<Optional<JsonNode>> {
-    private static final long serialVersionUID = 1L;
-
     OptionalNodeDeserializer() {
       super(Optional.class);
     }

@@ -345,14 +345,10 @@ public final class RuntimeModule {
       CallLog callLog,
       NotificationSender sender,
       Duration timeout) {
-    ApprovalNotifier notifier =
+    var notifications = settings.notifications();
+    var notifier =
         new ApprovalNotifier(
-            database,
-            settings.notifications(),
-            NodeClock.SOURCE,
-            callLog::withUserRequest,
-            sender,
-            timeout);
+            database, notifications, NodeClock.SOURCE, callLog::withUserRequest, sender, timeout);
     notifier.start(new BackgroundLoops(system));
     return notifier;
   }

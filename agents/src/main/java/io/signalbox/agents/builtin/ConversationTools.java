@@ -40,13 +40,8 @@ record ConversationTools(ConversationStore store, ConversationId id) {
   JsonNode read(JsonNode arguments) {
     long position =
         arguments.has("position") ? arguments.get("position").asLong() : store.lastPosition(id);
-    Remark message =
-        find(position)
-            .orElseThrow(
-                () ->
-                    RefusalException.notFound(
-                        "The conversation has no message at position " + position + "."))
-            .remark();
+    String missing = "The conversation has no message at position " + position + ".";
+    Remark message = find(position).orElseThrow(() -> RefusalException.notFound(missing)).remark();
     ObjectNode result =
         Json.object()
             .put("by", message.by())
@@ -100,13 +95,10 @@ record ConversationTools(ConversationStore store, ConversationId id) {
       entries.addAll(page);
       position = page.isEmpty() ? end : page.getLast().position();
     }
+    boolean hearsAll = !request.path("hears").isArray();
     return entries.stream()
         .filter(it -> !it.remark().privateExchange())
-        .filter(
-            it ->
-                it.remark().session().isEmpty()
-                    || !request.path("hears").isArray()
-                    || heard.contains(it.position()))
+        .filter(it -> it.remark().session().isEmpty() || hearsAll || heard.contains(it.position()))
         .toList();
   }
 

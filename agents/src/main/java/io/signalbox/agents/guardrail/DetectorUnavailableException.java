@@ -2,8 +2,6 @@ package io.signalbox.agents.guardrail;
 
 /** Thrown when a detector cannot produce a result. The guardrail's error action then applies. */
 public class DetectorUnavailableException extends Exception {
-  private static final long serialVersionUID = 1L;
-
   private final String rule;
 
   /**

@@ -180,11 +180,9 @@ public record GuardrailEvaluator(DetectorRegistry detectors, int maxCharacters, 
       }
       findings.add(located.finding());
       if (located.finding().action() == GuardrailAction.REDACT) {
-        located
-            .redaction()
-            .ifPresent(
-                hit ->
-                    redactions.computeIfAbsent(located.place(), _ -> new ArrayList<>()).add(hit));
+        Optional<DetectorMatch> redaction = located.redaction();
+        redaction.ifPresent(
+            hit -> redactions.computeIfAbsent(located.place(), _ -> new ArrayList<>()).add(hit));
       }
     }
     findings.sort(Comparator.comparing(GuardrailFinding::action).reversed());
@@ -358,22 +356,17 @@ public record GuardrailEvaluator(DetectorRegistry detectors, int maxCharacters, 
           texts.add(new Batched.Text(pieces.get(i).decode(text).text(), i, needsAll));
         }
       }
+      var scope = new InspectionScope(0, deadline);
       var batch =
           new Batched.Batch(
-              applied.check().options(),
-              applied.stage(),
-              group.fromTool(),
-              new InspectionScope(0, deadline),
-              source);
+              applied.check().options(), applied.stage(), group.fromTool(), scope, source);
       try {
         requireAvailable(applied);
         Iterator<List<DetectorMatch>> matches = service.detectAll(batch, texts).iterator();
         for (Progress piece : pieces) {
-          piece
-              .texts
-              .all()
-              .forEach(
-                  text -> piece.add(applied, text, piece.decode(text).toWritten(matches.next())));
+          for (var text : piece.texts.all()) {
+            piece.add(applied, text, piece.decode(text).toWritten(matches.next()));
+          }
         }
       } catch (DetectorUnavailableException e) {
         failures.put(applied.check(), e);

@@ -2,8 +2,6 @@ package io.signalbox.agents.guardrail;
 
 /** Thrown when the deadline passes before a text has been inspected completely. */
 public final class InspectionTimeoutException extends DetectorUnavailableException {
-  private static final long serialVersionUID = 1L;
-
   public InspectionTimeoutException() {
     super("took-too-long", "The inspection timed out before all of the content was checked.");
   }

@@ -1,5 +1,7 @@
 package io.signalbox.agents.tool;
 
+import static com.google.common.base.Preconditions.checkState;
+
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -65,9 +67,7 @@ final class BuiltinToolRegistry {
 
   static List<ToolDefinition> readDefinitions(Class<?> owner) {
     try (var in = owner.getResourceAsStream("tools.json")) {
-      if (in == null) {
-        throw new IllegalStateException("The resource tools.json of " + owner + " is missing.");
-      }
+      checkState(in != null, "The resource tools.json of %s is missing.", owner);
       var tools = new ArrayList<ToolDefinition>();
       for (JsonNode declared : Json.MAPPER.readTree(in)) {
         var tool = (ObjectNode) declared;

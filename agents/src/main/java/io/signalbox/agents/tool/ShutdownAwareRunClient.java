@@ -9,6 +9,7 @@ import org.apache.pekko.Done;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Routers;
@@ -30,15 +31,14 @@ final class ShutdownAwareRunClient implements RunCommandSender {
   }
 
   static RunCommandSender wrap(RunCommandSender local, ActorSystem<?> system) {
+    Behavior<RunMail> forward =
+        Behaviors.receiveMessage(
+            mail -> {
+              local.tell(mail.run(), mail.command());
+              return Behaviors.same();
+            });
     ActorRef<RunMail> forwarder =
-        system.systemActorOf(
-            Behaviors.receiveMessage(
-                mail -> {
-                  local.tell(mail.run(), mail.command());
-                  return Behaviors.same();
-                }),
-            "signalbox-run-mail",
-            Props.empty());
+        system.systemActorOf(forward, "signalbox-run-mail", Props.empty());
     system.receptionist().tell(Receptionist.register(RunMail.KEY, forwarder));
     ActorRef<RunMail> otherNodes =
         system.systemActorOf(

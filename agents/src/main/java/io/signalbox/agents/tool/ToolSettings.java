@@ -1,5 +1,7 @@
 package io.signalbox.agents.tool;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import com.typesafe.config.Config;
 import io.signalbox.agents.tool.auth.OAuthTokenSettings;
 import io.signalbox.agents.tool.egress.EgressSettings;
@@ -43,9 +45,7 @@ public record ToolSettings(
     credentials = Map.copyOf(credentials);
     toolSets = List.copyOf(toolSets);
     datasources = Map.copyOf(datasources);
-    if (maxInFlight < 1) {
-      throw new IllegalArgumentException("max-in-flight must be at least 1");
-    }
+    checkArgument(maxInFlight >= 1, "max-in-flight must be at least 1");
   }
 
   /**

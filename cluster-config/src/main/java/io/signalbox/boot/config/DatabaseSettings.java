@@ -65,15 +65,12 @@ public record DatabaseSettings(
   static DatabaseSettings from(Config config) {
     String file = config.getString("password-file").strip();
     List<String> command = config.getStringList("password-command");
-    return new SettingsBinder(config)
-        .with(
-            "passwordSource",
-            file.isEmpty() && command.isEmpty()
-                ? Optional.empty()
-                : Optional.of(
-                    new PasswordSource(
-                        file, command, config.getDuration("password-command-timeout"))))
-        .bind(DatabaseSettings.class);
+    Optional<PasswordSource> source =
+        file.isEmpty() && command.isEmpty()
+            ? Optional.empty()
+            : Optional.of(
+                new PasswordSource(file, command, config.getDuration("password-command-timeout")));
+    return new SettingsBinder(config).with("passwordSource", source).bind(DatabaseSettings.class);
   }
 
   @Override

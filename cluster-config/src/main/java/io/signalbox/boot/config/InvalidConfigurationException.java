@@ -7,8 +7,6 @@ import java.util.List;
  * remedy, and never shows the credentials in a URL.
  */
 public final class InvalidConfigurationException extends Exception {
-  private static final long serialVersionUID = 1L;
-
   public InvalidConfigurationException(List<String> errors) {
     super(SettingsMasker.NONE.mask(String.join("\n", errors)));
   }

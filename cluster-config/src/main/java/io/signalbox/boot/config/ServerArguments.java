@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.IntStream;
 
 /**
  * The server's command line. With several nodes on one machine, the given ports are those of the
@@ -102,10 +103,8 @@ public record ServerArguments(
       int firstPort = port.orElse(configuredPort == 0 ? DEFAULT_PORT : configuredPort);
       int firstClusterPort =
           clusterPort.orElse(firstPort < 50_000 ? firstPort + 10_000 : firstPort - 10_000);
-      List<String> seeds = new ArrayList<>();
-      for (int i = 0; i < nodes; i++) {
-        seeds.add("127.0.0.1:" + (firstClusterPort + i));
-      }
+      List<String> seeds =
+          IntStream.range(0, nodes).mapToObj(i -> "127.0.0.1:" + (firstClusterPort + i)).toList();
       overrides.put("signalbox.http.port", firstPort + node - 1);
       overrides.put("signalbox.http.connectors.port", connectorPort + node - 1);
       overrides.put("signalbox.cluster.port", firstClusterPort + node - 1);

@@ -63,6 +63,7 @@ final class SubstitutionAliases {
     List<String> errors = new ArrayList<>();
     for (Names names : settings) {
       for (ConfigValue value : ConfigTree.find(file, names.current()).stream().toList()) {
+        String origin = value.origin().description();
         references(value)
             .filter(
                 it ->
@@ -72,11 +73,7 @@ final class SubstitutionAliases {
                 it ->
                     errors.add(
                         "%s (%s) refers to itself as %s. Use the name %s in both places."
-                            .formatted(
-                                names.written(),
-                                value.origin().description(),
-                                it,
-                                names.current())));
+                            .formatted(names.written(), origin, it, names.current())));
       }
     }
     return errors;

@@ -29,13 +29,11 @@ public record TlsSettings(Path certificate, Path key, Path authority, Duration r
     String certificate = config.getString("certificate");
     String key = config.getString("key");
     String authority = config.getString("authority");
-    return certificate.isEmpty() && key.isEmpty() && authority.isEmpty()
-        ? Optional.empty()
-        : Optional.of(
-            new TlsSettings(
-                Path.of(certificate),
-                Path.of(key),
-                Path.of(authority),
-                config.getDuration("reload-interval")));
+    if (certificate.isEmpty() && key.isEmpty() && authority.isEmpty()) {
+      return Optional.empty();
+    }
+    Duration reload = config.getDuration("reload-interval");
+    return Optional.of(
+        new TlsSettings(Path.of(certificate), Path.of(key), Path.of(authority), reload));
   }
 }

@@ -103,17 +103,11 @@ record TranslatedSource(Config config, Map<String, String> renamed, List<String>
     for (String key : new TreeSet<>(oldMap.get().keySet())) {
       ConfigValue entry = merged.get(key);
       ConfigValue oldEntry = Objects.requireNonNull(oldMap.get().get(key));
-      merged =
-          merged.withValue(
-              key,
-              entry == null
-                  ? oldEntry
-                  : merge(
-                      ConfigTree.child(path, key),
-                      entry,
-                      ConfigTree.child(oldPath, key),
-                      oldEntry,
-                      conflicts));
+      var child = ConfigTree.child(path, key);
+      var oldChild = ConfigTree.child(oldPath, key);
+      ConfigValue combined =
+          entry == null ? oldEntry : merge(child, entry, oldChild, oldEntry, conflicts);
+      merged = merged.withValue(key, combined);
     }
     return merged;
   }

@@ -59,16 +59,12 @@ final class ConnectorToolAllowlist {
       return Optional.of(tool.name() + " is not among its signalbox.connector.tools");
     }
     String digest = digest(tool);
-    return matching.stream()
-            .allMatch(it -> it.digest().isPresent() && !it.digest().get().equals(digest))
-        ? Optional.of(
-            "the definition of "
-                + tool.name()
-                + " is not the one it allows; the gateway sent "
-                + tool.name()
-                + "@sha256:"
-                + digest)
-        : Optional.empty();
+    if (matching.stream().anyMatch(it -> it.digest().orElse(digest).equals(digest))) {
+      return Optional.empty();
+    }
+    String sent = tool.name() + "@sha256:" + digest;
+    return Optional.of(
+        "the definition of " + tool.name() + " is not the one it allows; the gateway sent " + sent);
   }
 
   /** Returns a digest of everything that determines what a call does. Descriptions are excluded. */

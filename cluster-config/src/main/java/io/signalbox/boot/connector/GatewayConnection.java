@@ -176,30 +176,26 @@ final class GatewayConnection implements WebSocket.Listener {
 
   private void startCall(ConnectorFrame.Carry it) {
     if (inFlight.size() >= maxConcurrent) {
-      sendOutcome(
-          it,
-          new Outcome.Failed(
-                  "communication",
-                  503,
-                  "The connector is at its limit of "
-                      + maxConcurrent
-                      + " concurrent calls, so nothing was sent.",
-                  Optional.of(Duration.ofSeconds(1)))
-              .withCode(ErrorCode.OVERLOADED));
+      String detail =
+          "The connector is at its limit of "
+              + maxConcurrent
+              + " concurrent calls, so nothing was sent.";
+      var busy =
+          new Outcome.Failed("communication", 503, detail, Optional.of(Duration.ofSeconds(1)));
+      sendOutcome(it, busy.withCode(ErrorCode.OVERLOADED));
       return;
     }
     CompletableFuture<Void> registered = new CompletableFuture<>();
-    inFlight.put(
-        it.call(),
-        threads.submit(
-            () -> {
-              registered.join(); // Otherwise the call could finish before it is registered.
-              try {
-                sendOutcome(it, execute(it.order()));
-              } finally {
-                inFlight.remove(it.call());
-              }
-            }));
+    Runnable task =
+        () -> {
+          registered.join(); // Otherwise the call could finish before it is registered.
+          try {
+            sendOutcome(it, execute(it.order()));
+          } finally {
+            inFlight.remove(it.call());
+          }
+        };
+    inFlight.put(it.call(), threads.submit(task));
     registered.complete(null);
     if (closed.isDone()) {
       abandon(it.call());
@@ -261,15 +257,14 @@ final class GatewayConnection implements WebSocket.Listener {
    */
   private synchronized void send(String text) {
     WebSocket webSocket = socket.orElseThrow();
+    var sent = lastSend.thenCompose(_ -> webSocket.sendText(text, true));
     lastSend =
-        lastSend
-            .thenCompose(_ -> webSocket.sendText(text, true))
-            .whenComplete(
-                (_, failure) -> {
-                  if (failure != null) {
-                    terminate("the connection was interrupted: " + failure.getMessage());
-                  }
-                });
+        sent.whenComplete(
+            (_, failure) -> {
+              if (failure != null) {
+                terminate("the connection was interrupted: " + failure.getMessage());
+              }
+            });
   }
 
   private void terminate(String reason) {

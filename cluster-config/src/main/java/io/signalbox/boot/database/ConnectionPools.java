@@ -21,8 +21,6 @@ public final class ConnectionPools {
   /** Returns a data source that opens a new connection each time. */
   static DataSource unpooled(StatementBatcher.Connections connections) {
     return new PGSimpleDataSource() {
-      private static final long serialVersionUID = 1;
-
       @Override
       public Connection getConnection() throws SQLException {
         return connections.open();

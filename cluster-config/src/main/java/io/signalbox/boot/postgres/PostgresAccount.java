@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -99,16 +100,12 @@ record PostgresAccount(int uid) {
     if (!isSeparateUser()) {
       return command;
     }
-    Path setpriv =
-        SETPRIV.stream()
-            .filter(Files::isExecutable)
-            .findFirst()
-            .orElseThrow(
-                () ->
-                    new IOException(
-                        "PostgreSQL does not run as root, and setpriv (util-linux) is not"
-                            + " installed. Install it, start as an ordinary user, or specify"
-                            + " --db-url."));
+    String missing =
+        "PostgreSQL does not run as root, and setpriv (util-linux) is not"
+            + " installed. Install it, start as an ordinary user, or specify"
+            + " --db-url.";
+    Optional<Path> installed = SETPRIV.stream().filter(Files::isExecutable).findFirst();
+    Path setpriv = installed.orElseThrow(() -> new IOException(missing));
     List<String> fullCommand = new ArrayList<>();
     fullCommand.addAll(
         List.of(setpriv.toString(), "--reuid=" + uid, "--regid=" + uid, "--clear-groups", "--"));

@@ -20,7 +20,6 @@ import kamon.metric.Metric;
 import kamon.tag.TagSet;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.cluster.ClusterEvent.CurrentClusterState;
-import org.apache.pekko.cluster.Member;
 import org.apache.pekko.cluster.MemberStatus;
 import org.apache.pekko.cluster.typed.Cluster;
 
@@ -103,13 +102,9 @@ public final class NodeMetrics {
           long spent = totalGcMillis();
           var _ = counter.increment(Math.max(0, spent - reported.getAndSet(spent)));
         };
-    var _ =
-        Kamon.counter(
-                "signalbox.jvm.pauses",
-                "Time spent in garbage collection",
-                MeasurementUnit.time().milliseconds())
-            .withoutTags()
-            .autoUpdate(pauses);
+    var unit = MeasurementUnit.time().milliseconds();
+    var counter = Kamon.counter("signalbox.jvm.pauses", "Time spent in garbage collection", unit);
+    var _ = counter.withoutTags().autoUpdate(pauses);
   }
 
   /** Records the result of one readiness check. */
@@ -135,13 +130,7 @@ public final class NodeMetrics {
   }
 
   private static int countUpMembers(CurrentClusterState state) {
-    int count = 0;
-    for (Member member : state.getMembers()) {
-      if (member.status().equals(MemberStatus.up())) {
-        count++;
-      }
-    }
-    return count;
+    return state.members().count(it -> it.status().equals(MemberStatus.up()));
   }
 
   private static long totalGcMillis() {

@@ -89,13 +89,9 @@ public record Caller(
    * owner.
    */
   public Set<String> teams(Teams teams) {
-    return Stream.of(
-            owner().team().stream(),
-            principals().stream().flatMap(it -> teams.of(it, Set.of()).stream()),
-            roles.stream()
-                .flatMap(Set::stream)
-                .flatMap(it -> teams.findByRole(it).stream())
-                .map(Team::name))
+    var ofPeople = principals().stream().flatMap(it -> teams.of(it, Set.of()).stream());
+    var ofRoles = roles.stream().flatMap(Set::stream).flatMap(it -> teams.findByRole(it).stream());
+    return Stream.of(owner().team().stream(), ofPeople, ofRoles.map(Team::name))
         .flatMap(it -> it)
         .collect(Collectors.toUnmodifiableSet());
   }

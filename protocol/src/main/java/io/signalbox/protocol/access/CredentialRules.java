@@ -86,15 +86,11 @@ public record CredentialRules(List<CredentialReservation> reservations) {
               "A definition can use the secret, credential or data source '%s' only if its author has the permission %s. Ask an administrator for it, or have a lead store a secret named team-TEAM--NAME."
                   .formatted(name, permission)));
     }
+    String reason = "Only its owner may save a definition with a reserved credential. ";
     return reservations.stream()
         .filter(it -> it.covers(name) && !isOwner(author, it.name()))
         .findFirst()
-        .map(
-            it ->
-                new Denial(
-                    CredentialReservation.PERMISSION,
-                    "Only its owner may save a definition with a reserved credential. "
-                        + it.describe()));
+        .map(it -> new Denial(CredentialReservation.PERMISSION, reason + it.describe()));
   }
 
   /** The permission that an author lacks, and the message that explains it. */

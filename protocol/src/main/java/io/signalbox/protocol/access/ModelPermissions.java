@@ -2,6 +2,7 @@ package io.signalbox.protocol.access;
 
 import java.util.List;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -38,17 +39,12 @@ public final class ModelPermissions {
    * {@code model:fast:*} grants every action on {@code fast}, and not the route {@code fast:pro}.
    */
   private static Permissions withCallAction(Permissions rights) {
+    UnaryOperator<Grant> toCall =
+        it ->
+            new Grant(it.namespace(), ANY_ACTION.matcher(it.permission()).replaceFirst("$1:call"));
     return new Permissions(
         rights.sets().stream()
-            .map(
-                set ->
-                    set.stream()
-                        .map(
-                            it ->
-                                new Grant(
-                                    it.namespace(),
-                                    ANY_ACTION.matcher(it.permission()).replaceFirst("$1:call")))
-                        .collect(Collectors.toSet()))
+            .map(set -> set.stream().map(toCall).collect(Collectors.toSet()))
             .toList());
   }
 

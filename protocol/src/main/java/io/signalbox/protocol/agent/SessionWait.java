@@ -43,15 +43,11 @@ public record SessionWait(
     JsonNode inline =
         BlobExternalizer.resolve(value, it -> TextNode.valueOf("[" + it.bytes() + " bytes]"));
     String text = inline.toString();
-    return text.length() <= MAX_VALUE_LENGTH && !value.isPojo()
-        ? inline
-        : Json.object()
-            .put(
-                "excerpt",
-                text.substring(
-                    0,
-                    text.offsetByCodePoints(
-                        0, Math.min(text.codePointCount(0, text.length()), MAX_VALUE_LENGTH))));
+    if (text.length() <= MAX_VALUE_LENGTH && !value.isPojo()) {
+      return inline;
+    }
+    int length = Math.min(text.codePointCount(0, text.length()), MAX_VALUE_LENGTH);
+    return Json.object().put("excerpt", text.substring(0, text.offsetByCodePoints(0, length)));
   }
 
   /** Returns the beginning of a wait's id, which all waits of one held call share. */

@@ -28,12 +28,10 @@ public sealed interface WaitAnswer {
 
   /** Reads and validates an object with one of the fields confirmed, result and error. */
   static WaitAnswer parse(JsonFieldReader fields) {
+    var confirmed = fields.any("confirmed").filter(it -> !it.isNull());
     List<WaitAnswer> given =
         Stream.<Optional<? extends WaitAnswer>>of(
-                fields
-                    .any("confirmed")
-                    .filter(it -> !it.isNull())
-                    .map(_ -> new Confirmation(fields.flag("confirmed", false))),
+                confirmed.map(_ -> new Confirmation(fields.flag("confirmed", false))),
                 fields.any("result").map(Result::new),
                 fields.text("error").map(Failure::new))
             .<WaitAnswer>flatMap(Optional::stream)

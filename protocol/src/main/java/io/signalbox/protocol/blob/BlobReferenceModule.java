@@ -27,7 +27,6 @@ import java.util.regex.Pattern;
  * It also lets JSON values be stored separately from the row that contains them.
  */
 public final class BlobReferenceModule extends SimpleModule {
-  private static final long serialVersionUID = 1L;
   private static final JsonDeserializer<? extends JsonNode> PLAIN =
       JsonNodeDeserializer.getDeserializer(JsonNode.class);
 
@@ -38,8 +37,6 @@ public final class BlobReferenceModule extends SimpleModule {
   }
 
   private static final class NodeSerializer extends StdSerializer<JsonNode> {
-    private static final long serialVersionUID = 1L;
-
     NodeSerializer() {
       super(JsonNode.class);
     }
@@ -57,8 +54,6 @@ public final class BlobReferenceModule extends SimpleModule {
   }
 
   private static final class NodeDeserializer extends StdDeserializer<JsonNode> {
-    private static final long serialVersionUID = 1L;
-
     NodeDeserializer() {
       super(JsonNode.class);
     }
@@ -151,11 +146,9 @@ public final class BlobReferenceModule extends SimpleModule {
       }
       ObjectNode changed = JsonNodeFactory.instance.objectNode();
       for (var field : object.properties()) {
-        changed.set(
-            resemblesMarker(field.getKey(), minTildes)
-                ? rename.apply(field.getKey())
-                : field.getKey(),
-            renameKeys(field.getValue(), rename, minTildes));
+        String key = field.getKey();
+        String renamed = resemblesMarker(key, minTildes) ? rename.apply(key) : key;
+        changed.set(renamed, renameKeys(field.getValue(), rename, minTildes));
       }
       return changed;
     }

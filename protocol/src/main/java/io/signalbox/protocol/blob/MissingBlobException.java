@@ -2,8 +2,6 @@ package io.signalbox.protocol.blob;
 
 /** Thrown when a tenant has no value for a blob reference. */
 public final class MissingBlobException extends RuntimeException {
-  private static final long serialVersionUID = 1L;
-
   public MissingBlobException(BlobReference reference) {
     super("There is no stored value with digest " + reference.digest() + ".");
   }

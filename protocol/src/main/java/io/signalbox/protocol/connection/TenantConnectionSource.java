@@ -8,43 +8,32 @@ import java.util.function.Function;
  * Provides a tenant's stored secrets and providers from this node's copy, which is at most about
  * one second old.
  */
-public interface TenantConnectionSource {
+public record TenantConnectionSource(
+    Function<String, TenantConnections> cache,
+    Function<String, CompletionStage<TenantConnections>> loader) {
   /** A source for a process without a catalog, such as a connector. */
-  TenantConnectionSource NONE = of(_ -> TenantConnections.NONE);
+  public static final TenantConnectionSource NONE = of(_ -> TenantConnections.NONE);
 
   /** Returns the copy without waiting. It is empty if this node has not loaded the tenant yet. */
-  TenantConnections current(String tenant);
+  public TenantConnections current(String tenant) {
+    return cache.apply(tenant);
+  }
 
   /** Returns the copy, and loads it first if necessary. */
-  CompletionStage<TenantConnections> load(String tenant);
+  public CompletionStage<TenantConnections> load(String tenant) {
+    return loader.apply(tenant);
+  }
 
   /** Returns a source that never has to load anything. */
-  static TenantConnectionSource of(Function<String, TenantConnections> byTenant) {
-    return new TenantConnectionSource() {
-      @Override
-      public TenantConnections current(String tenant) {
-        return byTenant.apply(tenant);
-      }
-
-      @Override
-      public CompletionStage<TenantConnections> load(String tenant) {
-        return CompletableFuture.completedStage(current(tenant));
-      }
-    };
+  public static TenantConnectionSource of(Function<String, TenantConnections> byTenant) {
+    return new TenantConnectionSource(
+        byTenant, byTenant.andThen(CompletableFuture::completedStage));
   }
 
   /** Returns a source for modules that start before the catalog does. */
-  static TenantConnectionSource deferred(CompletableFuture<TenantConnectionSource> later) {
-    return new TenantConnectionSource() {
-      @Override
-      public TenantConnections current(String tenant) {
-        return later.getNow(NONE).current(tenant);
-      }
-
-      @Override
-      public CompletionStage<TenantConnections> load(String tenant) {
-        return later.thenCompose(it -> it.load(tenant));
-      }
-    };
+  public static TenantConnectionSource deferred(CompletableFuture<TenantConnectionSource> later) {
+    return new TenantConnectionSource(
+        tenant -> later.getNow(NONE).current(tenant),
+        tenant -> later.thenCompose(it -> it.load(tenant)));
   }
 }

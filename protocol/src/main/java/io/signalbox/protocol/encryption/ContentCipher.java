@@ -1,5 +1,7 @@
 package io.signalbox.protocol.encryption;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import io.signalbox.protocol.Sha256;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
@@ -38,10 +40,8 @@ public final class ContentCipher {
   private final SecretKeySpec key;
 
   private ContentCipher(byte[] key) {
-    if (key.length != KEY_BYTES) {
-      throw new IllegalArgumentException(
-          "A key must have " + KEY_BYTES + " bytes, not " + key.length + ".");
-    }
+    checkArgument(
+        key.length == KEY_BYTES, "A key must have %s bytes, not %s.", KEY_BYTES, key.length);
     this.key = new SecretKeySpec(key, "AES");
   }
 
@@ -82,9 +82,7 @@ public final class ContentCipher {
    * with another key.
    */
   public byte[] decrypt(byte[] ciphertext) {
-    if (ciphertext.length < NONCE_BYTES + TAG_BYTES) {
-      throw new IllegalArgumentException("The ciphertext is too short.");
-    }
+    checkArgument(ciphertext.length >= NONCE_BYTES + TAG_BYTES, "The ciphertext is too short.");
     try {
       byte[] nonce = Arrays.copyOf(ciphertext, NONCE_BYTES);
       Cipher cipher = borrowCipher(Cipher.DECRYPT_MODE, nonce);

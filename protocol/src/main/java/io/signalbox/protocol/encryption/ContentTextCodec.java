@@ -13,8 +13,6 @@ import java.util.Optional;
 /** Serializes and deserializes strings that are marked as {@link ErasableContent}. */
 final class ContentTextCodec {
   static final class Serializer extends StdScalarSerializer<String> {
-    private static final long serialVersionUID = 1L;
-
     Serializer() {
       super(String.class);
     }
@@ -32,8 +30,6 @@ final class ContentTextCodec {
   }
 
   static final class Deserializer extends StdScalarDeserializer<String> {
-    private static final long serialVersionUID = 1L;
-
     Deserializer() {
       super(String.class);
     }

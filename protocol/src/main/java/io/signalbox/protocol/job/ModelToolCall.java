@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.JsonDigest;
 import io.signalbox.protocol.model.ChatFormat;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
@@ -18,16 +19,14 @@ public record ModelToolCall(String id, String name, JsonNode arguments) {
 
   /** Returns the tool calls of one chat message. */
   public static List<ModelToolCall> fromMessage(JsonNode message) {
-    return message
-        .path("tool_calls")
-        .valueStream()
-        .map(
-            it ->
-                new ModelToolCall(
-                    it.path("id").asText(),
-                    it.at("/function/name").asText(),
-                    ChatFormat.arguments(it.at("/function/arguments"))))
-        .toList();
+    List<ModelToolCall> calls = new ArrayList<>();
+    for (JsonNode call : message.path("tool_calls")) {
+      var arguments = ChatFormat.arguments(call.at("/function/arguments"));
+      calls.add(
+          new ModelToolCall(
+              call.path("id").asText(), call.at("/function/name").asText(), arguments));
+    }
+    return List.copyOf(calls);
   }
 
   /** Returns a digest that is equal for calls that differ only in their ids. */

@@ -1,5 +1,7 @@
 package io.signalbox.protocol.job;
 
+import java.util.function.Function;
+import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -16,17 +18,13 @@ public final class ResultExcerpt {
   /** Returns up to {@code maxLength} letters and digits of the text, in lower case. */
   public static String of(String text, int maxLength) {
     String start = text.substring(0, Math.min(text.length(), MAX_SCANNED));
-    String plain =
-        start.indexOf('\\') < 0
-            ? start
-            : ESCAPE
-                .matcher(start)
-                .replaceAll(
-                    it ->
-                        it.group(1) == null
-                            ? ""
-                            : Matcher.quoteReplacement(
-                                Character.toString((char) Integer.parseInt(it.group(1), 16))));
+    Function<MatchResult, String> unescape =
+        it ->
+            it.group(1) == null
+                ? ""
+                : Matcher.quoteReplacement(
+                    Character.toString((char) Integer.parseInt(it.group(1), 16)));
+    String plain = start.indexOf('\\') < 0 ? start : ESCAPE.matcher(start).replaceAll(unescape);
     StringBuilder excerpt = new StringBuilder();
     for (int i = 0; i < plain.length() && excerpt.length() < maxLength; i++) {
       if (Character.isLetterOrDigit(plain.charAt(i))) {

@@ -1,6 +1,5 @@
 package io.signalbox.protocol.job;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.support.json.UntrustedJson;
 import java.util.Set;
@@ -37,11 +36,7 @@ public final class ToolResultNormalizer {
     if (!result.startsWith("{") && !result.startsWith("[")) {
       return result;
     }
-    try {
-      return unwrap(UntrustedJson.STRICT_READER.readTree(result));
-    } catch (JsonProcessingException _) {
-      return result;
-    }
+    return UntrustedJson.parseStrictly(result).map(ToolResultNormalizer::unwrap).orElse(result);
   }
 
   private static String unwrap(JsonNode value) {

@@ -7,6 +7,7 @@ import io.signalbox.protocol.Json;
 import io.signalbox.protocol.policy.PlanReport;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -116,13 +117,9 @@ public record TaintEvidence(
 
   /** Returns a copy that quotes nothing from the transcript. */
   public TaintEvidence withoutPassages() {
-    List<Finding> findings =
-        steered.stream()
-            .map(
-                it ->
-                    new Finding(
-                        it.argument(), it.sources(), it.why(), Optional.empty(), it.subject()))
-            .toList();
+    UnaryOperator<Finding> withoutPassage =
+        it -> new Finding(it.argument(), it.sources(), it.why(), Optional.empty(), it.subject());
+    List<Finding> findings = steered.stream().map(withoutPassage).toList();
     return new TaintEvidence(
         known,
         gatewayTool,

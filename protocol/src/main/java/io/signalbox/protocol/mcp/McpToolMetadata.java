@@ -38,12 +38,8 @@ public final class McpToolMetadata {
 
   /** Returns the current {@code _meta} of a tool or prompt. No model reads it, so it has no pin. */
   public static JsonNode find(JsonNode offer, String kind, String name) {
-    for (JsonNode item : offer.path(kind)) {
-      if (item.path("name").asText().equals(name)) {
-        return item.path("_meta");
-      }
-    }
-    return MissingNode.getInstance();
+    var named = offer.path(kind).valueStream().filter(it -> it.path("name").asText().equals(name));
+    return named.findFirst().orElse(MissingNode.getInstance()).path("_meta");
   }
 
   /** Returns whether a tool with this {@code _meta} must not be offered to a model. */

@@ -1,6 +1,5 @@
 package io.signalbox.protocol.model;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.support.json.UntrustedJson;
@@ -40,13 +39,9 @@ public final class ChatFormat {
     if (raw.isMissingNode() || raw.isNull() || (raw.isTextual() && raw.textValue().isBlank())) {
       return Json.object();
     }
-    try {
-      JsonNode parsed =
-          raw.isTextual() ? UntrustedJson.STRICT_READER.readTree(raw.textValue()) : raw;
-      return parsed.isNull() ? Json.object() : parsed;
-    } catch (JsonProcessingException _) {
-      return raw;
-    }
+    JsonNode parsed =
+        raw.isTextual() ? UntrustedJson.parseStrictly(raw.textValue()).orElse(raw) : raw;
+    return parsed.isNull() ? Json.object() : parsed;
   }
 
   /** Returns whether a message holds instructions from the agent's author. */

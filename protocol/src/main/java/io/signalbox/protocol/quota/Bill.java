@@ -59,22 +59,12 @@ public record Bill(
 
   /** Returns a copy that is granted only if this many times its tokens and cost are left. */
   public Bill withHeadroom(int factor) {
+    long tokens = factor * most.tokens();
+    long costMicros = factor * most.costMicros();
+    var headroom =
+        new QuotaAmounts(most.calls(), tokens, costMicros, most.millis(), most.rateTokens());
     return new Bill(
-        tenant,
-        key,
-        path,
-        most,
-        above,
-        Optional.of(
-            new QuotaAmounts(
-                most.calls(),
-                factor * most.tokens(),
-                factor * most.costMicros(),
-                most.millis(),
-                most.rateTokens())),
-        unpricedModel,
-        replay,
-        estimate);
+        tenant, key, path, most, above, Optional.of(headroom), unpricedModel, replay, estimate);
   }
 
   /**

@@ -206,12 +206,8 @@ public record Budget(
 
   /** Returns whether a call with this path counts against the budget. */
   public boolean covers(Map<String, String> path) {
-    for (String dimension : scope.keySet()) {
-      if (valueIn(path, dimension).filter(it -> matches(dimension, it)).isEmpty()) {
-        return false;
-      }
-    }
-    return true;
+    return scope.keySet().stream()
+        .allMatch(key -> valueIn(path, key).filter(it -> matches(key, it)).isPresent());
   }
 
   /** Returns whether the scope admits this value in a dimension. */

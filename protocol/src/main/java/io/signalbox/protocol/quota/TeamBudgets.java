@@ -36,23 +36,15 @@ public final class TeamBudgets {
     team.budget().ifPresent(it -> budgets.add(whole(team, name, Map.of(), it)));
     Map<String, String> ofPeople =
         Maps.filterKeys(team.allowances(), it -> it.startsWith(Owner.PERSON_PREFIX));
-    Stream.concat(team.memberBudget().stream(), ofPeople.values().stream())
-        .map(TeamBudgets::unit)
-        .distinct()
-        .sorted()
-        .forEach(
-            unit -> {
-              Map<String, Optional<Long>> allowances = new HashMap<>();
-              ofPeople.forEach((person, it) -> allowances.put(person, micros(it, unit)));
-              budgets.add(
-                  budget(
-                      team,
-                      name + ":member:" + unit,
-                      Map.of(Budget.KEY, Budget.EACH_PERSON),
-                      unit,
-                      team.memberBudget().flatMap(it -> micros(it, unit)),
-                      Optional.of(Map.copyOf(allowances))));
-            });
+    var all = Stream.concat(team.memberBudget().stream(), ofPeople.values().stream());
+    for (var unit : all.map(TeamBudgets::unit).distinct().sorted().toList()) {
+      Map<String, Optional<Long>> allowances = new HashMap<>();
+      ofPeople.forEach((person, it) -> allowances.put(person, micros(it, unit)));
+      var limit = team.memberBudget().flatMap(it -> micros(it, unit));
+      var scope = Map.of(Budget.KEY, Budget.EACH_PERSON);
+      var byPerson = Optional.of(Map.copyOf(allowances));
+      budgets.add(budget(team, name + ":member:" + unit, scope, unit, limit, byPerson));
+    }
     new TreeMap<>(Maps.filterKeys(team.allowances(), it -> !ofPeople.containsKey(it)))
         .forEach(
             (service, amount) -> {
@@ -77,15 +69,13 @@ public final class TeamBudgets {
       return Optional.of(
           "Ask an administrator for more, because the team " + team + " has no lead.");
     }
+    boolean isPersonal = budget.scope().containsKey(Budget.KEY);
+    String named = String.join(", ", leads.subList(0, Math.min(leads.size(), MAX_NAMED_LEADS)));
+    String remedy =
+        isPersonal ? " for more" : ", or ask an administrator to raise the team's budget";
     return Optional.of(
         "%s a lead of the team %s (%s)%s."
-            .formatted(
-                budget.scope().containsKey(Budget.KEY) ? "Ask" : "Tell",
-                team,
-                String.join(", ", leads.subList(0, Math.min(leads.size(), MAX_NAMED_LEADS))),
-                budget.scope().containsKey(Budget.KEY)
-                    ? " for more"
-                    : ", or ask an administrator to raise the team's budget"));
+            .formatted(isPersonal ? "Ask" : "Tell", team, named, remedy));
   }
 
   /** Returns whether the budget was derived from a team, and is therefore not stored. */

@@ -1,5 +1,7 @@
 package io.signalbox.protocol.recording;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -18,6 +20,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -52,12 +55,8 @@ public record Recording(
   public Recording {
     tools = List.copyOf(tools);
     steps = List.copyOf(steps);
-    if (version != VERSION) {
-      throw new IllegalArgumentException("its version is " + version + ", not " + VERSION);
-    }
-    if (steps.size() > MAX_STEPS) {
-      throw new IllegalArgumentException("it has more than " + MAX_STEPS + " steps");
-    }
+    checkArgument(version == VERSION, "its version is %s, not %s", version, VERSION);
+    checkArgument(steps.size() <= MAX_STEPS, "it has more than %s steps", MAX_STEPS);
     for (int i = 0; i < steps.size(); i++) {
       requireValidLinks(steps, i);
     }
@@ -136,17 +135,15 @@ public record Recording(
   public Recording withTools(List<Tool> others) {
     Recording copy = new Recording(version, source, input, others, steps, result, durationMs);
     Map<String, Optional<Tool>> known = new HashMap<>();
-    List<RecordedStep> classified =
-        steps.stream()
-            .map(
-                step ->
-                    step instanceof RecordedStep.ToolStep call && call.local()
-                        ? known
-                            .computeIfAbsent(call.tool(), copy::gatewayToolOf)
-                            .<RecordedStep>map(it -> call.withEffect(it.risk() != ToolRisk.READ))
-                            .orElse(step)
-                        : step)
-            .toList();
+    UnaryOperator<RecordedStep> classify =
+        step ->
+            step instanceof RecordedStep.ToolStep call && call.local()
+                ? known
+                    .computeIfAbsent(call.tool(), copy::gatewayToolOf)
+                    .<RecordedStep>map(it -> call.withEffect(it.risk() != ToolRisk.READ))
+                    .orElse(step)
+                : step;
+    List<RecordedStep> classified = steps.stream().map(classify).toList();
     return new Recording(version, source, input, others, classified, result, durationMs);
   }
 
@@ -261,14 +258,11 @@ public record Recording(
       } catch (IllegalArgumentException e) {
         throw new IllegalArgumentException("/input/waits has a wrong value", e);
       }
-      if (waits.stream()
-          .flatMap(it -> it.step().stream())
-          .anyMatch(
-              it ->
-                  it < 0
-                      || it >= recording.steps().size()
-                      || !(recording.steps().get(it) instanceof RecordedStep.ToolStep))) {
-        throw new IllegalArgumentException("/input/waits refers to no tool step");
+      List<RecordedStep> all = recording.steps();
+      for (int step : waits.stream().flatMap(it -> it.step().stream()).toList()) {
+        checkArgument(
+            step >= 0 && step < all.size() && all.get(step) instanceof RecordedStep.ToolStep,
+            "/input/waits refers to no tool step");
       }
     }
 
@@ -290,9 +284,7 @@ public record Recording(
       switch (step.at("/outcome/outcome").asText()) {
         case "succeeded" -> {
           require(json, at + "/outcome", "usage");
-          if (!step.path("outcome").has("result")) {
-            throw new IllegalArgumentException(at + "/outcome/result is missing");
-          }
+          checkArgument(step.path("outcome").has("result"), "%s/outcome/result is missing", at);
         }
         case "failed" -> require(json, at + "/outcome", "kind", "status", "detail");
         case "unknown" -> require(json, at + "/outcome", "detail");
@@ -304,9 +296,7 @@ public record Recording(
     private static void require(JsonNode json, String at, String... fields) {
       for (String field : fields) {
         JsonNode value = json.at(at + "/" + field);
-        if (value.isMissingNode() || value.isNull()) {
-          throw new IllegalArgumentException(at + "/" + field + " is missing");
-        }
+        checkArgument(!value.isMissingNode() && !value.isNull(), "%s/%s is missing", at, field);
       }
     }
 

@@ -9,6 +9,7 @@ import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.model.ChatFormat;
 import io.signalbox.protocol.run.SecretMarker;
 import io.signalbox.protocol.tool.InternalTools;
+import io.signalbox.protocol.tool.ToolDefinition;
 import java.util.List;
 import java.util.Optional;
 
@@ -44,15 +45,12 @@ public record ReplayedCall(
       return dispatched;
     }
     if (kind == CallKind.TOOL) {
-      return InternalTools.find(target)
-          .filter(_ -> all.has("scopes"))
-          .<JsonNode>map(
-              tool ->
-                  Json.object()
-                      .<ObjectNode>setAll(all)
-                      .retain(
-                          Lists.newArrayList(tool.parameters().path("properties").fieldNames())))
-          .orElse(all);
+      Optional<ToolDefinition> known = InternalTools.find(target);
+      if (known.isEmpty() || !all.has("scopes")) {
+        return all;
+      }
+      var declared = Lists.newArrayList(known.get().parameters().path("properties").fieldNames());
+      return Json.object().<ObjectNode>setAll(all).retain(declared);
     }
     ObjectNode kept = Json.object().<ObjectNode>setAll(all).remove(HIDDEN_FIELDS);
     if (kept.path("endpoint").has("uri")) {

@@ -461,13 +461,10 @@ public final class ReferenceExtractor {
       String namespace = call.at("namespace").text();
       String name = call.at("name").text();
       if (NAME.matcher(namespace).matches() && NAME.matcher(name).matches()) {
-        found.add(
-            new ResourceReference(
-                ResourceId.workflow(namespace, name),
-                call.pointer(),
-                Relation.NEEDS,
-                Optional.of(call.at("version").text())
-                    .filter(WORKFLOW_VERSION.asMatchPredicate())));
+        var version =
+            Optional.of(call.at("version").text()).filter(WORKFLOW_VERSION.asMatchPredicate());
+        var id = ResourceId.workflow(namespace, name);
+        found.add(new ResourceReference(id, call.pointer(), Relation.NEEDS, version));
       }
     }
   }

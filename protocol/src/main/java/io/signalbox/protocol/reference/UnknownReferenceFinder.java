@@ -66,12 +66,8 @@ public final class UnknownReferenceFinder {
             .limit(MAX_WARNINGS)
             .map(it -> new ValidationError(it.pointer(), word(user, it)));
     int others = unknown.size() - MAX_WARNINGS;
-    return others <= 0
-        ? listed.toList()
-        : Stream.concat(
-                listed,
-                Stream.of(new ValidationError("", "has further unknown references: " + others)))
-            .toList();
+    var more = new ValidationError("", "has further unknown references: " + others);
+    return others <= 0 ? listed.toList() : Stream.concat(listed, Stream.of(more)).toList();
   }
 
   private boolean isUnknown(ResourceId user, ResourceReference reference) {
@@ -156,10 +152,9 @@ public final class UnknownReferenceFinder {
   private Optional<String> suggest(ResourceReference reference) {
     ResourceId target = reference.target();
     int maxEdits = target.name().length() < 5 ? 1 : 2;
+    var heldRoles = roleUses.keySet().stream().filter(this::isHeld);
     List<String> candidates =
-        Stream.concat(
-                graph.resources().keySet().stream(),
-                roleUses.keySet().stream().filter(this::isHeld))
+        Stream.concat(graph.resources().keySet().stream(), heldRoles)
             .filter(it -> it.kind().equals(target.kind()) && !it.equals(target))
             .filter(isReadable)
             .map(ResourceId::name)

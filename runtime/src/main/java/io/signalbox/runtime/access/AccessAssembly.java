@@ -123,21 +123,19 @@ public record AccessAssembly(
   }
 
   private void deleteExpired() {
+    Database.Work<Integer> deleteExpired =
+        connection ->
+            JdbcIdempotencyStore.deleteExpired(connection)
+                + TokenRevocationTable.deleteExpired(connection)
+                + ClientGrantTable.deleteExpired(connection)
+                + BrowserTokenTable.deleteExpired(connection)
+                + ConsoleSessionTable.deleteExpired(connection);
+    var deleted = verifier.database().call(deleteExpired);
     var _ =
-        verifier
-            .database()
-            .call(
-                connection ->
-                    JdbcIdempotencyStore.deleteExpired(connection)
-                        + TokenRevocationTable.deleteExpired(connection)
-                        + ClientGrantTable.deleteExpired(connection)
-                        + BrowserTokenTable.deleteExpired(connection)
-                        + ConsoleSessionTable.deleteExpired(connection))
-            .exceptionally(
-                failure -> {
-                  LOG.warn(
-                      "Could not delete expired responses and sessions: {}", failure.toString());
-                  return 0;
-                });
+        deleted.exceptionally(
+            failure -> {
+              LOG.warn("Could not delete expired responses and sessions: {}", failure.toString());
+              return 0;
+            });
   }
 }

@@ -65,18 +65,16 @@ final class ApiKeyTable {
       Connection connection, Set<String> hashes, Set<String> tenants, int limit)
       throws SQLException {
     Map<String, Holder> holders = new HashMap<>();
-    Sql.forEach(
-        connection,
+    String sql =
         HOLDERS
-            + " and (secret_hash = any (?) or tenant = any (?)) order by last_used_at desc nulls last limit ?",
+            + " and (secret_hash = any (?) or tenant = any (?)) order by last_used_at desc nulls last limit ?";
+    Sql.RowHandler collect =
         row -> {
           String hash = row.getString("secret_hash");
           UnreadableRows.read("api_key", row.getString("id"), () -> readHolder(row))
               .ifPresent(it -> holders.put(hash, it));
-        },
-        hashes,
-        tenants,
-        limit);
+        };
+    Sql.forEach(connection, sql, collect, hashes, tenants, limit);
     return holders;
   }
 
@@ -195,14 +193,10 @@ final class ApiKeyTable {
   static void replace(
       Connection connection, String tenant, String id, String successorId, Instant expiresAt)
       throws SQLException {
-    Sql.update(
-        connection,
+    String update =
         "update api_key set replaced_by = ?, expires_at = least(expires_at, ?)"
-            + " where tenant = ? and id = ?",
-        successorId,
-        expiresAt,
-        tenant,
-        id);
+            + " where tenant = ? and id = ?";
+    Sql.update(connection, update, successorId, expiresAt, tenant, id);
     Sql.update(
         connection,
         """

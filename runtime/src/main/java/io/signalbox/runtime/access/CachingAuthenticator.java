@@ -100,18 +100,15 @@ record CachingAuthenticator(
   @Override
   public CompletionStage<Principal> actFor(Principal caller, String represented) {
     Database database = verifier.database();
+    String tenant = caller.tenant();
+    var loaded = tenantRules.load(tenant);
     return limiter.withTimeout(
-        tenantRules
-            .load(caller.tenant())
-            .thenCompose(
-                rules ->
-                    database.call(
-                        it ->
-                            represent(
-                                it,
-                                caller,
-                                PersonTable.spellingOf(it, caller.tenant(), represented),
-                                rules))));
+        loaded.thenCompose(
+            rules ->
+                database.call(
+                    it ->
+                        represent(
+                            it, caller, PersonTable.spellingOf(it, tenant, represented), rules))));
   }
 
   /** Revoking the last key of a restricted principal must not turn that principal into a member. */
@@ -126,11 +123,9 @@ record CachingAuthenticator(
               represented + " is disabled, so no call can be made on their behalf.",
               CredentialVerifier.DISABLED_RULE));
     }
+    var former = ApiKeyTable.formerRolesOf(connection, tenant, represented);
     Set<String> roles =
-        rules
-                .accessRules()
-                .roles()
-                .restricts(ApiKeyTable.formerRolesOf(connection, tenant, represented))
+        rules.accessRules().roles().restricts(former)
             ? Set.of(Role.RESTRICTED)
             : ApiKeyTable.rolesOf(connection, tenant, represented);
     TenantRoles tenantRoles = rules.accessRules().roles();

@@ -113,18 +113,17 @@ record ClientGrantService(
   /** Finds the ticket's grant once no other request is exchanging the ticket. */
   private Optional<Ticketed> awaitLease(GrantTicket ticket, Predicate<Request> matches) {
     record Attempt(Optional<Ticketed> found, boolean mustWait) {}
-    Supplier<Attempt> lease =
-        () ->
-            call(
-                connection -> {
-                  Optional<Ticketed> found =
-                      ClientGrantTable.lock(connection, ticket)
-                          .filter(it -> matches.test(it.grant().request()));
-                  return new Attempt(
-                      found,
-                      found.filter(Ticketed::isUnused).isPresent()
-                          && !ClientGrantTable.lease(connection, found.orElseThrow().grant().id()));
-                });
+    Database.Work<Attempt> tryLease =
+        connection -> {
+          Optional<Ticketed> found =
+              ClientGrantTable.lock(connection, ticket)
+                  .filter(it -> matches.test(it.grant().request()));
+          boolean isUnused = found.filter(Ticketed::isUnused).isPresent();
+          return new Attempt(
+              found,
+              isUnused && !ClientGrantTable.lease(connection, found.orElseThrow().grant().id()));
+        };
+    Supplier<Attempt> lease = () -> call(tryLease);
     Attempt attempt = Blocking.poll(LEASE_TIMEOUT, LEASE_INTERVAL, lease, it -> !it.mustWait());
     if (attempt.mustWait()) {
       throw RefusalException.busy("Another request is still exchanging this token. Retry later.");

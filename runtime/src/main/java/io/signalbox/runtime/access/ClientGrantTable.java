@@ -121,18 +121,14 @@ final class ClientGrantTable {
   static boolean replaceTicket(
       Connection connection, String id, GrantTicket ticket, IssuerTokens issuer, Instant end)
       throws SQLException {
-    return Sql.update(
-            connection,
-            """
+    String sql =
+        """
         update client_grant set key_hash = ?, ticket_hash = ?, claims = ?::json, issuer_token = ?,
           ends_at = ?, login_hash = null, leased_until = null where id = ? and ends_at > now()
-        """,
-            ticket.keyHash(),
-            ticket.hash(),
-            issuer.claims().toString(),
-            issuer.refreshToken().map(ticket::encrypt).orElse(null),
-            end,
-            id)
+        """;
+    String claims = issuer.claims().toString();
+    byte[] token = issuer.refreshToken().map(ticket::encrypt).orElse(null);
+    return Sql.update(connection, sql, ticket.keyHash(), ticket.hash(), claims, token, end, id)
         == 1;
   }
 

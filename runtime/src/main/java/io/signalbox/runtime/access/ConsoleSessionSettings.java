@@ -1,5 +1,7 @@
 package io.signalbox.runtime.access;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import java.time.Duration;
 
 /**
@@ -16,14 +18,12 @@ public record ConsoleSessionSettings(
   private static final Duration MIN_IDLE = Duration.ofMinutes(1);
 
   public ConsoleSessionSettings {
-    if (idleTimeout.compareTo(MIN_IDLE) < 0 || maxLifetime.compareTo(idleTimeout) < 0) {
-      throw new IllegalArgumentException(
-          "signalbox.runtime.sessions: idle-timeout must be at least 1m, and max-lifetime no shorter than idle-timeout");
-    }
-    if (clientTokenLifetime.toSeconds() < 1
-        || clientMaxLifetime.compareTo(clientTokenLifetime) < 0) {
-      throw new IllegalArgumentException(
-          "signalbox.runtime.sessions: client-token-lifetime must be at least 1s, and client-max-lifetime no shorter than that");
-    }
+    checkArgument(
+        idleTimeout.compareTo(MIN_IDLE) >= 0 && maxLifetime.compareTo(idleTimeout) >= 0,
+        "signalbox.runtime.sessions: idle-timeout must be at least 1m, and max-lifetime no shorter than idle-timeout");
+    checkArgument(
+        clientTokenLifetime.toSeconds() >= 1
+            && clientMaxLifetime.compareTo(clientTokenLifetime) >= 0,
+        "signalbox.runtime.sessions: client-token-lifetime must be at least 1s, and client-max-lifetime no shorter than that");
   }
 }

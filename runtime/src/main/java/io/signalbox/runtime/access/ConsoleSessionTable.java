@@ -99,19 +99,17 @@ final class ConsoleSessionTable {
   /** Completes a statement with the condition that a row's claims match a logout token. */
   static void updateLoggedOut(Connection connection, String statement, JsonNode logout)
       throws SQLException {
-    Sql.update(
-        connection,
+    String sql =
         statement
             + """
         claims ->> 'iss' = ?
           and ? in ('', claims ->> 'sub') and coalesce(? in ('', claims ->> 'sid'), ? <> '')
           and coalesce((claims ->> 'iat')::numeric, 0) <= ?
-        """,
-        logout.path("iss").asText(),
-        logout.path("sub").asText(),
-        logout.path("sid").asText(),
-        logout.path("sub").asText(),
-        logout.path("iat").asLong(Long.MAX_VALUE));
+        """;
+    String issuer = logout.path("iss").asText();
+    String subject = logout.path("sub").asText();
+    long issuedAt = logout.path("iat").asLong(Long.MAX_VALUE);
+    Sql.update(connection, sql, issuer, subject, logout.path("sid").asText(), subject, issuedAt);
   }
 
   /** Deletes expired sessions. */

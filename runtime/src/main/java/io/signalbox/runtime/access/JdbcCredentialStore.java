@@ -54,11 +54,10 @@ record JdbcCredentialStore(
           if (ApiKeyTable.insert(connection, tenant, key, secretHash)) {
             return key;
           }
+          String taken =
+              "A key with this secret exists or has been revoked. Create a new key instead.";
           return ApiKeyTable.giveToPerson(connection, tenant, key, secretHash)
-              .orElseThrow(
-                  () ->
-                      RefusalException.conflict(
-                          "A key with this secret exists or has been revoked. Create a new key instead."));
+              .orElseThrow(() -> RefusalException.conflict(taken));
         });
   }
 

@@ -161,16 +161,9 @@ record JdbcIdempotencyStore(AccessLimiter limiter, ContentKeyStore keys, String 
         """
             .formatted(RETENTION, STALE);
     long seconds = claim.within().toSeconds();
+    String hash = claim.requestHash();
     int claimed =
-        Sql.update(
-            connection,
-            sql,
-            claim.tenant(),
-            key,
-            claim.requestHash(),
-            node,
-            seconds,
-            claim.caller());
+        Sql.update(connection, sql, claim.tenant(), key, hash, node, seconds, claim.caller());
     return claimed == 1 ? Optional.empty() : Optional.of(findResponse(connection, key, claim));
   }
 

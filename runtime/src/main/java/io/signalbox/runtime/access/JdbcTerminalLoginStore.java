@@ -65,55 +65,46 @@ public record JdbcTerminalLoginStore(Database database) implements TerminalLogin
 
   @Override
   public Optional<Login> findUnconfirmed(String code) {
-    return first(
-        "select * from terminal_login" + UNCONFIRMED,
+    Sql.RowMapper<Login> mapper =
         row ->
             new Login(
                 code,
                 row.getString("name"),
                 Sql.optionalText(row, "team"),
                 row.getString("address"),
-                Sql.instant(row, "expires_at")),
-        code);
+                Sql.instant(row, "expires_at"));
+    return first("select * from terminal_login" + UNCONFIRMED, mapper, code);
   }
 
   @Override
   public boolean confirm(String code, String result) {
-    return first(
-            "select public_key from terminal_login" + UNCONFIRMED,
-            row -> row.getString("public_key"),
-            code)
+    String select = "select public_key from terminal_login" + UNCONFIRMED;
+    String update = "update terminal_login set result = ?" + UNCONFIRMED + " returning code";
+    return first(select, row -> row.getString("public_key"), code)
         .map(key -> withKeys(() -> encrypt(result, key)))
-        .flatMap(
-            it ->
-                first(
-                    "update terminal_login set result = ?" + UNCONFIRMED + " returning code",
-                    _ -> true,
-                    it,
-                    code))
+        .flatMap(it -> first(update, _ -> true, it, code))
         .isPresent();
   }
 
   @Override
   public Outcome redeem(String secret) {
     String hash = Sha256.hex(secret);
-    return first(
-            """
+    String sql =
+        """
             with taken as (
               delete from terminal_login where secret_hash = ? and result is not null returning *)
             select * from taken where expires_at > now() union all
             select * from terminal_login where secret_hash = ? and result is null and expires_at > now()
-            """,
-            row -> {
-              String result = row.getString("result");
-              String key = row.getString("public_key");
-              return result == null
-                  ? new Outcome.Waiting()
-                  : withKeys(() -> decrypt(result, key, secret));
-            },
-            hash,
-            hash)
-        .orElseGet(Outcome.Gone::new);
+            """;
+    Sql.RowMapper<Outcome> mapper =
+        row -> {
+          String result = row.getString("result");
+          String key = row.getString("public_key");
+          return result == null
+              ? new Outcome.Waiting()
+              : withKeys(() -> decrypt(result, key, secret));
+        };
+    return first(sql, mapper, hash, hash).orElseGet(Outcome.Gone::new);
   }
 
   private static String encrypt(String text, String publicKey)

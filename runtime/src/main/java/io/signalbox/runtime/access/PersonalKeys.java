@@ -103,19 +103,18 @@ final class PersonalKeys {
   /** Finds the key that is the credential, or with which its console session began. */
   private static Optional<Parent> findParent(Connection connection, String credential)
       throws SQLException {
-    return Sql.first(
-        connection,
+    String sql =
         """
         select id, roles, lapsed_roles, personal, mapped_roles, expires_at from api_key
         where secret_hash in (?, (select key_hash from console_session where secret_hash = ?))
-        """,
+        """;
+    Sql.RowMapper<Parent> mapper =
         row ->
             new Parent(
                 row.getString("id"),
                 ApiKeyTable.heldRoles(row),
                 row.getBoolean("mapped_roles"),
-                Sql.optionalInstant(row, "expires_at")),
-        credential,
-        credential);
+                Sql.optionalInstant(row, "expires_at"));
+    return Sql.first(connection, sql, mapper, credential, credential);
   }
 }

@@ -165,22 +165,14 @@ record PolicySimulator(
             .roles()
             .teams()
             .resolve(call.principal(), Membership.claimed(Set.of(), call.team()));
-    PolicyRequest request =
-        new PolicyRequest(
-            rules,
-            PolicyRequest.Requester.of(call.agent()),
-            new PolicyRequest.Run(
-                "simulation",
-                new WorkflowRef(call.namespace(), call.workflow(), "simulation"),
-                new Caller(call.principal(), Optional.of(call.roles()), behalf)
-                    .withOwner(
-                        new Owner(call.principal(), membership.payingTeam(), call.endUser())),
-                call.labels(),
-                Usage.NONE),
-            call.localTool().orElse(call.tool()),
-            call.arguments(),
-            granted,
-            call.at().orElse(now));
+    var workflow = new WorkflowRef(call.namespace(), call.workflow(), "simulation");
+    var owner = new Owner(call.principal(), membership.payingTeam(), call.endUser());
+    var starter = new Caller(call.principal(), Optional.of(call.roles()), behalf).withOwner(owner);
+    var run = new PolicyRequest.Run("simulation", workflow, starter, call.labels(), Usage.NONE);
+    var requester = PolicyRequest.Requester.of(call.agent());
+    String tool = call.localTool().orElse(call.tool());
+    Instant at = call.at().orElse(now);
+    var request = new PolicyRequest(rules, requester, run, tool, call.arguments(), granted, at);
     return call.localTool()
         .map(name -> LocalToolCall.parse("", name, call.arguments().toString()))
         .map(it -> new LocalTarget(it.withWorkingDirectory(call.workingDirectory()), false))
@@ -204,15 +196,11 @@ record PolicySimulator(
               Optional.of(CallState.SUCCEEDED), request.at().minus(it.age()), true, false);
       rows.add(new ActionRow(row.call(), done, row.delivery()));
     }
-    return new ActionLedger(
-            "", new Facts(Facts.NONE.key(), rows, Map.of(), Set.of(), Map.of(), ActionLineage.NONE))
+    var facts = new Facts(Facts.NONE.key(), rows, Map.of(), Set.of(), Map.of(), ActionLineage.NONE);
+    var action = action(request, 0, request.tool(), request.arguments());
+    return new ActionLedger("", facts)
         .history(
-            action(request, 0, request.tool(), request.arguments()),
-            request.historyWindows(),
-            Optional.empty(),
-            false,
-            List.of(),
-            request.at());
+            action, request.historyWindows(), Optional.empty(), false, List.of(), request.at());
   }
 
   private static ActionRow.Call action(

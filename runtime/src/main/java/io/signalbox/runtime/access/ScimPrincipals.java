@@ -8,6 +8,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -45,14 +46,11 @@ public record ScimPrincipals(String tenant, List<OidcIssuer> issuers) {
 
   /** Returns the primary address, or else the one for work, or else the first. */
   public static String email(JsonNode user) {
+    ToIntFunction<JsonNode> rank =
+        it -> it.path("primary").asBoolean() ? 0 : it.path("type").asText().equals("work") ? 1 : 2;
     return user.path("emails")
         .valueStream()
-        .min(
-            Comparator.comparingInt(
-                it ->
-                    it.path("primary").asBoolean()
-                        ? 0
-                        : it.path("type").asText().equals("work") ? 1 : 2))
+        .min(Comparator.comparingInt(rank))
         .map(it -> it.path("value").asText())
         .orElse("");
   }

@@ -62,10 +62,8 @@ public final class ScimTable {
       throws SQLException {
     record Group(Set<String> names, boolean isMember) {}
     Object names = PersonTable.array(claimed);
-    List<Group> groups =
-        Sql.query(
-            connection,
-            """
+    String sql =
+        """
             with users as (select id from scim_resource where principals @> ?::text[] and tenant = ?)
             select array_remove(array[name, external_id], null) as names, true as is_member
             from scim_resource where id in (select group_id from scim_member where user_id in (select id from users))
@@ -74,14 +72,12 @@ public final class ScimTable {
             where tenant = ? and kind = 'GROUP' and (name = any(?) or external_id = any(?)) and exists (
               select from scim_removal where user_id in (select id from users)
                 and group_id = g.id and removed_at + interval '1 hour' >= ?)
-            """,
-            row -> new Group(PersonTable.texts(row, "names"), row.getBoolean("is_member")),
-            lowerCase(List.of(principal)),
-            tenant,
-            tenant,
-            names,
-            names,
-            claimedAt);
+            """;
+    Sql.RowMapper<Group> mapper =
+        row -> new Group(PersonTable.texts(row, "names"), row.getBoolean("is_member"));
+    var principals = lowerCase(List.of(principal));
+    List<Group> groups =
+        Sql.query(connection, sql, mapper, principals, tenant, tenant, names, names, claimedAt);
     Set<String> confirmed = new HashSet<>();
     groups.stream().filter(Group::isMember).forEach(it -> confirmed.addAll(it.names()));
     Set<String> result = new HashSet<>(claimed);

@@ -79,13 +79,10 @@ final class SignInRecorder {
     if (last.isEmpty() || !issued.isBefore(differs ? last.get() : last.get().plus(MIN_INTERVAL))) {
       write(connection, holder, roles, claims, issued);
     }
+    Membership membership =
+        areGroupsUnknown ? Membership.GROUPS_OMITTED : Membership.claimed(groups, Optional.empty());
     return new Authenticated(
-        holder
-            .withRoles(Sets.union(roles, Set.of(Role.EXTERNAL)))
-            .with(
-                areGroupsUnknown
-                    ? Membership.GROUPS_OMITTED
-                    : Membership.claimed(groups, Optional.empty())));
+        holder.withRoles(Sets.union(roles, Set.of(Role.EXTERNAL))).with(membership));
   }
 
   /** Returns the time of the claims, which is never in the future. */
@@ -128,16 +125,14 @@ final class SignInRecorder {
 
   private static Optional<Stored> find(Connection connection, Principal holder)
       throws SQLException {
-    return Sql.first(
-        connection,
-        "select groups, roles, claims_at from person where tenant = ? and principal = ?",
+    String sql = "select groups, roles, claims_at from person where tenant = ? and principal = ?";
+    Sql.RowMapper<Stored> mapper =
         row ->
             new Stored(
                 PersonTable.texts(row, "groups"),
                 PersonTable.texts(row, "roles"),
-                Sql.optionalInstant(row, "claims_at")),
-        holder.tenant(),
-        holder.id());
+                Sql.optionalInstant(row, "claims_at"));
+    return Sql.first(connection, sql, mapper, holder.tenant(), holder.id());
   }
 
   private static Optional<String> text(JsonNode claims, String name) {

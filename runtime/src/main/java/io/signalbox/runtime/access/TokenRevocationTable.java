@@ -67,22 +67,21 @@ final class TokenRevocationTable {
   /** Lists revocations, newest first. */
   static Revocation.Page list(Connection connection, String tenant, Optional<PageCursor> after)
       throws SQLException {
+    String sql =
+        "select subject, revoked_at, revoked_by, reason from token_revocation where tenant = ?"
+            + " and coalesce((revoked_at, subject) < (cast(? as timestamptz), ?), true)"
+            + " order by revoked_at desc, subject desc limit ?";
+    Sql.RowMapper<Revocation> mapper =
+        row ->
+            new Revocation(
+                row.getString("subject"),
+                Sql.instant(row, "revoked_at"),
+                row.getString("revoked_by"),
+                row.getString("reason"));
+    String afterId = after.map(PageCursor::id).orElse("");
     List<Revocation> found =
         Sql.query(
-            connection,
-            "select subject, revoked_at, revoked_by, reason from token_revocation where tenant = ?"
-                + " and coalesce((revoked_at, subject) < (cast(? as timestamptz), ?), true)"
-                + " order by revoked_at desc, subject desc limit ?",
-            row ->
-                new Revocation(
-                    row.getString("subject"),
-                    Sql.instant(row, "revoked_at"),
-                    row.getString("revoked_by"),
-                    row.getString("reason")),
-            tenant,
-            after.map(PageCursor::at),
-            after.map(PageCursor::id).orElse(""),
-            MAX_LISTED + 1);
+            connection, sql, mapper, tenant, after.map(PageCursor::at), afterId, MAX_LISTED + 1);
     if (found.size() <= MAX_LISTED) {
       return new Revocation.Page(found, Optional.empty());
     }

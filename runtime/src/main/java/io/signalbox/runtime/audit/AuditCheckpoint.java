@@ -1,5 +1,7 @@
 package io.signalbox.runtime.audit;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
@@ -45,9 +47,8 @@ public record AuditCheckpoint(
 
   static AuditCheckpoint parse(String statement) {
     String[] lines = statement.split("\n", -1);
-    if (lines.length != 9 || !lines[0].equals(KIND)) {
-      throw new IllegalArgumentException("The text is not a checkpoint statement.");
-    }
+    checkArgument(
+        lines.length == 9 && lines[0].equals(KIND), "The text is not a checkpoint statement.");
     return new AuditCheckpoint(
         Long.parseLong(lines[1]),
         Instant.parse(lines[2]),

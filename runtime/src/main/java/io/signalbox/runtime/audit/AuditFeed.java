@@ -1,5 +1,7 @@
 package io.signalbox.runtime.audit;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -293,14 +295,11 @@ final class AuditFeed {
      * may use transaction ids again, but only for rows that it wrote later than the cursor's row.
      */
     AuditFeedCursor rewind(Connection connection, long otherServer) throws SQLException {
+      String sql = LAST_ROW.formatted("(cast(? as xid8), ?) and j.write_timestamp < ?");
+      long before = journal.writtenAt() - REWIND.toMillis();
+      String xid = Long.toString(journal.xid());
       InJournal row =
-          findRow(
-                  connection,
-                  LAST_ROW.formatted("(cast(? as xid8), ?) and j.write_timestamp < ?"),
-                  Long.toString(journal.xid()),
-                  journal.ordering(),
-                  journal.writtenAt() - REWIND.toMillis())
-              .orElse(InJournal.START);
+          findRow(connection, sql, xid, journal.ordering(), before).orElse(InJournal.START);
       return new AuditFeedCursor(
           otherServer,
           caughtUp.isBefore(row) ? caughtUp : row,
@@ -310,20 +309,16 @@ final class AuditFeed {
 
     private static Optional<InJournal> findRow(
         Connection connection, String sql, Object... parameters) throws SQLException {
-      return Sql.first(
-          connection,
-          sql,
+      Sql.RowMapper<InJournal> mapper =
           it ->
               new InJournal(
-                  it.getLong("id"), it.getLong("ordering"), it.getLong("write_timestamp"), ""),
-          parameters);
+                  it.getLong("id"), it.getLong("ordering"), it.getLong("write_timestamp"), "");
+      return Sql.first(connection, sql, mapper, parameters);
     }
 
     /** Throws {@link IllegalArgumentException} if the text is not a cursor of the feed. */
     static AuditFeedCursor parse(String text) {
-      if (!TEXT.matcher(text).matches()) {
-        throw new IllegalArgumentException("not a cursor of the audit feed");
-      }
+      checkArgument(TEXT.matcher(text).matches(), "not a cursor of the audit feed");
       String[] parts = text.split("\\.", -1);
       long[] numbers = Stream.of(parts).limit(8).mapToLong(Long::parseLong).toArray();
       return new AuditFeedCursor(
@@ -389,15 +384,10 @@ final class AuditFeed {
       String sql = "select event_payload from event_journal j" + ROW;
       for (byte[] payload :
           Sql.query(connection, sql, it -> it.getBytes("event_payload"), chain, seq)) {
-        items.addAll(
-            UnreadableRows.read("event_journal", chain, () -> readCalls(chain, seq, payload))
-                .orElseGet(
-                    () ->
-                        List.of(
-                            gap(
-                                id,
-                                Instant.ofEpochMilli(writtenAt),
-                                "A row of calls is damaged."))));
+        var calls =
+            UnreadableRows.read("event_journal", chain, () -> readCalls(chain, seq, payload));
+        Instant at = Instant.ofEpochMilli(writtenAt);
+        items.addAll(calls.orElseGet(() -> List.of(gap(id, at, "A row of calls is damaged."))));
       }
       return items;
     }
@@ -405,14 +395,10 @@ final class AuditFeed {
     private List<ObjectNode> readCalls(String chain, long seq, byte[] payload) throws SQLException {
       List<LoggedCall> calls = LoggedCallReader.readRow(connection, keys, chain, seq, payload);
       Set<String> kept = LoggedCallReader.findSecrets(connection, chain, seq, calls).keySet();
+      String sql = CALLS + "run = any (?) and tenant || '' = ? and log_chain + 0 is not null";
+      String[] ids = kept.toArray(String[]::new);
       List<ObjectNode> items =
-          new ArrayList<>(
-              Sql.query(
-                  connection,
-                  CALLS + "run = any (?) and tenant || '' = ? and log_chain + 0 is not null",
-                  this::readCall,
-                  kept.toArray(String[]::new),
-                  tenant));
+          new ArrayList<>(Sql.query(connection, sql, this::readCall, ids, tenant));
       for (LoggedCall call : calls) {
         if (kept.contains(call.start().run().id())) {
           List<RunEventBatch> history = LoggedCallHistory.of(call);
@@ -432,31 +418,25 @@ final class AuditFeed {
 
     /** Returns the next calls that are not in the call log, such as those of agents. */
     List<Map.Entry<InCalls, ObjectNode>> callsAfter(InCalls after, int limit) throws SQLException {
-      return Sql.query(
-          connection,
+      String sql =
           CALLS
               + "tenant = ? and log_chain is null and (written_xid, id) > (cast(? as xid8), ?)"
-              + " and written_xid < (select settled_xid()) order by written_xid, id limit ?",
-          row -> Map.entry(new InCalls(row.getLong("xid"), row.getString("id")), readCall(row)),
-          tenant,
-          Long.toString(after.xid()),
-          after.id(),
-          limit);
+              + " and written_xid < (select settled_xid()) order by written_xid, id limit ?";
+      Sql.RowMapper<Map.Entry<InCalls, ObjectNode>> mapper =
+          row -> Map.entry(new InCalls(row.getLong("xid"), row.getString("id")), readCall(row));
+      return Sql.query(
+          connection, sql, mapper, tenant, Long.toString(after.xid()), after.id(), limit);
     }
 
     /** Returns a gap if a call outside the call log has been deleted after this position. */
     Optional<ObjectNode> findDeletedCalls(InCalls after) throws SQLException {
-      return Sql.first(
-          connection,
+      String sql =
           "select cast(written_xid as text) as xid, deleted_at from call_deletion"
-              + " where tenant = ? and written_xid >= cast(? as xid8)",
-          row ->
-              gap(
-                  "call|" + tenant + "|" + row.getString("xid"),
-                  Sql.instant(row, "deleted_at"),
-                  DELETED),
-          tenant,
-          Long.toString(after.xid()));
+              + " where tenant = ? and written_xid >= cast(? as xid8)";
+      String prefix = "call|" + tenant + "|";
+      Sql.RowMapper<ObjectNode> mapper =
+          row -> gap(prefix + row.getString("xid"), Sql.instant(row, "deleted_at"), DELETED);
+      return Sql.first(connection, sql, mapper, tenant, Long.toString(after.xid()));
     }
 
     private ObjectNode readCall(ResultSet row) throws SQLException {

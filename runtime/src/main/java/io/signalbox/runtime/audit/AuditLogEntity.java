@@ -245,15 +245,10 @@ public final class AuditLogEntity
   private ReplyEffect<JournalRow<AuditLogEventBatch>, AuditLogState> flushRepeats(boolean all) {
     for (RepeatedNoteAggregator.Repetitions counted : repeats.drainDue(clock.instant(), all)) {
       AuditNote note = counted.note();
-      enqueue(
-          new PendingNote(
-              note,
-              AuditLogEvent.Noted.of(
-                  UUID.randomUUID().toString(),
-                  note,
-                  counted.count(),
-                  Optional.of(counted.since())),
-              Optional.empty()));
+      String noteId = UUID.randomUUID().toString();
+      var event =
+          AuditLogEvent.Noted.of(noteId, note, counted.count(), Optional.of(counted.since()));
+      enqueue(new PendingNote(note, event, Optional.empty()));
     }
     if (!repeats.isEmpty()) {
       timers.startSingleTimer(
@@ -308,13 +303,9 @@ public final class AuditLogEntity
     storedIds.addAll(state.last());
     recovery.onRecovered(() -> self.tell(InternalCommand.IDLE));
     context.setReceiveTimeout(settings.idleTimeout(), InternalCommand.IDLE);
-    pending =
-        new ArrayList<>(
-            Stream.concat(
-                    writing.values().stream()
-                        .filter(note -> !state.last().contains(note.event().id())),
-                    pending.stream())
-                .toList());
+    var unwritten =
+        writing.values().stream().filter(note -> !state.last().contains(note.event().id()));
+    pending = new ArrayList<>(Stream.concat(unwritten, pending.stream()).toList());
     writing.values().stream()
         .filter(note -> state.last().contains(note.event().id()))
         .forEach(note -> note.replyTo().ifPresent(to -> to.tell(new GateReply.Written())));

@@ -1,5 +1,7 @@
 package io.signalbox.runtime.audit;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -258,9 +260,7 @@ final class AuditSearch {
   private static void addCursor(String cursor, Condition where) {
     Optional<PageCursor> last = PageCursor.parse(cursor);
     Matcher id = ENTRY_ID.matcher(last.map(PageCursor::id).orElse(""));
-    if (!id.matches()) {
-      throw new IllegalArgumentException("not a cursor of this list");
-    }
+    checkArgument(id.matches(), "not a cursor of this list");
     where.and(
         "(e.at, e.persistence_id, e.seq_nr, e.place) < (?, ?, ?, ?)",
         last.orElseThrow().at(),

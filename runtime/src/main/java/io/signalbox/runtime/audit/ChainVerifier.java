@@ -138,16 +138,10 @@ public final class ChainVerifier {
           if (entity.firstRowsMissing && !entity.hasDeletion && !entity.carriedOver) {
             report(new Violation(entity.id, 1, "the first rows are missing"));
           }
-          entity
-              .head
-              .filter(head -> head.seq() > entity.last)
-              .ifPresent(
-                  head ->
-                      report(
-                          new Violation(
-                              entity.id,
-                              entity.last + 1,
-                              "the rows up to " + head.seq() + " are cut off")));
+          if (entity.head.isPresent() && entity.head.get().seq() > entity.last) {
+            String problem = "the rows up to " + entity.head.get().seq() + " are cut off";
+            report(new Violation(entity.id, entity.last + 1, problem));
+          }
         });
     current = Optional.empty();
   }

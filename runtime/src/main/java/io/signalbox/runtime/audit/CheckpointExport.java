@@ -37,13 +37,8 @@ final class CheckpointExport {
     journal.<IOException>heads(
         head -> {
           count[0]++;
-          writeLine(
-              out,
-              Json.object()
-                  .put("head", head.id())
-                  .put("ordinal", head.ordinal())
-                  .put("seq", head.seq())
-                  .put("digest", head.digest()));
+          ObjectNode line = Json.object().put("head", head.id()).put("ordinal", head.ordinal());
+          writeLine(out, line.put("seq", head.seq()).put("digest", head.digest()));
         });
     if (withRows) {
       journal.<IOException>forEachRow(
@@ -51,25 +46,18 @@ final class CheckpointExport {
           newest.get().checkpoint(),
           (row, _) -> {
             count[1]++;
+            ObjectNode line = Json.object().put("row", row.id()).put("seq", row.seq());
             writeLine(
                 out,
-                Json.object()
-                    .put("row", row.id())
-                    .put("seq", row.seq())
-                    .put("serializer", row.serializer())
+                line.put("serializer", row.serializer())
                     .put("manifest", row.manifest())
                     .put("deleted", row.deleted())
                     .put("payload", Base64.getEncoder().encodeToString(row.payload())));
           },
           _ -> {});
     }
-    writeLine(
-        out,
-        Json.object()
-            .put("end", true)
-            .put("heads", count[0])
-            .put("rows", count[1])
-            .put("withRows", withRows));
+    ObjectNode trailer = Json.object().put("end", true).put("heads", count[0]);
+    writeLine(out, trailer.put("rows", count[1]).put("withRows", withRows));
   }
 
   private static void writeLine(OutputStream out, ObjectNode json) throws IOException {

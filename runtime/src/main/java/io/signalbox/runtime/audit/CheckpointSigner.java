@@ -103,15 +103,13 @@ public final class CheckpointSigner {
         "insert into audit_key (id, public_key) values (?, ?) on conflict do nothing",
         key.id(),
         key.publicKey());
-    Sql.update(
-        connection,
+    String sql =
         "insert into audit_checkpoint (number, at, statement, key_id, signature)"
-            + " values (?, ?, ?, ?, ?)",
-        checkpoint.number(),
-        checkpoint.at(),
-        checkpoint.statement(),
-        key.id(),
-        key.sign(checkpoint.statement()));
+            + " values (?, ?, ?, ?, ?)";
+    String statement = checkpoint.statement();
+    String signature = key.sign(statement);
+    Sql.update(
+        connection, sql, checkpoint.number(), checkpoint.at(), statement, key.id(), signature);
   }
 
   /**
@@ -212,15 +210,12 @@ public final class CheckpointSigner {
 
     private Map<Long, List<String>> nodes(int level, Set<Long> positions) throws SQLException {
       Map<Long, List<String>> found = new TreeMap<>();
-      Sql.forEach(
-          connection,
-          NODES,
-          row ->
-              found
-                  .computeIfAbsent(row.getLong("place") / MerkleTree.WIDTH, _ -> new ArrayList<>())
-                  .add(row.getString("hash")),
-          Sql.longs(positions),
-          level);
+      Sql.RowHandler collect =
+          row -> {
+            long parent = row.getLong("place") / MerkleTree.WIDTH;
+            found.computeIfAbsent(parent, _ -> new ArrayList<>()).add(row.getString("hash"));
+          };
+      Sql.forEach(connection, NODES, collect, Sql.longs(positions), level);
       return found;
     }
 

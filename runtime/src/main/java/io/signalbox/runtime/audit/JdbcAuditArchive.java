@@ -148,17 +148,12 @@ public record JdbcAuditArchive(
     MerkleTree tree = new MerkleTree();
     journal.heads(tree::add);
     ChainVerifier verifier = new ChainVerifier();
-    latest.ifPresent(
-        signed -> {
-          if (!signed.hasValidSignature()) {
-            verifier.report(
-                new Violation("checkpoint", 0, "the signature does not match the statement"));
-          }
-          if (!signed.checkpoint().root().equals(tree.finish())) {
-            verifier.report(
-                new Violation("checkpoint", 0, "the heads do not produce the signed root"));
-          }
-        });
+    if (latest.isPresent() && !latest.get().hasValidSignature()) {
+      verifier.report(new Violation("checkpoint", 0, "the signature does not match the statement"));
+    }
+    if (latest.isPresent() && !latest.get().checkpoint().root().equals(tree.finish())) {
+      verifier.report(new Violation("checkpoint", 0, "the heads do not produce the signed root"));
+    }
     AuditCheckpoint upTo =
         latest
             .map(AuditCheckpoint.Signed::checkpoint)
@@ -243,14 +238,10 @@ public record JdbcAuditArchive(
               + " clock_timestamp()) on conflict do nothing",
           old.id(),
           old.publicKey());
-      Sql.update(
-          connection,
+      String sql =
           "insert into audit_key (id, public_key, created_at, endorsed_by, endorsement)"
-              + " values (?, ?, clock_timestamp(), ?, ?)",
-          successor.id(),
-          successor.publicKey(),
-          old.id(),
-          endorsement);
+              + " values (?, ?, clock_timestamp(), ?, ?)";
+      Sql.update(connection, sql, successor.id(), successor.publicKey(), old.id(), endorsement);
       return Json.object()
           .put("id", successor.id())
           .put("algorithm", CheckpointSigningKey.ALGORITHM)
@@ -358,29 +349,19 @@ public record JdbcAuditArchive(
       for (Map.Entry<String, String> section : SECTIONS.entrySet()) {
         report.set(section.getKey(), rows(connection, section.getValue(), tenant, from, to));
       }
-      report.set(
-          "checkpoints",
-          rows(
-              connection,
-              """
+      String checkpoints =
+          """
               select count(*) as count, min(number) as first, max(number) as last,
                 count(distinct key_id) as keys from audit_checkpoint
               where cast(? as text) <> '' and at >= ? and at < ?
-              """,
-              tenant,
-              from,
-              to));
-      report.set(
-          "holds",
-          rows(
-              connection,
-              """
+              """;
+      report.set("checkpoints", rows(connection, checkpoints, tenant, from, to));
+      String holds =
+          """
               select name, namespace, run, reason, placed_by, placed_at from legal_hold
               where tenant = ? and placed_at < greatest(cast(? as timestamptz), ?) order by name
-              """,
-              tenant,
-              from,
-              to));
+              """;
+      report.set("holds", rows(connection, holds, tenant, from, to));
       return report;
     }
 
@@ -405,6 +386,60 @@ public record JdbcAuditArchive(
         }
       }
       return line;
+    }
+  }
+
+  /** Formats an audit entry as a line of ArcSight's Common Event Format, version 0. */
+  private static final class CefFormatter {
+    static String format(JsonNode entry, String tenant) {
+      String action = entry.path("action").asText();
+      String result = entry.path("result").asText();
+      int severity =
+          switch (result) {
+            case "refused" -> 6;
+            case "failed" -> 4;
+            default -> 2;
+          };
+      String header = escapeHeader(action) + "|" + escapeHeader(action + " " + result);
+      var line = new StringBuilder("CEF:0|Signalbox|Signalbox|1|" + header + "|" + severity + "|");
+      long millis = java.time.Instant.parse(entry.path("at").asText()).toEpochMilli();
+      appendField(line, "rt", Long.toString(millis));
+      appendField(line, "externalId", entry.path("id").asText());
+      appendField(line, "suser", entry.path("actor").asText());
+      appendField(line, "act", action);
+      appendField(line, "outcome", result);
+      appendField(line, "request", entry.path("target").asText());
+      appendField(line, "src", entry.at("/detail/detail/address").asText());
+      appendCustomString(line, 1, "tenant", tenant);
+      appendCustomString(line, 2, "run", entry.path("run").asText());
+      appendCustomString(line, 3, "rule", entry.path("rule").asText());
+      appendCustomString(line, 4, "callState", entry.path("callState").asText());
+      return line.toString().stripTrailing();
+    }
+
+    private static void appendCustomString(
+        StringBuilder line, int number, String label, String value) {
+      if (!value.isEmpty()) {
+        appendField(line, "cs" + number + "Label", label);
+        appendField(line, "cs" + number, value);
+      }
+    }
+
+    private static void appendField(StringBuilder line, String key, String value) {
+      if (!value.isEmpty()) {
+        line.append(key).append('=').append(escapeExtension(value)).append(' ');
+      }
+    }
+
+    private static String escapeHeader(String text) {
+      return text.replace("\\", "\\\\").replace("|", "\\|").replaceAll("[\\r\\n]+", " ");
+    }
+
+    private static String escapeExtension(String text) {
+      return text.replace("\\", "\\\\")
+          .replace("=", "\\=")
+          .replace("\r", "\\r")
+          .replace("\n", "\\n");
     }
   }
 }

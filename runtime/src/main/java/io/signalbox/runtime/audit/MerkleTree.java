@@ -15,16 +15,8 @@ final class MerkleTree {
 
   /** Returns the leaf hash of an entity's last row. */
   static String leaf(ChainHead head) {
-    return Sha256.hex(
-        "leaf\n"
-            + head.ordinal()
-            + "\n"
-            + head.id()
-            + "\n"
-            + head.seq()
-            + "\n"
-            + head.digest()
-            + "\n");
+    String position = head.ordinal() + "\n" + head.id() + "\n" + head.seq();
+    return Sha256.hex("leaf\n" + position + "\n" + head.digest() + "\n");
   }
 
   /** Returns the hash of the node with these children, in order. */

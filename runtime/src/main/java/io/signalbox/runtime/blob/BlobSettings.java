@@ -1,5 +1,7 @@
 package io.signalbox.runtime.blob;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import io.signalbox.protocol.support.settings.ByteSize;
 import io.signalbox.protocol.support.settings.SettingKey;
 import java.time.Duration;
@@ -20,15 +22,13 @@ public record BlobSettings(
     Duration collectEvery,
     int batch) {
   public BlobSettings {
-    if (limit < 1024 || limit > 64 * 1024) {
-      throw new IllegalArgumentException(
-          "signalbox.runtime.blobs.limit must be between 1 KiB and 64 KiB: a message between nodes"
-              + " may hold several values and must stay below 256 KiB");
-    }
-    if (cacheBytes < 0 || grace.compareTo(Duration.ofMinutes(1)) < 0 || batch < 1) {
-      throw new IllegalArgumentException(
-          "signalbox.runtime.blobs: cache must not be negative, grace at least 1 m, batch at"
-              + " least 1");
-    }
+    checkArgument(
+        limit >= 1024 && limit <= 64 * 1024,
+        "signalbox.runtime.blobs.limit must be between 1 KiB and 64 KiB: a message between nodes"
+            + " may hold several values and must stay below 256 KiB");
+    checkArgument(
+        cacheBytes >= 0 && grace.compareTo(Duration.ofMinutes(1)) >= 0 && batch >= 1,
+        "signalbox.runtime.blobs: cache must not be negative, grace at least 1 m, batch at"
+            + " least 1");
   }
 }

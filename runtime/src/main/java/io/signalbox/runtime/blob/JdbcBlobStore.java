@@ -73,12 +73,10 @@ public final class JdbcBlobStore implements BlobStore {
       String tenant, Set<BlobReference> references) {
     Map<BlobReference, JsonNode> found = new HashMap<>();
     Set<BlobReference> missing = new HashSet<>();
-    references.forEach(
-        reference ->
-            cache
-                .get(tenant, reference)
-                .ifPresentOrElse(
-                    value -> found.put(reference, value), () -> missing.add(reference)));
+    for (var reference : references) {
+      var cached = cache.get(tenant, reference);
+      cached.ifPresentOrElse(value -> found.put(reference, value), () -> missing.add(reference));
+    }
     if (missing.isEmpty()) {
       return CompletableFuture.completedStage(found);
     }

@@ -118,11 +118,8 @@ record CallChainRow(String previous, byte[] calls) {
       digest[i] ^= mask[i];
     }
     var stored = new StoredRequest(request.stored().thread(), HexFormat.of().formatHex(digest));
-    return new LoggedCall(
-        call.start()
-            .with(
-                new CallStart.Request(
-                    request.api(), stored, request.keepResponse(), request.tags())),
-        call.end());
+    var masked =
+        new CallStart.Request(request.api(), stored, request.keepResponse(), request.tags());
+    return new LoggedCall(call.start().with(masked), call.end());
   }
 }

@@ -40,14 +40,11 @@ final class CallLogRecovery {
     this.settings = settings;
     this.outage = outage;
     String lostAfter = Long.toString(settings.lostAfter().toMillis());
+    String abandoned = CallStageTable.ABANDONED + "limit 1";
+    String silent = OpenCallTable.SILENT.replace("?", lostAfter) + "limit 1";
+    var poller = database.poller();
     this.silence =
-        database
-            .poller()
-            .register(
-                "call writers",
-                CallLogWorkers.RECOVERY_INTERVAL,
-                CallStageTable.ABANDONED + "limit 1",
-                OpenCallTable.SILENT.replace("?", lostAfter) + "limit 1");
+        poller.register("call writers", CallLogWorkers.RECOVERY_INTERVAL, abandoned, silent);
   }
 
   /** Does a bounded amount of work, and returns whether more is waiting. */
@@ -66,14 +63,10 @@ final class CallLogRecovery {
     }
     boolean hasMore = false;
     for (long writer : others(database.callBlocking(CallStageTable::findAbandoned))) {
-      hasMore |=
+      var progress =
           UnreadableRows.read(
-                  "call_stage",
-                  "of writer " + writer,
-                  () -> applier.apply(writer, Optional.empty()))
-              .flatMap(it -> it)
-              .filter(CallLogApplier.Progress::hasMore)
-              .isPresent();
+              "call_stage", "of writer " + writer, () -> applier.apply(writer, Optional.empty()));
+      hasMore |= progress.flatMap(it -> it).filter(CallLogApplier.Progress::hasMore).isPresent();
     }
     List<Long> silent =
         others(

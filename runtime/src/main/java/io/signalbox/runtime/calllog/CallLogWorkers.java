@@ -83,31 +83,29 @@ final class CallLogWorkers {
   }
 
   private void repeat(String name, Semaphore wakeUps, Duration interval, Round round) {
-    Thread.ofPlatform()
-        .daemon()
-        .name("signalbox-call-log-" + name)
-        .start(
-            () -> {
-              boolean isFailing = false;
-              while (!isStopped) {
-                try {
-                  wakeUps.drainPermits();
-                  if (!round.run()) {
-                    var _ = Uninterruptibles.tryAcquireUninterruptibly(wakeUps, interval);
-                  }
-                  isFailing = false;
-                } catch (SQLException | IOException | RuntimeException e) {
-                  if (e instanceof SQLException failure) {
-                    detector.noteIfDiskFull(failure);
-                  }
-                  if (!isFailing && !isStopped) {
-                    log.warn("The call log cannot {}, and keeps trying: {}", name, e.toString());
-                  }
-                  isFailing = true;
-                  Blocking.pause(interval);
-                }
+    Runnable loop =
+        () -> {
+          boolean isFailing = false;
+          while (!isStopped) {
+            try {
+              wakeUps.drainPermits();
+              if (!round.run()) {
+                var _ = Uninterruptibles.tryAcquireUninterruptibly(wakeUps, interval);
               }
-            });
+              isFailing = false;
+            } catch (SQLException | IOException | RuntimeException e) {
+              if (e instanceof SQLException failure) {
+                detector.noteIfDiskFull(failure);
+              }
+              if (!isFailing && !isStopped) {
+                log.warn("The call log cannot {}, and keeps trying: {}", name, e.toString());
+              }
+              isFailing = true;
+              Blocking.pause(interval);
+            }
+          }
+        };
+    Thread.ofPlatform().daemon().name("signalbox-call-log-" + name).start(loop);
   }
 
   private boolean apply() throws SQLException {

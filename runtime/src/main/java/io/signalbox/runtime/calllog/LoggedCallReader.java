@@ -39,14 +39,8 @@ public final class LoggedCallReader {
   public static Optional<LoggedCall> find(Connection connection, ContentKeyStore keys, RunId run)
       throws SQLException {
     Sql.forceCustomPlans(connection);
-    return Sql.first(
-            connection,
-            FIND,
-            row -> read(connection, keys, run, row),
-            run.tenant(),
-            run.id(),
-            run.tenant(),
-            run.id())
+    Sql.RowMapper<Optional<LoggedCall>> mapper = row -> read(connection, keys, run, row);
+    return Sql.first(connection, FIND, mapper, run.tenant(), run.id(), run.tenant(), run.id())
         .flatMap(it -> it);
   }
 
@@ -69,16 +63,14 @@ public final class LoggedCallReader {
   public static List<LoggedCall> findInFlight(
       Connection connection, ContentKeyStore keys, String tenant) throws SQLException {
     List<LoggedCall> calls = new ArrayList<>();
-    Sql.forEach(
-        connection,
-        "select run, entry from call_open where tenant = ?",
+    Sql.RowHandler collect =
         row ->
             UnreadableRows.read(
                     "call_open",
                     row.getString("run"),
                     () -> StagedEntryCodec.decode(row.getBytes("entry"), keys).call())
-                .ifPresent(calls::add),
-        tenant);
+                .ifPresent(calls::add);
+    Sql.forEach(connection, "select run, entry from call_open where tenant = ?", collect, tenant);
     return calls;
   }
 
@@ -115,15 +107,14 @@ public final class LoggedCallReader {
       Connection connection, String chain, long row, List<LoggedCall> calls) throws SQLException {
     Map<String, Optional<UUID>> secrets = new HashMap<>();
     if (!calls.isEmpty()) {
-      Sql.forEach(
-          connection,
-          "select run, log_secret from model_call where run = any (?) and 'calls|' || tenant || '|' || log_chain = ? and log_row = ?",
+      String sql =
+          "select run, log_secret from model_call where run = any (?) and 'calls|' || tenant || '|' || log_chain = ? and log_row = ?";
+      Sql.RowHandler collect =
           it ->
               secrets.put(
-                  it.getString("run"), Optional.ofNullable(it.getObject("log_secret", UUID.class))),
-          Sql.column(calls, it -> it.start().run().id()),
-          chain,
-          row);
+                  it.getString("run"), Optional.ofNullable(it.getObject("log_secret", UUID.class)));
+      Sql.forEach(
+          connection, sql, collect, Sql.column(calls, it -> it.start().run().id()), chain, row);
     }
     return secrets;
   }

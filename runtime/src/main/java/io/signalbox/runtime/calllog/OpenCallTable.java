@@ -55,20 +55,17 @@ record OpenCallTable(Connection connection, long writer) {
   Map<RunId, List<ShareCharge>> remove(Collection<RunId> runs) throws SQLException {
     Map<RunId, List<ShareCharge>> lost = new HashMap<>();
     var ids = Sql.column(runs, RunId::id);
-    Sql.forEach(
-        connection,
+    String sql =
         """
         with ended as (delete from call_open where writer = ? and run = any (?))
         select tenant, run, charges from call_lost where writer = ? and run = any (?)
-        """,
+        """;
+    Sql.RowHandler collect =
         row ->
             lost.put(
                 new RunId(row.getString("tenant"), row.getString("run")),
-                List.of(Sql.json(row, "charges", ShareCharge[].class))),
-        writer,
-        ids,
-        writer,
-        ids);
+                List.of(Sql.json(row, "charges", ShareCharge[].class)));
+    Sql.forEach(connection, sql, collect, writer, ids, writer, ids);
     return lost;
   }
 

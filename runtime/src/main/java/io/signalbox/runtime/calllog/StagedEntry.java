@@ -18,6 +18,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 
 /**
  * An entry as a writer commits it, with the content that is yet to be stored. It replaces all
@@ -51,12 +52,9 @@ record StagedEntry(
   }
 
   StagedEntry lostAt(Instant at) {
+    String detail = "The node that made this call was lost, and the provider may have billed it.";
     Outcome lost =
-        new Outcome.Failed(
-                "communication",
-                503,
-                "The node that made this call was lost, and the provider may have billed it.",
-                Optional.empty())
+        new Outcome.Failed("communication", 503, detail, Optional.empty())
             .withCode(ErrorCode.NODE_LOST);
     return new StagedEntry(
         new LoggedCall(call.start(), Optional.of(CallEnd.of(at, lost))),
@@ -72,12 +70,9 @@ record StagedEntry(
         new Outcome.Failed(
                 "runtime", 500, "The outcome of this call could not be stored.", Optional.empty())
             .withCode(ErrorCode.INTERNAL_ERROR);
-    Optional<CallEnd> end =
-        call.end()
-            .map(
-                it ->
-                    new CallEnd(
-                        it.at(), failure, List.of(), Optional.empty(), it.continuedAsRun()));
+    UnaryOperator<CallEnd> reduce =
+        it -> new CallEnd(it.at(), failure, List.of(), Optional.empty(), it.continuedAsRun());
+    Optional<CallEnd> end = call.end().map(reduce);
     List<ModelCallRecord> counted = leavesAllToRun() ? attempts : listedAttempts();
     return new StagedEntry(
         new LoggedCall(call.start(), end),
@@ -119,6 +114,11 @@ record StagedEntry(
     CallStart start = call.start();
     Optional<Outcome.Failed> failure =
         call.end().map(it -> it.outcome() instanceof Outcome.Failed failed ? failed : null);
+    int status = failure.map(Outcome.Failed::status).orElse(500);
+    var code = failure.flatMap(Outcome.Failed::code);
+    var result =
+        new ModelCallRecord.Result(
+            status, code, start.at(), Duration.ZERO, Optional.empty(), false);
     return List.of(
         new ModelCallRecord(
             run().id(),
@@ -133,13 +133,7 @@ record StagedEntry(
             Optional.of(start.request().stored()),
             start.request().api(),
             start.model(),
-            new ModelCallRecord.Result(
-                failure.map(Outcome.Failed::status).orElse(500),
-                failure.flatMap(Outcome.Failed::code),
-                start.at(),
-                Duration.ZERO,
-                Optional.empty(),
-                false),
+            result,
             TokenUsage.NONE,
             Optional.of(0L)));
   }

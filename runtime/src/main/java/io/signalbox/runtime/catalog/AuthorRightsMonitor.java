@@ -47,17 +47,14 @@ final class AuthorRightsMonitor {
   /** Returns the warnings of those of the definitions that have some, by digest. */
   CompletionStage<Map<String, List<ValidationError>>> warnings(
       String tenant, List<String> digests) {
-    return catalogs
-        .load(tenant)
-        .thenCompose(
-            catalog ->
-                database.call(
-                    connection ->
-                        review(
-                            connection,
-                            tenant,
-                            catalog,
-                            WorkflowAuthorTable.findDeployed(connection, tenant, digests))));
+    var loaded = catalogs.load(tenant);
+    return loaded.thenCompose(
+        catalog ->
+            database.call(
+                connection -> {
+                  var deployed = WorkflowAuthorTable.findDeployed(connection, tenant, digests);
+                  return review(connection, tenant, catalog, deployed);
+                }));
   }
 
   /** Reviews the workflows of each loaded tenant whose roles have changed since its last review. */
@@ -69,13 +66,7 @@ final class AuthorRightsMonitor {
     TenantRoles roles = catalog.rules().accessRules().roles();
     if (!roles.equals(reviewedRoles.put(tenant, roles))) {
       database
-          .call(
-              connection ->
-                  review(
-                      connection,
-                      tenant,
-                      catalog,
-                      WorkflowAuthorTable.findLatest(connection, tenant)))
+          .call(it -> review(it, tenant, catalog, WorkflowAuthorTable.findLatest(it, tenant)))
           .exceptionally(
               failure -> {
                 reviewedRoles.remove(tenant, roles); // The next review tries again.

@@ -1,5 +1,7 @@
 package io.signalbox.runtime.catalog;
 
+import static com.google.common.base.Preconditions.checkState;
+
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.catalog.CatalogResource;
@@ -52,10 +54,7 @@ record BuiltInWorkflows(List<Entry> entries) {
 
   private static Entry entry(DefinitionReader reader, String file) {
     try (InputStream in = BuiltInWorkflows.class.getResourceAsStream(file)) {
-      if (in == null) {
-        throw new IllegalStateException(
-            "The built-in workflow " + file + " is missing from the build.");
-      }
+      checkState(in != null, "The built-in workflow %s is missing from the build.", file);
       String text = new String(in.readAllBytes(), StandardCharsets.UTF_8);
       return switch (reader.readStored(Json.MAPPER.readTree(text))) {
         case DefinitionReadResult.Valid(WorkflowDefinition definition) ->

@@ -33,10 +33,8 @@ public record CatalogChangeAnnouncer(ActorSystem<?> system) {
     Behavior<Reload> receiver =
         Behaviors.receiveMessage(
             it -> {
-              var _ =
-                  node.catalogs
-                      .readIfUsed(it.tenant())
-                      .whenComplete((_, _) -> it.replyTo().tell(Done.getInstance()));
+              var read = node.catalogs.readIfUsed(it.tenant());
+              var _ = read.whenComplete((_, _) -> it.replyTo().tell(Done.getInstance()));
               return Behaviors.same();
             });
     system.systemActorOf(receiver, RECEIVER, Props.empty());

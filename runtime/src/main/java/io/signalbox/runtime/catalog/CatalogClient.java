@@ -4,11 +4,13 @@ import static io.signalbox.runtime.catalog.CatalogOperation.requireValid;
 import static java.util.concurrent.CompletableFuture.completedStage;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.ValidationError;
+import io.signalbox.protocol.access.LeadChanges;
 import io.signalbox.protocol.access.Ownership;
 import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.access.Team;
@@ -17,6 +19,7 @@ import io.signalbox.protocol.agent.AgentDefinition;
 import io.signalbox.protocol.approval.StandingGrant;
 import io.signalbox.protocol.catalog.AgentVersion;
 import io.signalbox.protocol.catalog.Catalog;
+import io.signalbox.protocol.catalog.Catalog.Saved;
 import io.signalbox.protocol.catalog.CatalogResource;
 import io.signalbox.protocol.catalog.CredentialUse;
 import io.signalbox.protocol.catalog.DefinitionOwners;
@@ -24,27 +27,28 @@ import io.signalbox.protocol.catalog.McpServerCatalog;
 import io.signalbox.protocol.catalog.WorkflowCatalog;
 import io.signalbox.protocol.connection.SecretValue;
 import io.signalbox.protocol.guardrail.Guardrail;
-import io.signalbox.protocol.guardrail.GuardrailCheck;
 import io.signalbox.protocol.mcp.McpServerDefinition;
 import io.signalbox.protocol.mcp.McpServerStatus;
-import io.signalbox.protocol.mcp.McpTransportConfig;
 import io.signalbox.protocol.policy.Policy;
 import io.signalbox.protocol.reference.ReferenceGraph;
 import io.signalbox.protocol.reference.ResourceId;
+import io.signalbox.protocol.run.RepeatGrants;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.protocol.support.concurrent.ClientPolicy;
 import io.signalbox.protocol.tool.InternalTools;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.runtime.crew.CrewDependency;
 import io.signalbox.runtime.definition.DefinitionDigests;
+import io.signalbox.runtime.definition.ToolDigests;
 import io.signalbox.runtime.policy.condition.CompiledPolicy;
 import io.signalbox.runtime.storage.Database;
 import io.signalbox.runtime.storage.Database.Work;
 import io.signalbox.runtime.storage.OwnerTable;
-import java.net.URI;
+import io.signalbox.runtime.storage.Sql;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -53,7 +57,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -269,7 +272,7 @@ record CatalogClient(
     }
     return run(
         operation -> {
-          requireValid("agent", AgentAndToolValidator.validate(agent));
+          requireValid("agent", new CatalogResourceValidator().validate(agent));
           var tools = node.catalogs.current(by.tenant()).rules().tools().values();
           ResourceId id = new ResourceId(ResourceId.AGENT, agent.name());
           return operation.change(
@@ -278,7 +281,7 @@ record CatalogClient(
   }
 
   private static Saved stageAgent(AgentDefinition agent) {
-    List<ValidationError> errors = AgentAndToolValidator.validate(agent);
+    List<ValidationError> errors = new CatalogResourceValidator().validate(agent);
     if (!errors.isEmpty()) {
       throw new RefusalException(new Refusal.Invalid("The agent is not valid.", errors));
     }
@@ -293,7 +296,7 @@ record CatalogClient(
   public CompletionStage<Saved> putTool(Principal by, ToolDefinition tool) {
     return run(
         operation -> {
-          requireValid("tool", AgentAndToolValidator.validate(tool, node.builtinTools));
+          requireValid("tool", new CatalogResourceValidator().validate(tool, node.builtinTools));
           TenantRules rules = Blocking.join(node.tenantRules().loadLatest(by.tenant()));
           Work<Saved> work =
               connection -> {
@@ -313,7 +316,7 @@ record CatalogClient(
   @Override
   public CompletionStage<Saved> putGuardrail(String tenant, Guardrail guardrail) {
     return putIfValid(
-        tenant, "guardrail", guardrail.name(), guardrail, GuardrailValidator::validate);
+        tenant, "guardrail", guardrail.name(), guardrail, new CatalogResourceValidator()::validate);
   }
 
   private <T> CompletionStage<Saved> putIfValid(
@@ -423,7 +426,7 @@ record CatalogClient(
     public CompletionStage<McpServerStatus> put(String tenant, McpServerDefinition server) {
       return client.run(
           operation -> {
-            requireValid("server", McpServerValidator.validate(server));
+            requireValid("server", new CatalogResourceValidator().validate(server));
             return operation.change(
                 tenant, it -> McpServerRepository.put(it, tenant, server, client.caller));
           });
@@ -471,89 +474,81 @@ record CatalogClient(
     }
   }
 
-  /** Validates a guardrail before it is stored, and reports all errors at once. */
-  private static final class GuardrailValidator {
-    private static final int MAX_CHECKS = 50;
-
-    static List<ValidationError> validate(Guardrail guardrail) {
-      List<ValidationError> errors = new ArrayList<>();
-      if (!guardrail.name().matches("[A-Za-z0-9][A-Za-z0-9._-]{0,127}")) {
-        errors.add(
-            new ValidationError("/name", "must have 1 to 128 letters, digits, '.', '_' and '-'"));
+  /**
+   * Stores a resource of which the caller may change only a part. The rest is compared under the
+   * resource's lock, so that the write cannot undo a concurrent change or deletion.
+   */
+  private static final class ConditionalWriter {
+    static Saved put(
+        Connection connection,
+        String tenant,
+        String kind,
+        String name,
+        JsonNode body,
+        List<String> unchanged)
+        throws SQLException {
+      if (unchanged.isEmpty() && !kind.equals(Team.KIND)) {
+        return ResourceRepository.put(connection, tenant, kind, name, body);
       }
-      if (guardrail.checks().isEmpty() || guardrail.checks().size() > MAX_CHECKS) {
-        errors.add(new ValidationError("/checks", "must hold from 1 to " + MAX_CHECKS + " checks"));
+      ResourceRepository.lock(connection, tenant, kind, "", name);
+      Optional<CatalogResource> stored =
+          ResourceRepository.findLatest(connection, tenant, kind, "", name);
+      if (unchanged.stream()
+          .anyMatch(
+              it -> stored.isEmpty() || !stored.get().body().path(it).equals(body.path(it)))) {
+        throw RefusalException.conflict(
+            "The %s '%s' was changed during this request. Read it again and repeat the change."
+                .formatted(kind, name));
       }
-      for (int i = 0; i < guardrail.checks().size(); i++) {
-        GuardrailCheck check = guardrail.checks().get(i);
-        if (check.on().isEmpty()) {
-          errors.add(new ValidationError("/checks/" + i + "/on", "must name a stage"));
-        }
-      }
-      for (int i = 0; i < guardrail.approvers().size(); i++) {
-        if (!guardrail.approvers().get(i).matches("(role|user):.+")) {
-          errors.add(new ValidationError("/approvers/" + i, "must be role:NAME or user:ID"));
-        }
-      }
-      return errors;
+      // Each version of a team records what its leads have changed. Only a lead's write has fixed
+      // fields.
+      String byLeads =
+          stored
+              .filter(_ -> kind.equals(Team.KIND))
+              .map(
+                  it -> LeadChanges.parse(it.source()).after(it.body(), body, !unchanged.isEmpty()))
+              .map(LeadChanges::text)
+              .orElse("");
+      return ResourceRepository.put(connection, tenant, kind, name, body, byLeads);
     }
   }
 
-  /** Validates an MCP server definition before it is stored, and reports all errors at once. */
-  private static final class McpServerValidator {
-    /** The name must be usable in a URI scheme. */
-    private static final Pattern NAME = Pattern.compile("[a-z][a-z0-9-]{0,62}");
+  /** Stores a standing grant with the digest of its tool's current definition. */
+  private static final class StandingGrantBinder {
+    private static final String DIGEST = "toolDigest";
 
-    private static final Pattern PREFIX = Pattern.compile("([A-Za-z0-9][A-Za-z0-9._-]{0,62})?");
-    private static final Duration MAX_TIMEOUT = Duration.ofHours(1);
-
-    static List<ValidationError> validate(McpServerDefinition server) {
-      List<ValidationError> errors = new ArrayList<>();
-      if (!NAME.matcher(server.name()).matches()) {
-        errors.add(
-            new ValidationError(
-                "/name", "must be 1 to 63 of a-z, 0-9 and '-', a letter first: " + NAME));
+    /** Refuses a grant that names another digest, because its author has not seen the change. */
+    static Saved put(Connection connection, String tenant, String name, JsonNode body)
+        throws SQLException {
+      ObjectNode grant = body.deepCopy();
+      String tool = grant.path("tool").asText();
+      Optional<String> current =
+          ResourceRepository.findLatest(connection, tenant, "tool", "", tool)
+              .map(it -> ToolDigests.of(Json.MAPPER.convertValue(it.body(), ToolDefinition.class)));
+      if (grant.has(DIGEST) && !current.equals(Optional.of(grant.get(DIGEST).asText()))) {
+        throw RefusalException.conflict(
+            "The tool %s no longer has the digest %s. Check the tool, and send the grant without toolDigest."
+                .formatted(tool, grant.get(DIGEST).asText()));
       }
-      if (!PREFIX.matcher(server.prefix()).matches()) {
-        errors.add(
-            new ValidationError(
-                "/prefix",
-                "must be empty, or letters, digits, '.', '_' and '-', such as 'files.'"));
+      if (RepeatGrants.isRepeat(tool)) {
+        deleteExpiredRepeats(connection, tenant);
       }
-      if (!server.timeout().isPositive() || server.timeout().compareTo(MAX_TIMEOUT) > 0) {
-        errors.add(new ValidationError("/timeout", "must be more than 0 and at most PT1H"));
-      }
-      switch (server.reach()) {
-        case McpTransportConfig.Http http -> errors.addAll(validateUrl(http.url()));
-        case McpTransportConfig.Stdio stdio -> {
-          if (stdio.command().isBlank()) {
-            errors.add(new ValidationError("/command", "must name a program"));
-          }
-        }
-      }
-      for (var tool : server.tools().entrySet()) {
-        String pointer = "/tools/" + tool.getKey() + "/approvers";
-        for (String approver : tool.getValue().approvers()) {
-          if (!approver.matches("(role|user):.+")) {
-            errors.add(new ValidationError(pointer, "must be role:NAME or user:ID each"));
-          }
-        }
-      }
-      return errors;
+      current.ifPresent(it -> grant.put(DIGEST, it));
+      return ResourceRepository.put(connection, tenant, StandingGrant.KIND, name, grant);
     }
 
-    private static List<ValidationError> validateUrl(String url) {
-      try {
-        URI uri = URI.create(url);
-        boolean web = "http".equals(uri.getScheme()) || "https".equals(uri.getScheme());
-        return web && uri.getHost() != null && uri.getUserInfo() == null
-            ? List.of()
-            : List.of(
-                new ValidationError(
-                    "/url", "must be an http or https address without user and password"));
-      } catch (IllegalArgumentException e) {
-        return List.of(new ValidationError("/url", "is not an address: " + e.getMessage()));
-      }
+    /** No administrator has created these grants, so none is expected to delete them. */
+    private static void deleteExpiredRepeats(Connection connection, String tenant)
+        throws SQLException {
+      Sql.update(
+          connection,
+          """
+        update resource set deleted_at = now() where tenant = ? and kind = ? and namespace = '' and name like ?
+          and deleted_at is null and (body::jsonb ->> 'until')::timestamptz < now()
+        """,
+          tenant,
+          StandingGrant.KIND,
+          RepeatGrants.NAME_PREFIX + "_".repeat(RepeatGrants.DIGEST_LENGTH));
     }
   }
 }

@@ -60,22 +60,16 @@ final class CatalogPager {
     long before = parseCursor(cursor);
     StringBuilder sql = new StringBuilder(select());
     List<Object> values = new ArrayList<>(List.of(tenant, "workflow", before));
-    namespace.ifPresent(
-        it -> {
-          sql.append(" and r.namespace = ?");
-          values.add(it);
-        });
-    name.ifPresentOrElse(
-        it -> {
-          sql.append(" and r.name = ?");
-          values.add(it);
-        },
-        () -> sql.append(ONLY_LATEST));
-    visible.ifPresent(
-        it -> {
-          sql.append(" and r.namespace || '/' || r.name = any (?)");
-          values.add(it.toArray(String[]::new));
-        });
+    if (namespace.isPresent()) {
+      sql.append(" and r.namespace = ?");
+      values.add(namespace.get());
+    }
+    sql.append(name.isPresent() ? " and r.name = ?" : ONLY_LATEST);
+    name.ifPresent(values::add);
+    if (visible.isPresent()) {
+      sql.append(" and r.namespace || '/' || r.name = any (?)");
+      values.add(visible.get().toArray(String[]::new));
+    }
     return page(rows(connection, sql, values, limit), pageSize(limit));
   }
 
@@ -96,11 +90,10 @@ final class CatalogPager {
     long before = parseCursor(cursor);
     StringBuilder sql = new StringBuilder(select()).append(ONLY_LATEST);
     List<Object> values = new ArrayList<>(List.of(tenant, kind, before));
-    visible.ifPresent(
-        it -> {
-          sql.append(" and r.name = any (?)");
-          values.add(it.toArray(String[]::new));
-        });
+    if (visible.isPresent()) {
+      sql.append(" and r.name = any (?)");
+      values.add(visible.get().toArray(String[]::new));
+    }
     List<Row> rows = rows(connection, sql, values, limit);
     return tools && rows.size() <= pageSize(limit)
         ? appendBuiltins(

@@ -108,24 +108,18 @@ public final class DefinitionCache {
 
   static Optional<CatalogResource> find(
       java.sql.Connection connection, String tenant, String digest) throws java.sql.SQLException {
-    return ResourceRows.queryFirst(
-        connection,
+    String sql =
         "select"
             + ResourceRows.COLUMNS
             + "from resource r"
-            + " where tenant = ? and kind = 'workflow' and digest = ? limit 1",
-        tenant,
-        digest);
+            + " where tenant = ? and kind = 'workflow' and digest = ? limit 1";
+    return ResourceRows.queryFirst(connection, sql, tenant, digest);
   }
 
   private WorkflowDefinition compile(String tenant, String digest, Stored found) {
+    String missing = "There is no definition with digest " + digest + ".";
     CatalogResource resource =
-        found
-            .resource()
-            .orElseThrow(
-                () ->
-                    new NoSuchElementException(
-                        "There is no definition with digest " + digest + "."));
+        found.resource().orElseThrow(() -> new NoSuchElementException(missing));
     return switch (reader.readStored(resource.body())) {
       case DefinitionReadResult.Valid(WorkflowDefinition definition) -> {
         WorkflowDefinition limited =

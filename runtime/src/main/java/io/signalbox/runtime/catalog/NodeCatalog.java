@@ -38,6 +38,7 @@ import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.storage.Database;
 import io.signalbox.runtime.storage.DatabaseFailureMessage;
 import io.signalbox.runtime.storage.OwnerTable;
+import io.signalbox.runtime.storage.PolledQuery;
 import io.signalbox.runtime.storage.Sql;
 import io.signalbox.text.credential.PlainCredentials;
 import java.sql.Connection;
@@ -490,6 +491,52 @@ public final class NodeCatalog {
 
     private static ResourceId idOf(CatalogResource it) {
       return ResourceId.of(it.kind(), it.namespace(), it.name());
+    }
+  }
+
+  /**
+   * Keeps the result of a query for as long as the cluster's poller finds every catalog unchanged.
+   * Thread-safe.
+   */
+  static final class CatalogChangeWatcher<T> {
+    private final Database database;
+    private final Duration maxWait;
+    private final Database.Work<T> query;
+    private final PolledQuery changes;
+    private volatile Optional<Confirmed<T>> last = Optional.empty();
+
+    /**
+     * A result that includes every change before a {@link System#nanoTime}.
+     *
+     * @param state identifies the database server and its number of changes, if a poll reported it
+     */
+    record Confirmed<T>(T value, long at, Optional<String> state) {}
+
+    CatalogChangeWatcher(Database database, Duration maxWait, Database.Work<T> query) {
+      this.database = database;
+      this.maxWait = maxWait;
+      this.query = query;
+      // Revisions only grow, so every change raises their sum. A failover can repeat a sum.
+      String sql =
+          "select concat(sum(version), '/', extract(epoch from pg_postmaster_start_time())) from catalog_version";
+      this.changes = database.poller().register("catalog", maxWait, sql);
+    }
+
+    /** Blocks until the next poll. If that is late or shows a change, it executes the query. */
+    Confirmed<T> awaitCurrent() {
+      Optional<PolledQuery.Result> polled = changes.awaitNext(maxWait);
+      long at = polled.map(PolledQuery.Result::askedAt).orElseGet(System::nanoTime);
+      Optional<String> state =
+          polled
+              .flatMap(PolledQuery.Result::value)
+              .map(it -> database.serverChanges().count() + "/" + it);
+      T value =
+          last.filter(it -> state.isPresent() && it.state().equals(state))
+              .map(Confirmed::value)
+              .orElseGet(() -> Blocking.join(database.read(query)));
+      Confirmed<T> current = new Confirmed<>(value, at, state);
+      last = Optional.of(current);
+      return current;
     }
   }
 }

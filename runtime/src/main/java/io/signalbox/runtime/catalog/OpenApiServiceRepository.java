@@ -128,13 +128,11 @@ final class OpenApiServiceRepository {
 
   private static Set<String> toolNames(Connection connection, String tenant, String service)
       throws SQLException {
-    return ResourceRows.query(
-            connection,
-            ResourceRows.SELECT_WHERE
-                + "tenant = ? and kind = 'tool' and deleted_at is null"
-                + CatalogPager.ONLY_LATEST,
-            tenant)
-        .stream()
+    String sql =
+        ResourceRows.SELECT_WHERE
+            + "tenant = ? and kind = 'tool' and deleted_at is null"
+            + CatalogPager.ONLY_LATEST;
+    return ResourceRows.query(connection, sql, tenant).stream()
         .map(ResourceRows.Row::resource)
         .filter(it -> it.body().path("kind").asText().equals(OpenApiService.TOOL_KIND))
         .filter(it -> it.body().at("/config/service").asText().equals(service))
@@ -144,13 +142,11 @@ final class OpenApiServiceRepository {
 
   /** Returns the prefixes under which MCP servers and OpenAPI services may add tools. */
   static List<String> listImportPrefixes(Connection connection, String tenant) throws SQLException {
-    return ResourceRows.query(
-            connection,
-            ResourceRows.SELECT_WHERE
-                + "tenant = ? and kind in ('mcp-server', 'openapi-service') and deleted_at is null"
-                + CatalogPager.ONLY_LATEST,
-            tenant)
-        .stream()
+    String sql =
+        ResourceRows.SELECT_WHERE
+            + "tenant = ? and kind in ('mcp-server', 'openapi-service') and deleted_at is null"
+            + CatalogPager.ONLY_LATEST;
+    return ResourceRows.query(connection, sql, tenant).stream()
         .map(it -> it.resource().body().path("prefix").asText(it.resource().name() + "."))
         .filter(it -> !it.isEmpty())
         .toList();
@@ -172,15 +168,12 @@ final class OpenApiServiceRepository {
 
     /** Returns the latest version of each of these tools that exists, by name. */
     Map<String, CatalogResource> findLatest(Collection<String> names) throws SQLException {
-      return ResourceRows.query(
-              connection,
-              ResourceRows.SELECT_WHERE
-                  + "tenant = ? and kind = 'tool' and namespace = ''"
-                  + " and name = any (?) and deleted_at is null"
-                  + CatalogPager.ONLY_LATEST,
-              tenant,
-              names)
-          .stream()
+      String sql =
+          ResourceRows.SELECT_WHERE
+              + "tenant = ? and kind = 'tool' and namespace = ''"
+              + " and name = any (?) and deleted_at is null"
+              + CatalogPager.ONLY_LATEST;
+      return ResourceRows.query(connection, sql, tenant, names).stream()
           .map(ResourceRows.Row::resource)
           .collect(Collectors.toMap(CatalogResource::name, it -> it));
     }

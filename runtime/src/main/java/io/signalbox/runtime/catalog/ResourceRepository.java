@@ -50,15 +50,11 @@ final class ResourceRepository {
           findLatest(connection, tenant, "workflow", ref.namespace(), ref.name())
               .map(CatalogResource::version));
     }
+    var key = new ResourceKey("workflow", ref.namespace(), ref.name(), ref.version());
+    boolean isScheduled = DefinitionReader.scheduledOn(definition).isPresent();
     CatalogResource saved =
         insert(
-            connection,
-            tenant,
-            new ResourceKey("workflow", ref.namespace(), ref.name(), ref.version()),
-            definition.digest(),
-            definition.source(),
-            source,
-            DefinitionReader.scheduledOn(definition).isPresent());
+            connection, tenant, key, definition.digest(), definition.source(), source, isScheduled);
     updateSchedule(connection, tenant, ref.namespace(), ref.name());
     return new Saved(saved, true, Optional.of(saved.version()));
   }
@@ -99,16 +95,8 @@ final class ResourceRepository {
         "select max(version::bigint) as latest from resource"
             + " where tenant = ? and kind = ? and namespace = '' and name = ?";
     long next = 1 + Sql.single(connection, sql, row -> row.getLong("latest"), tenant, kind, name);
-    return new Saved(
-        insert(
-            connection,
-            tenant,
-            new ResourceKey(kind, "", name, Long.toString(next)),
-            digest,
-            body,
-            source,
-            false),
-        true);
+    var key = new ResourceKey(kind, "", name, Long.toString(next));
+    return new Saved(insert(connection, tenant, key, digest, body, source, false), true);
   }
 
   static Done deleteWorkflow(

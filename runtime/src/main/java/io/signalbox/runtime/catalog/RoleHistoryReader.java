@@ -73,17 +73,15 @@ final class RoleHistoryReader {
             .map(it -> it.toLowerCase(Locale.ROOT))
             .distinct()
             .toArray(String[]::new);
-    return Sql.query(
-        connection,
-        "select principal, groups, former_groups from person where tenant = ? and (former_groups && ?::text[] or lower(principal) = any (?))",
+    String sql =
+        "select principal, groups, former_groups from person where tenant = ? and (former_groups && ?::text[] or lower(principal) = any (?))";
+    Sql.RowMapper<Teams.Groups> mapper =
         row ->
             new Teams.Groups(
                 row.getString("principal"),
-                Set.copyOf(List.of((String[]) row.getArray("groups").getArray())),
-                Set.copyOf(List.of((String[]) row.getArray("former_groups").getArray()))),
-        tenant,
-        groups,
-        listed);
+                Set.copyOf(Sql.texts(row, "groups")),
+                Set.copyOf(Sql.texts(row, "former_groups")));
+    return Sql.query(connection, sql, mapper, tenant, groups, listed);
   }
 
   private static <T> Optional<T> parse(String tenant, ResultSet row, Class<T> type)

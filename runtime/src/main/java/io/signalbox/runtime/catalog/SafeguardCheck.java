@@ -182,15 +182,10 @@ final class SafeguardCheck {
   }
 
   private static RefusalException refuse(String change) {
-    return new RefusalException(
-        new Refusal.NotAllowed(
-                "This change "
-                    + change
-                    + ". It needs the permission "
-                    + ToolSafeguards.PERMISSION
-                    + ".",
-                "permission:" + ToolSafeguards.PERMISSION)
-            .withCode(ErrorCode.PERMISSION_DENIED));
+    String permission = ToolSafeguards.PERMISSION;
+    String detail = "This change " + change + ". It needs the permission " + permission + ".";
+    var refusal = new Refusal.NotAllowed(detail, "permission:" + permission);
+    return new RefusalException(refusal.withCode(ErrorCode.PERMISSION_DENIED));
   }
 
   /** Compares the safeguards of two versions of a tool. Weakening one is administration. */

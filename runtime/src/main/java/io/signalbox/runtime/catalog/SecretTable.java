@@ -98,18 +98,16 @@ final class SecretTable {
   private static Map<String, SecretValue> read(
       Connection connection, ContentKeyStore keys, String tenant, Collection<String> names)
       throws SQLException {
-    return Sql.queryReadable(
-            connection,
-            "secret_value",
-            "select s.tenant, s.name, s.ciphertext, k.master, k.wrapped from secret_value s"
-                + " join content_key k on k.persistence_id = ? || s.name"
-                + " where s.tenant = ? and s.name = any (?) and k.wrapped is not null",
-            row -> Map.entry(row.getString("name"), keys.decrypt(row)),
-            keyPrefix(tenant),
-            tenant,
-            names)
-        .stream()
-        .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
+    String sql =
+        "select s.tenant, s.name, s.ciphertext, k.master, k.wrapped from secret_value s"
+            + " join content_key k on k.persistence_id = ? || s.name"
+            + " where s.tenant = ? and s.name = any (?) and k.wrapped is not null";
+    Sql.RowMapper<Map.Entry<String, SecretValue>> mapper =
+        row -> Map.entry(row.getString("name"), keys.decrypt(row));
+    var rows =
+        Sql.queryReadable(
+            connection, "secret_value", sql, mapper, keyPrefix(tenant), tenant, names);
+    return rows.stream().collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
   }
 
   private static List<String> originsOf(CatalogResource secret) {

@@ -294,19 +294,17 @@ final class TenantCatalogCache {
     Map<String, ProviderDefinition> providers = new HashMap<>();
     List<PriceList> priceLists = new ArrayList<>();
     List<CredentialReservation> reservations = new ArrayList<>();
-    List<ResourceRows.Row> rows =
-        ResourceRows.query(
-            connection,
-            "select distinct on (r.kind, r.namespace, r.name)"
-                + ResourceRows.COLUMNS
-                + "from resource r where r.tenant = ? and r.deleted_at is null"
-                + " and (r.kind <> 'workflow' or r.scheduled)"
-                // A newer version without a schedule ends the schedule.
-                + " and not exists (select 1 from resource n where n.tenant = r.tenant"
-                + " and n.kind = r.kind and n.namespace = r.namespace and n.name = r.name"
-                + " and n.deleted_at is null and n.ordinal > r.ordinal)"
-                + " order by r.kind, r.namespace, r.name, r.ordinal desc",
-            tenant);
+    String sql =
+        "select distinct on (r.kind, r.namespace, r.name)"
+            + ResourceRows.COLUMNS
+            + "from resource r where r.tenant = ? and r.deleted_at is null"
+            + " and (r.kind <> 'workflow' or r.scheduled)"
+            // A newer version without a schedule ends the schedule.
+            + " and not exists (select 1 from resource n where n.tenant = r.tenant"
+            + " and n.kind = r.kind and n.namespace = r.namespace and n.name = r.name"
+            + " and n.deleted_at is null and n.ordinal > r.ordinal)"
+            + " order by r.kind, r.namespace, r.name, r.ordinal desc";
+    List<ResourceRows.Row> rows = ResourceRows.query(connection, sql, tenant);
     for (ResourceRows.Row row : rows) {
       CatalogResource it = row.resource();
       Runnable add =
@@ -352,7 +350,8 @@ final class TenantCatalogCache {
         new AccessRules(roles.with(owners::grantsOf), new PolicySet(policies), owners);
     roles.teams().defined().values().forEach(it -> budgets.addAll(TeamBudgets.of(it)));
     budgets.addAll(budgets.stream().flatMap(it -> it.tokenWindow().stream()).toList());
-    return new Snapshot(
+    var secrets = SecretTable.load(connection, keys, tenant, secretVersions);
+    var rules =
         new TenantRules(
             version,
             tools,
@@ -363,15 +362,10 @@ final class TenantCatalogCache {
             accessRules,
             guardrails,
             routes,
-            new TenantConnections(
-                SecretTable.load(connection, keys, tenant, secretVersions),
-                providers,
-                priceLists,
-                reservations),
-            Optional.of(JdbcConnectionLoanStore.readAccounts(connection, tenant))),
-        WorkflowAuthorTable.withAuthors(connection, tenant, scheduled),
-        server,
-        definitions);
+            new TenantConnections(secrets, providers, priceLists, reservations),
+            Optional.of(JdbcConnectionLoanStore.readAccounts(connection, tenant)));
+    return new Snapshot(
+        rules, WorkflowAuthorTable.withAuthors(connection, tenant, scheduled), server, definitions);
   }
 
   private static <T> void put(Map<String, T> byName, T value, Function<T, String> name) {

@@ -1,7 +1,6 @@
 package io.signalbox.runtime.catalog;
 
 import io.signalbox.protocol.connection.TenantConnectionSource;
-import io.signalbox.protocol.connection.TenantConnections;
 import io.signalbox.protocol.outage.OutageSettings;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
@@ -40,17 +39,9 @@ public final class TenantRulesCache {
 
   /** Returns the stored secrets and providers, which change together with the rules. */
   public TenantConnectionSource connections() {
-    return new TenantConnectionSource() {
-      @Override
-      public TenantConnections current(String tenant) {
-        return TenantRulesCache.this.current(tenant).connections();
-      }
-
-      @Override
-      public CompletionStage<TenantConnections> load(String tenant) {
-        return catalogs.load(tenant).thenApply(it -> it.rules().connections());
-      }
-    };
+    return new TenantConnectionSource(
+        tenant -> current(tenant).connections(),
+        tenant -> catalogs.load(tenant).thenApply(it -> it.rules().connections()));
   }
 
   /** Loads rules that are at least as recent as the given catalog revision. */

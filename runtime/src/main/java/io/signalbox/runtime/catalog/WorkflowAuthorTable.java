@@ -76,13 +76,11 @@ final class WorkflowAuthorTable {
 
   private static List<Entry> query(Connection connection, String condition, Object... values)
       throws SQLException {
-    return Sql.query(
-        connection,
-        "select digest, author" + WORKFLOWS + condition,
+    Sql.RowMapper<Entry> mapper =
         row ->
             new Entry(
-                row.getString("digest"), parse(row.getString("digest"), row.getString("author"))),
-        values);
+                row.getString("digest"), parse(row.getString("digest"), row.getString("author")));
+    return Sql.query(connection, "select digest, author" + WORKFLOWS + condition, mapper, values);
   }
 
   /** An unreadable author has no permissions, because a workflow without an author has no limit. */

@@ -130,15 +130,11 @@ public final class ConversationEntity
     if ((state.erased() && !deletes)
         || (state.placed().size() >= MAX_REMARKS
             && it.fact() instanceof ConversationEventBatch.Said)) {
-      return Effect()
-          .reply(
-              it.replyTo(),
-              new Appended(
-                  Optional.empty(),
-                  Optional.of(
-                      state.erased()
-                          ? "The conversation was erased."
-                          : "A conversation holds " + MAX_REMARKS + " remarks at most.")));
+      String reason =
+          state.erased()
+              ? "The conversation was erased."
+              : "A conversation holds " + MAX_REMARKS + " remarks at most.";
+      return Effect().reply(it.replyTo(), new Appended(Optional.empty(), Optional.of(reason)));
     }
     var batch =
         new ConversationEventBatch(

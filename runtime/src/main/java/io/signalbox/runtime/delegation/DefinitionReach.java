@@ -101,26 +101,22 @@ public record DefinitionReach(DefinitionOwners owners, TenantRoles tenantRoles) 
         caller.roles().map(it -> tenantRoles.rolesOf(caller.id(), it)).orElse(Set.of());
 
     Permissions rights = tenantRoles.rights(roles);
-    Principal principal =
-        new Principal(
-            "",
-            caller.id(),
-            roles,
+    var granted = Optional.of(caller.scopes().map(rights::intersect).orElse(rights));
+    var membership =
+        new Membership(
+            Set.of(),
+            caller.teams(teams),
+            Set.of(),
+            Optional.empty(),
+            Optional.empty(),
+            true,
+            Optional.empty(),
+            Optional.empty(),
             false,
-            Optional.of(caller.scopes().map(rights::intersect).orElse(rights)),
-            caller.behalf(),
-            caller.scopes(),
-            new Membership(
-                Set.of(),
-                caller.teams(teams),
-                Set.of(),
-                Optional.empty(),
-                Optional.empty(),
-                true,
-                Optional.empty(),
-                Optional.empty(),
-                false,
-                Optional.empty()));
+            Optional.empty());
+    var principal =
+        new Principal(
+            "", caller.id(), roles, false, granted, caller.behalf(), caller.scopes(), membership);
     return owners.allowsUse(Visibility.of(principal), target);
   }
 }

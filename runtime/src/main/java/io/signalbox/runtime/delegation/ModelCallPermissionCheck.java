@@ -14,6 +14,7 @@ import io.signalbox.protocol.model.RouteNames;
 import io.signalbox.protocol.thread.ModelCallReference;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -49,13 +50,9 @@ public final class ModelCallPermissionCheck {
   public static Result checkModel(
       Permissions rights, Set<String> routes, String model, ModelApi api) {
     List<String> meanings = meanings(routes, model, api);
-    List<String> permitted =
-        meanings.stream()
-            .filter(
-                it ->
-                    ModelPermissions.allows(
-                        rights, model, RouteNames.forPermission(routes, model, it)))
-            .toList();
+    Predicate<String> isPermitted =
+        it -> ModelPermissions.allows(rights, model, RouteNames.forPermission(routes, model, it));
+    List<String> permitted = meanings.stream().filter(isPermitted).toList();
     if (permitted.isEmpty()) {
       return new Result.Denied(ModelPermissions.permission(model));
     }

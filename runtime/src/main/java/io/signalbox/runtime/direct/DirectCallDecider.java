@@ -3,6 +3,7 @@ package io.signalbox.runtime.direct;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.calllog.CallEnd;
 import io.signalbox.protocol.calllog.CallStart;
+import io.signalbox.protocol.llm.ModelApi;
 import io.signalbox.protocol.local.LocalCallReport;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Perform;
@@ -39,14 +40,12 @@ record DirectCallDecider(CallStart start, RunState state, Perform perform) {
 
   /** Authorizes a call, or returns empty if a run must refuse it or hold it for a freeze. */
   static Optional<DirectCallDecider> authorize(CallStart asked, TenantRules rules) {
+    var rights = asked.caller().rights(rules.accessRules().roles());
+    var routes = rules.modelRoutes().keySet();
+    ModelApi api = asked.request().api();
     Result permission =
-        asked
-            .caller()
-            .rights(rules.accessRules().roles())
-            .map(
-                it ->
-                    ModelCallPermissionCheck.checkModel(
-                        it, rules.modelRoutes().keySet(), asked.model(), asked.request().api()))
+        rights
+            .map(it -> ModelCallPermissionCheck.checkModel(it, routes, asked.model(), api))
             .orElseGet(() -> new Result.Allowed(asked.model()));
     if (!(permission instanceof Result.Allowed(String target))) {
       return Optional.empty();

@@ -1,5 +1,6 @@
 package io.signalbox.runtime.encryption;
 
+import static com.google.common.base.Preconditions.checkState;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.signalbox.protocol.Sha256;
@@ -89,12 +90,10 @@ final class MasterKeys {
 
   private ContentCipher get(String masterId) {
     ContentCipher key = byId.get(masterId);
-    if (key == null) {
-      throw new IllegalStateException(
-          "The content is encrypted under master key "
-              + masterId
-              + ", which the key file does not hold.");
-    }
+    checkState(
+        key != null,
+        "The content is encrypted under master key %s, which the key file does not hold.",
+        masterId);
     return key;
   }
 

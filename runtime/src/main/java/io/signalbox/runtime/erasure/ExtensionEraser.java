@@ -42,14 +42,10 @@ public record ExtensionEraser(
 
   /** Returns a query for the work of this node's hooks. Other nodes may have other hooks. */
   public String dueQuery() {
-    return hooks.keySet().stream()
-        .sorted()
-        .map(it -> it.replace("'", "''"))
-        .collect(
-            Collectors.joining(
-                "', '",
-                "select min(extension) from extension_cleanup where due <= now() and extension in ('",
-                "')"));
+    String select =
+        "select min(extension) from extension_cleanup where due <= now() and extension in ('";
+    var names = hooks.keySet().stream().sorted().map(it -> it.replace("'", "''"));
+    return names.collect(Collectors.joining("', '", select, "')"));
   }
 
   /** Records this node's hooks. It must precede the first content that an extension stores. */
@@ -137,13 +133,11 @@ public record ExtensionEraser(
   }
 
   private static void refuseAbsent(String name, ObjectNode result) {
-    ContentEraser.refuse(
-        result,
-        "extension",
-        name,
+    String reason =
         "The extension "
             + name
             + " is not installed, so the content that it stored remains."
-            + " Install it and repeat the request.");
+            + " Install it and repeat the request.";
+    ContentEraser.refuse(result, "extension", name, reason);
   }
 }

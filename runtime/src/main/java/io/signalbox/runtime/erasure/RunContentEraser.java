@@ -91,18 +91,12 @@ record RunContentEraser(
   }
 
   RunReply control(RunId run, RunCommand.Verb verb, Requester requester) {
+    var entity = sharding.entityRefFor(RunCommand.KEY, run.text());
+    Optional<String> reason = Optional.of(requester.reason());
     return Blocking.await(
-        sharding
-            .entityRefFor(RunCommand.KEY, run.text())
-            .<RunReply>ask(
-                to ->
-                    new RunCommand.Control(
-                        verb,
-                        requester.by(),
-                        Optional.of(requester.reason()),
-                        Optional.empty(),
-                        to),
-                TIMEOUT));
+        entity.<RunReply>ask(
+            to -> new RunCommand.Control(verb, requester.by(), reason, Optional.empty(), to),
+            TIMEOUT));
   }
 
   private Optional<String> recordErasure(RunId run, Requester requester) {

@@ -110,11 +110,8 @@ public final class RunRemainsCleaner {
               .isEmpty();
     }
     for (ConversationId conversation : footprint.conversations()) {
-      isComplete &=
-          journals
-              .removeConversation(conversation, entry.requester(), FINAL)
-              .filter(it -> !(it instanceof Refusal.NotFound))
-              .isEmpty();
+      var refusal = journals.removeConversation(conversation, entry.requester(), FINAL);
+      isComplete &= refusal.filter(it -> !(it instanceof Refusal.NotFound)).isEmpty();
     }
     return isComplete;
   }
@@ -128,19 +125,14 @@ public final class RunRemainsCleaner {
    * no key.
    */
   private boolean cleanCopies() {
+    Sql.RowMapper<Copy> mapper =
+        row ->
+            new Copy(
+                new RunId(row.getString("tenant"), row.getString("run")),
+                new JournalRemover.Requester(row.getString("actor"), row.getString("reason")),
+                row.getBoolean("old"));
     List<Copy> due =
-        database.callOrRefuse(
-            it ->
-                Sql.query(
-                    it,
-                    LEASE_COPIES,
-                    row ->
-                        new Copy(
-                            new RunId(row.getString("tenant"), row.getString("run")),
-                            new JournalRemover.Requester(
-                                row.getString("actor"), row.getString("reason")),
-                            row.getBoolean("old")),
-                    COPY_BATCH_SIZE));
+        database.callOrRefuse(it -> Sql.query(it, LEASE_COPIES, mapper, COPY_BATCH_SIZE));
     for (Copy copy : due) {
       try {
         if (remove(copy)) {

@@ -46,21 +46,12 @@ public record SignInNames(String tenant, List<String> principals) {
   public static SignInNames find(Connection connection, String tenant, String value)
       throws SQLException {
     String text = value.strip();
-    return new SignInNames(
-        tenant,
+    Sql.RowMapper<String> mapper = row -> row.getString("name");
+    List<String> known =
         Sql.query(
-                connection,
-                KNOWN,
-                row -> row.getString("name"),
-                tenant,
-                tenant,
-                tenant,
-                tenant,
-                Owner.person(text),
-                text)
-            .stream()
-            .filter(SuiteCaseEraser.wholeWord(text).asPredicate())
-            .toList());
+            connection, KNOWN, mapper, tenant, tenant, tenant, tenant, Owner.person(text), text);
+    return new SignInNames(
+        tenant, known.stream().filter(SuiteCaseEraser.wholeWord(text).asPredicate()).toList());
   }
 
   /** Returns the function that takes these names, with their prefix, out of a text. */

@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -110,28 +111,19 @@ record SubjectContent(
       throws SQLException {
     List<String> asPublisher =
         spellings.stream()
-            .map(
-                it ->
-                    Json.tree(
-                            List.of(
-                                new CausingPerson(it, CausingPerson.Via.EVENT, Optional.empty())))
-                        .toString())
+            .map(it -> new CausingPerson(it, CausingPerson.Via.EVENT, Optional.empty()))
+            .map(it -> Json.tree(List.of(it)).toString())
             .toList();
+    String sql =
+        "select name from memory_scope where tenant = ? and exists (select from unnest(cast(? as text[])) id where strpos(name, substr(id, 6)) > 0)";
+    Sql.RowMapper<MemoryScope> mapper = row -> new MemoryScope(tenant, row.getString("name"));
+    Predicate<MemoryScope> isOwn =
+        it ->
+            !it.isKnowledge()
+                && it.findOwner().map(Owner::principal).filter(spellings::contains).isPresent();
     List<String> scopes =
-        Sql.query(
-                connection,
-                "select name from memory_scope where tenant = ? and exists (select from unnest(cast(? as text[])) id where strpos(name, substr(id, 6)) > 0)",
-                row -> new MemoryScope(tenant, row.getString("name")),
-                tenant,
-                spellings)
-            .stream()
-            .filter(
-                it ->
-                    !it.isKnowledge()
-                        && it.findOwner()
-                            .map(Owner::principal)
-                            .filter(spellings::contains)
-                            .isPresent())
+        Sql.query(connection, sql, mapper, tenant, spellings).stream()
+            .filter(isOwn)
             .map(MemoryScope::name)
             .toList();
     return new SubjectContent(
@@ -155,17 +147,15 @@ record SubjectContent(
     Pattern owned =
         Pattern.compile("(?:person::|[^~]*~)" + Pattern.quote(prefix) + "([^:@]+(?::.*)?)");
     Map<String, String> principals = new HashMap<>();
-    Sql.forEach(
-        connection,
-        "select name from memory_scope where tenant = ? and strpos(name, ?) > 0",
+    String sql = "select name from memory_scope where tenant = ? and strpos(name, ?) > 0";
+    Sql.RowHandler collect =
         row -> {
           Matcher scope = owned.matcher(row.getString("name"));
           if (scope.matches()) {
             principals.put(scope.group(), scope.group(1));
           }
-        },
-        tenant,
-        prefix);
+        };
+    Sql.forEach(connection, sql, collect, tenant, prefix);
     return principals;
   }
 
@@ -201,16 +191,12 @@ record SubjectContent(
   }
 
   List<StoredMemory> memories(Connection connection, int max) throws SQLException {
-    return Sql.query(
-        connection,
-        MEMORIES,
+    Sql.RowMapper<StoredMemory> mapper =
         row ->
             new StoredMemory(
                 new MemoryScope(tenant, row.getString("name")),
                 row.getLong("id"),
-                LegalHoldTable.findCovering(connection, tenant, row.getString("run"))),
-        tenant,
-        scopes,
-        max);
+                LegalHoldTable.findCovering(connection, tenant, row.getString("run")));
+    return Sql.query(connection, MEMORIES, mapper, tenant, scopes, max);
   }
 }

@@ -122,10 +122,9 @@ public record SuiteCaseEraser(Connection connection, String tenant, String by, S
   }
 
   private boolean isHeld(String id, RunHold hold) throws SQLException {
-    for (String run :
-        findIds(
-            "select substr(source, 5) as id from suite_case_source where case_id = ? and source like 'run:%'",
-            id)) {
+    String sql =
+        "select substr(source, 5) as id from suite_case_source where case_id = ? and source like 'run:%'";
+    for (String run : findIds(sql, id)) {
       if (hold.keeps(run)) {
         return true;
       }

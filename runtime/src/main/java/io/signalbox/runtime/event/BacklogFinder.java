@@ -149,21 +149,18 @@ record BacklogFinder(Database database, EventSettings settings) {
   private static int computeKeys(Connection connection, Shape shape, Instant since, long upTo)
       throws SQLException {
     Sql.forceIndexScans(connection);
-    Progress progress =
-        Sql.single(
-            connection,
-            """
+    String upsert =
+        """
             insert into inbox_shape as s (tenant, type, shape, since) values (?, ?, ?, ?)
             on conflict (tenant, type, shape) do update
               set since = least(s.since, excluded.since), used_at = now(),
                   up_to = case when excluded.since < s.since then 0 else s.up_to end
             returning since, up_to
-            """,
-            row -> new Progress(Sql.instant(row, "since"), row.getLong("up_to")),
-            shape.tenant,
-            shape.type,
-            shape.hash,
-            since);
+            """;
+    Sql.RowMapper<Progress> mapper =
+        row -> new Progress(Sql.instant(row, "since"), row.getLong("up_to"));
+    Progress progress =
+        Sql.single(connection, upsert, mapper, shape.tenant, shape.type, shape.hash, since);
     Map<EventKey, String> keys = new LinkedHashMap<>();
     try (ResultSet row =
         Sql.open(
@@ -243,19 +240,16 @@ record BacklogFinder(Database database, EventSettings settings) {
       throws SQLException {
     RunId run = subscription.run();
     List<EventKey> found = new ArrayList<>();
-    Sql.forEach(
-        connection,
-        RECENT,
+    Sql.RowHandler collect =
         row -> {
           if (read(row).filter(it -> matches(subscription.filters(), it)).isPresent()) {
             found.add(EventKey.read(row));
           }
-        },
-        run.tenant(),
-        settings.lookback().toMillis(),
-        Sql.column(subscription.filters(), it -> EventRoutingKey.of(it).type()),
-        run.id(),
-        settings.batch());
+        };
+    long lookback = settings.lookback().toMillis();
+    var types = Sql.column(subscription.filters(), it -> EventRoutingKey.of(it).type());
+    Sql.forEach(
+        connection, RECENT, collect, run.tenant(), lookback, types, run.id(), settings.batch());
     return found;
   }
 

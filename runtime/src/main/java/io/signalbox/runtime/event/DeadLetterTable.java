@@ -60,20 +60,18 @@ final class DeadLetterTable {
    * audience counts on its own, so that no team can displace the events of another.
    */
   static int moveExcess(Connection connection, Lane lane, int max) throws SQLException {
-    return move(
-        connection,
+    String reason =
         "More than %d events were waiting for the run (signalbox.runtime.events.max-kept)."
-            .formatted(max),
+            .formatted(max);
+    String excess =
         """
         ctid = any (array(select place from (
           select d.ctid as place, row_number() over (partition by i.audience order by d.ordinal) as number
             from delivery d join inbox i on (i.tenant, i.source, i.id) = (d.tenant, d.source, d.event_id)
            where (d.tenant, d.run, d.target) = (?, ?, ?) and d.taken_at is null) waiting where number > ?))
-        """,
-        lane.run().tenant(),
-        lane.run().id(),
-        lane.target(),
-        max);
+        """;
+    return move(
+        connection, reason, excess, lane.run().tenant(), lane.run().id(), lane.target(), max);
   }
 
   /** Moves deliveries that have waited for too long to the dead letters. */
@@ -109,20 +107,17 @@ final class DeadLetterTable {
   static void addUnclaimed(
       Connection connection, EventInbox.EventKey event, String run, Duration age)
       throws SQLException {
-    Sql.update(
-        connection,
+    String sql =
         """
         with gone (tenant, source, event_id, run, target, reason, kind, attempts, input) as (
           values (?, ?, ?, ?, ?, ?, 'deliver', 0, null::json))
         """
-            + INSERT_DEAD_LETTER,
-        event.tenant(),
-        event.source(),
-        event.id(),
-        run,
-        run + NO_TASK,
+            + INSERT_DEAD_LETTER;
+    String reason =
         "No run listened for the event within %s (signalbox.runtime.events.deduplication-window). It may be meant for this run or for another unfinished one."
-            .formatted(age));
+            .formatted(age);
+    Sql.update(
+        connection, sql, event.tenant(), event.source(), event.id(), run, run + NO_TASK, reason);
   }
 
   /** The event of a dead letter, and its run if that is certain. */

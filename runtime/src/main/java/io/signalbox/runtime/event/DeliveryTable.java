@@ -251,13 +251,11 @@ final class DeliveryTable {
     List<EventDelivery> due = new ArrayList<>();
     Sql.forceIndexScans(connection);
     // An unreadable delivery uses up its attempts and becomes a dead letter.
-    Sql.forEach(
-        connection,
-        selection + CLAIM,
+    Sql.RowHandler collect =
         row ->
             UnreadableRows.read("delivery", row.getString("run"), () -> readDue(row))
-                .ifPresent(due::add),
-        all.toArray());
+                .ifPresent(due::add);
+    Sql.forEach(connection, selection + CLAIM, collect, all.toArray());
     return due;
   }
 

@@ -47,13 +47,11 @@ final class EventInbox {
     distinct.keySet().forEach(it -> places.put(it, places.size()));
     lock(connection, "pg_advisory_xact_lock_shared", arrivals.stream().map(Arrival::tenant));
     // Always insert in the same order, so that two writers with the same events cannot deadlock.
-    List<Arrival> ordered =
-        distinct.values().stream()
-            .sorted(
-                Comparator.comparing((Arrival it) -> it.tenant())
-                    .thenComparing(it -> it.event().source())
-                    .thenComparing(it -> it.event().id()))
-            .toList();
+    Comparator<Arrival> order =
+        Comparator.comparing((Arrival it) -> it.tenant())
+            .thenComparing(it -> it.event().source())
+            .thenComparing(it -> it.event().id());
+    List<Arrival> ordered = distinct.values().stream().sorted(order).toList();
     Set<EventKey> fresh = new HashSet<>();
     Sql.forEach(
         connection,

@@ -243,13 +243,11 @@ public final class EventRouter {
       outcome.failure().ifPresent(it -> warn("Could not store events", it));
       for (int i = 0; i < part.size(); i++) {
         int index = i;
+        Optional<Reply> accepted =
+            outcome.result().map(it -> new Reply.Accepted(it.fresh().get(index)));
         part.get(i)
             .replyTo()
-            .tell(
-                outcome
-                    .result()
-                    .<Reply>map(it -> new Reply.Accepted(it.fresh().get(index)))
-                    .orElseGet(() -> refused(outcome.failure().orElseThrow())));
+            .tell(accepted.orElseGet(() -> refused(outcome.failure().orElseThrow())));
       }
       List<EventDelivery> queued = outcome.result().map(Published::deliveries).orElse(List.of());
       dispatcher.deliver(queued.stream().filter(EventDelivery::starts).toList());
@@ -266,16 +264,15 @@ public final class EventRouter {
   }
 
   private static Reply refused(Throwable failure) {
-    return EventStore.isDataError(failure)
-        ? new Reply.Refused(
-            new Refusal.Invalid(
-                "The database cannot store this: " + EventStore.reason(failure),
-                List.of(new ValidationError("", EventStore.reason(failure)))))
-        : new Reply.Refused(
-            new Refusal.TooBusy(
-                    "The database does not accept events at the moment. Retry later.",
-                    RETRY_AFTER.multipliedBy(2))
-                .withCode(ErrorCode.DATABASE_UNAVAILABLE));
+    if (EventStore.isDataError(failure)) {
+      String reason = EventStore.reason(failure);
+      var errors = List.of(new ValidationError("", reason));
+      return new Reply.Refused(
+          new Refusal.Invalid("The database cannot store this: " + reason, errors));
+    }
+    String detail = "The database does not accept events at the moment. Retry later.";
+    var busy = new Refusal.TooBusy(detail, RETRY_AFTER.multipliedBy(2));
+    return new Reply.Refused(busy.withCode(ErrorCode.DATABASE_UNAVAILABLE));
   }
 
   // -- subscriptions -----------------------------------------------------------------------------

@@ -1,5 +1,7 @@
 package io.signalbox.runtime.event;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import java.time.Duration;
 
 /** The settings of event routing. Each key is described in reference.conf. */
@@ -37,26 +39,21 @@ public record EventSettings(
     positive("trim-interval", trimInterval);
     positive("keep-dead-letters", keepDeadLetters);
     positive("keep-correlated", keepCorrelated);
-    if (lookback.isNegative() || lookback.compareTo(deduplicationWindow) > 0) {
-      throw new IllegalArgumentException(
-          "signalbox.runtime.events.lookback must be from 0 to deduplication-window, but is "
-              + lookback);
-    }
-    if (maxQueuedDeliveries < deliveries) {
-      throw new IllegalArgumentException(
-          "signalbox.runtime.events.max-queued-deliveries must not be less than deliveries");
-    }
-    if (maxBackoff.compareTo(minBackoff) < 0) {
-      throw new IllegalArgumentException(
-          "signalbox.runtime.events.max-backoff must not be less than min-backoff");
-    }
+    checkArgument(
+        !lookback.isNegative() && lookback.compareTo(deduplicationWindow) <= 0,
+        "signalbox.runtime.events.lookback must be from 0 to deduplication-window, but is %s",
+        lookback);
+    checkArgument(
+        maxQueuedDeliveries >= deliveries,
+        "signalbox.runtime.events.max-queued-deliveries must not be less than deliveries");
+    checkArgument(
+        maxBackoff.compareTo(minBackoff) >= 0,
+        "signalbox.runtime.events.max-backoff must not be less than min-backoff");
   }
 
   private static void atLeastOne(String key, int value) {
-    if (value < 1) {
-      throw new IllegalArgumentException(
-          "signalbox.runtime.events." + key + " must be at least 1, but is " + value);
-    }
+    checkArgument(
+        value >= 1, "signalbox.runtime.events.%s must be at least 1, but is %s", key, value);
   }
 
   private static void positive(String key, Duration value) {

@@ -208,12 +208,10 @@ final class EventStore {
     try {
       before = query.before().map(Long::valueOf);
     } catch (NumberFormatException e) {
+      var errors = List.of(new ValidationError("", "cursor"));
+      var refusal = new Refusal.Invalid("The cursor is not one of this list.", errors);
       return CompletableFuture.completedStage(
-          new Reply.Refused(
-              new Refusal.Invalid(
-                      "The cursor is not one of this list.",
-                      List.of(new ValidationError("", "cursor")))
-                  .withCode(ErrorCode.INVALID_CURSOR)));
+          new Reply.Refused(refusal.withCode(ErrorCode.INVALID_CURSOR)));
     }
     return database.call(
         connection -> DeadLetterTable.page(connection, query.tenant(), query.limit(), before));
@@ -242,13 +240,11 @@ final class EventStore {
       SubscriberFinder.find(
           connection,
           List.of(arrival),
-          found ->
-              DeliveryTable.insert(
-                  connection,
-                  found.stream()
-                      .filter(it -> run.stream().allMatch(it.run().id()::equals))
-                      .toList(),
-                  Duration.ZERO));
+          found -> {
+            var selected =
+                found.stream().filter(it -> run.stream().allMatch(it.run().id()::equals)).toList();
+            DeliveryTable.insert(connection, selected, Duration.ZERO);
+          });
     }
     return DeadLetterTable.resend(connection, tenant, id);
   }
@@ -256,22 +252,21 @@ final class EventStore {
   /** Removes one batch of expired rows from each table. */
   CompletionStage<Void> trim() {
     int max = settings.trimBatch();
-    return database
-        .call(
-            connection ->
-                DeadLetterTable.moveExpired(connection, settings.keepCorrelated(), max)
-                    + TriggerMatcher.trimCorrelated(connection, settings.keepCorrelated(), max)
-                    + DeadLetterTable.trim(connection, settings.keepDeadLetters(), max)
-                    + BacklogFinder.trim(connection))
-        .thenRunAsync(
-            () -> {
-              try {
-                new InboxSweeper(database, definitions, settings).sweep();
-              } catch (SQLException e) {
-                throw new CompletionException(e);
-              }
-            },
-            database.threads());
+    Database.Work<Integer> trimTables =
+        connection ->
+            DeadLetterTable.moveExpired(connection, settings.keepCorrelated(), max)
+                + TriggerMatcher.trimCorrelated(connection, settings.keepCorrelated(), max)
+                + DeadLetterTable.trim(connection, settings.keepDeadLetters(), max)
+                + BacklogFinder.trim(connection);
+    Runnable sweepInbox =
+        () -> {
+          try {
+            new InboxSweeper(database, definitions, settings).sweep();
+          } catch (SQLException e) {
+            throw new CompletionException(e);
+          }
+        };
+    return database.call(trimTables).thenRunAsync(sweepInbox, database.threads());
   }
 
   /** Stores many publications and their deliveries in one transaction. */
@@ -294,9 +289,7 @@ final class EventStore {
         throws SQLException {
       List<Arrival> arrivals = new ArrayList<>();
       for (EventCommand.Publish publication : publications) {
-        publication
-            .events()
-            .forEach(event -> arrivals.add(new Arrival(publication.tenant(), event)));
+        publication.events().forEach(it -> arrivals.add(new Arrival(publication.tenant(), it)));
       }
 
       List<Arrival> inserted = EventInbox.insertNew(connection, arrivals, keeps);

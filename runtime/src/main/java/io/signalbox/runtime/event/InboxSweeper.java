@@ -5,6 +5,7 @@ import com.google.common.collect.Maps;
 import io.signalbox.jq.Expressions;
 import io.signalbox.protocol.definition.EventCorrelation;
 import io.signalbox.protocol.definition.EventFilter;
+import io.signalbox.protocol.definition.WorkflowDefinition;
 import io.signalbox.protocol.definition.WorkflowTask;
 import io.signalbox.runtime.catalog.DefinitionCache;
 import io.signalbox.runtime.event.EventInbox.EventKey;
@@ -140,13 +141,9 @@ record InboxSweeper(Database database, DefinitionCache definitions, EventSetting
 
   private List<EventFilter> filtersOf(String tenant, String digest) {
     try {
-      return definitions
-          .byDigest(tenant, digest)
-          .toCompletableFuture()
-          .join()
-          .steps()
-          .values()
-          .stream()
+      WorkflowDefinition definition =
+          definitions.byDigest(tenant, digest).toCompletableFuture().join();
+      return definition.steps().values().stream()
           .flatMap(
               it ->
                   it.task() instanceof WorkflowTask.Listen listen

@@ -67,15 +67,10 @@ final class TriggerMatcher {
         values.putAll(correlated.get());
       }
     }
+    int filters = scheduled.on().filters().size();
     return slots.isEmpty()
         ? Optional.empty()
-        : Optional.of(
-            new Part(
-                arrival,
-                scheduled.digest(),
-                values.toString(),
-                slots,
-                scheduled.on().filters().size()));
+        : Optional.of(new Part(arrival, scheduled.digest(), values.toString(), slots, filters));
   }
 
   private static EventDelivery start(Arrival arrival, String digest, List<JsonNode> events) {
@@ -136,17 +131,13 @@ final class TriggerMatcher {
             .findFirst()
             .orElse(part.slots().getFirst());
     CloudEvent event = part.arrival().event();
-    Sql.update(
-        connection,
+    String sql =
         "insert into gathered (tenant, digest, key, slot, source, event_id, body)"
-            + " values (?, ?, ?, ?, ?, ?, ?::json) on conflict do nothing",
-        part.arrival().tenant(),
-        part.digest(),
-        part.key(),
-        slot,
-        event.source(),
-        event.id(),
-        Json.tree(event).toString());
+            + " values (?, ?, ?, ?, ?, ?, ?::json) on conflict do nothing";
+    String tenant = part.arrival().tenant();
+    String json = Json.tree(event).toString();
+    Sql.update(
+        connection, sql, tenant, part.digest(), part.key(), slot, event.source(), event.id(), json);
   }
 
   /** Returns the oldest event of each slot. */

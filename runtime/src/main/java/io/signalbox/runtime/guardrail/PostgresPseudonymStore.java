@@ -104,11 +104,11 @@ public record PostgresPseudonymStore(Database database, ContentKeyStore keys)
       throws SQLException {
     Map<String, SensitiveValue> found = new HashMap<>();
     Optional<ContentCipher> cipher = keys.of(connection, "run|" + run.text());
-    Sql.forEach(
-        connection,
+    String sql =
         "select pseudonym, kind, value, closed from pseudonym"
             + " where tenant = ? and run = ? and pseudonym = any (?)"
-            + " and (closed is not null or value <> '')",
+            + " and (closed is not null or value <> '')";
+    Sql.RowHandler collect =
         row -> {
           byte[] encrypted = row.getBytes("closed");
           if (encrypted == null) {
@@ -116,13 +116,11 @@ public record PostgresPseudonymStore(Database database, ContentKeyStore keys)
                 row.getString("pseudonym"),
                 new SensitiveValue(row.getString("kind"), row.getString("value")));
           } else if (cipher.isPresent()) { // Without a key, the run is being erased.
-            String value = new String(cipher.get().decrypt(encrypted), StandardCharsets.UTF_8);
+            var value = new String(cipher.get().decrypt(encrypted), StandardCharsets.UTF_8);
             found.put(row.getString("pseudonym"), new SensitiveValue(row.getString("kind"), value));
           }
-        },
-        run.tenant(),
-        run.id(),
-        pseudonyms);
+        };
+    Sql.forEach(connection, sql, collect, run.tenant(), run.id(), pseudonyms);
     return found;
   }
 

@@ -148,17 +148,12 @@ final class LifecycleEventMapper {
 
   private void emit(String number, String type, ObjectNode data) {
     Instant at = batch.at();
-    emitted.add(
-        new TypedEvent(
-            type,
-            new CloudEvent(
-                run.id() + "-" + number + idSuffix,
-                source + "/" + run.tenant(),
-                PREFIX + type + ".v1",
-                Optional.of(run.id()),
-                at,
-                Optional.of("application/json"),
-                Map.of(),
-                data)));
+    String id = run.id() + "-" + number + idSuffix;
+    String origin = source + "/" + run.tenant();
+    String name = PREFIX + type + ".v1";
+    var contentType = Optional.of("application/json");
+    var event =
+        new CloudEvent(id, origin, name, Optional.of(run.id()), at, contentType, Map.of(), data);
+    emitted.add(new TypedEvent(type, event));
   }
 }

@@ -1,5 +1,7 @@
 package io.signalbox.runtime.lifecycle;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import com.typesafe.config.Config;
 import io.signalbox.protocol.support.settings.SettingKey;
 import io.signalbox.protocol.support.settings.SettingsBinder;
@@ -74,15 +76,12 @@ public record LifecycleSettings(
 
   public LifecycleSettings {
     sinks = List.copyOf(sinks);
-    if (!interval.isPositive() || batch < 1) {
-      throw new IllegalArgumentException(
-          "lifecycle-events: interval and batch must be more than 0");
-    }
+    checkArgument(
+        interval.isPositive() && batch >= 1,
+        "lifecycle-events: interval and batch must be more than 0");
     Set<String> names = new HashSet<>();
     for (Sink sink : sinks) {
-      if (!names.add(sink.name())) {
-        throw new IllegalArgumentException("lifecycle-events: two sinks named " + sink.name());
-      }
+      checkArgument(names.add(sink.name()), "lifecycle-events: two sinks named %s", sink.name());
       if (sink.timeout().multipliedBy(2).compareTo(lease) > 0) {
         throw new IllegalArgumentException(
             "lifecycle-events: lease must be at least twice the timeout of sink " + sink.name());
@@ -93,13 +92,9 @@ public record LifecycleSettings(
   /** Reads {@code signalbox.runtime.lifecycle-events}. */
   public static LifecycleSettings from(Config events) {
     Config standard = events.getConfig("sink");
-    return new SettingsBinder(events)
-        .with(
-            "sinks",
-            events.getConfigList("sinks").stream()
-                .map(it -> sink(it.withFallback(standard)))
-                .toList())
-        .bind(LifecycleSettings.class);
+    var sinks =
+        events.getConfigList("sinks").stream().map(it -> sink(it.withFallback(standard))).toList();
+    return new SettingsBinder(events).with("sinks", sinks).bind(LifecycleSettings.class);
   }
 
   private static Sink sink(Config sink) {

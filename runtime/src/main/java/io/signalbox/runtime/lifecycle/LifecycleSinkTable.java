@@ -138,30 +138,25 @@ final class LifecycleSinkTable {
   }
 
   private static List<RunBatch> batchesOf(List<LoggedCall> calls) {
-    return calls.stream()
-        .filter(call -> call.end().filter(CallEnd::continuedAsRun).isEmpty())
-        .flatMap(
-            call ->
-                LoggedCallHistory.of(call).stream()
-                    .map(
-                        it ->
-                            new RunBatch(
-                                call.start().run(),
-                                LoggedCallHistory.WORKFLOW,
-                                it,
-                                call.wasLost() && it.status().ended() ? "-lost" : "")))
-        .toList();
+    List<RunBatch> batches = new ArrayList<>();
+    for (LoggedCall call : calls) {
+      if (call.end().filter(CallEnd::continuedAsRun).isEmpty()) {
+        for (var batch : LoggedCallHistory.of(call)) {
+          String suffix = call.wasLost() && batch.status().ended() ? "-lost" : "";
+          batches.add(new RunBatch(call.start().run(), LoggedCallHistory.WORKFLOW, batch, suffix));
+        }
+      }
+    }
+    return List.copyOf(batches);
   }
 
   /** Reads the run's workflow from its first row. */
   private static WorkflowRef workflowOf(Connection connection, String persistenceId)
       throws SQLException {
-    return Sql.first(
-            connection,
-            "select event_payload from event_journal"
-                + " where persistence_id = ? and sequence_number = 1",
-            row -> row.getBytes("event_payload"),
-            persistenceId)
+    String sql =
+        "select event_payload from event_journal"
+            + " where persistence_id = ? and sequence_number = 1";
+    return Sql.first(connection, sql, row -> row.getBytes("event_payload"), persistenceId)
         .flatMap(
             payload ->
                 UnreadableRows.read(

@@ -98,8 +98,6 @@ final class EventFilterLiterals {
 
   /** Thrown when a match reads the text too many times. */
   private static final class StepLimitException extends RuntimeException {
-    private static final long serialVersionUID = 1L;
-
     StepLimitException() {
       super("The pattern exceeded its step limit.", null, false, false);
     }

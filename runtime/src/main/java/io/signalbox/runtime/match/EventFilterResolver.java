@@ -43,14 +43,10 @@ public final class EventFilterResolver {
                     name,
                     name.equals("data") ? expected : resolveAttribute(expected, input, variables)));
     Map<String, EventCorrelation> correlate = new HashMap<>();
-    filter
-        .correlations()
-        .forEach(
-            (name, it) ->
-                correlate.put(
-                    name,
-                    new EventCorrelation(
-                        it.from(), it.expect().map(e -> resolveExpected(e, input, variables)))));
+    for (var entry : filter.correlations().entrySet()) {
+      var expected = entry.getValue().expect().map(it -> resolveExpected(it, input, variables));
+      correlate.put(entry.getKey(), new EventCorrelation(entry.getValue().from(), expected));
+    }
     return new EventFilter(with, Optional.of(correlate));
   }
 
@@ -73,11 +69,9 @@ public final class EventFilterResolver {
 
   private static JsonNode resolveExpected(
       JsonNode expect, JsonNode input, Map<String, JsonNode> variables) {
+    String problem = "gives null, with which no event can correlate";
     return EventFilterLiterals.canonical(Expressions.evaluateTemplate(expect, input, variables))
         .map(TextNode::valueOf)
-        .orElseThrow(
-            () ->
-                new ExpressionException(
-                    expect.asText(), "gives null, with which no event can correlate"));
+        .orElseThrow(() -> new ExpressionException(expect.asText(), problem));
   }
 }

@@ -46,15 +46,13 @@ final class OidcClaimMapper {
     requireMappedClaims(issuer, claims);
     Set<String> roles = new HashSet<>(mappedValues(issuer.roles(), claims));
     roles.add(Role.EXTERNAL);
+    String tenant = tenant(issuer, claims);
+    Optional<Permissions> granted =
+        issuer.namespaces().claim().isPresent()
+            ? Optional.of(namespacePermissions(issuer.namespaces(), claims))
+            : Optional.empty();
     return new Principal(
-            tenant(issuer, claims),
-            issuer.principalKind() + ":" + id,
-            roles,
-            false,
-            issuer.namespaces().claim().isPresent()
-                ? Optional.of(namespacePermissions(issuer.namespaces(), claims))
-                : Optional.empty(),
-            Optional.empty())
+            tenant, issuer.principalKind() + ":" + id, roles, false, granted, Optional.empty())
         .with(
             issuer.groupsClaim().filter(it -> isLeftOut(claims, it)).isPresent()
                 ? Membership.GROUPS_OMITTED
@@ -70,13 +68,9 @@ final class OidcClaimMapper {
   }
 
   private static Stream<String> grantingClaims(OidcIssuer issuer) {
-    return Stream.of(
-            issuer
-                .roles()
-                .claim()
-                .filter(_ -> !issuer.roles().values().isEmpty() && !issuer.mapsGroupsToRoles()),
-            issuer.namespaces().claim(),
-            issuer.tenants().claim())
+    boolean mapsRoles = !issuer.roles().values().isEmpty() && !issuer.mapsGroupsToRoles();
+    var roles = issuer.roles().claim().filter(_ -> mapsRoles);
+    return Stream.of(roles, issuer.namespaces().claim(), issuer.tenants().claim())
         .flatMap(Optional::stream);
   }
 

@@ -123,8 +123,6 @@ record OidcDiscovery(OidcIssuer issuer, TokenSettings settings, HttpClient http)
 
   /** The issuer answered with a status other than 200. */
   static class StatusException extends IOException {
-    private static final long serialVersionUID = 1L;
-
     private final int status;
 
     StatusException(int status, String message) {
@@ -139,8 +137,6 @@ record OidcDiscovery(OidcIssuer issuer, TokenSettings settings, HttpClient http)
 
   /** The issuer refused a request, and would refuse it again. The message is the issuer's own. */
   static final class RefusedException extends StatusException {
-    private static final long serialVersionUID = 1L;
-
     private final String error;
 
     RefusedException(int status, String error, String message) {

@@ -1,8 +1,9 @@
 package io.signalbox.runtime.oidc;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import com.nimbusds.jose.JWSAlgorithm;
 import com.typesafe.config.Config;
-import com.typesafe.config.ConfigValueType;
 import java.net.URI;
 import java.util.HashSet;
 import java.util.List;
@@ -159,16 +160,11 @@ public record OidcIssuer(
 
     static Mapping from(Config config) {
       Map<String, Set<String>> values = new TreeMap<>();
-      config
-          .getObject("map")
-          .forEach(
-              (key, value) ->
-                  values.put(
-                      key,
-                      value.valueType() == ConfigValueType.LIST
-                          ? ((List<?>) value.unwrapped())
-                              .stream().map(String::valueOf).collect(Collectors.toSet())
-                          : Set.of(String.valueOf(value.unwrapped()))));
+      for (var entry : config.getObject("map").entrySet()) {
+        Object raw = entry.getValue().unwrapped();
+        List<?> items = raw instanceof List<?> list ? list : List.of(String.valueOf(raw));
+        values.put(entry.getKey(), items.stream().map(String::valueOf).collect(Collectors.toSet()));
+      }
       return new Mapping(optionalString(config, "claim"), values);
     }
   }
@@ -204,9 +200,6 @@ public record OidcIssuer(
   }
 
   private static void require(boolean condition, String name, String message) {
-    if (!condition) {
-      throw new IllegalArgumentException(
-          "signalbox.runtime.tokens.issuers: '" + name + "': " + message);
-    }
+    checkArgument(condition, "signalbox.runtime.tokens.issuers: '%s': %s", name, message);
   }
 }

@@ -208,8 +208,6 @@ final class OidcTokenVerifier {
 
   /** A failed claim check that has its own rule name. */
   private static final class InvalidClaimException extends BadJWTException {
-    private static final long serialVersionUID = 1L;
-
     private final String rule;
 
     InvalidClaimException(String rule, String message) {
@@ -268,8 +266,6 @@ final class OidcTokenVerifier {
 
     /** Thrown when the issuer does not publish the key that the token names. */
     static final class UnpublishedKeyException extends KeySourceException {
-      private static final long serialVersionUID = 1L;
-
       UnpublishedKeyException() {
         super("The issuer publishes no such key.");
       }

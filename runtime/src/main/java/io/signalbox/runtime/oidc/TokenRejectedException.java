@@ -2,8 +2,6 @@ package io.signalbox.runtime.oidc;
 
 /** Thrown when a token is not accepted. It has no stack trace. */
 final class TokenRejectedException extends Exception {
-  private static final long serialVersionUID = 1L;
-
   private final String rule;
 
   /**

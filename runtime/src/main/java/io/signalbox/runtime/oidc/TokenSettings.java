@@ -40,13 +40,11 @@ public record TokenSettings(
 
   /** Reads {@code signalbox.runtime.tokens}. */
   public static TokenSettings from(Config config) {
-    return new SettingsBinder(config)
-        .with(
-            "issuers",
-            config.getConfigList("issuers").stream()
-                .map(it -> OidcIssuer.from(it.withFallback(config.getConfig("issuer"))))
-                .toList())
-        .bind(TokenSettings.class);
+    var issuers =
+        config.getConfigList("issuers").stream()
+            .map(it -> OidcIssuer.from(it.withFallback(config.getConfig("issuer"))))
+            .toList();
+    return new SettingsBinder(config).with("issuers", issuers).bind(TokenSettings.class);
   }
 
   private static void require(boolean condition, String message) {

@@ -1,6 +1,7 @@
 package io.signalbox.runtime.policy;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.analysis.taint.TaintPolicy;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
@@ -73,13 +74,11 @@ public final class ChangedEffectCheck implements PolicyCheck {
 
   /** Returns who decides whether an effect may be repeated. */
   static List<String> approvers(PolicyRequest request, ToolDefinition tool) {
-    return tool.approvers().isEmpty()
-        ? request
-            .rules()
-            .taint()
-            .resolve(tool, MessageOrigin.SYSTEM_NAMESPACE, List.of(), "")
-            .approvers()
-        : tool.approvers();
+    if (!tool.approvers().isEmpty()) {
+      return tool.approvers();
+    }
+    TaintPolicy taint = request.rules().taint();
+    return taint.resolve(tool, MessageOrigin.SYSTEM_NAMESPACE, List.of(), "").approvers();
   }
 
   private static List<String> applicableRules(PolicyRequest request) {

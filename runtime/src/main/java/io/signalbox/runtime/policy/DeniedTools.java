@@ -14,6 +14,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /**
  * Finds the tools that policies always deny to a caller, so that they need not be offered. A tool
@@ -34,13 +35,8 @@ public final class DeniedTools {
   /** Returns a request without arguments, time or run. */
   static PolicyRequest anyCall(
       TenantRules rules, Caller caller, PolicyRequest.Requester asker, String tool) {
-    PolicyRequest.Run run =
-        new PolicyRequest.Run(
-            "",
-            new WorkflowRef(MessageOrigin.SYSTEM_NAMESPACE, "", ""),
-            caller,
-            Map.of(),
-            Usage.NONE);
+    var workflow = new WorkflowRef(MessageOrigin.SYSTEM_NAMESPACE, "", "");
+    var run = new PolicyRequest.Run("", workflow, caller, Map.of(), Usage.NONE);
     return new PolicyRequest(rules, asker, run, tool, Json.object(), Set.of(), Instant.EPOCH);
   }
 
@@ -51,19 +47,15 @@ public final class DeniedTools {
 
   /** Evaluates the enforced rules. A condition that needs another variable gets an error. */
   static List<RuleEvaluation> evaluate(PolicyRequest request, Set<String> known) {
-    return request
-        .rules()
-        .accessRules()
-        .policies()
-        .evaluate(
-            request::isNamedBy,
-            () -> {
-              Map<String, Object> variables =
-                  new HashMap<>(PolicyVariables.of(request, request.run().workflow().namespace()));
-              variables.keySet().retainAll(known);
-              return variables;
-            })
-        .stream()
+    Supplier<Map<String, Object>> knownVariables =
+        () -> {
+          Map<String, Object> variables =
+              new HashMap<>(PolicyVariables.of(request, request.run().workflow().namespace()));
+          variables.keySet().retainAll(known);
+          return variables;
+        };
+    var policies = request.rules().accessRules().policies();
+    return policies.evaluate(request::isNamedBy, knownVariables).stream()
         .filter(RuleEvaluation::enforced)
         .toList();
   }

@@ -387,4 +387,16 @@ public final class PolicyEngine {
           "permission:" + permission, principal + " may not " + permission);
     }
   }
+
+  /** Refuses a tool that uses a credential which is reserved for other tools. */
+  private static final class ReservationCheck implements PolicyCheck {
+    @Override
+    public PolicyCheckResult evaluate(PolicyRequest request) {
+      return request
+          .definition()
+          .flatMap(it -> request.rules().credentials().findExcluding(it.name(), it.config()))
+          .<PolicyCheckResult>map(it -> new PolicyCheckResult.Refuse(it.rule(), it.describe()))
+          .orElse(PolicyCheckResult.NONE);
+    }
+  }
 }

@@ -40,13 +40,8 @@ final class PolicyVariables {
         CallAmount.NAME,
         CallAmount.of(request.definition().flatMap(ToolDefinition::action), request.arguments()));
     variables.put("usage", usage(request));
-    variables.put(
-        "job",
-        Map.of(
-            "changed",
-            !request.earlierCalls().isEmpty(),
-            "earlier",
-            request.earlierCalls().stream().map(CelValues::of).toList()));
+    var earlier = request.earlierCalls().stream().map(CelValues::of).toList();
+    variables.put("job", Map.of("changed", !request.earlierCalls().isEmpty(), "earlier", earlier));
     variables.put("history", request.history());
     variables.put("taint", new TaintVariables(request));
     LocalCallViews views =

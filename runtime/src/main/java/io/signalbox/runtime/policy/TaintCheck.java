@@ -13,6 +13,7 @@ import io.signalbox.protocol.tool.ToolDefinition;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -50,12 +51,8 @@ final class TaintCheck implements PolicyCheck {
     PolicyCheckResult result = decide(terms, evidence);
     List<PolicyCheckResult> all = new ArrayList<>();
     for (PlanReport plan : evidence.plans()) {
-      plan.failure()
-          .ifPresent(
-              it ->
-                  all.add(
-                      new PolicyCheckResult.Note(
-                          PLAN_RULE, "judged the call without a plan, because " + it)));
+      String prefix = "judged the call without a plan, because ";
+      plan.failure().ifPresent(it -> all.add(new PolicyCheckResult.Note(PLAN_RULE, prefix + it)));
     }
     all.add(result);
     return all.size() == 1 ? result : new PolicyCheckResult.Multiple(all);
@@ -104,13 +101,10 @@ final class TaintCheck implements PolicyCheck {
 
   /** A job's MCP endpoint checks a call of a gateway tool, unless a rule calls that name local. */
   private static boolean isCheckedOnArrival(PolicyRequest request) {
-    return request
-            .local()
-            .filter(
-                it ->
-                    it.isGatewayTool()
-                        || it.call().taint().flatMap(TaintEvidence::gatewayTool).isPresent())
-            .isPresent()
+    Predicate<LocalTarget> reachesGateway =
+        it ->
+            it.isGatewayTool() || it.call().taint().flatMap(TaintEvidence::gatewayTool).isPresent();
+    return request.local().filter(reachesGateway).isPresent()
         && !request.rules().taint().namesLocalTool(request.tool());
   }
 

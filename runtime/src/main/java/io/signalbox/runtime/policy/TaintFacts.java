@@ -41,17 +41,14 @@ public final class TaintFacts {
 
   /** Returns the evidence for a call; it is empty unless an agent requested the call. */
   static Optional<TaintEvidence> of(PolicyRequest request) {
+    if (request.evidence().isPresent()) {
+      return request.evidence();
+    }
     return request
-        .evidence()
-        .or(
-            () ->
-                request
-                    .taintContext()
-                    .flatMap(
-                        context ->
-                            request
-                                .definition()
-                                .map(tool -> analyze(context, tool, request.arguments()))));
+        .taintContext()
+        .flatMap(
+            context ->
+                request.definition().map(tool -> analyze(context, tool, request.arguments())));
   }
 
   /** Returns whether the taint rules skip the analysis of an agent's call of a known tool. */

@@ -54,15 +54,12 @@ public final class MemberFinder {
     Optional<CandidateDefinition> found = known.get(key);
     if (found == null) {
       boolean isAgent = key.kind().equals(ResourceId.AGENT);
-      found =
-          Sql.first(
-              connection,
-              "select body" + LIVE + " and name = ? order by ordinal desc limit 1",
-              row -> CandidateDefinition.of(key, Sql.json(row, "body", JsonNode.class)),
-              tenant,
-              isAgent ? ResourceId.AGENT : ResourceId.WORKFLOW,
-              isAgent ? "" : InternalTools.CREWS,
-              key.name());
+      String sql = "select body" + LIVE + " and name = ? order by ordinal desc limit 1";
+      Sql.RowMapper<CandidateDefinition> mapper =
+          row -> CandidateDefinition.of(key, Sql.json(row, "body", JsonNode.class));
+      String kind = isAgent ? ResourceId.AGENT : ResourceId.WORKFLOW;
+      String namespace = isAgent ? "" : InternalTools.CREWS;
+      found = Sql.first(connection, sql, mapper, tenant, kind, namespace, key.name());
       known.put(key, found);
     }
     return found;

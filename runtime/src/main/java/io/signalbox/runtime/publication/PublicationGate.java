@@ -261,14 +261,11 @@ public record PublicationGate(Connection connection, DefinitionKey key) {
                   members.digest().isPresent() ? " and the current members" : "", command(guard)));
     }
     // Trials run the live members, so one that was changed and changed back was not tested.
+    Sql.RowMapper<String> member = row -> row.getString("member");
+    var names = members.digests().keySet();
     List<String> changed =
         Sql.query(
-            connection,
-            CHANGED_MEMBERS,
-            row -> row.getString("member"),
-            latest.get().id(),
-            InternalTools.CREWS,
-            members.digests().keySet());
+            connection, CHANGED_MEMBERS, member, latest.get().id(), InternalTools.CREWS, names);
     if (!changed.isEmpty()) {
       return Optional.of(
           "The member %s changed during its latest evaluation, %s. Run `%s` again."

@@ -35,13 +35,12 @@ public record TrialScore(int total, int judged, int passed, int undecided) {
           "%d of %d trials %s undecided. A judge or a person must decide the texts that differ."
               .formatted(undecided, total, undecided == 1 ? "is" : "are"));
     }
-    return (double) passed / total >= minPassRate
-        ? Optional.empty()
-        : Optional.of(
-            "%d of %d trials passed, which is below the required %s%%."
-                .formatted(
-                    passed,
-                    total,
-                    BigDecimal.valueOf(minPassRate).movePointRight(2).toPlainString()));
+    if ((double) passed / total >= minPassRate) {
+      return Optional.empty();
+    }
+    String required = BigDecimal.valueOf(minPassRate).movePointRight(2).toPlainString();
+    return Optional.of(
+        "%d of %d trials passed, which is below the required %s%%."
+            .formatted(passed, total, required));
   }
 }

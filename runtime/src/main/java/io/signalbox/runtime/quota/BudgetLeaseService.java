@@ -74,14 +74,11 @@ public final class BudgetLeaseService implements BudgetLeases {
               return Behaviors.same();
             });
     var _ = system.systemActorOf(receiver, RECEIVER, Props.empty());
+    Runnable report = () -> service.reportAll(rules);
+    var scheduler = system.scheduler();
     Cancellable reports =
-        system
-            .scheduler()
-            .scheduleWithFixedDelay(
-                REPORT_INTERVAL,
-                REPORT_INTERVAL,
-                () -> service.reportAll(rules),
-                system.executionContext());
+        scheduler.scheduleWithFixedDelay(
+            REPORT_INTERVAL, REPORT_INTERVAL, report, system.executionContext());
     CoordinatedShutdown.get(system)
         .addTask(
             CoordinatedShutdown.PhaseBeforeClusterShutdown(),
@@ -111,13 +108,11 @@ public final class BudgetLeaseService implements BudgetLeases {
   }
 
   private Optional<NodeShares.Outage> findOutage() {
-    return outage
-        .duration()
-        .filter(_ -> outage.allowsContinuing())
-        .map(
-            it ->
-                new NodeShares.Outage(
-                    clock.instant().minus(it), Math.max(1, cluster.state().members().size())));
+    Optional<Duration> lasted = outage.duration().filter(_ -> outage.allowsContinuing());
+    return lasted.map(
+        it ->
+            new NodeShares.Outage(
+                clock.instant().minus(it), Math.max(1, cluster.state().members().size())));
   }
 
   /**

@@ -130,19 +130,15 @@ final class BudgetLimitChecker {
       LongFunction<String> format,
       Budget budget,
       Optional<Duration> retryAfter) {
-    return limit
-        .filter(max -> projected > max)
-        .map(
-            max ->
-                new Violation(
-                    ErrorCode.BUDGET_EXCEEDED,
-                    "%s has a limit of %s%s, and this call would bring the total to %s"
-                        .formatted(
-                            EvaluationRuns.describe(budget).orElse("budget " + budget.name()),
-                            format.apply(max),
-                            QuotaAmountFormat.periodSuffix(budget),
-                            format.apply(projected)),
-                    retryAfter));
+    if (limit.isEmpty() || projected <= limit.get()) {
+      return Optional.empty();
+    }
+    String name = EvaluationRuns.describe(budget).orElse("budget " + budget.name());
+    String period = QuotaAmountFormat.periodSuffix(budget);
+    String reason =
+        "%s has a limit of %s%s, and this call would bring the total to %s"
+            .formatted(name, format.apply(limit.get()), period, format.apply(projected));
+    return Optional.of(new Violation(ErrorCode.BUDGET_EXCEEDED, reason, retryAfter));
   }
 
   /** Explains whether a smaller model call would fit. Only model calls reserve tokens. */

@@ -206,15 +206,12 @@ final class BudgetNoticeReporter {
     /** Returns the unpriced models that were called under the budget in the period. */
     static List<String> unpricedModels(
         Connection connection, String tenant, String budget, String period) throws SQLException {
-      return Sql.query(
-          connection,
+      String sql =
           "select subject from budget_notice"
-              + " where tenant = ? and budget = ? and kind = 'unpriced' and period in (?, ?)",
-          row -> row.getString("subject"),
-          tenant,
-          budget,
-          period,
-          period + BudgetNoticeTracker.SILENT);
+              + " where tenant = ? and budget = ? and kind = 'unpriced' and period in (?, ?)";
+      String silent = period + BudgetNoticeTracker.SILENT;
+      return Sql.query(
+          connection, sql, row -> row.getString("subject"), tenant, budget, period, silent);
     }
 
     static int delete(Connection connection, String tenant, String budget) throws SQLException {

@@ -242,19 +242,11 @@ final class BudgetNoticeTracker {
       people.addAll(budget.warn().orElseThrow().leads());
       value.ifPresent(people::add);
     }
-    pending.put(
-        key,
-        new Entry(
-            key,
-            new BudgetNotice(
-                budget.name(), key.kind(), value, model, budget.periodStart(now), message),
-            budget
-                .warn()
-                .filter(_ -> !key.period().endsWith(SILENT))
-                .map(Budget.Warning::channels)
-                .orElse(List.of()),
-            people,
-            budget.periodEnd(now)));
+    var notice =
+        new BudgetNotice(budget.name(), key.kind(), value, model, budget.periodStart(now), message);
+    var warning = budget.warn().filter(_ -> !key.period().endsWith(SILENT));
+    var channels = warning.map(Budget.Warning::channels).orElse(List.of());
+    pending.put(key, new Entry(key, notice, channels, people, budget.periodEnd(now)));
   }
 
   /** Returns the notices that are not known to be stored, oldest first. */

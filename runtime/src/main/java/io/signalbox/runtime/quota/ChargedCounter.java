@@ -55,13 +55,9 @@ record ChargedCounter(Budget budget, QuotaCounterId id) {
 
   /** Returns whether the budget limits nothing but calls or tokens per interval. */
   boolean limitsOnlyRates() {
+    var cost = budget.costMicrosFor(id.value());
     return budget.countsTokenRate()
-        || Stream.of(
-                budget.calls(),
-                budget.tokens(),
-                budget.costMicrosFor(id.value()),
-                budget.time(),
-                budget.concurrency())
+        || Stream.of(budget.calls(), budget.tokens(), cost, budget.time(), budget.concurrency())
             .allMatch(Optional::isEmpty);
   }
 

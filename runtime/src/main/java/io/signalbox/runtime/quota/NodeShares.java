@@ -204,11 +204,9 @@ final class NodeShares {
               Slot slot = slots.get(counter);
               // The counter may have been dropped in the meantime.
               if (slot != null && (slot.share.id() == id || id == PROVISIONAL)) {
-                slot.share =
-                    change.apply(
-                        slot.share.end(
-                            QuotaCounterId.countedIn(counter, hold.most()),
-                            QuotaCounterId.countedIn(counter, actual)));
+                var most = QuotaCounterId.countedIn(counter, hold.most());
+                var used = QuotaCounterId.countedIn(counter, actual);
+                slot.share = change.apply(slot.share.end(most, used));
                 unreported.add(counter);
               }
             });

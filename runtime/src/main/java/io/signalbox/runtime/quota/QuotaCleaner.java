@@ -65,11 +65,8 @@ final class QuotaCleaner {
             connection -> {
               hasRetention = retention.find(connection, tenant).isPresent();
               LeaseLedger leases = state.leases();
-              ShareUsageTable.deleteClosed(
-                  connection,
-                  tenant,
-                  leases.lastId(),
-                  leases.all().map(it -> it.share().id()).toList());
+              var open = leases.all().map(it -> it.share().id()).toList();
+              ShareUsageTable.deleteClosed(connection, tenant, leases.lastId(), open);
               return EndedRunCounters.find(
                   connection, tenant, budgets, state, endedBefore, !crowded);
             });
@@ -86,10 +83,12 @@ final class QuotaCleaner {
     var _ =
         run(
             0,
-            connection ->
-                Sql.update(
-                    connection,
-                    """
+            connection -> {
+              Instant before =
+                  retention.find(connection, tenant).map(now::minus).orElse(Instant.EPOCH);
+              return Sql.update(
+                  connection,
+                  """
         delete from event_journal_live where persistence_id = ? and sequence_number <= (
           select max(sequence_number) from (
             select j.sequence_number, j.write_timestamp
@@ -98,15 +97,12 @@ final class QuotaCleaner {
             order by j.sequence_number limit ?) oldest
           where write_timestamp < ?)
         """,
-                    entity,
-                    entity,
-                    carriedAt,
-                    MAX_DELETED_ROWS,
-                    retention
-                        .find(connection, tenant)
-                        .map(now::minus)
-                        .orElse(Instant.EPOCH)
-                        .toEpochMilli()));
+                  entity,
+                  entity,
+                  carriedAt,
+                  MAX_DELETED_ROWS,
+                  before.toEpochMilli());
+            });
   }
 
   private <T> CompletableFuture<T> run(T ifFailed, Database.Work<T> work) {
@@ -141,33 +137,27 @@ final class QuotaCleaner {
         boolean keepFaulted)
         throws SQLException {
       Map<String, List<String>> runs = new HashMap<>();
-      budgets.stream()
-          .filter(ChargedCounter::isPerRun)
-          .forEach(
-              budget ->
-                  state
-                      .countersOf(budget.name())
-                      .forEach(it -> runs.put(it, possibleRuns(budget, it))));
+      for (Budget budget : budgets) {
+        if (ChargedCounter.isPerRun(budget)) {
+          state.countersOf(budget.name()).forEach(it -> runs.put(it, possibleRuns(budget, it)));
+        }
+      }
       if (runs.isEmpty()) {
         return List.of();
       }
-      Set<String> kept =
-          new HashSet<>(
-              Sql.query(
-                  connection,
-                  """
+      String sql =
+          """
           select r.id from unnest(?::text[]) r(id), concat('run|', ?::text, '|', r.id) entity
           where exists (select 1 from event_journal_live where persistence_id = entity offset 0)
             and deleted_rows(entity) is null
             and not exists (select 1 from run_view v where v.tenant = ? and v.id = r.id
                             and v.ended_at < ? and not (v.status = 'faulted' and ?))
-          """,
-                  row -> row.getString("id"),
-                  runs.values().stream().flatMap(List::stream).distinct().toList(),
-                  tenant,
-                  tenant,
-                  endedBefore,
-                  keepFaulted));
+          """;
+      Sql.RowMapper<String> mapper = row -> row.getString("id");
+      List<String> ids = runs.values().stream().flatMap(List::stream).distinct().toList();
+      Set<String> kept =
+          new HashSet<>(
+              Sql.query(connection, sql, mapper, ids, tenant, tenant, endedBefore, keepFaulted));
       Sql.forEach(
           connection,
           """

@@ -221,14 +221,13 @@ final class QuotaDecider {
    */
   private Optional<Violation> checkCounterLimit(Budget budget, String id) {
     int limit = bounds.counters() / (EvaluationRuns.describe(budget).isPresent() ? 2 : 1);
-    return state.counters().containsKey(id) || state.counters().size() < limit
-        ? Optional.empty()
-        : Optional.of(
-            new Violation(
-                ErrorCode.BUDGET_EXCEEDED,
-                "the tenant has %d counters already (signalbox.runtime.quota.counters)"
-                    .formatted(limit),
-                Optional.of(RECHECK_DELAY)));
+    if (state.counters().containsKey(id) || state.counters().size() < limit) {
+      return Optional.empty();
+    }
+    String reason =
+        "the tenant has %d counters already (signalbox.runtime.quota.counters)".formatted(limit);
+    return Optional.of(
+        new Violation(ErrorCode.BUDGET_EXCEEDED, reason, Optional.of(RECHECK_DELAY)));
   }
 
   void settle(String key, End end, Optional<QuotaAmounts> actual) {

@@ -191,12 +191,9 @@ final class QuotaRequestHandler {
     }
     QuotaReply reply = leaseDecider(decider).decide(report);
     report.unpriced().forEach(it -> notices.onUnpriced(it, decider.budgets(), decider.now()));
-    report
-        .requests()
-        .forEach(
-            it ->
-                notices.checkCounters(
-                    it.bill(), decider.budgets(), decider.state(), decider.now()));
+    for (var it : report.requests()) {
+      notices.checkCounters(it.bill(), decider.budgets(), decider.state(), decider.now());
+    }
     return reply;
   }
 
@@ -332,11 +329,8 @@ final class QuotaRequestHandler {
       }
       for (ChargedCounter it : charged) {
 
-        store(
-            report,
-            it.id().text(),
-            shareOf(report, it).promise(it.counted(bill.most())),
-            Optional.empty());
+        BudgetShare promised = shareOf(report, it).promise(it.counted(bill.most()));
+        store(report, it.id().text(), promised, Optional.empty());
       }
       return new QuotaReply.Promised(charged.stream().map(it -> it.id().text()).toList());
     }
@@ -425,13 +419,10 @@ final class QuotaRequestHandler {
       BudgetShare share = lease.share();
       ShareLease.Loss loss = lease.loss().orElse(new ShareLease.Loss(quota.now(), share.used()));
       QuotaCapacity used = loss.reported().max(new QuotaCapacity(logged, 0, 0));
-      ShareLease settled =
+      var emptied = BudgetShare.empty(share.id(), share.terms(), used);
+      var settled =
           new ShareLease(
-              lease.counter(),
-              lease.node(),
-              lease.sequence(),
-              BudgetShare.empty(share.id(), share.terms(), used),
-              Optional.of(loss));
+              lease.counter(), lease.node(), lease.sequence(), emptied, Optional.of(loss));
       if (!settled.equals(lease)) {
         // The totals do not say when calls began, so a rate limit assumes that all began just now.
         long starts = share.held().starts();

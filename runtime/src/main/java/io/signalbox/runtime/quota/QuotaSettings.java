@@ -1,5 +1,7 @@
 package io.signalbox.runtime.quota;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import java.time.Duration;
 
 /**
@@ -21,16 +23,12 @@ public record QuotaSettings(
     int snapshotEvery,
     Duration idleTimeout) {
   public QuotaSettings {
-    if (maxQueuedRequests < 1 || counters < 1 || snapshotEvery < 1) {
-      throw new IllegalArgumentException(
-          "signalbox.runtime.quota: max-queued-requests, counters and snapshot-every must be at least 1");
-    }
-    if (!deduplicationWindow.isPositive()
-        || !sweepEvery.isPositive()
-        || !idleTimeout.isPositive()) {
-      throw new IllegalArgumentException(
-          "signalbox.runtime.quota: deduplication-window, sweep-every and idle-timeout must be positive");
-    }
+    checkArgument(
+        maxQueuedRequests >= 1 && counters >= 1 && snapshotEvery >= 1,
+        "signalbox.runtime.quota: max-queued-requests, counters and snapshot-every must be at least 1");
+    checkArgument(
+        deduplicationWindow.isPositive() && sweepEvery.isPositive() && idleTimeout.isPositive(),
+        "signalbox.runtime.quota: deduplication-window, sweep-every and idle-timeout must be positive");
   }
 
   QuotaDecider.Bounds bounds() {

@@ -154,12 +154,11 @@ public record QuotaState(
       if (counters.containsKey(id)) {
         QuotaAmounts most = QuotaCounterId.countedIn(id, charge.most());
         QuotaAmounts used = QuotaCounterId.countedIn(id, counted);
-        next =
-            next.plus(
-                id,
-                charge.stage() == Stage.OPEN
-                    ? counter(id).settle(key, most, used, charge.defersNotices())
-                    : counter(id).refund(most.minus(used)));
+        QuotaCounter updated =
+            charge.stage() == Stage.OPEN
+                ? counter(id).settle(key, most, used, charge.defersNotices())
+                : counter(id).refund(most.minus(used));
+        next = next.plus(id, updated);
       }
     }
     if (stage == Stage.MADE) {
@@ -184,12 +183,11 @@ public record QuotaState(
       }
       QuotaCounter counter = counter(id);
       QuotaAmounts most = QuotaCounterId.countedIn(id, charge.most());
-      next =
-          next.plus(
-              id,
-              charge.stage() == Stage.OPEN
-                  ? counter.settle(key, most, QuotaAmounts.NONE, charge.defersNotices())
-                  : counter.refund(most));
+      QuotaCounter updated =
+          charge.stage() == Stage.OPEN
+              ? counter.settle(key, most, QuotaAmounts.NONE, charge.defersNotices())
+              : counter.refund(most);
+      next = next.plus(id, updated);
     }
     return new QuotaState(next, persistent(calls).minus(key), made, leases);
   }

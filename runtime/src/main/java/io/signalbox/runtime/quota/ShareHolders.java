@@ -50,20 +50,19 @@ record ShareHolders(String tenant, ActorSystem<?> system, Database database) {
   CompletableFuture<?> recall(
       List<ShareLease> leases, List<String> counters, Optional<String> budget) {
     Set<Long> holders = leases.stream().map(ShareLease::node).collect(Collectors.toSet());
-    return CompletableFuture.allOf(
-            members()
-                .filter(it -> holders.contains(idOf(it)))
-                .map(
-                    it ->
-                        AskPattern.<ShareRecall, QuotaReply>ask(
-                                ActorRefResolver.get(system)
-                                    .resolveActorRef(
-                                        it.address() + "/system/" + BudgetLeaseService.RECEIVER),
-                                to -> new ShareRecall(tenant, counters, budget, to),
-                                RECALL_TIMEOUT,
-                                system.scheduler())
-                            .toCompletableFuture())
-                .toArray(CompletableFuture<?>[]::new))
+    List<CompletableFuture<QuotaReply>> replies = new ArrayList<>();
+    for (var member : members().filter(it -> holders.contains(idOf(it))).toList()) {
+      String path = member.address() + "/system/" + BudgetLeaseService.RECEIVER;
+      ActorRef<ShareRecall> holder = ActorRefResolver.get(system).resolveActorRef(path);
+      CompletionStage<QuotaReply> reply =
+          AskPattern.ask(
+              holder,
+              to -> new ShareRecall(tenant, counters, budget, to),
+              RECALL_TIMEOUT,
+              system.scheduler());
+      replies.add(reply.toCompletableFuture());
+    }
+    return CompletableFuture.allOf(replies.toArray(CompletableFuture<?>[]::new))
         .handle((_, _) -> leases);
   }
 

@@ -191,13 +191,11 @@ final class ShareReporter {
       for (int i = 0; i < asking.size(); i++) {
         Bill bill = asking.get(i).request().bill();
         QuotaReply answer = renewed.replies().get(i);
-        asking
-            .get(i)
-            .result()
-            .complete(
-                answer instanceof QuotaReply.Promised it
-                    ? granted(asking.get(i), shares.start(it.counters(), bill, now))
-                    : new Result(answer, Optional.empty()));
+        Result result =
+            answer instanceof QuotaReply.Promised it
+                ? granted(asking.get(i), shares.start(it.counters(), bill, now))
+                : new Result(answer, Optional.empty());
+        asking.get(i).result().complete(result);
       }
     } else {
       shares.fail(report);

@@ -49,9 +49,8 @@ public final class ShareUsageTable {
       throws SQLException {
     Map<Long, QuotaAmounts> totals = new HashMap<>();
     shares.forEach(it -> totals.put(it, QuotaAmounts.NONE));
-    Sql.forEach(
-        connection,
-        "select * from budget_share_usage where tenant = ? and share = any(?)",
+    String sql = "select * from budget_share_usage where tenant = ? and share = any(?)";
+    Sql.RowHandler collect =
         row ->
             totals.put(
                 row.getLong("share"),
@@ -59,9 +58,8 @@ public final class ShareUsageTable {
                     row.getLong("calls"),
                     row.getLong("tokens"),
                     row.getLong("cost_micros"),
-                    row.getLong("millis"))),
-        tenant,
-        Sql.longs(shares));
+                    row.getLong("millis")));
+    Sql.forEach(connection, sql, collect, tenant, Sql.longs(shares));
     return totals;
   }
 

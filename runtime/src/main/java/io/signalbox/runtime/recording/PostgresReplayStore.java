@@ -63,15 +63,12 @@ public final class PostgresReplayStore implements ReplayStore {
 
     /** A read can be repeated, but only the first call waits. */
     Optional<ReplayAnswer> answer(ReplayedCall call, Set<Integer> used) {
-      return calls
-          .answer(call, used)
-          .map(
-              it ->
-                  it.step()
-                      .filter(step -> !used.contains(step))
-                      .map(waits::get)
-                      .map(it::after)
-                      .orElse(it));
+      var answer = calls.answer(call, used);
+      return answer.map(
+          it -> {
+            var unused = it.step().filter(step -> !used.contains(step));
+            return unused.map(waits::get).map(it::after).orElse(it);
+          });
     }
   }
 

@@ -108,13 +108,10 @@ public record ReplayTable(Connection connection) {
 
   /** Returns the step that each call has used. */
   Map<String, Integer> claims(RunId id) throws SQLException {
-    return Sql.query(
-            connection,
-            "select call, step from replay_claim where tenant = ? and replay = ?",
-            row -> Map.entry(row.getString("call"), row.getInt("step")),
-            id.tenant(),
-            id.id())
-        .stream()
+    String sql = "select call, step from replay_claim where tenant = ? and replay = ?";
+    Sql.RowMapper<Map.Entry<String, Integer>> mapper =
+        row -> Map.entry(row.getString("call"), row.getInt("step"));
+    return Sql.query(connection, sql, mapper, id.tenant(), id.id()).stream()
         .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
   }
 

@@ -145,14 +145,10 @@ final class PastCallReader {
     if (startInfo.isEmpty()) {
       return;
     }
-    PolicyRequest.Run runInfo =
-        new PolicyRequest.Run(
-                run,
-                startInfo.get().workflow(),
-                startInfo.get().starter(),
-                startInfo.get().labels(),
-                known.usage())
-            .below(startInfo.get().ancestorNamespaces());
+    var start = startInfo.get();
+    var runInfo =
+        new PolicyRequest.Run(run, start.workflow(), start.starter(), start.labels(), known.usage())
+            .below(start.ancestorNamespaces());
     Moment moment = new Moment(runInfo, batch.at());
     for (RunEvent event : batch.facts()) {
       if (readLocal(event, runInfo, batch.at())) {
@@ -243,19 +239,15 @@ final class PastCallReader {
                     new LocalEvent(
                         it.id(), it.task(), it.tool(), it.arguments(), "deny", it.rule(), facts));
       }
-      return event instanceof RunEvent.CallJudged it
-          ? it.local()
-              .map(
-                  facts ->
-                      new LocalEvent(
-                          it.id(),
-                          it.task(),
-                          it.tool(),
-                          it.arguments().orElseGet(Json::object),
-                          "allow",
-                          it.rule(),
-                          facts))
-          : Optional.empty();
+      if (!(event instanceof RunEvent.CallJudged it)) {
+        return Optional.empty();
+      }
+      JsonNode arguments = it.arguments().orElseGet(Json::object);
+      return it.local()
+          .map(
+              facts ->
+                  new LocalEvent(
+                      it.id(), it.task(), it.tool(), arguments, "allow", it.rule(), facts));
     }
   }
 

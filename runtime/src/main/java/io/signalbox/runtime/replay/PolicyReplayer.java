@@ -156,13 +156,12 @@ public final class PolicyReplayer {
      */
     static Optional<ObjectNode> difference(
         PastCallReader.Call call, TenantRules rules, List<TaintRule> tried) {
-      PolicyRequest request =
+      String agent = call.agent().orElse("");
+      var applied =
+          call.start().map(it -> SenderTools.rulesFor(rules, it, agent, call.tool())).orElse(rules);
+      var request =
           new PolicyRequest(
-                  call.start()
-                      .map(
-                          it ->
-                              SenderTools.rulesFor(rules, it, call.agent().orElse(""), call.tool()))
-                      .orElse(rules),
+                  applied,
                   PolicyRequest.Requester.of(call.agent()),
                   call.run(),
                   call.tool(),
@@ -175,12 +174,8 @@ public final class PolicyReplayer {
           call.requester()
               .flatMap(
                   it -> new AgentTaskPlans(rules, it.state(), it.agent()).replay(request, tried));
-      PolicyDecision verdict =
-          PolicyEngine.decide(
-              call.local()
-                  .map(it -> request.asLocal(target(call, it, rules)))
-                  .or(() -> planned)
-                  .orElse(request));
+      var local = call.local().map(it -> request.asLocal(target(call, it, rules)));
+      PolicyDecision verdict = PolicyEngine.decide(local.or(() -> planned).orElse(request));
       String newDecision = verdict.effect();
       if (newDecision.equals(call.decision())
           || ((hasNonPolicyRule(call, planned.isPresent()) || hasHistoryRule(call, rules))

@@ -74,12 +74,10 @@ public record ExpiredCallCleaner(
   public void clean(BooleanSupplier mayContinue) {
     database.callOrRefuse(StoppedWriters::prune);
     Deque<Progress> pending = new ArrayDeque<>();
-    database
-        .callOrRefuse(it -> CallRetentionRule.findAll(it, settings))
-        .forEach(
-            it ->
-                pending.add(
-                    new Progress(it, Optional.empty(), FIRST_BATCH_FACTOR * settings.batch())));
+    for (CallRetentionRule rule :
+        database.callOrRefuse(it -> CallRetentionRule.findAll(it, settings))) {
+      pending.add(new Progress(rule, Optional.empty(), FIRST_BATCH_FACTOR * settings.batch()));
+    }
     while (!pending.isEmpty() && mayContinue.getAsBoolean()) {
       Progress progress = pending.remove();
       try {
@@ -140,16 +138,14 @@ public record ExpiredCallCleaner(
   }
 
   private void dropEmptyChains(CallRetentionRule rule) throws SQLException {
+    Sql.RowMapper<EmptyChain> mapper =
+        row -> new EmptyChain(row.getLong("id"), row.getInt("last_row"));
     List<EmptyChain> chains =
         database.callBlocking(
             connection -> {
               Sql.forceIndexScans(connection);
               return Sql.query(
-                  connection,
-                  EMPTY_CHAINS,
-                  row -> new EmptyChain(row.getLong("id"), row.getInt("last_row")),
-                  rule.tenant(),
-                  rule.keep().toString());
+                  connection, EMPTY_CHAINS, mapper, rule.tenant(), rule.keep().toString());
             });
     String reason = "model calls are kept for " + rule.keep();
     for (EmptyChain chain : chains) {

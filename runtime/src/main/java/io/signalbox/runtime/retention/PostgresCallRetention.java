@@ -30,12 +30,10 @@ public record PostgresCallRetention(Database database, RetentionSettings setting
           Sql.forEach(
               connection,
               "select keep_ms from call_retention where tenant = ?",
-              row ->
-                  json.put(
-                      "modelCalls",
-                      format(
-                          Optional.ofNullable(row.getObject("keep_ms", Long.class))
-                              .map(Duration::ofMillis))),
+              row -> {
+                Long keep = row.getObject("keep_ms", Long.class);
+                json.put("modelCalls", format(Optional.ofNullable(keep).map(Duration::ofMillis)));
+              },
               tenant);
           ObjectNode configured = json.putObject("configured");
           for (String status : RetentionSettings.STATUSES) {

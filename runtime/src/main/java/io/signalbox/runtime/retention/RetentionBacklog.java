@@ -23,19 +23,17 @@ record RetentionBacklog(long count, boolean more, long overdueSeconds) {
   static RetentionBacklog measure(
       Connection connection, Duration keep, String query, Object... parameters)
       throws SQLException {
-    return Sql.queryWithin(
-            connection,
-            Duration.ofSeconds(20),
-            "select count(*), extract(epoch from now() - min(ended_at)) as age from ("
-                + query
-                + ") expired",
-            row ->
-                new RetentionBacklog(
-                    row.getLong("count"),
-                    row.getLong("count") == MAX_COUNT,
-                    Math.max(0, row.getLong("age") - keep.toSeconds())),
-            parameters)
-        .getFirst();
+    String sql =
+        "select count(*), extract(epoch from now() - min(ended_at)) as age from ("
+            + query
+            + ") expired";
+    Sql.RowMapper<RetentionBacklog> mapper =
+        row ->
+            new RetentionBacklog(
+                row.getLong("count"),
+                row.getLong("count") == MAX_COUNT,
+                Math.max(0, row.getLong("age") - keep.toSeconds()));
+    return Sql.queryWithin(connection, Duration.ofSeconds(20), sql, mapper, parameters).getFirst();
   }
 
   RetentionBacklog plus(RetentionBacklog other) {

@@ -146,14 +146,12 @@ public final class RetentionService {
         blobs.collectEvery(),
         batches(
             blobs.collectEvery(), it -> BlobGarbageCollector.collect(it, blobs) >= blobs.batch()));
-    expire(
-        PRUNE_INTERVAL,
-        batches(
-            PRUNE_INTERVAL,
-            connection -> {
-              signer.prune(connection);
-              return false;
-            }));
+    Database.Work<Boolean> prune =
+        connection -> {
+          signer.prune(connection);
+          return false;
+        };
+    expire(PRUNE_INTERVAL, batches(PRUNE_INTERVAL, prune));
   }
 
   /** A wrong time would remove data too early, so no round runs after the clock has jumped. */
@@ -252,16 +250,13 @@ public final class RetentionService {
   }
 
   private CompletionStage<Boolean> delete(ExpiredRunFinder.ExpiredRun expired) {
-    return ClusterSharding.get(system)
-        .entityRefFor(RunCommand.KEY, expired.run().text())
+    var entity = ClusterSharding.get(system).entityRefFor(RunCommand.KEY, expired.run().text());
+    Optional<String> reason = Optional.of(expired.reason());
+    return entity
         .<RunReply>ask(
             to ->
                 new RunCommand.Control(
-                    RunCommand.Verb.DELETE,
-                    "system:retention",
-                    Optional.of(expired.reason()),
-                    Optional.empty(),
-                    to),
+                    RunCommand.Verb.DELETE, "system:retention", reason, Optional.empty(), to),
             DELETE_TIMEOUT)
         .handle((_, failure) -> failure == null);
   }
@@ -361,15 +356,14 @@ public final class RetentionService {
     }
 
     private static List<Progress> lockProgress(Connection connection) throws SQLException {
-      return Sql.query(
-          connection,
-          PROGRESS,
+      Sql.RowMapper<Progress> mapper =
           row ->
               new Progress(
                   row.getString("status"),
                   row.getString("ended_at"),
                   row.getString("tenant"),
-                  row.getString("id")));
+                  row.getString("id"));
+      return Sql.query(connection, PROGRESS, mapper);
     }
 
     private static List<Ended> findEndedRuns(Connection connection, Progress cursor, Instant before)
@@ -422,6 +416,64 @@ public final class RetentionService {
 
     private static boolean tableExists(Connection connection, String table) throws SQLException {
       return Sql.exists(connection, "select 1 where to_regclass(?) is not null", table);
+    }
+  }
+
+  /**
+   * Reduces a deleted and purged run, session or conversation to the journal row of its deletion.
+   * The view {@code deletion_record} reads the chain head and the audit entry from that row. No
+   * hashed byte changes, so checkpoints stay valid and earlier damage stays visible. Needs format
+   * level 9.
+   */
+  private static final class TombstoneCompactor {
+    /**
+     * The tombstone stays while the views have skipped the run, and the audit entry stays while it
+     * hides the logged call that became the run. A session that was used again keeps its head and
+     * key.
+     */
+    private static final String COMPACTABLE =
+        """
+      from tombstone t
+      cross join lateral (select * from entity_head where persistence_id = t.persistence_id limit 1) h
+      cross join lateral (select * from audit_entry
+        where (persistence_id, seq_nr, place) = (t.persistence_id, t.turns + 1, 0) limit 1) e
+      where t.purged and length(e.actor) <= 255 and length(h.digest) = 64 and h.digest !~ '[^0-9a-f]'
+        and (select true from skipped_run s where s.persistence_id = t.persistence_id) is null
+        and (select true from logged_call c where (c.tenant, c.id) = (t.tenant, t.run) limit 1) is null
+      """;
+
+    /** Finds a row if {@link #compactBatch} has work. */
+    static final String HAS_WORK =
+        "select 1 " + COMPACTABLE + " and (select level from format_level) >= 9 limit 1";
+
+    private static final String COMPACT =
+        """
+      with dead as materialized (
+          select t.persistence_id as id, e.seq_nr, e.actor, e.at, h.ordinal, h.seq_nr = e.seq_nr as is_last,
+            case when h.seq_nr = e.seq_nr then decode(h.digest, 'hex') end as digest
+          %s
+          order by t.persistence_id limit ? for update of t skip locked),
+        kept as (update event_journal_live j set writer = d.actor, meta_payload = d.digest,
+            meta_ser_manifest = d.ordinal || ' ' || cast(extract(epoch from d.at) * 1000000 as bigint)
+          from dead d where (j.persistence_id, j.sequence_number) = (d.id, d.seq_nr)
+          returning d.id, d.seq_nr, d.is_last),
+        heads as (delete from entity_head h using kept where (h.persistence_id, h.seq_nr) = (kept.id, kept.seq_nr)),
+        entries as (delete from audit_entry e using kept
+          where (e.persistence_id, e.seq_nr, e.place) = (kept.id, kept.seq_nr, 0)),
+        snapshots as (delete from snapshot s using kept
+          where s.persistence_id = kept.id and s.sequence_number <= kept.seq_nr),
+        keys as (delete from content_key k using kept
+          where k.persistence_id = kept.id and k.wrapped is null and kept.is_last)
+      delete from tombstone t using kept where t.persistence_id = kept.id
+      """
+            .formatted(COMPACTABLE);
+
+    private TombstoneCompactor() {}
+
+    /** Compacts up to the given number of entities, and returns how many it compacted. */
+    static int compactBatch(Connection connection, int max) throws SQLException {
+      Sql.forceIndexScans(connection);
+      return Sql.update(connection, COMPACT, max);
     }
   }
 }

@@ -1,5 +1,7 @@
 package io.signalbox.runtime.retention;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigUtil;
 import io.signalbox.protocol.agent.MessageOrigin;
@@ -41,15 +43,13 @@ public record RetentionSettings(
 
   public RetentionSettings {
     rules = List.copyOf(rules);
-    if (checkEvery.compareTo(Duration.ofSeconds(1)) < 0 || batch < 1) {
-      throw new IllegalArgumentException(
-          "signalbox.runtime.retention: check-every must be at least 1 s and batch at least 1");
-    }
+    checkArgument(
+        checkEvery.compareTo(Duration.ofSeconds(1)) >= 0 && batch >= 1,
+        "signalbox.runtime.retention: check-every must be at least 1 s and batch at least 1");
     // After an hour, no writer remains that is unaware of how the run ended.
-    if (archiveAfter.filter(it -> it.compareTo(Duration.ofHours(1)) < 0).isPresent()) {
-      throw new IllegalArgumentException(
-          "signalbox.runtime.retention: archive-after must be at least 1 h, or never");
-    }
+    checkArgument(
+        archiveAfter.filter(it -> it.compareTo(Duration.ofHours(1)) < 0).isEmpty(),
+        "signalbox.runtime.retention: archive-after must be at least 1 h, or never");
   }
 
   /** Reads {@code signalbox.runtime.retention}. */
@@ -81,13 +81,11 @@ public record RetentionSettings(
 
   private static void readRules(Optional<String> namespace, Config keep, List<Rule> rules) {
     for (String status : keep.root().keySet()) {
-      if (!STATUSES.contains(status)) {
-        throw new IllegalArgumentException(
-            "signalbox.runtime.retention: there is no status "
-                + status
-                + "; use one of "
-                + STATUSES);
-      }
+      checkArgument(
+          STATUSES.contains(status),
+          "signalbox.runtime.retention: there is no status %s; use one of %s",
+          status,
+          STATUSES);
       if (!keep.getString(status).equals("forever")) {
         rules.add(new Rule(namespace, status, keep.getDuration(status)));
       } else if (namespace.isPresent()) {

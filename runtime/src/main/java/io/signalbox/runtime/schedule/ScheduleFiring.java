@@ -31,13 +31,9 @@ record ScheduleFiring(
   }
 
   StartRun startCommand() {
-    return new StartRun(
-            workflow,
-            digest,
-            Json.object(),
-            Map.of("schedule", timetable.kind(), "due", due.toString()),
-            "schedule:" + workflow.namespace() + "/" + workflow.name(),
-            false)
+    var labels = Map.of("schedule", timetable.kind(), "due", due.toString());
+    String starter = "schedule:" + workflow.namespace() + "/" + workflow.name();
+    return new StartRun(workflow, digest, Json.object(), labels, starter, false)
         .withCausedBy(causedBy);
   }
 }

@@ -1,5 +1,7 @@
 package io.signalbox.runtime.schedule;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import java.time.Duration;
 
 /**
@@ -14,9 +16,8 @@ import java.time.Duration;
 public record ScheduleSettings(
     Duration interval, int batch, Duration lease, boolean pauseOnOffboarding) {
   public ScheduleSettings {
-    if (!interval.isPositive() || !lease.isPositive() || batch < 1) {
-      throw new IllegalArgumentException(
-          "schedules: interval, batch and lease must be more than 0");
-    }
+    checkArgument(
+        interval.isPositive() && lease.isPositive() && batch >= 1,
+        "schedules: interval, batch and lease must be more than 0");
   }
 }

@@ -76,14 +76,11 @@ public record OwnerTable(Connection connection, String tenant) {
 
   /** Reads the owners of agents and crews as this transaction sees them, if teams are separated. */
   public DefinitionOwners readIfSeparated() throws SQLException {
+    String sql =
+        "select body ->> 'separated' as separated from resource where tenant = ? and kind = ? order by ordinal desc limit 1";
+    Sql.RowMapper<Boolean> mapper = row -> "true".equals(row.getString("separated"));
     boolean isSeparated =
-        Sql.query(
-                connection,
-                "select body ->> 'separated' as separated from resource where tenant = ? and kind = ? order by ordinal desc limit 1",
-                row -> "true".equals(row.getString("separated")),
-                tenant,
-                AccessSettings.KIND)
-            .contains(true);
+        Sql.query(connection, sql, mapper, tenant, AccessSettings.KIND).contains(true);
     return isSeparated
         ? read(Map.of(), Map.of(), new Teams(List.of(), true))
         : DefinitionOwners.NONE;
@@ -142,19 +139,16 @@ public record OwnerTable(Connection connection, String tenant) {
 
   private List<Map.Entry<ResourceId, Ownership>> query(String condition, Object... values)
       throws SQLException {
-    return Sql.query(
-        connection,
+    String sql =
         "select kind, name, principal, team, shared from definition_owner where tenant = ?"
-            + condition,
-        row ->
-            Map.entry(
-                new ResourceId(row.getString("kind"), row.getString("name")),
-                new Ownership(
-                    new Owner(
-                        row.getString("principal"),
-                        Sql.optionalText(row, "team"),
-                        Optional.empty()),
-                    row.getBoolean("shared"))),
-        values);
+            + condition;
+    Sql.RowMapper<Map.Entry<ResourceId, Ownership>> mapper =
+        row -> {
+          var id = new ResourceId(row.getString("kind"), row.getString("name"));
+          var team = Sql.optionalText(row, "team");
+          var owner = new Owner(row.getString("principal"), team, Optional.empty());
+          return Map.entry(id, new Ownership(owner, row.getBoolean("shared")));
+        };
+    return Sql.query(connection, sql, mapper, values);
   }
 }

@@ -1,5 +1,7 @@
 package io.signalbox.runtime.storage;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import java.nio.charset.StandardCharsets;
 import java.time.DateTimeException;
 import java.time.Instant;
@@ -49,9 +51,7 @@ public record PageCursor(Instant at, String id) {
   /** Reverses {@link #toOpaque}, or throws {@link IllegalArgumentException}. */
   public static String fromOpaque(String text) {
     String plain = new String(Base64.getUrlDecoder().decode(text), StandardCharsets.UTF_8);
-    if (plain.contains("\0")) {
-      throw new IllegalArgumentException("A cursor cannot contain a NUL.");
-    }
+    checkArgument(!plain.contains("\0"), "A cursor cannot contain a NUL.");
     return plain;
   }
 }

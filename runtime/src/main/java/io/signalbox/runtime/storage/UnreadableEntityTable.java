@@ -85,17 +85,13 @@ public final class UnreadableEntityTable implements UnreadableEntityReporter.Lis
       // A snapshot is derived from the journal, which the next recovery reads instead.
       Sql.update(connection, "delete from snapshot where persistence_id = ?", id);
     }
-    int changed =
-        Sql.update(
-            connection,
-            """
+    String sql =
+        """
             insert into unreadable_entity as u (persistence_id, tenant, reason)
             values (?, split_part(?, '|', 2), ?) on conflict (persistence_id)
             do update set reason = excluded.reason where u.reason <> excluded.reason
-            """,
-            id,
-            id,
-            failure.reason());
+            """;
+    int changed = Sql.update(connection, sql, id, id, failure.reason());
     if (changed > 0) {
       LOG.error("{} is set aside because {}.", id, failure.reason(), failure.cause());
     }
@@ -105,13 +101,9 @@ public final class UnreadableEntityTable implements UnreadableEntityReporter.Lis
   }
 
   private int refresh(Connection connection) throws SQLException {
+    String sql = "select persistence_id from unreadable_entity limit ?";
     Set<String> ids =
-        Set.copyOf(
-            Sql.query(
-                connection,
-                "select persistence_id from unreadable_entity limit ?",
-                row -> row.getString("persistence_id"),
-                MAX_CACHED));
+        Set.copyOf(Sql.query(connection, sql, row -> row.getString("persistence_id"), MAX_CACHED));
     listed.retainAll(ids);
     listed.addAll(ids);
     COUNT.withoutTags().update(ids.size());
@@ -132,27 +124,22 @@ public final class UnreadableEntityTable implements UnreadableEntityReporter.Lis
 
   /** Returns the oldest entries of one tenant, or of all tenants, in the API's format. */
   public static JsonNode list(Connection connection, Optional<String> tenant) throws SQLException {
+    String sql =
+        "select persistence_id, tenant, reason, found_at from unreadable_entity"
+            + " where ? or tenant = ? order by found_at, persistence_id limit ?";
+    Sql.RowMapper<ObjectNode> mapper =
+        row -> {
+          String id = row.getString("persistence_id");
+          String[] parts = id.split("\\|", 3);
+          return Json.object()
+              .put("kind", parts[0].equals("gate") ? "audit-log" : parts[0])
+              .put("tenant", row.getString("tenant"))
+              .put("id", parts[parts.length - 1].replace('|', '/'))
+              .put("detail", UnreadableEntityReporter.refusal(id, row.getString("reason")).detail())
+              .put("since", Sql.instant(row, "found_at").toString());
+        };
     List<ObjectNode> items =
-        Sql.query(
-            connection,
-            "select persistence_id, tenant, reason, found_at from unreadable_entity"
-                + " where ? or tenant = ? order by found_at, persistence_id limit ?",
-            row -> {
-              String[] parts = row.getString("persistence_id").split("\\|", 3);
-              return Json.object()
-                  .put("kind", parts[0].equals("gate") ? "audit-log" : parts[0])
-                  .put("tenant", row.getString("tenant"))
-                  .put("id", parts[parts.length - 1].replace('|', '/'))
-                  .put(
-                      "detail",
-                      UnreadableEntityReporter.refusal(
-                              row.getString("persistence_id"), row.getString("reason"))
-                          .detail())
-                  .put("since", Sql.instant(row, "found_at").toString());
-            },
-            tenant.isEmpty(),
-            tenant.orElse(""),
-            MAX_LISTED + 1);
+        Sql.query(connection, sql, mapper, tenant.isEmpty(), tenant.orElse(""), MAX_LISTED + 1);
     ObjectNode page = Json.object().put("more", items.size() > MAX_LISTED);
     items.stream().limit(MAX_LISTED).forEach(page.putArray("items")::add);
     return page;

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -51,9 +52,7 @@ record CallLister(Connection connection, CallLog.Visibility reader, CallLog.Page
                     : ModelCallRows.newest(connection, it, page.limit() + 1),
             CallLogPages::cursorOf);
     LostCallCharges lost = LostCallCharges.read(connection, reader.tenant(), calls);
-    return CallLogPages.page(
-        calls,
-        page.limit(),
+    Function<ModelCallRecord, ObjectNode> describe =
         it -> {
           ObjectNode item = ModelCallRows.toJson(it);
           lost.annotate(it, item);
@@ -61,8 +60,8 @@ record CallLister(Connection connection, CallLog.Visibility reader, CallLog.Page
             item.putObject("tags");
           }
           return item;
-        },
-        CallLogPages::cursorOf);
+        };
+    return CallLogPages.page(calls, page.limit(), describe, CallLogPages::cursorOf);
   }
 
   /** A thread matches the conditions on its owner itself, and the others by one of its calls. */
@@ -91,11 +90,10 @@ record CallLister(Connection connection, CallLog.Visibility reader, CallLog.Page
     }
     cursor()
         .ifPresent(
-            it ->
-                where.and(
-                    "(created_at, id) < (?, ?)",
-                    it.at(),
-                    ThreadDigests.parse(it.id()).orElseThrow(CallLogPages::invalidCursor)));
+            it -> {
+              UUID id = ThreadDigests.parse(it.id()).orElseThrow(CallLogPages::invalidCursor);
+              where.and("(created_at, id) < (?, ?)", it.at(), id);
+            });
     String sql =
         ThreadRow.SELECT + " order by created_at desc, id desc limit " + (page.limit() + 1);
     List<ThreadRow> threads =
@@ -174,17 +172,14 @@ record CallLister(Connection connection, CallLog.Visibility reader, CallLog.Page
       List<String> runs = calls.stream().flatMap(it -> runIfLost(it).stream()).toList();
       Map<String, Long> micros = new HashMap<>();
       if (!runs.isEmpty()) {
-        Sql.forEach(
-            connection,
-            "select run, charges from call_lost where tenant = ? and run = any (?)",
-            row ->
-                micros.put(
-                    row.getString("run"),
-                    Stream.of(Sql.json(row, "charges", ShareCharge[].class))
-                        .mapToLong(it -> it.amounts().costMicros())
-                        .sum()),
-            tenant,
-            Sql.column(runs, it -> it));
+        String sql = "select run, charges from call_lost where tenant = ? and run = any (?)";
+        Sql.RowHandler collect =
+            row -> {
+              var charges = Stream.of(Sql.json(row, "charges", ShareCharge[].class));
+              micros.put(
+                  row.getString("run"), charges.mapToLong(it -> it.amounts().costMicros()).sum());
+            };
+        Sql.forEach(connection, sql, collect, tenant, Sql.column(runs, it -> it));
       }
       return new LostCallCharges(micros);
     }

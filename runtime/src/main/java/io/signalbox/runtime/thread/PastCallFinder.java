@@ -59,13 +59,12 @@ record PastCallFinder(Database database, ContentKeyStore keys) {
   Optional<JsonNode> loadResponse(String tenant, String thread, String responseId) {
     UUID key = CallInsert.responseKey(tenant, thread, responseId);
     SqlConditions where = CallInsert.withResponse(tenant, thread, responseId);
+    String sql =
+        "update model_call set response_held = null where response_key = ? and response_held";
     return findRecent(
             it -> {
               var found = ThreadContentReader.findResponse(it, keys, where, true);
-              Sql.update(
-                  it,
-                  "update model_call set response_held = null where response_key = ? and response_held",
-                  key);
+              Sql.update(it, sql, key);
               return found;
             })
         .map(CallLog.PastResponse::body);
@@ -118,15 +117,13 @@ record PastCallFinder(Database database, ContentKeyStore keys) {
             .and(
                 "client_keys && cast(? as uuid[])",
                 ColumnArrays.literal(clientIds.stream().map(key)));
+    String sql = "select unnest(client_keys) as key from model_call where %s";
     Set<UUID> known =
         database.callOrRefuse(
             connection -> {
               Sql.forceCustomPlans(connection);
               return Set.copyOf(
-                  where.query(
-                      connection,
-                      "select unnest(client_keys) as key from model_call where %s",
-                      row -> row.getObject("key", UUID.class)));
+                  where.query(connection, sql, row -> row.getObject("key", UUID.class)));
             });
     return clientIds.stream().filter(id -> !known.contains(key.apply(id))).toList();
   }
@@ -137,12 +134,9 @@ record PastCallFinder(Database database, ContentKeyStore keys) {
 
   private static Optional<ModelCallRecord> findCall(
       Connection connection, String tenant, Owner owner, String clientId) throws SQLException {
+    UUID key = CallInsert.clientKey(tenant, owner, clientId);
+    var where = new SqlConditions(tenant).and(NOT_ERASED);
     return ModelCallRows.findNewest(
-        connection,
-        new SqlConditions(tenant)
-            .and(NOT_ERASED)
-            .and(
-                "client_keys @> array[cast(? as uuid)]",
-                CallInsert.clientKey(tenant, owner, clientId)));
+        connection, where.and("client_keys @> array[cast(? as uuid)]", key));
   }
 }

@@ -273,18 +273,12 @@ public record PostgresCallLog(Database database, ContentKeyStore keys, CallLog.P
             order by started_at, id limit ?) skipped
           order by started_at desc, id desc limit 1
           """;
-      return Sql.first(
-              connection,
-              lastSkipped,
-              row -> {
-                PageCursor cursor =
-                    new PageCursor(Sql.instant(row, "started_at"), row.getString("id"));
-                return new CallLog.ThreadPosition(
-                    row.getLong("count"), Optional.of(cursor.encode()));
-              },
-              tenant,
-              thread,
-              wanted)
+      Sql.RowMapper<CallLog.ThreadPosition> mapper =
+          row -> {
+            var cursor = new PageCursor(Sql.instant(row, "started_at"), row.getString("id"));
+            return new CallLog.ThreadPosition(row.getLong("count"), Optional.of(cursor.encode()));
+          };
+      return Sql.first(connection, lastSkipped, mapper, tenant, thread, wanted)
           .orElse(CallLog.ThreadPosition.FIRST);
     }
 

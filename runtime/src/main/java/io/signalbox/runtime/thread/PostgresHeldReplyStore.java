@@ -105,14 +105,8 @@ record PostgresHeldReplyStore(Database database) implements HeldReplyStore {
       Call call, String responseId, boolean isExclusive, Owner owner, List<String> clientIds) {
     if (!isExclusive) {
       // The reply may be that of a logged call, whose row is written a moment after its end.
-      CallLogBarrier.await(
-          database,
-          it ->
-              Sql.exists(
-                  it,
-                  "select from model_call where id = ? and tenant = ?",
-                  responseId,
-                  call.run().tenant()));
+      String sql = "select from model_call where id = ? and tenant = ?";
+      CallLogBarrier.await(database, it -> Sql.exists(it, sql, responseId, call.run().tenant()));
     }
     String tenant = call.run().tenant();
     String keys =

@@ -29,15 +29,10 @@ final class SqlConditions {
     if (visibility.namespaces().isEmpty()) {
       return where;
     }
-    List<String> visible =
-        Sql.query(
-                connection,
-                "select distinct namespace from model_usage where tenant = ?",
-                row -> row.getString("namespace"),
-                visibility.tenant())
-            .stream()
-            .filter(visibility.namespaces().get())
-            .toList();
+    String sql = "select distinct namespace from model_usage where tenant = ?";
+    List<String> all =
+        Sql.query(connection, sql, row -> row.getString("namespace"), visibility.tenant());
+    List<String> visible = all.stream().filter(visibility.namespaces().get()).toList();
     return where.and("namespace = any (?)", visible);
   }
 

@@ -1,5 +1,7 @@
 package io.signalbox.runtime.thread;
 
+import static com.google.common.base.Preconditions.checkState;
+
 import io.signalbox.runtime.thread.PendingRequest.ChainedRequest;
 import io.signalbox.runtime.thread.SplitRequest.RequestBlock;
 import io.signalbox.runtime.thread.SplitRequest.RequestPart;
@@ -53,9 +55,7 @@ public record StagedRequest(ThreadIdentity identity, boolean kept, UUID digest, 
     Part staged = parts.get(part.index());
     List<RequestBlock> tail = SegmentCodec.decode(staged.tail(), Optional.empty()).orElseThrow();
     int omitted = staged.chain().size() - tail.size();
-    if (from < omitted) {
-      throw new IllegalStateException("The earlier messages of the request have been removed.");
-    }
+    checkState(from >= omitted, "The earlier messages of the request have been removed.");
     return tail.subList(from - omitted, tail.size());
   }
 }

@@ -132,13 +132,9 @@ public record ThreadCleaner(ContentKeyStore keys, Optional<Duration> keepWithout
       return false;
     }
     Sql.update(connection, SWEEP);
-    List<DueRun> due =
-        Sql.query(
-            connection,
-            TAKE,
-            row ->
-                new DueRun(
-                    row.getString("tenant"), row.getString("run"), row.getBoolean("deleted")));
+    Sql.RowMapper<DueRun> mapper =
+        row -> new DueRun(row.getString("tenant"), row.getString("run"), row.getBoolean("deleted"));
+    List<DueRun> due = Sql.query(connection, TAKE, mapper);
     ThreadPruner pruner = new ThreadPruner(connection, keys);
     for (List<DueRun> runs : due.stream().collect(Collectors.groupingBy(DueRun::tenant)).values()) {
       String tenant = runs.getFirst().tenant();

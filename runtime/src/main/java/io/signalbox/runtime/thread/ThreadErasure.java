@@ -57,23 +57,15 @@ public record ThreadErasure(ContentKeyStore keys, Connection connection) {
       return Optional.empty();
     }
     UUID id = thread.get().id();
-    return Optional.of(
-        new FoundThread(
-            ThreadDigests.format(id),
-            Sql.query(
-                connection,
-                RUNS,
-                row ->
-                    new ThreadRun(
-                        new RunId(tenant, row.getString("run")),
-                        row.getBoolean("held"),
-                        row.getBoolean("idle")),
-                tenant,
-                tenant,
-                id,
-                id,
-                tenant,
-                maxRuns)));
+    Sql.RowMapper<ThreadRun> mapper =
+        row ->
+            new ThreadRun(
+                new RunId(tenant, row.getString("run")),
+                row.getBoolean("held"),
+                row.getBoolean("idle"));
+    List<ThreadRun> runs =
+        Sql.query(connection, RUNS, mapper, tenant, tenant, id, id, tenant, maxRuns);
+    return Optional.of(new FoundThread(ThreadDigests.format(id), runs));
   }
 
   /** Removes the content that only these runs refer to, and any thread that is then empty. */

@@ -88,14 +88,10 @@ public record ThreadPseudonyms(ContentKeyStore keys, Connection connection) {
   public boolean keepsContent(RunId run, PseudonymStore.CallScope call) throws SQLException {
     Optional<UUID> thread = ThreadDigests.parse(call.thread());
     Optional<UUID> digest = ThreadDigests.parse(call.request());
+    String sql = "select 1 from model_request where thread = ? and digest = ? and run = ? and kept";
     return thread.isPresent()
         && digest.isPresent()
-        && Sql.exists(
-            connection,
-            "select 1 from model_request where thread = ? and digest = ? and run = ? and kept",
-            thread.get(),
-            digest.get(),
-            run.text());
+        && Sql.exists(connection, sql, thread.get(), digest.get(), run.text());
   }
 
   /** Finds the runs of the encrypted threads in which a value was redacted, up to about a limit. */
@@ -119,12 +115,8 @@ public record ThreadPseudonyms(ContentKeyStore keys, Connection connection) {
 
   private Map<String, String> query(String sql, Object... parameters) throws SQLException {
     Map<String, String> found = new HashMap<>();
-    Sql.query(
-            connection,
-            sql,
-            row -> Map.entry(row.getString("key"), row.getString("pseudonym")),
-            parameters)
-        .forEach(it -> found.put(it.getKey(), it.getValue()));
+    Sql.RowHandler collect = row -> found.put(row.getString("key"), row.getString("pseudonym"));
+    Sql.forEach(connection, sql, collect, parameters);
     return found;
   }
 

@@ -82,8 +82,7 @@ record ThreadRow(UUID id, Optional<String> name, Owner owner, Instant createdAt)
   static List<Map.Entry<ThreadRow, ObjectNode>> describeAll(
       Connection connection, Visibility reader, List<ThreadRow> threads) throws SQLException {
     VisibilitySql.Condition listed = CallOwnerColumns.SQL.listed(reader);
-    return Sql.query(
-        connection,
+    String sql =
         """
         select n, totals.* from unnest(cast(? as uuid[])) with ordinality page (wanted, n), lateral (
           select max(started_at) as last_call_at, count(*) as calls, sum(input_tokens) as input_tokens,
@@ -92,15 +91,15 @@ record ThreadRow(UUID id, Optional<String> name, Owner owner, Instant createdAt)
           from model_call where thread = wanted and %s) totals
         order by n
         """
-            .formatted(listed.sql()),
+            .formatted(listed.sql());
+    Sql.RowMapper<Map.Entry<ThreadRow, ObjectNode>> mapper =
         row -> {
           ThreadRow thread = threads.get(row.getInt("n") - 1);
           return Map.entry(thread, thread.toJson(row));
-        },
-        Stream.concat(
-                Stream.of(ColumnArrays.literal(threads.stream().map(ThreadRow::id))),
-                listed.parameters().stream())
-            .toArray());
+        };
+    var ids = ColumnArrays.literal(threads.stream().map(ThreadRow::id));
+    Object[] parameters = Stream.concat(Stream.of(ids), listed.parameters().stream()).toArray();
+    return Sql.query(connection, sql, mapper, parameters);
   }
 
   private ObjectNode toJson(ResultSet totals) throws SQLException {

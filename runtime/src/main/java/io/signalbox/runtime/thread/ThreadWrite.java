@@ -64,15 +64,12 @@ sealed interface ThreadWrite {
         Optional<UUID> head = prefix.segment();
         if (from < chain.size()) {
           byte[] staged = request.compressed().get(chain.get(from));
-          segments.add(
-              new NewSegment(
-                  chain.get(from),
-                  head,
-                  from,
-                  ThreadDigests.concatenate(chain.subList(from + 1, chain.size())),
-                  staged == null
-                      ? SegmentCodec.encode(request.storedBlocks(part, from), thread.cipher())
-                      : SegmentCodec.encrypt(staged, thread.cipher())));
+          byte[] digests = ThreadDigests.concatenate(chain.subList(from + 1, chain.size()));
+          byte[] content =
+              staged == null
+                  ? SegmentCodec.encode(request.storedBlocks(part, from), thread.cipher())
+                  : SegmentCodec.encrypt(staged, thread.cipher());
+          segments.add(new NewSegment(chain.get(from), head, from, digests, content));
           head = Optional.of(chain.get(from));
         }
         head.ifPresent(it -> heads.put(part, new RequestHeads.Head(it, chain.size())));
@@ -93,19 +90,13 @@ sealed interface ThreadWrite {
      */
     static RequestRows planLogged(
         ThreadIdentity identity, ThreadVersion thread, Arrival arrival, ChainedRequest request) {
-      return Stream.of(RequestPart.values())
-                  .flatMap(part -> request.storedBlocks(part, 0).stream())
-                  .mapToLong(RequestBlock::length)
-                  .sum()
-              <= SegmentCodec.MAX_SMALL_BYTES
-          ? new RequestRows(
-              identity,
-              thread,
-              true,
-              arrival,
-              RequestHeads.inline(request, thread.cipher()),
-              List.of())
-          : plan(identity, thread, true, arrival, request, _ -> ThreadCache.StoredPrefix.NONE);
+      var blocks =
+          Stream.of(RequestPart.values()).flatMap(part -> request.storedBlocks(part, 0).stream());
+      if (blocks.mapToLong(RequestBlock::length).sum() <= SegmentCodec.MAX_SMALL_BYTES) {
+        var heads = RequestHeads.inline(request, thread.cipher());
+        return new RequestRows(identity, thread, true, arrival, heads, List.of());
+      }
+      return plan(identity, thread, true, arrival, request, _ -> ThreadCache.StoredPrefix.NONE);
     }
   }
 

@@ -128,12 +128,9 @@ final class TranscriptReader {
 
   /** Returns the latest of the closest calls. */
   private static Optional<Predecessor> closest(List<Predecessor> calls) {
+    var byCloseness = Comparator.comparing(Predecessor::overlap, RequestComparer.Overlap.CLOSENESS);
     return calls.stream()
-        .reduce(
-            (best, next) ->
-                RequestComparer.Overlap.CLOSENESS.compare(next.overlap(), best.overlap()) >= 0
-                    ? next
-                    : best);
+        .reduce((best, next) -> byCloseness.compare(next, best) >= 0 ? next : best);
   }
 
   private void addContent(
@@ -238,18 +235,13 @@ final class TranscriptReader {
               usage.reasoning(),
               usage.options(),
               List.of());
-      return Optional.of(
-          new PromptCacheMiss(
-              cause,
-              Optional.of(overlap.sharedMessages() + 1).filter(_ -> cause == Cause.MESSAGE),
-              missed,
-              pricing
-                  .costMicros(call.model(), usage.withDetails(List.of()))
-                  .flatMap(
-                      paid ->
-                          pricing
-                              .costMicros(call.model(), withHit)
-                              .map(hit -> Math.max(0, paid - hit)))));
+      var message = Optional.of(overlap.sharedMessages() + 1).filter(_ -> cause == Cause.MESSAGE);
+      var cost = pricing.costMicros(call.model(), usage.withDetails(List.of()));
+      var extraCost =
+          cost.flatMap(
+              paid ->
+                  pricing.costMicros(call.model(), withHit).map(hit -> Math.max(0, paid - hit)));
+      return Optional.of(new PromptCacheMiss(cause, message, missed, extraCost));
     }
 
     private static Cause cause(

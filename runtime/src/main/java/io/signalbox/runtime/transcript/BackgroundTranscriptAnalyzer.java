@@ -79,18 +79,13 @@ public final class BackgroundTranscriptAnalyzer implements TranscriptAnalyzer {
       PreparedTranscript transcript =
           preparation.get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS).with(providerContent);
       transcript.loadPlans(calls);
+      Function<LocalToolCall, TaintEvidence> analyze =
+          it -> {
+            YieldPoint.pass();
+            return transcript.evidenceFor(it);
+          };
       return Optional.of(
-          ComputePool.SHARED.call(
-              tenant,
-              TIMEOUT,
-              () ->
-                  calls.stream()
-                      .map(
-                          it -> {
-                            YieldPoint.pass();
-                            return transcript.evidenceFor(it);
-                          })
-                      .toList()));
+          ComputePool.SHARED.call(tenant, TIMEOUT, () -> calls.stream().map(analyze).toList()));
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     } catch (TimeoutException _) {

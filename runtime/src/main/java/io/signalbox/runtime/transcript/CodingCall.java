@@ -71,20 +71,16 @@ record CodingCall(List<WorkspaceStep> steps, boolean outbound) {
     List<JsonNode> changed =
         edit.path("files").valueStream().filter(CommandEffect::isChanged).toList();
     String argument = pointer(call.arguments(), PATH_ARGUMENTS);
-    return Optional.of(
-        new CodingCall(
-            changed.stream()
-                .map(
-                    it ->
-                        step(
-                            argument,
-                            "",
-                            isOutside(it) ? CommandEffect.CONSEQUENTIAL : CommandEffect.LOCAL,
-                            List.of(it.path("path").asText()),
-                            List.of(),
-                            List.of(it)))
-                .toList(),
-            changed.stream().anyMatch(CommandEffect::isOutside)));
+    var steps =
+        changed.stream()
+            .map(
+                it -> {
+                  var effect = isOutside(it) ? CommandEffect.CONSEQUENTIAL : CommandEffect.LOCAL;
+                  var paths = List.of(it.path("path").asText());
+                  return step(argument, "", effect, paths, List.of(), List.of(it));
+                })
+            .toList();
+    return Optional.of(new CodingCall(steps, changed.stream().anyMatch(CommandEffect::isOutside)));
   }
 
   private static CodingCall ofShell(
@@ -136,14 +132,8 @@ record CodingCall(List<WorkspaceStep> steps, boolean outbound) {
             ? arguments.at(argument).textValue()
             : arguments.at(argument).toString();
     if (shell.path("opaque").asBoolean()) {
-      steps.add(
-          step(
-              argument,
-              written,
-              CommandEffect.UNKNOWN,
-              List.of(),
-              URL_HOST.matcher(written).results().map(it -> it.group(1)).toList(),
-              List.of()));
+      List<String> hosts = URL_HOST.matcher(written).results().map(it -> it.group(1)).toList();
+      steps.add(step(argument, written, CommandEffect.UNKNOWN, List.of(), hosts, List.of()));
     }
     return new CodingCall(steps, outbound);
   }

@@ -124,28 +124,21 @@ public final class LocalToolRisk {
     // The prefix of an MCP server says nothing about the tool.
     int prefix = tool.name().lastIndexOf("__");
     List<String> words = words(tool.name().substring(Math.max(prefix, 0)));
+    var arguments = tool.parameters().path("properties").propertyStream();
     boolean onlyReads =
         !words.isEmpty()
             && READING_VERBS.contains(words.getFirst())
             && words.stream().noneMatch(ACTING_WORDS::contains)
-            && tool.parameters()
-                .path("properties")
-                .propertyStream()
-                .noneMatch(it -> ACTING_ARGUMENTS.contains(it.getKey().toLowerCase(Locale.ROOT)));
+            && arguments.noneMatch(
+                it -> ACTING_ARGUMENTS.contains(it.getKey().toLowerCase(Locale.ROOT)));
     return onlyReads ? ToolRisk.READ : ToolRisk.WRITE;
   }
 
   /** Returns the declaration that a tool has unless a rule gives it one. */
   static Optional<ToolTaint> inferTaint(OfferedTool tool) {
+    var arguments = Map.of("prompt", "payload", "message", "payload");
     return DELEGATING.contains(String.join("", words(tool.name())))
-        ? Optional.of(
-            new ToolTaint(
-                false,
-                List.of(),
-                false,
-                false,
-                Map.of("prompt", "payload", "message", "payload"),
-                Optional.empty()))
+        ? Optional.of(new ToolTaint(false, List.of(), false, false, arguments, Optional.empty()))
         : Optional.empty();
   }
 

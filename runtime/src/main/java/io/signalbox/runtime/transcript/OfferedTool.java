@@ -31,12 +31,9 @@ record OfferedTool(String name, String description, JsonNode parameters) {
     JsonNode schema =
         first(tool, "parameters", "input_schema", "parametersJsonSchema", "parameters_json_schema");
     String name = first(tool, "name", "type").asText("");
+    JsonNode parameters = schema.isObject() ? schema : Json.object();
     return name.isEmpty()
         ? Stream.empty()
-        : Stream.of(
-            new OfferedTool(
-                name,
-                tool.path("description").asText(""),
-                schema.isObject() ? schema : Json.object()));
+        : Stream.of(new OfferedTool(name, tool.path("description").asText(""), parameters));
   }
 }

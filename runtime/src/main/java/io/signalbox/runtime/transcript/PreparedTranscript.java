@@ -130,10 +130,7 @@ final class PreparedTranscript {
   }
 
   private TaintEvidence evidence(ToolDefinition tool, boolean outbound, TaintFinding finding) {
-    return new TaintEvidence(
-        true,
-        Optional.of(tool.name()).filter(_ -> !TranscriptTools.isLocal(tool)),
-        outbound,
+    var findings =
         finding.steered().stream()
             .limit(MAX_FINDINGS)
             .map(
@@ -146,9 +143,9 @@ final class PreparedTranscript {
                         it.subject()
                             .filter(_ -> finding.steered().size() <= MAX_FINDINGS)
                             .map(subject -> JsonDigest.of(Json.tree(subject)))))
-            .toList(),
-        untrusted,
-        sensitive);
+            .toList();
+    var gatewayTool = Optional.of(tool.name()).filter(_ -> !TranscriptTools.isLocal(tool));
+    return new TaintEvidence(true, gatewayTool, outbound, findings, untrusted, sensitive);
   }
 
   private List<String> sources(Predicate<ObservedContent> filter) {
@@ -236,12 +233,9 @@ final class PreparedTranscript {
               .filter(it -> it.source().startsWith(source))
               .map(ObservedContent::call)
               .toList();
-      return Stream.concat(
-              answered.reversed().stream(),
-              callsOfReply.stream()
-                  .filter(it -> it.tool().equals(tool))
-                  .map(ProposedCall::arguments))
-          .toList();
+      var proposed =
+          callsOfReply.stream().filter(it -> it.tool().equals(tool)).map(ProposedCall::arguments);
+      return Stream.concat(answered.reversed().stream(), proposed).toList();
     }
   }
 
@@ -441,18 +435,16 @@ final class PreparedTranscript {
     private Optional<ToolDefinition> findGatewayTool(OfferedTool tool) {
       ModelToolCall call = new ModelToolCall("", tool.name(), Json.object());
       boolean isPlainName = LocalTarget.namesGatewayTool(tool.name(), rules);
+      Predicate<ToolDefinition> matches =
+          it ->
+              isPlainName
+                  ? LocalTarget.isNameOf(it.name(), tool.name())
+                  : describes(tool, it) && call.matches(it.name(), Json.object());
+      Comparator<ToolDefinition> byLength =
+          Comparator.<ToolDefinition>comparingInt(it -> it.name().length())
+              .thenComparing(ToolDefinition::name);
       return Optional.ofNullable(rules.tools().get(tool.name()))
-          .or(
-              () ->
-                  rules.tools().values().stream()
-                      .filter(
-                          it ->
-                              isPlainName
-                                  ? LocalTarget.isNameOf(it.name(), tool.name())
-                                  : describes(tool, it) && call.matches(it.name(), Json.object()))
-                      .max(
-                          Comparator.<ToolDefinition>comparingInt(it -> it.name().length())
-                              .thenComparing(ToolDefinition::name)));
+          .or(() -> rules.tools().values().stream().filter(matches).max(byLength));
     }
 
     private static boolean describes(OfferedTool tool, ToolDefinition gatewayTool) {

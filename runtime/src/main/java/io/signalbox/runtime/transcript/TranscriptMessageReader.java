@@ -180,11 +180,9 @@ final class TranscriptMessageReader {
     if (!node.isObject()) {
       return node.asText("");
     }
+    boolean isEncoded = node.path("type").asText().equals("base64");
     return node.propertyStream()
-        .filter(
-            it ->
-                !OPAQUE_FIELD.matcher(it.getKey()).matches()
-                    && !node.path("type").asText().equals("base64"))
+        .filter(it -> !OPAQUE_FIELD.matcher(it.getKey()).matches() && !isEncoded)
         .map(it -> readableText(it.getValue()))
         .collect(Collectors.joining("\n"));
   }

@@ -84,13 +84,9 @@ final class TranscriptReader {
         it -> it.request().bytes().length + it.response().toString().length(),
         () -> {
           YieldPoint.beforeBlocking();
-          return subject
-              .earlierResponses()
-              .apply(id)
-              .orElseThrow(
-                  () ->
-                      RefusalException.invalid(
-                          "The content of an earlier response is not stored."));
+          String missing = "The content of an earlier response is not stored.";
+          var earlier = subject.earlierResponses().apply(id);
+          return earlier.orElseThrow(() -> RefusalException.invalid(missing));
         });
   }
 

@@ -132,15 +132,14 @@ final class ChangeFeed {
       Set<String> runs,
       VisibilitySql.Condition visible)
       throws SQLException {
-    return Sql.query(
-        connection,
-        sql.formatted(visible.sql()),
+    Sql.RowMapper<Change> mapper =
         row ->
             new Change(
                 row.getString("kind"),
                 row.getString("id"),
                 row.getString("status"),
-                Optional.of(row.getString("namespace"))),
-        OwnerColumns.parameters(visible, tenant, runs.toArray(String[]::new)));
+                Optional.of(row.getString("namespace")));
+    Object[] parameters = OwnerColumns.parameters(visible, tenant, runs.toArray(String[]::new));
+    return Sql.query(connection, sql.formatted(visible.sql()), mapper, parameters);
   }
 }

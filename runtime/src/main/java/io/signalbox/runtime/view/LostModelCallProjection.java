@@ -107,14 +107,12 @@ final class LostModelCallProjection {
               connection,
               loss,
               Optional.ofNullable(keys.lookUp(connection, List.of(id)).ciphers().get(id)));
+      boolean isRun = loss.row().manifest().equals(ViewSlice.RUN);
       Optional<LostCall> lost =
           UnreadableRows.read(
                   "event_journal",
                   id,
-                  () ->
-                      loss.row().manifest().equals(ViewSlice.RUN)
-                          ? runCall(history, loss)
-                          : agentCall(history, loss))
+                  () -> isRun ? runCall(history, loss) : agentCall(history, loss))
               .flatMap(Function.identity());
       if (lost.isPresent()) {
         LostCallLog.add(connection, lost.get().call(), loss.at(), lost.get().executionKey());
@@ -138,20 +136,18 @@ final class LostModelCallProjection {
                 RunEventBatch.class, LostModelCallProjection::start, "runStarted", "runForked")
             .orElseThrow();
     RunId run = RunId.parse(loss.row().entityId());
-    return Optional.of(
-        toRecord(
-            loss,
-            ModelCallIds.executionKey(loss.key(), sent.get().event().attempt()),
-            new ModelCallRecord.Origin(
-                run.tenant(),
-                Optional.of(run.id()),
-                start.owner(),
-                start.namespace(),
-                Optional.empty(),
-                sent.get().event().target(),
-                reference.map(ModelCallReference::tags).orElse(Map.of())),
-            reference,
-            sent.get().batch().at()));
+    String key = ModelCallIds.executionKey(loss.key(), sent.get().event().attempt());
+    var tags = reference.map(ModelCallReference::tags).orElse(Map.of());
+    var origin =
+        new ModelCallRecord.Origin(
+            run.tenant(),
+            Optional.of(run.id()),
+            start.owner(),
+            start.namespace(),
+            Optional.empty(),
+            sent.get().event().target(),
+            tags);
+    return Optional.of(toRecord(loss, key, origin, reference, sent.get().batch().at()));
   }
 
   private static Optional<Dispatch> dispatch(RunEventBatch batch, String key) {
@@ -180,20 +176,14 @@ final class LostModelCallProjection {
             SessionEventBatch.class,
             batch -> event(batch, SessionEvent.ModelAsked.class, loss.key()).map(_ -> batch.at()),
             loss.key());
+    Instant startedAt = askedAt.orElse(loss.at());
     return history
         .findLast(
             SessionEventBatch.class,
             batch -> event(batch, SessionEvent.MessageReceived.class, loss.key()),
             loss.key())
         .filter(it -> !it.agent().model().startsWith("a2a/")) // A remote agent is not a model.
-        .map(
-            it ->
-                toRecord(
-                    loss,
-                    loss.key(),
-                    it.callOrigin(),
-                    Optional.empty(),
-                    askedAt.orElse(loss.at())));
+        .map(it -> toRecord(loss, loss.key(), it.callOrigin(), Optional.empty(), startedAt));
   }
 
   private static <T extends SessionEvent> Optional<T> event(

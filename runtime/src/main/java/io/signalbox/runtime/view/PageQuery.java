@@ -76,13 +76,13 @@ public final class PageQuery {
         .ifPresent(from -> where("(" + timeColumn + ", id) < (?, ?)", from.at(), from.id()));
     int size = Math.clamp(limit, 1, MAX_SIZE);
     String newest = " order by %s desc, id desc limit %d".formatted(timeColumn, size + 1);
+    String where = String.join(" and ", conditions);
     String sql =
         tables.stream()
             .map(
                 it ->
                     "(select id, %s, %s from %s where %s%s)"
-                        .formatted(
-                            timeColumn, columns, it, String.join(" and ", conditions), newest))
+                        .formatted(timeColumn, columns, it, where, newest))
             .collect(Collectors.joining(" union all ", "select * from (", ") page" + newest));
     List<PageCursor> cursors = new ArrayList<>();
     List<Optional<T>> rows =

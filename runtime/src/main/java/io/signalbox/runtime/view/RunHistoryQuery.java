@@ -89,14 +89,10 @@ public final class RunHistoryQuery {
    * a few MiB.
    */
   public List<RunEventBatch> keyBatches(String task) throws SQLException {
+    byte[] needle = ("\"task\":" + ViewRows.toJson(task)).getBytes(StandardCharsets.UTF_8);
+    Sql.RowMapper<Long> mapper = row -> row.getLong("sequence_number");
     List<Long> rows =
-        Sql.query(
-            connection,
-            LANDMARKS,
-            row -> row.getLong("sequence_number"),
-            persistenceId,
-            persistenceId,
-            ("\"task\":" + ViewRows.toJson(task)).getBytes(StandardCharsets.UTF_8));
+        Sql.query(connection, LANDMARKS, mapper, persistenceId, persistenceId, needle);
     if (rows.isEmpty()) {
       return readBatches(1, PAGE_SIZE); // A logged call has no stored rows.
     }

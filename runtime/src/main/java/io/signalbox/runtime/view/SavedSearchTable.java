@@ -47,9 +47,7 @@ record SavedSearchTable(Connection connection, Principal by) {
   }
 
   private List<Search> query(String sql, String... parameters) throws SQLException {
-    return Sql.query(
-        connection,
-        sql,
+    Sql.RowMapper<Search> mapper =
         row ->
             new Search(
                 row.getString("id"),
@@ -58,8 +56,9 @@ record SavedSearchTable(Connection connection, Principal by) {
                         "saved_search",
                         row.getString("id"),
                         () -> ViewRows.fromJson(row.getString("query"), QUERY))
-                    .orElse(Map.of())),
-        Stream.concat(Stream.of(by.tenant(), OwnedNames.key(by.owner())), Stream.of(parameters))
-            .toArray());
+                    .orElse(Map.of()));
+    var owner = Stream.of(by.tenant(), OwnedNames.key(by.owner()));
+    return Sql.query(
+        connection, sql, mapper, Stream.concat(owner, Stream.of(parameters)).toArray());
   }
 }

@@ -50,12 +50,8 @@ final class SessionListProjection {
     BulkRows erased = new BulkRows(3);
     latestBatches.forEach(
         (it, batch) -> {
-          halted.add(
-              it.tenant(),
-              it.agent(),
-              it.session(),
-              batch.halted().orElse(null),
-              batch.at().toString());
+          String at = batch.at().toString();
+          halted.add(it.tenant(), it.agent(), it.session(), batch.halted().orElse(null), at);
           if (batch.facts().stream().anyMatch(SessionEvent.SessionErased.class::isInstance)) {
             erased.add(it.tenant(), it.agent(), it.session());
           } else {
@@ -64,7 +60,7 @@ final class SessionListProjection {
                 it.tenant(),
                 it.agent(),
                 it.session(),
-                batch.at().toString(),
+                at,
                 replays.get(it),
                 owner.map(Owner::principal).orElse(null),
                 owner.flatMap(Owner::team).orElse(null),

@@ -5,8 +5,6 @@ package io.signalbox.runtime.view;
  * data.
  */
 final class ViewConsistencyException extends RuntimeException {
-  private static final long serialVersionUID = 1L;
-
   ViewConsistencyException(String message) {
     super(message);
   }

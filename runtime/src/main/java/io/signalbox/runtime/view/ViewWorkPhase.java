@@ -23,13 +23,11 @@ enum ViewWorkPhase {
   /** Records the time since the given {@link System#nanoTime} value and returns the current one. */
   long recordSince(long startedAt) {
     long now = System.nanoTime();
-    var _ =
+    var unit = MeasurementUnit.time().nanoseconds();
+    var counter =
         Kamon.counter(
-                "signalbox.views.work",
-                "Time spent on reading the journal into the views",
-                MeasurementUnit.time().nanoseconds())
-            .withTag("part", name().toLowerCase(Locale.ROOT))
-            .increment(now - startedAt);
+            "signalbox.views.work", "Time spent on reading the journal into the views", unit);
+    var _ = counter.withTag("part", name().toLowerCase(Locale.ROOT)).increment(now - startedAt);
     return now;
   }
 }

@@ -153,11 +153,9 @@ public final class ModelDocument {
   private void read(int index, Consumer<MessageWalker> reader) {
     MessageWalker walker = new MessageWalker(isRequest, toolNames);
     reader.accept(walker);
-    walker
-        .fields()
-        .forEach(
-            (origin, fields) ->
-                messages.add(new MessageContent(fields, origin, index, Optional.empty())));
+    for (var it : walker.fields().entrySet()) {
+      messages.add(new MessageContent(it.getValue(), it.getKey(), index, Optional.empty()));
+    }
     for (MessageWalker.Unreadable it : walker.unreadable()) {
       messages.add(
           new MessageContent(List.of(it.field()), it.origin(), index, Optional.of(it.mediaType())));

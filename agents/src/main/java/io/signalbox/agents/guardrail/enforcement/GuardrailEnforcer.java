@@ -119,14 +119,9 @@ public final class GuardrailEnforcer {
 
   /** Inspects schemas as {@code input}, with the checks that apply to those of a model call. */
   public Inspection inspectSchemas(RunId run, AppliedGuardrails guardrails, JsonNode schemas) {
-    return inspect(
-        run,
-        GuardrailStage.INPUT,
-        new AppliedGuardrails(
-            guardrails.where(),
-            guardrails.rules().stream().map(this::withDefinitionChecks).toList(),
-            false),
-        schemas);
+    var checks = guardrails.rules().stream().map(this::withDefinitionChecks).toList();
+    var applied = new AppliedGuardrails(guardrails.where(), checks, false);
+    return inspect(run, GuardrailStage.INPUT, applied, schemas);
   }
 
   private Guardrail withDefinitionChecks(Guardrail rule) {
@@ -223,15 +218,10 @@ public final class GuardrailEnforcer {
   /** Blocks content that could not be redacted. */
   static Inspection redactionFailed(
       JsonNode content, AppliedGuardrails guardrails, GuardrailStage stage, long micros) {
+    String rule = guardrails.rules().getFirst().name();
     var finding =
         new GuardrailFinding(
-            guardrails.rules().getFirst().name(),
-            "pseudonyms",
-            "unavailable",
-            stage,
-            "",
-            GuardrailAction.BLOCK,
-            Optional.empty());
+            rule, "pseudonyms", "unavailable", stage, "", GuardrailAction.BLOCK, Optional.empty());
     return new Inspection(
         content,
         Optional.of(new GuardrailReport(Verdict.BLOCKED, List.of(finding), List.of(), micros)),
@@ -309,15 +299,9 @@ public final class GuardrailEnforcer {
               : EmbeddedFile.findIn(value);
       Map<EmbeddedFile, String> texts = new HashMap<>();
       files.forEach(file -> file.attachment().text().ifPresent(it -> texts.put(file, it)));
-      return new InspectedFiles(
-          EmbeddedFile.replace(
-              value,
-              files,
-              it ->
-                  texts.getOrDefault(
-                      it, base64(it).length() < MIN_HIDDEN_LENGTH ? base64(it) : "")),
-          files,
-          texts);
+      Function<EmbeddedFile, String> textOf =
+          it -> texts.getOrDefault(it, base64(it).length() < MIN_HIDDEN_LENGTH ? base64(it) : "");
+      return new InspectedFiles(EmbeddedFile.replace(value, files, textOf), files, texts);
     }
 
     private static String base64(EmbeddedFile file) {

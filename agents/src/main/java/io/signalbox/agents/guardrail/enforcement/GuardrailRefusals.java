@@ -35,14 +35,9 @@ public final class GuardrailRefusals {
               .withRetryAfter(RETRY_AFTER);
       return new Outcome.Failed("communication", 503, detail, RETRY_AFTER, Optional.of(error));
     }
+    WorkflowError error = WorkflowError.standard("authorization", 403, "Not allowed", reason, "");
     return new Outcome.Failed(
-        "authorization",
-        403,
-        reason,
-        Optional.empty(),
-        Optional.of(
-            WorkflowError.standard("authorization", 403, "Not allowed", reason, "")
-                .withRule(rule(report))));
+        "authorization", 403, reason, Optional.empty(), Optional.of(error.withRule(rule(report))));
   }
 
   /** Returns the name of the rule that refuses, which is that of the most severe finding. */

@@ -1,5 +1,7 @@
 package io.signalbox.agents.guardrail.enforcement;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -22,12 +24,9 @@ public record GuardrailSettings(
   public GuardrailSettings {
     credentials = Map.copyOf(credentials);
     skippedMediaTypes = List.copyOf(skippedMediaTypes);
-    if (maxCharacters < 1) {
-      throw new IllegalArgumentException("The setting max-characters must be at least 1.");
-    }
-    if (!requestTimeout.isPositive() || !scanTimeout.isPositive()) {
-      throw new IllegalArgumentException(
-          "The settings request-timeout and scan-timeout must be positive durations.");
-    }
+    checkArgument(maxCharacters >= 1, "The setting max-characters must be at least 1.");
+    checkArgument(
+        requestTimeout.isPositive() && scanTimeout.isPositive(),
+        "The settings request-timeout and scan-timeout must be positive durations.");
   }
 }

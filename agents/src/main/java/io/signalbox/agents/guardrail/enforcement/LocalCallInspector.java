@@ -26,6 +26,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
@@ -55,14 +56,9 @@ public record LocalCallInspector(GuardrailEnforcer enforcer) {
       return new CallVerdicts(Map.of(), Map.of(), Optional.empty());
     }
     long startNanos = System.nanoTime();
+    var pieces = calls.values().stream().flatMap(it -> pieces(guards, it)).toList();
     Iterator<Evaluation> evaluations =
-        enforcer
-            .evaluator()
-            .evaluateAll(
-                run,
-                guards.where(),
-                calls.values().stream().flatMap(it -> pieces(guards, it)).toList())
-            .iterator();
+        enforcer.evaluator().evaluateAll(run, guards.where(), pieces).iterator();
     Map<Integer, LocalCallDecision> denials = new HashMap<>();
     Map<Integer, List<String>> approvers = new HashMap<>();
     List<GuardrailFinding> findings = new ArrayList<>();
@@ -155,13 +151,11 @@ public record LocalCallInspector(GuardrailEnforcer enforcer) {
   }
 
   private static Evaluation blockRedactions(Evaluation found) {
+    UnaryOperator<GuardrailFinding> blockUnredactable =
+        it -> it.action() == GuardrailAction.REDACT ? it.withAction(GuardrailAction.BLOCK) : it;
     List<GuardrailFinding> findings =
         found.findings().stream()
-            .map(
-                it ->
-                    it.action() == GuardrailAction.REDACT
-                        ? it.withAction(GuardrailAction.BLOCK)
-                        : it)
+            .map(blockUnredactable)
             .sorted(Comparator.comparing(GuardrailFinding::action).reversed())
             .toList();
     return new Evaluation(Verdict.BLOCKED, findings, Map.of(), found.isConclusive());

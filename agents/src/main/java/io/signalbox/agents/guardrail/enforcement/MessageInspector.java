@@ -205,12 +205,10 @@ public final class MessageInspector {
               it -> known.put(key, it),
               () -> unknown.put(key, piece(message, selected.checks(), mayReplace)));
     }
+    var pieces = List.copyOf(unknown.values());
     Streams.forEachPair(
         unknown.keySet().stream(),
-        enforcer
-            .evaluator()
-            .evaluateAll(call.run(), guards.where(), List.copyOf(unknown.values()))
-            .stream(),
+        enforcer.evaluator().evaluateAll(call.run(), guards.where(), pieces).stream(),
         (key, found) -> {
           known.put(key, found);
           if (found.isConclusive()) {

@@ -95,11 +95,10 @@ record ClientDemand(
   private AttemptDemand inUnits(ModelRoute.Target target, PassThroughEndpoint endpoint) {
     PassThroughUsage usage = new PassThroughUsage(endpoint, withParameters(target).body());
     long tokens = services.estimate().estimate(usage.textBytes(), 0, 0).inputTokens();
+    TokenUsage units = TokenUsage.NONE.withDetails(usage.units(MissingNode.getInstance()));
     Optional<Long> cost =
         Stream.of(
-                prices.charge(
-                    target.model(),
-                    TokenUsage.NONE.withDetails(usage.units(MissingNode.getInstance()))),
+                prices.charge(target.model(), units),
                 prices.charge(target.model(), TokenUsage.of(tokens, 0)))
             .flatMap(it -> it.costMicros().stream())
             .max(Long::compare);
@@ -118,14 +117,10 @@ record ClientDemand(
             .orElseGet(() -> largestOutput(target));
     ClientRequest sent = withParameters(target);
     RawJson body = request.body();
-    Usage most =
-        services
-            .estimate()
-            .estimate(
-                size.bytes(),
-                body.elements(request.api().messagesField()).size()
-                    + body.elements(ModelApi.TOOLS_FIELD).size(),
-                new OutputDemand(sent).totalTokens(output));
+    int messages = body.elements(request.api().messagesField()).size();
+    int tools = body.elements(ModelApi.TOOLS_FIELD).size();
+    long outputTokens = new OutputDemand(sent).totalTokens(output);
+    Usage most = services.estimate().estimate(size.bytes(), messages + tools, outputTokens);
     return new AttemptDemand(
         most.inputTokens()
             + heldInputTokens.get()

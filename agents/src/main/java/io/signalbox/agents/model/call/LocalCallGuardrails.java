@@ -121,14 +121,11 @@ record LocalCallGuardrails(
     approvers.keySet().removeAll(denials.keySet());
     verdicts.denials().forEach(denials::putIfAbsent);
     boolean isHeld = output.filter(it -> it.verdict() == GuardrailReport.Verdict.HELD).isPresent();
-    return new GuardedReply(
-        restored,
-        denials,
-        approvers,
-        written,
+    var report =
         isHeld
             ? GuardedCallExecutor.mergeReports(verdicts.report(), output)
-            : GuardedCallExecutor.mergeReports(output, verdicts.report()));
+            : GuardedCallExecutor.mergeReports(output, verdicts.report());
+    return new GuardedReply(restored, denials, approvers, written, report);
   }
 
   /** Returns the restored arguments, if they differ. A gateway tool follows {@code reveal}. */

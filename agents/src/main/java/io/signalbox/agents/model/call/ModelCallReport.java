@@ -121,22 +121,15 @@ final class ModelCallReport implements ModelCallRecorder, AutoCloseable {
         findings.filter(it -> it.verdict() == GuardrailReport.Verdict.HELD).isPresent();
 
     // The response is committed first, because the outcome that refers to it is final.
-    record(
-        Optional.of(
-            new ThreadStore.Response(
-                id,
-                Optional.of(document).filter(_ -> reference.keepResponse()),
-                clientIds(reference, result.body()),
-                isHeld)));
+    var kept = Optional.of(document).filter(_ -> reference.keepResponse());
+    var ids = clientIds(reference, result.body());
+    record(Optional.of(new ThreadStore.Response(id, kept, ids, isHeld)));
     // A held response reaches its client through the store, which releases it.
-    finish(
-        new ExchangeResult(
-            isHeld ? "" : id,
-            headers,
-            isHeld
-                ? ByteString.emptyByteString()
-                : ByteString.fromArrayUnsafe(remainder(result, document, metadata)),
-            Optional.empty()));
+    ByteString rest =
+        isHeld
+            ? ByteString.emptyByteString()
+            : ByteString.fromArrayUnsafe(remainder(result, document, metadata));
+    finish(new ExchangeResult(isHeld ? "" : id, headers, rest, Optional.empty()));
     ModelReply reply =
         findings.isPresent()
             ? ClientResponses.decode(request.api(), result.body())

@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiPredicate;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -70,16 +71,12 @@ final class ModelGuardrails {
 
   Checked<ClientRequest> checkRequest(ModelCallContext context) {
     ClientRequest request = context.request();
+    Predicate<AppliedGuardrails> inspectsRequest =
+        it ->
+            it.inspects(GuardrailStage.INPUT)
+                || (it.inspects(GuardrailStage.RESULT) && localClient(context).isPresent());
     Optional<AppliedGuardrails> guards =
-        context
-            .call()
-            .guards()
-            .map(it -> forRequest(it, context))
-            .filter(
-                it ->
-                    it.inspects(GuardrailStage.INPUT)
-                        || (it.inspects(GuardrailStage.RESULT)
-                            && localClient(context).isPresent()));
+        context.call().guards().map(it -> forRequest(it, context)).filter(inspectsRequest);
     if (guards.isEmpty()) {
       return Checked.unread(request);
     }
@@ -216,19 +213,15 @@ final class ModelGuardrails {
   }
 
   private MessageInspector.InspectedCall inspectedCall(ModelCallContext context) {
+    Function<ModelCallReference, PseudonymStore.CallScope> scopeOf =
+        it ->
+            new PseudonymStore.CallScope(
+                it.stored().thread(),
+                it.stored().digest(),
+                it.delivery() == ModelCallReference.Delivery.JOB);
+    var scope = context.reference().filter(it -> !it.countsTokens()).map(scopeOf);
+    boolean isConversation = context.request().api().isConversation();
     return new MessageInspector.InspectedCall(
-        context.call().run(),
-        context
-            .reference()
-            .filter(it -> !it.countsTokens())
-            .map(
-                it ->
-                    new PseudonymStore.CallScope(
-                        it.stored().thread(),
-                        it.stored().digest(),
-                        it.delivery() == ModelCallReference.Delivery.JOB)),
-        !context.countsTokens(),
-        localClient(context),
-        context.request().api().isConversation());
+        context.call().run(), scope, !context.countsTokens(), localClient(context), isConversation);
   }
 }

@@ -55,12 +55,8 @@ final class PlanningCallCache {
   PlannerModel plannerFor(ModelCallContext parent) {
     AtomicInteger number = new AtomicInteger();
     return (model, request) -> {
-      Key key =
-          new Key(
-              parent.tenant(),
-              parent.origin().owner(),
-              model,
-              HashCode.fromBytes(Sha256.of(request.toString())));
+      HashCode digest = HashCode.fromBytes(Sha256.of(request.toString()));
+      var key = new Key(parent.tenant(), parent.origin().owner(), model, digest);
       Entry known = entries.getIfPresent(key);
       if (known != null && !hasExpired(known)) {
         return known.outcome();

@@ -41,15 +41,8 @@ public record AwsCredentials(String keyId, ConfiguredSecret key, ConfiguredSecre
             .map(it -> it.getKey() + ":" + it.getValue() + "\n")
             .collect(Collectors.joining());
     // All AWS services except S3 require the path to be encoded twice.
-    String canonicalRequest =
-        String.join(
-            "\n",
-            "POST",
-            target.getRawPath().replace("%", "%25"),
-            "",
-            lines,
-            names,
-            Sha256.hex(body));
+    String path = target.getRawPath().replace("%", "%25");
+    String canonicalRequest = String.join("\n", "POST", path, "", lines, names, Sha256.hex(body));
     List<String> scope = List.of(time.substring(0, 8), region, service, "aws4_request");
     byte[] signingKey = ("AWS4" + key.value()).getBytes(StandardCharsets.UTF_8);
     for (String part : scope) {
@@ -59,15 +52,11 @@ public record AwsCredentials(String keyId, ConfiguredSecret key, ConfiguredSecre
         String.join("\n", ALGORITHM, time, String.join("/", scope), Sha256.hex(canonicalRequest));
     byte[] signature = Sha256.hmac(signingKey, stringToSign.getBytes(StandardCharsets.UTF_8));
     headers.remove("host");
-    headers.put(
-        "Authorization",
+    String hex = HexFormat.of().formatHex(signature);
+    String authorization =
         "%s Credential=%s/%s, SignedHeaders=%s, Signature=%s"
-            .formatted(
-                ALGORITHM,
-                keyId,
-                String.join("/", scope),
-                names,
-                HexFormat.of().formatHex(signature)));
+            .formatted(ALGORITHM, keyId, String.join("/", scope), names, hex);
+    headers.put("Authorization", authorization);
     return headers;
   }
 }

@@ -246,13 +246,9 @@ public final class AwsIdentity {
 
     Expiring<AwsCredentials> assumeRole(Role role, AwsCredentials source) throws IdentityException {
       String form = role.form(Map.of("Action", "AssumeRole", "ExternalId", role.externalId()));
-      Map<String, String> signature =
-          source.sign(
-              "sts",
-              region,
-              sts(),
-              form.getBytes(StandardCharsets.UTF_8),
-              environment.clock().instant());
+      byte[] body = form.getBytes(StandardCharsets.UTF_8);
+      Instant now = environment.clock().instant();
+      Map<String, String> signature = source.sign("sts", region, sts(), body, now);
       return askSts(IdentityRequest.post(sts(), form, signature, source.session().value()));
     }
 
@@ -325,17 +321,10 @@ public final class AwsIdentity {
               .variable(METADATA_ENDPOINT)
               .orElse(usesIpv6 ? "http://[fd00:ec2::254]" : "http://169.254.169.254");
       String issuer = "The EC2 instance metadata service";
-      String token =
-          environment
-              .fetch(
-                  issuer,
-                  new IdentityRequest(
-                      "PUT",
-                      CloudEnvironment.address(base, "/latest/api/token", METADATA_ENDPOINT),
-                      Map.of("X-aws-ec2-metadata-token-ttl-seconds", "60"),
-                      "",
-                      List.of()))
-              .strip();
+      var address = CloudEnvironment.address(base, "/latest/api/token", METADATA_ENDPOINT);
+      var lifetime = Map.of("X-aws-ec2-metadata-token-ttl-seconds", "60");
+      var request = new IdentityRequest("PUT", address, lifetime, "", List.of());
+      String token = environment.fetch(issuer, request).strip();
       Map<String, String> headers = Map.of("X-aws-ec2-metadata-token", token);
       URI roles =
           CloudEnvironment.address(

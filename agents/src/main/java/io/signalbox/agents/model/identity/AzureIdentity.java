@@ -84,14 +84,8 @@ public record AzureIdentity(String authority, String tenant, String clientId, St
   }
 
   private String query(String version) {
-    return "?"
-        + IdentityRequest.form(
-            Map.of(
-                "api-version",
-                version,
-                "resource",
-                scope.replaceFirst("/\\.default$", ""),
-                "client_id",
-                clientId));
+    String resource = scope.replaceFirst("/\\.default$", "");
+    var parameters = Map.of("api-version", version, "resource", resource, "client_id", clientId);
+    return "?" + IdentityRequest.form(parameters);
   }
 }

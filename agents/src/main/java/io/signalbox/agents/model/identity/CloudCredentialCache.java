@@ -130,12 +130,9 @@ public final class CloudCredentialCache<T> {
     Instant expiresAt = fetched.expiresAt();
     Duration lifetime = Duration.between(clock.instant(), expiresAt);
     if (!lifetime.isPositive()) {
-      fail(
-          IdentityException.unavailable(
-              "The cloud identity's credentials expired at "
-                  + expiresAt
-                  + ". Check the node's clock."),
-          result);
+      String detail =
+          "The cloud identity's credentials expired at " + expiresAt + ". Check the node's clock.";
+      fail(IdentityException.unavailable(detail), result);
       return;
     }
     entry =

@@ -178,13 +178,11 @@ public record CloudEnvironment(
       }
       HttpClient client = newClient(request.target().getScheme().equals("https"));
       try {
+        var handler =
+            HttpResponse.BodyHandlers.limiting(
+                HttpResponse.BodyHandlers.ofString(), MAX_RESPONSE_BYTES);
         HttpResponse<String> response =
-            client
-                .sendAsync(
-                    builder.build(),
-                    HttpResponse.BodyHandlers.limiting(
-                        HttpResponse.BodyHandlers.ofString(), MAX_RESPONSE_BYTES))
-                .get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+            client.sendAsync(builder.build(), handler).get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         return new Response(response.statusCode(), response.body());
       } catch (ExecutionException e) {
         throw new IOException(String.valueOf(e.getCause()), e);

@@ -34,13 +34,9 @@ final class A2aProxyModel implements ModelClient {
     }
     JsonNode sent = lastArguments(request);
     boolean onlyFetched = sent.equals(fetchArguments(request));
+    String code = request.scriptInputs().path("code").asText();
     boolean closed =
-        sent.has(TASK)
-            && request
-                .scriptInputs()
-                .path("code")
-                .asText()
-                .equals(ErrorCode.REMOTE_TASK_CLOSED.asField().orElseThrow());
+        sent.has(TASK) && code.equals(ErrorCode.REMOTE_TASK_CLOSED.asField().orElseThrow());
     if (closed) {
       // The remote agent refused the message and has not acted. A task that waited for
       // authentication goes on by itself, so its result may be ready.
@@ -120,12 +116,8 @@ final class A2aProxyModel implements ModelClient {
             .orElseThrow();
     List<Attachment> files = message.attachments();
     int omitted = Math.max(0, files.size() - Attachment.MAX_COUNT);
-    ObjectNode arguments =
-        Json.object()
-            .put(
-                "message",
-                message.text()
-                    + (omitted == 0 ? "" : "\n[The first " + omitted + " files are left out.]"));
+    String notice = omitted == 0 ? "" : "\n[The first " + omitted + " files are left out.]";
+    ObjectNode arguments = Json.object().put("message", message.text() + notice);
     (continuesTask ? Stream.of(CONTEXT, TASK) : Stream.of(CONTEXT))
         .filter(it -> previous(request).has(it) && accepts(request, it))
         .forEach(it -> arguments.set(it, previous(request).get(it)));

@@ -1,6 +1,7 @@
 package io.signalbox.agents.model.provider;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.BooleanNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.signalbox.agents.model.provider.descriptor.ProviderOperation;
@@ -13,6 +14,8 @@ import io.signalbox.formats.ModelReply;
 import io.signalbox.formats.Prompt;
 import io.signalbox.formats.PromptTool;
 import io.signalbox.formats.TranslationLosses;
+import io.signalbox.formats.chat.ChatDialect;
+import io.signalbox.formats.chat.ChatProviderCodec;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.agent.AgentModelOptions;
@@ -122,15 +125,9 @@ final class AgentRequester implements ProviderRequester {
     }
     boolean schemaAllowsTools =
         AgentOutputFormat.allowsTools(provider, operation.api(), request.model());
+    var prompts = new AgentPrompts(request, names, operation.api(), schemaAllowsTools, features);
     RawJson body =
-        provider.encode(
-            deployment
-                .parameters()
-                .addTo(
-                    new AgentPrompts(request, names, operation.api(), schemaAllowsTools, features)
-                        .build()),
-            operation,
-            losses);
+        provider.encode(deployment.parameters().addTo(prompts.build()), operation, losses);
     requestBytes =
         request.attachments().findAny().isEmpty()
             ? body.bytes().length
@@ -416,25 +413,21 @@ final class AgentRequester implements ProviderRequester {
       var thinking =
           new GenerationOptions.Thinking(
               options.reasoningEffort(), options.reasoningTokens(), request.live().isPresent());
+      boolean forbidsTools =
+          request.toolUse() == ModelRequest.ToolUse.FORBIDDEN
+              || (format.isPresent() && !schemaAllowsTools);
+      var temperature = options.temperature().map(BigDecimal::doubleValue);
+      var topP = options.topP().map(BigDecimal::doubleValue);
+      var sampling = new GenerationOptions.Sampling(temperature, topP, Optional.empty(), List.of());
+      var maxTokens = Optional.of(request.agent().limits().maxOutputTokens());
+      var effort = Optional.of(thinking).filter(it -> it.asEffort().isPresent());
+      var generation = new GenerationOptions(maxTokens, sampling, effort, format, cache, Map.of());
       return new Prompt(
           // The system prompt has its own marker, because all sessions of the agent share it.
           List.of(new ContentBlock.Text(request.system(), cache)),
           request.messages().stream().map(it -> turn(it, files)).toList(),
-          tools(
-              request.toolUse() == ModelRequest.ToolUse.FORBIDDEN
-                  || (format.isPresent() && !schemaAllowsTools),
-              format.isPresent()),
-          new GenerationOptions(
-              Optional.of(request.agent().limits().maxOutputTokens()),
-              new GenerationOptions.Sampling(
-                  options.temperature().map(BigDecimal::doubleValue),
-                  options.topP().map(BigDecimal::doubleValue),
-                  Optional.empty(),
-                  List.of()),
-              Optional.of(thinking).filter(it -> it.asEffort().isPresent()),
-              format,
-              cache,
-              Map.of()));
+          tools(forbidsTools, format.isPresent()),
+          generation);
     }
 
     private Optional<GenerationOptions.OutputFormat> format() {
@@ -495,15 +488,10 @@ final class AgentRequester implements ProviderRequester {
      */
     private List<ContentBlock> result(PromptMessage.Tool message, Set<Attachment> files) {
       boolean follows = api == ModelApi.BEDROCK && !message.notice().isEmpty();
+      String text = follows ? message.text() : message.textWithNotice();
+      var blocks = content(text, message.attachments(), files);
       var result =
-          new ContentBlock.ToolResult(
-              message.callId(),
-              content(
-                  follows ? message.text() : message.textWithNotice(),
-                  message.attachments(),
-                  files),
-              message.failed(),
-              Optional.empty());
+          new ContentBlock.ToolResult(message.callId(), blocks, message.failed(), Optional.empty());
       return follows ? List.of(result, new ContentBlock.Text(message.notice())) : List.of(result);
     }
 
@@ -526,16 +514,85 @@ final class AgentRequester implements ProviderRequester {
               .<ContentBlock>map(AttachmentMedia::toMedia)
               .toList();
       List<Attachment> refused = attachments.stream().filter(it -> !files.contains(it)).toList();
+      String leftOut =
+          refused.stream().map(AgentPrompts::safeName).collect(Collectors.joining(", "));
       String notice =
           refused.isEmpty()
               ? ""
               : "\n[These files are left out, because the model does not accept them: %s]"
-                  .formatted(
-                      refused.stream()
-                          .map(AgentPrompts::safeName)
-                          .collect(Collectors.joining(", ")));
+                  .formatted(leftOut);
       return Stream.concat(Stream.of(new ContentBlock.Text(text + notice)), media.stream())
           .toList();
+    }
+  }
+
+  /**
+   * Decides whether a provider can enforce an agent's output schema. The session validates every
+   * reply, so a schema that is not enforced only makes a repair more likely. All methods are pure.
+   */
+  private static final class AgentOutputFormat {
+    private static final Pattern EARLY_GEMINI = Pattern.compile("gemini-[12]\\b|gemma");
+    private static final int MAX_STRICT_DEPTH = 10;
+
+    /** The keywords that OpenAI's strict mode accepts for every model. */
+    private static final Set<String> STRICT_KEYWORDS =
+        Set.of(
+            "type",
+            "title",
+            "description",
+            "enum",
+            "properties",
+            "required",
+            "additionalProperties",
+            "items",
+            "anyOf");
+
+    /** Returns the format for the schema, unless the API refuses such a schema. */
+    static Optional<GenerationOptions.OutputFormat> of(JsonNode schema, ModelApi api) {
+      boolean isOpenAi = api == ModelApi.CHAT || api == ModelApi.RESPONSES;
+      return isOpenAi && !schema.path("type").asText().equals("object")
+          ? Optional.empty()
+          : Optional.of(
+              new GenerationOptions.OutputFormat(
+                  "reply", Optional.of(schema), isOpenAi && isStrict(schema, 0)));
+    }
+
+    /**
+     * Returns whether the model can still call tools while a schema is enforced. Other servers
+     * reject the combination, or constrain every token so that no call is possible.
+     */
+    static boolean allowsTools(ProviderEndpoint provider, ModelApi api, String model) {
+      return switch (api) {
+        case ANTHROPIC, BEDROCK -> true;
+        case GEMINI -> !EARLY_GEMINI.matcher(model).find();
+        case CHAT, RESPONSES ->
+            provider.codec(ModelApi.CHAT, model) instanceof ChatProviderCodec chat
+                && (chat.dialect() == ChatDialect.OPENAI || chat.dialect() == ChatDialect.AZURE);
+        default -> false;
+      };
+    }
+
+    /** Strict mode requires closed objects whose properties are all required. */
+    private static boolean isStrict(JsonNode schema, int depth) {
+      if (depth > MAX_STRICT_DEPTH
+          || !(schema.has("type") || (depth > 0 && schema.has("anyOf")))
+          || (depth == 0 && schema.has("anyOf"))
+          || !schema.propertyStream().allMatch(it -> STRICT_KEYWORDS.contains(it.getKey()))) {
+        return false;
+      }
+      String types = schema.path("type").toString();
+      Set<String> required =
+          schema.path("required").valueStream().map(JsonNode::asText).collect(Collectors.toSet());
+      JsonNode properties = schema.path("properties");
+      boolean isClosed =
+          schema.path("additionalProperties").equals(BooleanNode.FALSE)
+              && properties.isObject()
+              && required.size() == properties.size()
+              && required.stream().allMatch(properties::has);
+      return (isClosed || !types.contains("object"))
+          && (!types.contains("array") || isStrict(schema.path("items"), depth + 1))
+          && Stream.concat(properties.valueStream(), schema.path("anyOf").valueStream())
+              .allMatch(it -> isStrict(it, depth + 1));
     }
   }
 }

@@ -95,13 +95,12 @@ final class EmbeddingsCall {
   }
 
   private ProviderResult<ObjectNode> toResult(byte[] bytes) throws ProviderCallException {
-    EmbeddingsResponse response =
-        EmbeddingsResponse.parse(bytes)
-            .orElseThrow(
-                () ->
-                    new ProviderCallException(
-                        new ModelAnswer.Failed(
-                            502, provider.name() + " returned a response that cannot be parsed")));
+    var parsed = EmbeddingsResponse.parse(bytes);
+    if (parsed.isEmpty()) {
+      String problem = provider.name() + " returned a response that cannot be parsed";
+      throw new ProviderCallException(new ModelAnswer.Failed(502, problem));
+    }
+    EmbeddingsResponse response = parsed.get();
     ObjectNode envelope = response.envelope();
     connection.requireNoError(ModelApi.EMBEDDINGS, envelope);
     JsonNode usage = envelope.path("usage");
@@ -116,25 +115,21 @@ final class EmbeddingsCall {
     (usage instanceof ObjectNode it ? it : envelope.putObject("usage"))
         .put("prompt_tokens", (int) tokens.input())
         .put("total_tokens", (int) tokens.input());
-    byte[] written =
-        response
-            .write(envelope, request.field(FORMAT).asText().equals("base64"))
-            .filter(_ -> response.count() == inputCount())
-            .orElseThrow(
-                () ->
-                    new ProviderCallException(
-                        new ModelAnswer.Failed(
-                            502, provider.name() + " did not return one embedding for each input"),
-                        tokens));
-    return new ProviderResult.Answered<>(
-        envelope,
-        ModelReply.withoutContent(model, tokens),
-        Optional.of(written),
-        true,
-        provider.price(operation.model(), tokens),
+    Optional<byte[]> encoded =
+        response.write(envelope, request.field(FORMAT).asText().equals("base64"));
+    if (encoded.isEmpty() || response.count() != inputCount()) {
+      String detail = provider.name() + " did not return one embedding for each input";
+      throw new ProviderCallException(new ModelAnswer.Failed(502, detail), tokens);
+    }
+    byte[] written = encoded.get();
+    var reply = ModelReply.withoutContent(model, tokens);
+    var price = provider.price(operation.model(), tokens);
+    var contact =
         isTaskTypeDropped
             ? connection.contact().withHeader("Signalbox-Dropped", TASK_TYPE)
-            : connection.contact());
+            : connection.contact();
+    return new ProviderResult.Answered<>(
+        envelope, reply, Optional.of(written), true, price, contact);
   }
 
   /** A list of numbers is one input that is given as tokens. */
@@ -200,12 +195,8 @@ final class EmbeddingsCall {
         long reported = format.tokens(answer, exchange.headers());
         tokens += reported > 0 ? reported - estimate : 0;
         for (JsonNode vector : format.vectors(answer)) {
-          write(
-              (count == 0 ? "" : ",")
-                  + Json.object()
-                      .put("object", "embedding")
-                      .put("index", count)
-                      .set("embedding", vector));
+          ObjectNode item = Json.object().put("object", "embedding").put("index", count);
+          write((count == 0 ? "" : ",") + item.set("embedding", vector));
           count++;
         }
       }

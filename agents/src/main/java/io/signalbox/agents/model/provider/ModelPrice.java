@@ -1,5 +1,7 @@
 package io.signalbox.agents.model.provider;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
@@ -53,14 +55,10 @@ public record ModelPrice(
       throw new IllegalArgumentException(
           "Each tier needs a positive value of its own for above, not " + thresholds + ".");
     }
-    if (maxInputTokens.filter(it -> it < 1).isPresent()) {
-      throw new IllegalArgumentException(
-          "max-input-tokens must be at least 1, not " + maxInputTokens.get() + ".");
-    }
-    if (maxOutputTokens.filter(it -> it < 1).isPresent()) {
-      throw new IllegalArgumentException(
-          "max-output-tokens must be at least 1, not " + maxOutputTokens.get() + ".");
-    }
+    maxInputTokens.ifPresent(
+        it -> checkArgument(it >= 1, "max-input-tokens must be at least 1, not %s.", it));
+    maxOutputTokens.ifPresent(
+        it -> checkArgument(it >= 1, "max-output-tokens must be at least 1, not %s.", it));
   }
 
   /** Creates a price with one rate for input and one for output, in dollars per million tokens. */
@@ -76,12 +74,10 @@ public record ModelPrice(
   /** Gives each kind of token without a rate the next more general one. */
   private static Map<String, Double> complete(Map<String, Double> rates) {
     for (double rate : rates.values()) {
-      if (!(rate >= 0 && rate < MAX_RATE)) {
-        throw new IllegalArgumentException(
-            "A price must be at least 0 and less than 1000000 dollars per million tokens, not "
-                + rate
-                + ".");
-      }
+      checkArgument(
+          rate >= 0 && rate < MAX_RATE,
+          "A price must be at least 0 and less than 1000000 dollars per million tokens, not %s.",
+          rate);
     }
     Map<String, Double> all = new HashMap<>(rates);
     double input = all.computeIfAbsent(Quantity.INPUT, _ -> 0.0);
@@ -118,11 +114,10 @@ public record ModelPrice(
       readNumbers(price, "rates")
           .forEach(
               (name, rate) -> {
-                if (!Quantity.RATE_NAME.matcher(name).matches()) {
-                  throw new IllegalArgumentException(
-                      "rates cannot have %s. Use the name of a quantity without a key of its own, such as input/audio or web-search."
-                          .formatted(name));
-                }
+                checkArgument(
+                    Quantity.RATE_NAME.matcher(name).matches(),
+                    "rates cannot have %s. Use the name of a quantity without a key of its own, such as input/audio or web-search.",
+                    name);
                 rates.put(name, rate);
               });
       rates.putAll(

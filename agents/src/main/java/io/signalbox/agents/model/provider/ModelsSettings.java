@@ -1,5 +1,7 @@
 package io.signalbox.agents.model.provider;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import com.google.common.collect.Maps;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
@@ -39,13 +41,9 @@ public record ModelsSettings(
     providers = Map.copyOf(providers);
     configured = Map.copyOf(configured);
     publicHosts = Set.copyOf(publicHosts);
-    if (maxInFlight < 1) {
-      throw new IllegalArgumentException("max-in-flight must be at least 1, not " + maxInFlight);
-    }
-    if (maxAnswerBytes < 1024) {
-      throw new IllegalArgumentException(
-          "max-answer-bytes must be at least 1024, not " + maxAnswerBytes);
-    }
+    checkArgument(maxInFlight >= 1, "max-in-flight must be at least 1, not %s", maxInFlight);
+    checkArgument(
+        maxAnswerBytes >= 1024, "max-answer-bytes must be at least 1024, not %s", maxAnswerBytes);
     if (maxStreamDelay.isNegative() || maxStreamDelay.compareTo(Duration.ofSeconds(1)) > 0) {
       throw new IllegalArgumentException(
           "max-stream-delay must be between 0 and 1 s, not " + maxStreamDelay.toMillis() + " ms");
@@ -170,13 +168,9 @@ public record ModelsSettings(
       }
       Config providerConfig = config.getConfig("providers." + name);
       String kind = kindOf(providerConfig);
+      String unknown = "providers." + name + ".kind must be one of " + registry.kinds();
       ProviderDescriptor descriptor =
-          registry
-              .find(kind)
-              .orElseThrow(
-                  () ->
-                      new IllegalArgumentException(
-                          "providers." + name + ".kind must be one of " + registry.kinds()));
+          registry.find(kind).orElseThrow(() -> new IllegalArgumentException(unknown));
       Config defaults = settingsOf(descriptor, config, environment);
       Config own = providerConfig.withoutPath("kind").withoutPath("models").withoutPath("identity");
       for (var setting : own.entrySet()) {
@@ -190,11 +184,9 @@ public record ModelsSettings(
               .withFallback(blankCredentials(descriptor))
               .withFallback(defaults.withoutPath("models").withoutPath("identity"));
       publicHosts.addAll(descriptor.publicHosts(settings));
-      all.put(
-          name,
-          CallerKeyAuthenticator.configure(descriptor, settings)
-              .orElseThrow(
-                  () -> new IllegalArgumentException("providers." + name + " needs a base-url")));
+      var configured = CallerKeyAuthenticator.configure(descriptor, settings);
+      String missing = "providers." + name + " needs a base-url";
+      all.put(name, configured.orElseThrow(() -> new IllegalArgumentException(missing)));
     }
     return all;
   }

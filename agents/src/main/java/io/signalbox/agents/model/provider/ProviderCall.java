@@ -28,16 +28,11 @@ public record ProviderCall(
 
   /** Returns a call that is no conversation with the fields that its route adds. */
   ProviderCall withParameters() {
-    return new ProviderCall(
-        tenant,
-        deployment,
-        request.withBody(
-            request.api() == ModelApi.EMBEDDINGS
-                ? deployment.parameters().addProviderFields(request.body())
-                : deployment.parameters().addAll(request.body())),
-        identity,
-        timeouts,
-        live);
+    var body =
+        request.api() == ModelApi.EMBEDDINGS
+            ? deployment.parameters().addProviderFields(request.body())
+            : deployment.parameters().addAll(request.body());
+    return new ProviderCall(tenant, deployment, request.withBody(body), identity, timeouts, live);
   }
 
   /** Receives a stream on the calling thread, in the client's API. */

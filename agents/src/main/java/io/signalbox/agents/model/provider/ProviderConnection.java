@@ -95,15 +95,14 @@ final class ProviderConnection {
       ProviderOperation operation, RawJson body, Map<String, String> clientHeaders)
       throws IOException, ProviderCallException {
     requireKey();
+    var betas = provider.betas();
     BetaNegotiator.Agreement agreement =
-        provider
-            .betas()
-            .send(
-                provider.config(),
-                operation,
-                provider.config().adapter().adapt(operation, body),
-                provider.headers().addTo(clientHeaders),
-                (sent, headers) -> sendAuthenticated(operation, sent.bytes(), headers));
+        betas.send(
+            provider.config(),
+            operation,
+            provider.config().adapter().adapt(operation, body),
+            provider.headers().addTo(clientHeaders),
+            (sent, headers) -> sendAuthenticated(operation, sent.bytes(), headers));
     droppedBetas = agreement.dropped();
     return agreement.exchange();
   }
@@ -123,16 +122,11 @@ final class ProviderConnection {
   private void requireKey() throws ProviderCallException {
     ProviderSettings settings = provider.config().settings();
     if (provider.config().needsKey() && settings.apiKey().isEmpty()) {
+      String detail =
+          "%s has no key. Set the environment variable %s or signalbox.agents.models.%s.api-key. Without a restart, store the key with PUT /v1/secrets/NAME and the provider with PUT /v1/providers/%s."
+              .formatted(provider.name(), settings.keyVariable(), provider.name(), provider.name());
       throw new ProviderCallException(
-          new ModelAnswer.Failed(
-                  422,
-                  "%s has no key. Set the environment variable %s or signalbox.agents.models.%s.api-key. Without a restart, store the key with PUT /v1/secrets/NAME and the provider with PUT /v1/providers/%s."
-                      .formatted(
-                          provider.name(),
-                          settings.keyVariable(),
-                          provider.name(),
-                          provider.name()))
-              .withCode(ErrorCode.SECRET_MISSING));
+          new ModelAnswer.Failed(422, detail).withCode(ErrorCode.SECRET_MISSING));
     }
   }
 
@@ -141,13 +135,8 @@ final class ProviderConnection {
       throws IOException, ProviderCallException {
     ProviderConfig config = provider.config();
     URI target = config.adapter().address(config.settings(), operation);
-    Map<String, String> headers =
-        new HashMap<>(
-            config
-                .adapter()
-                .headers(
-                    operation,
-                    config.settings().apiKey().filter(_ -> config.authenticator().isEmpty())));
+    var apiKey = config.settings().apiKey().filter(_ -> config.authenticator().isEmpty());
+    Map<String, String> headers = new HashMap<>(config.adapter().headers(operation, apiKey));
     headers.putAll(clientHeaders);
     try {
       if (config.authenticator().isEmpty()) {
@@ -239,12 +228,7 @@ final class ProviderConnection {
   }
 
   private static boolean isPrintable(String text, char lowest) {
-    for (int i = 0; i < text.length(); i++) {
-      if (text.charAt(i) < lowest || text.charAt(i) > '~') {
-        return false;
-      }
-    }
-    return text.length() <= 256;
+    return text.length() <= 256 && text.chars().allMatch(it -> it >= lowest && it <= '~');
   }
 
   /**
@@ -322,13 +306,9 @@ final class ProviderConnection {
     CallTimer(Duration silence, ModelTimeouts timeouts) {
       this.silence = silence;
       this.timeouts = timeouts;
-      this.deadline =
-          System.nanoTime()
-              + nanos(
-                  timeouts
-                      .deadline()
-                      .map(it -> Duration.between(NodeClock.now(), it))
-                      .orElse(MAX_WAIT));
+      Optional<Duration> remaining =
+          timeouts.deadline().map(it -> Duration.between(NodeClock.now(), it));
+      this.deadline = System.nanoTime() + nanos(remaining.orElse(MAX_WAIT));
     }
 
     /** Notes that a request is about to be sent. */

@@ -69,18 +69,13 @@ record ProviderProbe(
     body.put(isOpenAi ? "max_completion_tokens" : "max_tokens", 1);
     body.putArray("messages").addObject().put("role", "user").put("content", "Hi");
     Instant now = NodeClock.now();
-    ProviderCall call =
-        new ProviderCall(
-            tenant,
-            Deployment.direct(provider.name() + "/" + model),
-            new ClientRequest(ModelApi.CHAT, model, false, RawJson.of(body), Map.of()),
-            new ResponseIdentity("test", model, now),
-            new ModelTimeouts(
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                Optional.of(now.plus(timeout))),
-            Optional.empty());
+    var deployment = Deployment.direct(provider.name() + "/" + model);
+    var request = new ClientRequest(ModelApi.CHAT, model, false, RawJson.of(body), Map.of());
+    var identity = new ResponseIdentity("test", model, now);
+    var deadline = Optional.of(now.plus(timeout));
+    var timeouts =
+        new ModelTimeouts(Optional.empty(), Optional.empty(), Optional.empty(), deadline);
+    var call = new ProviderCall(tenant, deployment, request, identity, timeouts, Optional.empty());
     return switch (new ForwardedCall(provider, model, call, new RefusalCache()).execute()) {
       case ProviderResult.Answered<ObjectNode> _ ->
           new Finding(true, "The model " + model + " answered.", List.of(model));

@@ -32,6 +32,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -223,16 +224,14 @@ public final class ProviderResolver {
       throw failure(422, ErrorCode.CONFIGURATION_INVALID, refusal.get());
     }
     try {
-      return settings
-          .stored()
-          .configure(stored, values)
-          .orElseThrow(
-              () ->
-                  failure(
-                      422,
-                      ErrorCode.CONFIGURATION_INVALID,
-                      "This node does not know the kind %s of the provider %s. Upgrade the node."
-                          .formatted(stored.kind(), stored.name())));
+      var configured = settings.stored().configure(stored, values);
+      if (configured.isEmpty()) {
+        String detail =
+            "This node does not know the kind %s of the provider %s. Upgrade the node."
+                .formatted(stored.kind(), stored.name());
+        throw failure(422, ErrorCode.CONFIGURATION_INVALID, detail);
+      }
+      return configured.get();
     } catch (IllegalArgumentException e) {
       throw failure(422, ErrorCode.SECRET_INVALID, stored.name() + ": " + e.getMessage());
     }
@@ -322,15 +321,12 @@ public final class ProviderResolver {
 
     /** Returns the provider's list, or an empty one. {@code request} runs on a virtual thread. */
     CompletableFuture<List<String>> get(Key key, Supplier<List<String>> request) {
-      CompletableFuture<List<String>> current =
-          requests
-              .asMap()
-              .computeIfAbsent(
-                  key,
-                  _ ->
-                      CompletableFuture.supplyAsync(
-                              () -> remember(key, request.get()), Thread::startVirtualThread)
-                          .completeOnTimeout(List.of(), TIMEOUT.toMillis(), TimeUnit.MILLISECONDS));
+      Function<Key, CompletableFuture<List<String>>> fetch =
+          _ ->
+              CompletableFuture.supplyAsync(
+                      () -> remember(key, request.get()), Thread::startVirtualThread)
+                  .completeOnTimeout(List.of(), TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+      CompletableFuture<List<String>> current = requests.asMap().computeIfAbsent(key, fetch);
       List<String> last = lastLists.getIfPresent(key);
       return last == null ? current : CompletableFuture.completedFuture(last);
     }

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -77,15 +78,13 @@ final class RefusalCache {
    */
   record Adjustment(ModelApi api, String errorText, Map<String, JsonNode> options) {
     static Adjustment of(ModelApi api, String errorText, ObjectNode rejected, ObjectNode adjusted) {
-      return new Adjustment(
-          api,
-          errorText,
+      Predicate<Map.Entry<String, JsonNode>> isChanged =
+          it -> !CONTENT.contains(it.getKey()) && !it.getValue().equals(adjusted.get(it.getKey()));
+      var changed =
           rejected.properties().stream()
-              .filter(
-                  it ->
-                      !CONTENT.contains(it.getKey())
-                          && !it.getValue().equals(adjusted.get(it.getKey())))
-              .collect(Collectors.toUnmodifiableMap(Map.Entry::getKey, Map.Entry::getValue)));
+              .filter(isChanged)
+              .collect(Collectors.toUnmodifiableMap(Map.Entry::getKey, Map.Entry::getValue));
+      return new Adjustment(api, errorText, changed);
     }
 
     boolean appliesTo(ModelApi sentIn, RawJson body) {
@@ -106,17 +105,13 @@ final class RefusalCache {
       ProviderEndpoint provider,
       Optional<ModelApi> client,
       boolean hasTools) {
-    return new Refusals(
+    String route = deployment.route().name();
+    var settings = provider.config().settings();
+    var key =
         new Key(
-            tenant,
-            deployment.caller(),
-            deployment.route().name(),
-            deployment.target(),
-            provider.config().settings(),
-            client,
-            hasTools),
-        deployment.thread().map(it -> new ThreadKey(tenant, it, deployment.target())),
-        deployment.isRouted());
+            tenant, deployment.caller(), route, deployment.target(), settings, client, hasTools);
+    var thread = deployment.thread().map(it -> new ThreadKey(tenant, it, deployment.target()));
+    return new Refusals(key, thread, deployment.isRouted());
   }
 
   /** What one model has refused of the requests of one caller. */

@@ -36,8 +36,6 @@ public record ScriptPlaceholders(JsonNode values, ExpansionBudget budget) {
 
   /** Thrown for a placeholder that has no value. */
   static final class MissingPlaceholderException extends RuntimeException {
-    private static final long serialVersionUID = 1L;
-
     private final String path;
 
     MissingPlaceholderException(String path) {

@@ -1,5 +1,7 @@
 package io.signalbox.agents.model.provider;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigValueFactory;
@@ -47,11 +49,10 @@ public record StoredProviderConfigurer(
   }
 
   private static String parseOrigin(String text) {
-    if (!text.matches("https?://[^/?#@*\\s]+/?")) {
-      throw new IllegalArgumentException(
-          "stored-identity.origins must list origins such as https://proxy.example.com, not \"%s\"."
-              .formatted(text));
-    }
+    checkArgument(
+        text.matches("https?://[^/?#@*\\s]+/?"),
+        "stored-identity.origins must list origins such as https://proxy.example.com, not \"%s\".",
+        text);
     return SecretOrigins.of(URI.create(text));
   }
 
@@ -92,30 +93,20 @@ public record StoredProviderConfigurer(
   private static Stream<Field> secretFields(ProviderDefinition provider) {
     Optional<CloudAccess.AccessKey> key = provider.cloud().accessKey();
     Optional<String> account = provider.cloud().serviceAccountSecret();
+    var sessionToken = key.flatMap(CloudAccess.AccessKey::sessionTokenSecret);
+    var clientSecret = provider.cloud().entra().flatMap(CloudAccess.Entra::clientSecret);
+    var email = account.map(it -> it + ".client_email");
+    var privateKey = account.map(it -> it + ".private_key");
+    var tokenUrl = account.map(it -> it + ".token_uri");
     return Stream.of(
             new Field("/apiKeySecret", "api-key", provider.apiKeySecret()),
             new Field("/accessKey", "access-key-id", key.map(CloudAccess.AccessKey::idSecret)),
             new Field("/accessKey", "secret-access-key", key.map(CloudAccess.AccessKey::keySecret)),
-            new Field(
-                "/accessKey",
-                "session-token",
-                key.flatMap(CloudAccess.AccessKey::sessionTokenSecret)),
-            new Field(
-                "/entra",
-                "entra.client-secret",
-                provider.cloud().entra().flatMap(CloudAccess.Entra::clientSecret)),
-            new Field(
-                "/serviceAccountSecret",
-                "service-account.email",
-                account.map(it -> it + ".client_email")),
-            new Field(
-                "/serviceAccountSecret",
-                "service-account.private-key",
-                account.map(it -> it + ".private_key")),
-            new Field(
-                "/serviceAccountSecret",
-                "service-account.token-url",
-                account.map(it -> it + ".token_uri")))
+            new Field("/accessKey", "session-token", sessionToken),
+            new Field("/entra", "entra.client-secret", clientSecret),
+            new Field("/serviceAccountSecret", "service-account.email", email),
+            new Field("/serviceAccountSecret", "service-account.private-key", privateKey),
+            new Field("/serviceAccountSecret", "service-account.token-url", tokenUrl))
         .filter(it -> it.value().isPresent());
   }
 
@@ -152,14 +143,12 @@ public record StoredProviderConfigurer(
 
   List<ValidationError> validate(ProviderDefinition provider) {
     Config defaults = registry.find(provider.kind()).orElseThrow().defaults();
+    String problem = "does not apply to the kind " + provider.kind();
     List<ValidationError> foreign =
         Stream.concat(plainFields(provider), secretFields(provider))
             .filter(it -> !defaults.hasPath(it.setting()))
             .filter(it -> !(it.setting().equals("identity") && usesCallerKey(provider)))
-            .map(
-                it ->
-                    new ValidationError(
-                        it.pointer(), "does not apply to the kind " + provider.kind()))
+            .map(it -> new ValidationError(it.pointer(), problem))
             .distinct()
             .toList();
     return foreign.isEmpty() ? findMissing(provider, defaults).stream().toList() : foreign;

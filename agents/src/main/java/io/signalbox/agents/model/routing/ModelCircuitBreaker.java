@@ -1,5 +1,6 @@
 package io.signalbox.agents.model.routing;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.agents.model.provider.ProviderResult;
 import io.signalbox.agents.resilience.CircuitBreaker;
 import io.signalbox.protocol.ErrorCode;
@@ -11,6 +12,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -101,16 +103,12 @@ final class ModelCircuitBreaker {
    * OpenAI and Azure have codes for a missing model, and Anthropic begins with the field's name.
    */
   private static boolean lacksModel(ProviderResult.Failed<?> failed) {
+    Predicate<JsonNode> namesModel =
+        it ->
+            Set.of("model_not_found", "DeploymentNotFound").contains(it.path("code").asText())
+                || it.path("message").asText().startsWith("model:");
+    Optional<JsonNode> body = failed.details().flatMap(ProviderFailure::body);
     return failed.status() == 404
-        && failed
-            .details()
-            .flatMap(ProviderFailure::body)
-            .map(it -> it.path("error"))
-            .filter(
-                it ->
-                    Set.of("model_not_found", "DeploymentNotFound")
-                            .contains(it.path("code").asText())
-                        || it.path("message").asText().startsWith("model:"))
-            .isPresent();
+        && body.map(it -> it.path("error")).filter(namesModel).isPresent();
   }
 }

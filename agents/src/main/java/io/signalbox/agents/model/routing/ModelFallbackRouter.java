@@ -29,6 +29,7 @@ import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
 /**
@@ -241,16 +242,13 @@ public final class ModelFallbackRouter {
         failures.stream()
             .filter(it -> it.failure().mayPass() || it.failure().limited().isPresent())
             .min(Comparator.comparing(it -> expectedWait(it.failure())));
+    Predicate<ProviderResult.Failed<T>> isBriefLimit =
+        it -> it.status() == 429 && expectedWait(it.failure()).compareTo(UNSTATED_OUTAGE) <= 0;
     return failures.stream()
         .filter(it -> it.contact().hasProvider())
         .findFirst()
         .filter(ModelFallbackRouter::refusesRequest)
-        .or(
-            () ->
-                soonest.filter(
-                    it ->
-                        it.status() == 429
-                            && expectedWait(it.failure()).compareTo(UNSTATED_OUTAGE) <= 0))
+        .or(() -> soonest.filter(isBriefLimit))
         .or(() -> failures.stream().filter(ProviderResult.Failed::overflowed).findFirst())
         .or(() -> soonest)
         .or(() -> failures.stream().filter(ModelFallbackRouter::refusesRequest).findFirst())
@@ -266,13 +264,9 @@ public final class ModelFallbackRouter {
   }
 
   private static Duration expectedWait(ModelAnswer.Failed failure) {
-    return failure
-        .retryAfter()
-        .orElseGet(
-            () ->
-                failure.limited().isPresent()
-                    ? ChronoUnit.FOREVER.getDuration()
-                    : failure.status() == 429 ? Duration.ZERO : UNSTATED_OUTAGE);
+    Duration unstated = failure.status() == 429 ? Duration.ZERO : UNSTATED_OUTAGE;
+    Duration fallback = failure.limited().isPresent() ? ChronoUnit.FOREVER.getDuration() : unstated;
+    return failure.retryAfter().orElse(fallback);
   }
 
   private record RankedTarget(ModelRoute.Target target, double time) {}

@@ -2,6 +2,7 @@ package io.signalbox.agents.tool.auth;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.TextNode;
 import io.signalbox.agents.tool.http.HttpCallScope;
 import io.signalbox.agents.tool.http.OutboundRequest;
 import io.signalbox.agents.tool.http.OutboundResponse;
@@ -88,11 +89,7 @@ public record AuthorizationResolver(OAuthTokenCache tokens) {
 
   /** Some options, such as {@code client}, are JSON objects. */
   private static JsonNode parseJsonOrText(String text) {
-    try {
-      return UntrustedJson.READER.readTree(text);
-    } catch (com.fasterxml.jackson.core.JsonProcessingException _) {
-      return com.fasterxml.jackson.databind.node.TextNode.valueOf(text);
-    }
+    return UntrustedJson.parse(text).orElseGet(() -> TextNode.valueOf(text));
   }
 
   private static String requiredText(JsonNode options, String name) throws CallException {

@@ -41,11 +41,9 @@ record ConnectionRenewer(
     boolean isRefreshed = false;
     try {
       if (refresh.isPresent()) {
+        String tenant = stored.connection().key().tenant();
         OAuthToken fresh =
-            refresh(
-                    stored.connection().key().tenant(),
-                    tokens.client().orElseThrow(),
-                    refresh.get())
+            refresh(tenant, tokens.client().orElseThrow(), refresh.get())
                 .succeeding(tokens.granted());
         tokens = tokens.with(fresh, Optional.of(fresh).filter(_ -> !exchanges), http.now());
         isRefreshed = true;

@@ -84,8 +84,8 @@ public record ConsentService(
         http -> {
           UpstreamOAuthClient client = chooseClient(http, caller, target, publicUrl);
           String state = new State().getValue();
-          CodeVerifier verifier = new CodeVerifier();
-          Pending pending =
+          var verifier = new CodeVerifier();
+          var pending =
               new Pending(
                   Sha256.hex(state),
                   new SecretValue(verifier.getValue()),
@@ -94,15 +94,14 @@ public record ConsentService(
                   target,
                   chooseScopes(caller, target, client.issuer()),
                   http.now().plus(CONSENT_TIME));
+          var challenge = CodeChallenge.compute(CodeChallengeMethod.S256, verifier);
           ObjectNode query =
               Json.object()
                   .put("response_type", "code")
                   .put("client_id", client.id(masker(caller.tenant())))
                   .put("redirect_uri", pending.redirectUri())
                   .put("state", state)
-                  .put(
-                      "code_challenge",
-                      CodeChallenge.compute(CodeChallengeMethod.S256, verifier).getValue())
+                  .put("code_challenge", challenge.getValue())
                   .put("code_challenge_method", "S256");
           client.issuer().resource().ifPresent(it -> query.put("resource", it));
           if (!pending.scopes().isEmpty()) {
@@ -145,14 +144,11 @@ public record ConsentService(
   private List<String> chooseScopes(
       Principal caller, ConnectionTarget target, IssuerMetadata issuer) {
     Set<String> scopes = new LinkedHashSet<>(issuer.scopes());
-    store
-        .find(keyOf(caller, target))
-        .filter(it -> it.connection().binding().equals(target.binding()))
-        .ifPresent(
-            it -> {
-              scopes.addAll(ConnectionTokens.of(it).requested());
-              scopes.addAll(it.connection().scopes().missing());
-            });
+    var stored = store.find(keyOf(caller, target));
+    if (stored.isPresent() && stored.get().connection().binding().equals(target.binding())) {
+      scopes.addAll(ConnectionTokens.of(stored.get()).requested());
+      scopes.addAll(stored.get().connection().scopes().missing());
+    }
     if (target.authentication().provider().isPresent()) {
       scopes.add("openid");
     }
@@ -184,26 +180,22 @@ public record ConsentService(
     }
     var grant = TokenForm.authorizationCode(code, pending.redirectUri(), pending.verifier().text());
     return execute(
-        http ->
-            save(
-                http,
-                caller,
-                pending.target(),
-                pending.client().requestToken(http, masker(caller.tenant()), grant),
-                Optional.of(pending)));
+        http -> {
+          var token = pending.client().requestToken(http, masker(caller.tenant()), grant);
+          return save(http, caller, pending.target(), token, Optional.of(pending));
+        });
   }
 
   private Pending takePending(Principal caller, String server, String state) {
     Predicate<Pending> matches = it -> it.stateHash().equals(Sha256.hex(state));
+    String problem =
+        "This consent was not begun by %s for this server, or it has been used or has expired."
+            .formatted(caller.id());
     return updatePending(
             caller, server, stored -> stored.filter(it -> !matches.test(it.parse(Pending.class))))
         .filter(matches)
         .filter(it -> NodeClock.now().isBefore(it.expires()))
-        .orElseThrow(
-            () ->
-                refuse(
-                    "This consent was not begun by %s for this server, or it has been used or has expired."
-                        .formatted(caller.id())));
+        .orElseThrow(() -> refuse(problem));
   }
 
   private Optional<Pending> updatePending(
@@ -232,23 +224,19 @@ public record ConsentService(
         consent
             .map(_ -> OAuthIssuerClient.claimsOf(granted.idToken().orElse(granted.token())))
             .orElseGet(Json::object);
+    String issuer = consent.map(it -> it.client().issuer().issuer()).orElse("");
+    String subject = claims.path("sub").asText(UUID.randomUUID().toString());
     String id =
         Sha256.hexOfLines(
-                caller.tenant(),
-                caller.id(),
-                target.name(),
-                target.binding(),
-                consent.map(it -> it.client().issuer().issuer()).orElse(""),
-                claims.path("sub").asText(UUID.randomUUID().toString()))
+                caller.tenant(), caller.id(), target.name(), target.binding(), issuer, subject)
             .substring(0, 32);
+    String kind = consent.isPresent() ? "account " : "personal token ";
     String account =
         Stream.of("email", "preferred_username", "sub")
             .map(it -> claims.path(it).asText(""))
             .filter(it -> it.matches("\\P{C}{1,200}"))
             .findFirst()
-            .orElse(
-                (consent.isPresent() ? "account " : "personal token ")
-                    + UserConnection.shorten(id));
+            .orElse(kind + UserConnection.shorten(id));
     var connection =
         new UserConnection(
             keyOf(caller, target),

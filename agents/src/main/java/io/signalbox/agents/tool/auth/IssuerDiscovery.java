@@ -65,26 +65,17 @@ record IssuerDiscovery(HttpCallScope http) {
           readIssuer(location, settings.issuer())
               .filter(it -> OAuthIssuerClient.isSameIssuer(it.path("issuer").asText(), issuer));
     }
+    boolean hasDefaults = named.isEmpty() && target.isMcpServer();
     JsonNode document =
         found
-            .or(
-                () ->
-                    Optional.of(defaultEndpoints(issuer))
-                        .filter(_ -> named.isEmpty() && target.isMcpServer()))
+            .or(() -> Optional.of(defaultEndpoints(issuer)).filter(_ -> hasDefaults))
             .orElseThrow(() -> noMetadata(issuer));
-    return new IssuerMetadata(
-        document,
-        chooseResource(target, document, resource),
-        Stream.of(settings.scopes(), challenge.scopes())
-            .filter(it -> !it.isEmpty())
-            .findFirst()
-            .orElseGet(
-                () ->
-                    resource
-                        .path("scopes_supported")
-                        .valueStream()
-                        .map(JsonNode::asText)
-                        .toList()));
+    var chosen = chooseResource(target, document, resource);
+    List<String> scopes = settings.scopes().isEmpty() ? challenge.scopes() : settings.scopes();
+    if (scopes.isEmpty()) {
+      scopes = resource.path("scopes_supported").valueStream().map(JsonNode::asText).toList();
+    }
+    return new IssuerMetadata(document, chosen, scopes);
   }
 
   private static Optional<String> chooseResource(

@@ -31,11 +31,8 @@ record IssuerMetadata(JsonNode document, Optional<String> resource, List<String>
   }
 
   String endpoint(String name) throws CallException {
-    return findEndpoint(name)
-        .orElseThrow(
-            () ->
-                OAuthTokenRequest.invalid(
-                    "The issuer %s has no %s endpoint.".formatted(issuer(), name)));
+    String missing = "The issuer %s has no %s endpoint.".formatted(issuer(), name);
+    return findEndpoint(name).orElseThrow(() -> OAuthTokenRequest.invalid(missing));
   }
 
   boolean supports(String feature) {

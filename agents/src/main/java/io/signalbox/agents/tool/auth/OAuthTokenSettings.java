@@ -1,5 +1,7 @@
 package io.signalbox.agents.tool.auth;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import java.time.Duration;
 
 /**
@@ -14,9 +16,7 @@ import java.time.Duration;
 public record OAuthTokenSettings(
     int maxCached, Duration refreshMargin, Duration defaultLifetime, Duration discoveryTtl) {
   public OAuthTokenSettings {
-    if (maxCached < 1) {
-      throw new IllegalArgumentException("tokens.max-cached must be at least 1");
-    }
+    checkArgument(maxCached >= 1, "tokens.max-cached must be at least 1");
     if (refreshMargin.isNegative() || defaultLifetime.isNegative() || discoveryTtl.isNegative()) {
       throw new IllegalArgumentException("Token durations must not be negative.");
     }

@@ -100,6 +100,7 @@ record UpstreamClientRegistry(UserConnectionStore store, String tenant, Connecti
 
   private Registration register(HttpCallScope http, IssuerMetadata issuer, String publicUrl)
       throws CallException {
+    String redirect = publicUrl + ConnectionService.RETURN_PATH + target.name();
     String endpoint =
         issuer
             .findEndpoint("registration")
@@ -107,9 +108,7 @@ record UpstreamClientRegistry(UserConnectionStore store, String tenant, Connecti
                 () ->
                     OAuthTokenRequest.invalid(
                         "The issuer %s does not register clients. Register one with the redirect address %s, and name its secret in authentication.user.client."
-                            .formatted(
-                                issuer.issuer(),
-                                publicUrl + ConnectionService.RETURN_PATH + target.name())));
+                            .formatted(issuer.issuer(), redirect)));
     String method =
         issuer.chooseAuthentication("client_secret_post", "client_secret_basic").orElse("none");
     ObjectNode request =
@@ -125,14 +124,10 @@ record UpstreamClientRegistry(UserConnectionStore store, String tenant, Connecti
           http, "The registration endpoint " + endpoint, response);
     }
     String secret = body.path("client_secret").asText("");
-    return new Registration(
-        Map.of(
-            "id",
-            body.path("client_id").asText(),
-            "secret",
-            secret,
-            "authentication",
-            secret.isEmpty() ? "none" : body.path("token_endpoint_auth_method").asText(method)),
-        body.path("client_secret_expires_at").asLong(0));
+    String authentication =
+        secret.isEmpty() ? "none" : body.path("token_endpoint_auth_method").asText(method);
+    String id = body.path("client_id").asText();
+    var client = Map.of("id", id, "secret", secret, "authentication", authentication);
+    return new Registration(client, body.path("client_secret_expires_at").asLong(0));
   }
 }

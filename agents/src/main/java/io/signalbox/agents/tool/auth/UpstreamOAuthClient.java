@@ -88,14 +88,9 @@ record UpstreamOAuthClient(
     if (issuer.findEndpoint("revocation").isEmpty()) {
       return;
     }
-    var response =
-        post(
-            http,
-            masker,
-            "revocation",
-            TokenForm.revocation(
-                grant.refreshToken().orElse(grant.token()),
-                grant.refreshToken().isPresent() ? "refresh_token" : "access_token"));
+    String hint = grant.refreshToken().isPresent() ? "refresh_token" : "access_token";
+    var form = TokenForm.revocation(grant.refreshToken().orElse(grant.token()), hint);
+    var response = post(http, masker, "revocation", form);
     if (!response.isSuccess()) {
       throw OAuthIssuerClient.authenticationFailure(
           "The issuer answered " + response.status() + ".");

@@ -83,14 +83,12 @@ public final class UserCredentials {
   /** Returns an owner's credential, or fails with the code {@code connection_required}. */
   public UserCredential find(String tenant, Optional<Owner> caller, ConnectionTarget target)
       throws CallException {
-    Owner owner =
-        caller.orElseThrow(
-            () ->
-                CallException.failed(
-                    "authorization",
-                    403,
-                    "'%s' acts under its caller's account, but this call has no owner."
-                        .formatted(target.name())));
+    if (caller.isEmpty()) {
+      throw CallException.forbidden(
+          "'%s' acts under its caller's account, but this call has no owner."
+              .formatted(target.name()));
+    }
+    Owner owner = caller.get();
     var key = new ConnectionKey(tenant, owner.principal(), target.name());
     if (!target.needsConnection()) {
       return open(new UserCredential.Account(key, owner, "", target), Optional.empty());
@@ -217,13 +215,8 @@ public final class UserCredentials {
   /** Reports the store's refusals as failures, because the call has had no effect yet. */
   <T> T query(StoreQuery<T> query) throws CallException {
     try {
-      return query.apply(
-          secrets
-              .users()
-              .orElseThrow(
-                  () ->
-                      CallException.invalid(
-                          "Personal connections are not available in this process.")));
+      String unavailable = "Personal connections are not available in this process.";
+      return query.apply(secrets.users().orElseThrow(() -> CallException.invalid(unavailable)));
     } catch (RefusalException e) {
       throw e.refusal() instanceof Refusal.TooBusy busy
           ? CallException.failed("communication", 503, busy.detail())

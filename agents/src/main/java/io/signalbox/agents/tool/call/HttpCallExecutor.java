@@ -68,12 +68,11 @@ public record HttpCallExecutor(
         bodyArgument.isMissingNode() || bodyArgument.isNull()
             ? Optional.<ByteString>empty()
             : Optional.of(HttpRequestEncoder.body(masker.resolve(bodyArgument), headers));
+    String address = endpoint.isTextual() ? endpoint.asText() : endpoint.path("uri").asText();
     return new PreparedHttpCall(
         method,
         HttpRequestEncoder.uri(
-            masker.resolveAddress(
-                endpoint.isTextual() ? endpoint.asText() : endpoint.path("uri").asText()),
-            masker.resolve(arguments.path("query"))),
+            masker.resolveAddress(address), masker.resolve(arguments.path("query"))),
         headers,
         secretHeaderNames(arguments.path("headers"), masker),
         body,

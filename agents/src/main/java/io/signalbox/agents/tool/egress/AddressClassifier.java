@@ -8,6 +8,7 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.IntStream;
 
 /** Classifies the addresses that are not part of the public internet. */
 final class AddressClassifier {
@@ -71,12 +72,7 @@ final class AddressClassifier {
   }
 
   private static boolean allZero(byte[] octets, int from, int to) {
-    for (int i = from; i < to; i++) {
-      if (octets[i] != 0) {
-        return false;
-      }
-    }
-    return true;
+    return IntStream.range(from, to).allMatch(i -> octets[i] == 0);
   }
 
   private static InetAddress toIpv4(byte[] bytes) {

@@ -1,5 +1,6 @@
 package io.signalbox.agents.tool.egress;
 
+import com.google.common.base.Throwables;
 import io.signalbox.agents.tool.support.CallException;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.support.net.OutboundProxy;
@@ -120,12 +121,8 @@ public record EgressGuard(EgressSettings settings) {
 
   /** Returns whether a connection failed because its host resolved to a forbidden address. */
   public static boolean isDenial(Throwable failure) {
-    for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-      if (cause instanceof EgressResolverProvider.BlockedAddressException) {
-        return true;
-      }
-    }
-    return false;
+    return Throwables.getCausalChain(failure).stream()
+        .anyMatch(EgressResolverProvider.BlockedAddressException.class::isInstance);
   }
 
   private static String stripBrackets(String host) {

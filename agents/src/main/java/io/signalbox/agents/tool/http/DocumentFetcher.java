@@ -37,16 +37,13 @@ public final class DocumentFetcher {
             OutcomeClassifier.READ);
     var response = RedirectFollower.follow(http, call, authorization).response();
     if (!response.isSuccess()) {
-      throw CallException.failed(
-          HttpCallRunner.errorKind(response.status()),
-          response.status(),
+      String location = address.getHost() + address.getRawPath();
+      String detail =
           "Could not fetch %s at %s: the server answered %d: %s"
-              .formatted(
-                  description,
-                  address.getHost() + address.getRawPath(),
-                  response.status(),
-                  response.excerpt()),
-          RetryAfterHeader.of(response, http.now()));
+              .formatted(description, location, response.status(), response.excerpt());
+      String kind = HttpCallRunner.errorKind(response.status());
+      throw CallException.failed(
+          kind, response.status(), detail, RetryAfterHeader.of(response, http.now()));
     }
     return response;
   }

@@ -3,6 +3,7 @@ package io.signalbox.agents.tool.http;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.collect.Maps;
 import io.signalbox.agents.tool.http.RedirectFollower.LastExchange;
 import io.signalbox.agents.tool.outcome.CallEnding;
 import io.signalbox.agents.tool.outcome.HttpStatusClassifier;
@@ -47,25 +48,19 @@ public final class HttpCallRunner {
 
   private static CallEnding classify(
       HttpCallScope http, PreparedHttpCall call, LastExchange exchange, OutboundResponse response) {
+    var sent = exchange.request();
+    String detail =
+        "%s %s answered %d: %s"
+            .formatted(sent.method(), sent.uri().getPath(), response.status(), response.excerpt());
+    var retryAfter = RetryAfterHeader.of(response, http.now());
     var error =
-        new Outcome.Failed(
-            errorKind(response.status()),
-            response.status(),
-            "%s %s answered %d: %s"
-                .formatted(
-                    exchange.request().method(),
-                    exchange.request().uri().getPath(),
-                    response.status(),
-                    response.excerpt()),
-            RetryAfterHeader.of(response, http.now()));
-    return exchange.isFollowUpRead(call)
-        ? new CallEnding.ResponseUnreadable(error)
-        : HttpStatusClassifier.classify(
-            call.method(),
-            response.status(),
-            response.excerpt(),
-            error,
-            alreadyAbsentResult(call, exchange, response));
+        new Outcome.Failed(errorKind(response.status()), response.status(), detail, retryAfter);
+    if (exchange.isFollowUpRead(call)) {
+      return new CallEnding.ResponseUnreadable(error);
+    }
+    var absent = alreadyAbsentResult(call, exchange, response);
+    return HttpStatusClassifier.classify(
+        call.method(), response.status(), response.excerpt(), error, absent);
   }
 
   /** Returns the result of a call whose goal an earlier attempt already reached. */
@@ -120,11 +115,7 @@ public final class HttpCallRunner {
     var hidden = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
     hidden.addAll(ALWAYS_SECRET);
     hidden.addAll(secret);
-    headers.forEach(
-        (name, values) -> {
-          if (!hidden.contains(name)) {
-            target.put(name, String.join(", ", values));
-          }
-        });
+    Maps.filterKeys(headers, name -> !hidden.contains(name))
+        .forEach((name, values) -> target.put(name, String.join(", ", values)));
   }
 }

@@ -1,5 +1,7 @@
 package io.signalbox.agents.tool.http;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import io.signalbox.protocol.support.settings.ByteSize;
 import java.time.Duration;
 
@@ -10,11 +12,7 @@ public record OutboundHttpSettings(
     if (!connectTimeout.isPositive() || !timeout.isPositive()) {
       throw new IllegalArgumentException("connect-timeout and timeout must be positive");
     }
-    if (maxResponseBytes < 1024) {
-      throw new IllegalArgumentException("max-response-bytes must be at least 1 KiB");
-    }
-    if (maxRedirects < 0 || maxRedirects > 100) {
-      throw new IllegalArgumentException("max-redirects must be from 0 to 100");
-    }
+    checkArgument(maxResponseBytes >= 1024, "max-response-bytes must be at least 1 KiB");
+    checkArgument(maxRedirects >= 0 && maxRedirects <= 100, "max-redirects must be from 0 to 100");
   }
 }

@@ -162,22 +162,14 @@ public final class RedirectFollower {
               request.body(),
               request.classifier()));
     }
-    var error =
-        CallException.error(
-            "communication",
-            status,
-            "%s %s answered %d: %s"
-                .formatted(
-                    request.method(),
-                    request.uri().getPath(),
-                    status,
-                    RpcRedirects.describe(location.get())));
-    throw new CallException(
-        request
-            .classifier()
-            .classify(
-                HttpStatusClassifier.classify(
-                    request.method(), status, "", error, NullNode.getInstance())));
+    String redirect = RpcRedirects.describe(location.get());
+    String detail =
+        "%s %s answered %d: %s"
+            .formatted(request.method(), request.uri().getPath(), status, redirect);
+    var error = CallException.error("communication", status, detail);
+    CallEnding ending =
+        HttpStatusClassifier.classify(request.method(), status, "", error, NullNode.getInstance());
+    throw new CallException(request.classifier().classify(ending));
   }
 
   private static URI resolve(URI from, String location) throws CallException {

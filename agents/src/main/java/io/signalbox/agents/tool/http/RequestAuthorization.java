@@ -27,13 +27,11 @@ public interface RequestAuthorization {
   default void expose(HttpCallScope http, JsonNode arguments, SecretMasker masker)
       throws CallException {
     if (masker.referencesAuthorization(arguments)) {
+      String unavailable =
+          "$authorization.parameter is not known before the call is made, so it"
+              + " cannot be used with this scheme.";
       masker.setAuthorization(
-          parameter(http)
-              .orElseThrow(
-                  () ->
-                      CallException.invalid(
-                          "$authorization.parameter is not known before the call is made, so it"
-                              + " cannot be used with this scheme.")));
+          parameter(http).orElseThrow(() -> CallException.invalid(unavailable)));
     }
   }
 

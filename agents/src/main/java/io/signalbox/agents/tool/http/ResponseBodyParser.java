@@ -43,13 +43,9 @@ public final class ResponseBodyParser {
           e instanceof StreamConstraintsException limit
               ? "JSON beyond the gateway's limits: " + UntrustedJson.describe(limit)
               : "something that is not JSON: " + response.excerpt();
-      throw new CallException(
-          classifier.classify(
-              new CallEnding.ResponseUnreadable(
-                  CallException.error(
-                      "runtime",
-                      502,
-                      "The server answered %d with %s".formatted(response.status(), problem)))));
+      String detail = "The server answered %d with %s".formatted(response.status(), problem);
+      var error = CallException.error("runtime", 502, detail);
+      throw new CallException(classifier.classify(new CallEnding.ResponseUnreadable(error)));
     }
   }
 

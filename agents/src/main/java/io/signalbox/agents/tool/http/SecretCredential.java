@@ -65,17 +65,12 @@ public final class SecretCredential {
     }
     var value = fields.size() == 1 ? fields.values().iterator().next().strip() : "";
     if (value.isEmpty() || (isBasic && !value.contains(":"))) {
-      throw CallException.failed(
-              "configuration",
-              400,
-              "The secret '%s' cannot be sent with the scheme %s. It must be %s."
-                  .formatted(
-                      secret,
-                      scheme,
-                      isBasic
-                          ? "USER:PASSWORD, or a JSON object with username and password"
-                          : "a single value"))
-          .withCode(ErrorCode.SECRET_INVALID);
+      String expected =
+          isBasic ? "USER:PASSWORD, or a JSON object with username and password" : "a single value";
+      String detail =
+          "The secret '%s' cannot be sent with the scheme %s. It must be %s."
+              .formatted(secret, scheme, expected);
+      throw CallException.failed("configuration", 400, detail).withCode(ErrorCode.SECRET_INVALID);
     }
     return value;
   }

@@ -123,14 +123,11 @@ final class McpClientRelay {
     if (method.equals("roots/list") && key.owner() instanceof McpSessionOwner.OfGateway) {
       return Json.tree(Map.of("roots", List.of()));
     }
+    String missing = "This call has no client session that could answer " + method + ".";
     String session =
         findSession(run)
             .filter(_ -> REQUESTS.contains(method))
-            .orElseThrow(
-                () ->
-                    new McpRpcException(
-                        McpRpcException.METHOD_NOT_FOUND,
-                        "This call has no client session that could answer " + method + "."));
+            .orElseThrow(() -> new McpRpcException(McpRpcException.METHOD_NOT_FOUND, missing));
     Duration timeout = maxWait.compareTo(clientTimeout) < 0 ? maxWait : clientTimeout;
     McpSessionCommand.ClientReply reply;
     try {

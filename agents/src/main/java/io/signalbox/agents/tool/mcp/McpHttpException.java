@@ -15,8 +15,6 @@ import java.util.Optional;
  * details of the response.
  */
 final class McpHttpException extends RuntimeException {
-  private static final long serialVersionUID = 1L;
-
   private final int status;
   private final String serverMessage;
   private final transient SentMessage sent;

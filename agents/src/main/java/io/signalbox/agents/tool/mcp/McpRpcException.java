@@ -8,8 +8,6 @@ final class McpRpcException extends RuntimeException {
   static final int INTERNAL_ERROR = -32603;
   static final int METHOD_NOT_FOUND = -32601;
 
-  private static final long serialVersionUID = 1L;
-
   private final transient JsonNode error;
 
   McpRpcException(JsonNode error) {

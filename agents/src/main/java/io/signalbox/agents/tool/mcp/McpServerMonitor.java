@@ -251,13 +251,9 @@ public final class McpServerMonitor {
         if (mayReconnect && McpErrorMapper.isSessionExpired(e)) {
           return check(it, false);
         }
-        return new Message.CheckCompleted(
-            it,
-            Optional.empty(),
-            Optional.of(
-                servers.describeMasked(
-                    it.tenant(),
-                    McpErrorMapper.callFailure(connectionKey, e, OutcomeClassifier.READ))));
+        var failure = McpErrorMapper.callFailure(connectionKey, e, OutcomeClassifier.READ);
+        String trouble = servers.describeMasked(it.tenant(), failure);
+        return new Message.CheckCompleted(it, Optional.empty(), Optional.of(trouble));
       }
     } catch (CallException e) {
       return new Message.CheckCompleted(

@@ -120,11 +120,10 @@ final class McpSessionTracker {
 
   /** Notes what is left to tell after a refusal or a result. */
   void leave(McpConnectionKey key, Perform call, Change remaining) {
+    boolean isChanged = remaining != Change.NONE;
     Party.of(key, call)
         .ifPresent(
-            party ->
-                visits.computeIfPresent(
-                    party, (_, it) -> new Visit(it.session, remaining != Change.NONE)));
+            party -> visits.computeIfPresent(party, (_, it) -> new Visit(it.session, isChanged)));
     uses.computeIfPresent(
         Caller.of(key, call),
         (_, it) ->

@@ -1,5 +1,7 @@
 package io.signalbox.agents.tool.mcp;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import io.signalbox.protocol.support.settings.ByteSize;
 import java.time.Duration;
 import java.util.List;
@@ -47,10 +49,9 @@ public record McpSettings(
   }
 
   public McpSettings {
-    if (maxConnections < 1 || maxItems < 1 || maxMessageBytes < 1024) {
-      throw new IllegalArgumentException(
-          "mcp: max-connections and max-items must be 1 or more, max-message-bytes at least 1 KiB");
-    }
+    checkArgument(
+        maxConnections >= 1 && maxItems >= 1 && maxMessageBytes >= 1024,
+        "mcp: max-connections and max-items must be 1 or more, max-message-bytes at least 1 KiB");
     for (Duration it :
         List.of(
             idleTimeout,
@@ -60,9 +61,7 @@ public record McpSettings(
             minBackoff,
             maxBackoff,
             clientTimeout)) {
-      if (!it.isPositive()) {
-        throw new IllegalArgumentException("mcp: every duration must be positive");
-      }
+      checkArgument(it.isPositive(), "mcp: every duration must be positive");
     }
   }
 }

@@ -255,12 +255,10 @@ final class McpStreamableTransport implements McpTransport {
     public void send(Outgoing outgoing) throws IOException, InterruptedException {
       try {
         // The requests carry credentials, so the address is held to the rules for a redirect.
+        String foreign = "it names an address of another origin for its messages";
         URI target =
             RpcRedirects.target("POST", address, 307, endpoint.get())
-                .orElseThrow(
-                    () ->
-                        new ProtocolException(
-                            "it names an address of another origin for its messages"));
+                .orElseThrow(() -> new ProtocolException(foreign));
         try (InputStream body =
             http.send(McpHttpClient.post(target, outgoing.message()), true).body()) {
           body.transferTo(OutputStream.nullOutputStream());

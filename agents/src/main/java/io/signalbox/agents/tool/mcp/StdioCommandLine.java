@@ -5,6 +5,7 @@ import io.signalbox.protocol.support.platform.Platform;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 
 /**
  * Builds the command line that runs a stdio server within its limits. It refuses if the platform
@@ -31,11 +32,9 @@ final class StdioCommandLine {
     line.add("--nofile=" + limits.files());
     line.add("--fsize=" + limits.fileSize());
     line.addAll(List.of("setpriv", "--no-new-privs"));
-    limits
-        .user()
-        .map(it -> it.split(":", 2))
-        .ifPresent(
-            it -> line.addAll(List.of("--reuid=" + it[0], "--regid=" + it[1], "--clear-groups")));
+    Optional<String[]> ids = limits.user().map(it -> it.split(":", 2));
+    ids.ifPresent(
+        it -> line.addAll(List.of("--reuid=" + it[0], "--regid=" + it[1], "--clear-groups")));
     line.add("--");
     return line;
   }

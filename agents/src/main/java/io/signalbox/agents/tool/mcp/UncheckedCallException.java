@@ -4,8 +4,6 @@ import io.signalbox.agents.tool.support.CallException;
 
 /** Carries a {@link CallException} through code that allows only unchecked exceptions. */
 final class UncheckedCallException extends RuntimeException {
-  private static final long serialVersionUID = 1L;
-
   private final CallException failure;
 
   UncheckedCallException(CallException failure) {

@@ -1,5 +1,7 @@
 package io.signalbox.agents.tool.process;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import com.typesafe.config.Config;
 import io.signalbox.protocol.support.settings.ByteSize;
 import io.signalbox.protocol.support.settings.SettingKey;
@@ -57,9 +59,7 @@ public record ProcessSettings(
           || fileSize < 0) {
         throw new IllegalArgumentException("processes.limits: every limit must be 1 or more");
       }
-      if (cpu.toSeconds() < 1) {
-        throw new IllegalArgumentException("processes.limits.cpu must be one second or more");
-      }
+      checkArgument(cpu.toSeconds() >= 1, "processes.limits.cpu must be one second or more");
     }
   }
 
@@ -84,18 +84,15 @@ public record ProcessSettings(
       command = List.copyOf(command);
       volumes = List.copyOf(volumes);
       environment = Map.copyOf(environment);
-      if (command.isEmpty()) {
-        throw new IllegalArgumentException("processes.container.command must not be empty");
-      }
+      checkArgument(!command.isEmpty(), "processes.container.command must not be empty");
     }
   }
 
   public ProcessSettings {
     interpreters = Map.copyOf(interpreters);
-    if (user.isPresent() && !USER.matcher(user.get()).matches()) {
-      throw new IllegalArgumentException(
-          "processes.user must be UID:GID with numeric ids, and must not be root");
-    }
+    checkArgument(
+        user.isEmpty() || USER.matcher(user.get()).matches(),
+        "processes.user must be UID:GID with numeric ids, and must not be root");
   }
 
   /** Reads the {@code processes} section of the tool settings. */
@@ -106,20 +103,18 @@ public record ProcessSettings(
         interpreters.put(language, processes.getString(language + ".command"));
       }
     }
+    Optional<ContainerEngine> container =
+        processes.getBoolean("container.enabled")
+            ? Optional.of(
+                SettingsBinder.bind(processes.getConfig("container"), ContainerEngine.class))
+            : Optional.empty();
+    String folder = processes.getString("folder");
     return new SettingsBinder(processes)
         .with("interpreters", interpreters)
-        .with(
-            "container",
-            processes.getBoolean("container.enabled")
-                ? Optional.of(
-                    SettingsBinder.bind(processes.getConfig("container"), ContainerEngine.class))
-                : Optional.empty())
+        .with("container", container)
         .with(
             "folder",
-            Path.of(
-                Optional.of(processes.getString("folder"))
-                    .filter(it -> !it.isBlank())
-                    .orElseGet(() -> System.getProperty("java.io.tmpdir", "/tmp"))))
+            Path.of(folder.isBlank() ? System.getProperty("java.io.tmpdir", "/tmp") : folder))
         .bind(ProcessSettings.class);
   }
 

@@ -1,5 +1,7 @@
 package io.signalbox.agents.tool.quota;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import java.time.Duration;
 
 /**
@@ -11,11 +13,10 @@ import java.time.Duration;
  */
 public record QuotaTimeouts(Duration attemptTimeout, Duration totalTimeout, int settleAttempts) {
   public QuotaTimeouts {
-    if (!attemptTimeout.isPositive()
-        || totalTimeout.compareTo(attemptTimeout) < 0
-        || settleAttempts < 1) {
-      throw new IllegalArgumentException(
-          "quota: attempt-timeout must be positive, total-timeout at least as long, and settle-attempts at least 1");
-    }
+    checkArgument(
+        attemptTimeout.isPositive()
+            && totalTimeout.compareTo(attemptTimeout) >= 0
+            && settleAttempts >= 1,
+        "quota: attempt-timeout must be positive, total-timeout at least as long, and settle-attempts at least 1");
   }
 }

@@ -11,6 +11,7 @@ import org.apache.pekko.Done;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
@@ -34,15 +35,14 @@ final class ShutdownAwareQuotaClient implements QuotaEntityClient {
     this.otherNodes =
         system.systemActorOf(
             Routers.group(QuotaMail.KEY), "signalbox-quota-mail-elsewhere", Props.empty());
+    Behavior<QuotaMail> forward =
+        Behaviors.receiveMessage(
+            mail -> {
+              sharding.entityRefFor(QuotaCommand.KEY, mail.tenant()).tell(mail.command());
+              return Behaviors.same();
+            });
     ActorRef<QuotaMail> forwarder =
-        system.systemActorOf(
-            Behaviors.receiveMessage(
-                mail -> {
-                  sharding.entityRefFor(QuotaCommand.KEY, mail.tenant()).tell(mail.command());
-                  return Behaviors.same();
-                }),
-            "signalbox-quota-mail",
-            Props.empty());
+        system.systemActorOf(forward, "signalbox-quota-mail", Props.empty());
     system.receptionist().tell(Receptionist.register(QuotaMail.KEY, forwarder));
     CoordinatedShutdown.get(system)
         .addTask(

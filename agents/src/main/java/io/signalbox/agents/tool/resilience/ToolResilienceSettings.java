@@ -1,5 +1,7 @@
 package io.signalbox.agents.tool.resilience;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import io.signalbox.protocol.tool.ToolCircuitBreakerConfig;
 import java.time.Duration;
 import java.util.Optional;
@@ -20,15 +22,14 @@ public record ToolResilienceSettings(
     Duration queueTimeout,
     int maxTrackedTools) {
   public ToolResilienceSettings {
-    if (failures < 0
-        || !resetAfter.isPositive()
-        || maxConcurrentCalls < 1
-        || queueTimeout.isNegative()
-        || maxTrackedTools < 1) {
-      throw new IllegalArgumentException(
-          "signalbox.agents.tools.circuit-breaker: failures and queue-timeout must not be negative, reset-after"
-              + " must be positive, and max-concurrent-calls and max-tracked-tools must be at least 1");
-    }
+    checkArgument(
+        failures >= 0
+            && resetAfter.isPositive()
+            && maxConcurrentCalls >= 1
+            && !queueTimeout.isNegative()
+            && maxTrackedTools >= 1,
+        "signalbox.agents.tools.circuit-breaker: failures and queue-timeout must not be negative, reset-after"
+            + " must be positive, and max-concurrent-calls and max-tracked-tools must be at least 1");
   }
 
   /** Returns these settings with the tool's own overrides applied. */

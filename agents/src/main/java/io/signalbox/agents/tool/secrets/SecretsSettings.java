@@ -1,5 +1,7 @@
 package io.signalbox.agents.tool.secrets;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import com.typesafe.config.Config;
 import io.signalbox.protocol.account.UserConnectionStore;
 import io.signalbox.protocol.connection.TenantConnectionSource;
@@ -36,10 +38,9 @@ public record SecretsSettings(
   public SecretsSettings {
     values = Map.copyOf(values);
     environment = Map.copyOf(environment);
-    if (refresh.isNegative() || maxSecrets < 1) {
-      throw new IllegalArgumentException(
-          "secrets.refresh must not be negative and secrets.max-secrets must be at least 1");
-    }
+    checkArgument(
+        !refresh.isNegative() && maxSecrets >= 1,
+        "secrets.refresh must not be negative and secrets.max-secrets must be at least 1");
   }
 
   /** Reads the {@code secrets} section. The environment is read only once. */
@@ -77,9 +78,7 @@ public record SecretsSettings(
       return Optional.empty();
     }
     var folder = Path.of(text.strip());
-    if (!Files.isDirectory(folder)) {
-      throw new IllegalArgumentException("secrets.folder is not a folder: " + folder);
-    }
+    checkArgument(Files.isDirectory(folder), "secrets.folder is not a folder: %s", folder);
     return Optional.of(folder);
   }
 

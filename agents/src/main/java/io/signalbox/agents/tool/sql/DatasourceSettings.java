@@ -1,5 +1,7 @@
 package io.signalbox.agents.tool.sql;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import com.typesafe.config.Config;
 import io.signalbox.agents.tool.support.ConfiguredSecret;
 import java.nio.file.Path;
@@ -24,13 +26,10 @@ public record DatasourceSettings(
     if (!url.equals(GATEWAY) && !url.startsWith("jdbc:postgresql:")) {
       throw new IllegalArgumentException("url must be 'gateway' or begin with jdbc:postgresql:");
     }
-    if (url.equals(GATEWAY) && role.isEmpty() && user.isEmpty()) {
-      throw new IllegalArgumentException(
-          "url = gateway needs a role or a user that may read only what tools may see");
-    }
-    if (poolSize < 1) {
-      throw new IllegalArgumentException("pool-size must be at least 1");
-    }
+    checkArgument(
+        !url.equals(GATEWAY) || !role.isEmpty() || !user.isEmpty(),
+        "url = gateway needs a role or a user that may read only what tools may see");
+    checkArgument(poolSize >= 1, "pool-size must be at least 1");
   }
 
   /** Reads {@code datasources.NAME}. An error names the datasource and the invalid key. */

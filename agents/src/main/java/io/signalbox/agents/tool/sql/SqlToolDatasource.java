@@ -1,5 +1,7 @@
 package io.signalbox.agents.tool.sql;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import com.zaxxer.hikari.HikariConfig;
 import com.zaxxer.hikari.HikariDataSource;
 import io.signalbox.agents.tool.support.ConfiguredSecret;
@@ -77,12 +79,8 @@ final class SqlToolDatasource implements AutoCloseable {
     if (!settings.url().equals(DatasourceSettings.GATEWAY)) {
       return new Login(settings.url(), settings.user(), settings.password());
     }
-    return gateway
-        .map(database -> new Login(database.jdbcUrl(), database.user(), database.password()))
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "url = gateway, but this process has no gateway database"));
+    checkArgument(gateway.isPresent(), "url = gateway, but this process has no gateway database");
+    return new Login(gateway.get().jdbcUrl(), gateway.get().user(), gateway.get().password());
   }
 
   private static HikariDataSource createPool(

@@ -2,10 +2,12 @@ package io.signalbox.protocol.llm.exchange;
 
 import io.signalbox.protocol.llm.wire.ClientRequest;
 import java.util.Arrays;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.pekko.Done;
 import org.apache.pekko.util.ByteString;
 
 /** Serves one exchange to an executor on another node. Methods block. */
@@ -82,17 +84,12 @@ final class ExchangeRelay {
     if (end == body.length) {
       request = Optional.empty();
     }
-    return reply(
-        Optional.of(
-            new ExchangeRelayCommand.Head(
-                it.api(),
-                it.model(),
-                it.stream(),
-                it.headers(),
-                body.length,
-                Optional.of(it.hints()),
-                it.callerKey())),
-        new ExchangeRelayCommand.Piece(Arrays.copyOfRange(body, offset, end)));
+    var hints = Optional.of(it.hints());
+    var head =
+        new ExchangeRelayCommand.Head(
+            it.api(), it.model(), it.stream(), it.headers(), body.length, hints, it.callerKey());
+    var piece = new ExchangeRelayCommand.Piece(Arrays.copyOfRange(body, offset, end));
+    return reply(Optional.of(head), piece);
   }
 
   private synchronized void collect(ByteString piece) {
@@ -109,5 +106,47 @@ final class ExchangeRelay {
       Optional<ExchangeRelayCommand.Head> head, ExchangeRelayCommand.Piece data) {
     return new ExchangeRelayCommand.Reply(
         true, channel.cancelled().toCompletableFuture().isDone(), head, data);
+  }
+
+  /**
+   * The channel of one attempt at a call. A run may repeat a call whose first attempt is still
+   * waiting for the model. Only the attempt that sends first then reaches the client, so that two
+   * responses are never mixed.
+   *
+   * @param sender the attempt that has sent events, which all attempts at the exchange share
+   */
+  private record AttemptChannel(ExchangeChannel client, int attempt, AtomicInteger sender)
+      implements ExchangeChannel {
+    static final int NO_SENDER = -1;
+
+    /** Returns whether another attempt has sent events. */
+    boolean isExcluded() {
+      int current = sender.get();
+      return current != NO_SENDER && current != attempt;
+    }
+
+    @Override
+    public Optional<ClientRequest> attach() {
+      return client.attach();
+    }
+
+    @Override
+    public void send(Map<String, String> headers, byte[] events) {
+      if (sender.get() == attempt || sender.compareAndSet(NO_SENDER, attempt)) {
+        client.send(headers, events);
+      }
+    }
+
+    @Override
+    public void finish(ExchangeResult result) {
+      if (!isExcluded()) {
+        client.finish(result);
+      }
+    }
+
+    @Override
+    public CompletionStage<Done> cancelled() {
+      return client.cancelled();
+    }
   }
 }

@@ -11,6 +11,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
@@ -115,14 +116,10 @@ public final class LiveExchanges implements Extension {
 
   /** Asks the node that serves a call without a run to cancel it. The request can be lost. */
   public void cancel(String servingNode, RunId run, String by, Optional<String> reason) {
-    ExchangeRelayCommand command =
+    var cancel = new ExchangeRelayCommand.Step.Cancel(by, reason);
+    var command =
         new ExchangeRelayCommand(
-            run,
-            run.id(),
-            1,
-            new ExchangeRelayCommand.Step.Cancel(by, reason),
-            ExchangeRelayCommand.Piece.NONE,
-            system.ignoreRef());
+            run, run.id(), 1, cancel, ExchangeRelayCommand.Piece.NONE, system.ignoreRef());
     findMember(servingNode).ifPresent(it -> relayAt(it).tell(command));
   }
 
@@ -135,14 +132,11 @@ public final class LiveExchanges implements Extension {
     // The address comes from a run's input, so only that of a member is ever contacted.
     return findMember(reference.node())
         .map(
-            member ->
-                new RemoteExchangeChannel(
-                    relayAt(member),
-                    () -> members().anyMatch(member::equals),
-                    system.scheduler(),
-                    run,
-                    reference,
-                    attempt));
+            member -> {
+              BooleanSupplier isMember = () -> members().anyMatch(member::equals);
+              return new RemoteExchangeChannel(
+                  relayAt(member), isMember, system.scheduler(), run, reference, attempt);
+            });
   }
 
   /** Executes a model call, which counts among {@link #calls} meanwhile. */

@@ -75,13 +75,9 @@ final class RemoteExchangeChannel implements ExchangeChannel {
       body.writeBytes(reply.get().data().bytes());
       if (body.size() >= head.bodyBytes()) {
         NEXT_CHECK.execute(this::check);
+        RawJson json = RawJson.scan(body.toByteArray());
         return Optional.of(
-            new ClientRequest(
-                    head.api(),
-                    head.model(),
-                    head.stream(),
-                    RawJson.scan(body.toByteArray()),
-                    head.headers())
+            new ClientRequest(head.api(), head.model(), head.stream(), json, head.headers())
                 .withCallerKey(head.callerKey())
                 .withHints(head.hints().orElse(RoutingHints.NONE)));
       }

@@ -143,19 +143,17 @@ public final class ComputePool {
 
     private void beginTurn() {
       CompletableFuture<Boolean> ended = new CompletableFuture<>();
+      var timed = ended.copy().completeOnTimeout(false, OVERRUN_MILLIS, TimeUnit.MILLISECONDS);
       var _ =
-          ended
-              .copy()
-              .completeOnTimeout(false, OVERRUN_MILLIS, TimeUnit.MILLISECONDS)
-              .thenAccept(
-                  inTime -> {
-                    if (!inTime && overruns.tryAcquire()) {
-                      turns.release().ifPresent(Runnable::run);
-                      var _ = ended.thenRun(overruns::release);
-                    } else {
-                      var _ = ended.thenRun(() -> turns.release().ifPresent(Runnable::run));
-                    }
-                  });
+          timed.thenAccept(
+              inTime -> {
+                if (!inTime && overruns.tryAcquire()) {
+                  turns.release().ifPresent(Runnable::run);
+                  var _ = ended.thenRun(overruns::release);
+                } else {
+                  var _ = ended.thenRun(() -> turns.release().ifPresent(Runnable::run));
+                }
+              });
       turnEnded = ended;
       turnBeganAt = System.nanoTime();
     }

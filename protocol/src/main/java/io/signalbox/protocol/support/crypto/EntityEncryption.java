@@ -1,5 +1,7 @@
 package io.signalbox.protocol.support.crypto;
 
+import static com.google.common.base.Preconditions.checkState;
+
 import io.signalbox.protocol.Stored;
 import io.signalbox.protocol.encryption.ContentCipher;
 import io.signalbox.protocol.journal.EncryptedSnapshot;
@@ -67,11 +69,9 @@ public final class EntityEncryption {
     if (!(snapshot instanceof EncryptedSnapshot encrypted)) {
       return snapshot;
     }
-    ContentCipher key =
-        recoveredCipher()
-            .orElseThrow(
-                () ->
-                    new IllegalStateException("The snapshot of " + persistenceId + " is erased."));
+    Optional<ContentCipher> recovered = recoveredCipher();
+    checkState(recovered.isPresent(), "The snapshot of %s is erased.", persistenceId);
+    ContentCipher key = recovered.get();
     try {
       return serializer.fromBinary(key.decrypt(encrypted.box()), encrypted.manifest());
     } catch (NotSerializableException e) {

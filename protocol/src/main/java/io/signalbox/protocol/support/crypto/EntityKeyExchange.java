@@ -1,5 +1,7 @@
 package io.signalbox.protocol.support.crypto;
 
+import static com.google.common.base.Preconditions.checkState;
+
 import com.typesafe.config.Config;
 import io.signalbox.protocol.encryption.ContentCipher;
 import java.util.Optional;
@@ -67,12 +69,10 @@ public final class EntityKeyExchange implements Extension {
   /** Takes the key of a recovering entity. The result is empty if the entity was erased. */
   Optional<ContentCipher> takeRecoveredKey(String persistenceId) {
     Optional<ContentCipher> found = recoveredKeys.remove(persistenceId);
-    if (found == null) {
-      throw new IllegalStateException(
-          "The content key of "
-              + persistenceId
-              + " is missing, or no configured master key can unwrap it.");
-    }
+    checkState(
+        found != null,
+        "The content key of %s is missing, or no configured master key can unwrap it.",
+        persistenceId);
     return found;
   }
 

@@ -54,8 +54,6 @@ public final class UntrustedJson {
 
   /** Jackson throws an unchecked exception for an exponent that overflows, unlike other errors. */
   private static final class TreeDeserializer extends JsonNodeDeserializer {
-    private static final long serialVersionUID = 1L;
-
     @Override
     public JsonNode deserialize(JsonParser parser, DeserializationContext context)
         throws IOException {

@@ -44,14 +44,13 @@ public final class OutboundProxy extends ProxySelector {
 
   /** Returns the request with the login of its proxy, if that needs one. */
   public static HttpRequest authorize(HttpRequest request) {
-    return serverFor(request.uri())
-        .flatMap(ProxyServer::authorization)
-        .map(
-            it ->
-                HttpRequest.newBuilder(request, (_, _) -> true)
-                    .setHeader(AUTHORIZATION, it)
-                    .build())
-        .orElse(request);
+    Optional<String> header = serverFor(request.uri()).flatMap(ProxyServer::authorization);
+    if (header.isEmpty()) {
+      return request;
+    }
+    return HttpRequest.newBuilder(request, (_, _) -> true)
+        .setHeader(AUTHORIZATION, header.get())
+        .build();
   }
 
   /** Returns the configured proxy through which this process reaches the address. */
@@ -73,13 +72,8 @@ public final class OutboundProxy extends ProxySelector {
     if (configured(target).isEmpty()) {
       return platform.select(target);
     }
-    return List.of(
-        find(target)
-            .map(
-                it ->
-                    new Proxy(
-                        Proxy.Type.HTTP, InetSocketAddress.createUnresolved(it.host(), it.port())))
-            .orElse(Proxy.NO_PROXY));
+    var address = find(target).map(it -> InetSocketAddress.createUnresolved(it.host(), it.port()));
+    return List.of(address.map(it -> new Proxy(Proxy.Type.HTTP, it)).orElse(Proxy.NO_PROXY));
   }
 
   @Override

@@ -1,5 +1,7 @@
 package io.signalbox.protocol.support.schema;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.networknt.schema.Error;
 import com.networknt.schema.ExecutionConfig;
@@ -81,11 +83,10 @@ public final class BoundedSchemaValidator {
         long bytes = JsonSizeEstimator.estimate(value, MAX_STEPS / STEPS_PER_BYTE);
         maxSteps = Math.min(MAX_STEPS, BASE_STEPS + STEPS_PER_BYTE * bytes);
       }
-      if (steps > maxSteps) {
-        throw new IllegalArgumentException(
-            "validation takes more than %d steps; use fewer references and alternatives in the schema"
-                .formatted(maxSteps));
-      }
+      checkArgument(
+          steps <= maxSteps,
+          "validation takes more than %s steps; use fewer references and alternatives in the schema",
+          maxSteps);
     }
   }
 }

@@ -1,6 +1,7 @@
 package io.signalbox.protocol.support.schema;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.networknt.schema.AbsoluteIri;
 import com.networknt.schema.Schema;
 import com.networknt.schema.SchemaLocation;
 import com.networknt.schema.SchemaRegistry;
@@ -8,6 +9,7 @@ import com.networknt.schema.SchemaRegistryConfig;
 import com.networknt.schema.SpecificationVersion;
 import io.signalbox.protocol.support.concurrent.EcmaPattern;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * Checks a JSON Schema against the dialect that it declares, which is 2020-12 by default. It loads
@@ -41,6 +43,8 @@ public final class SchemaLinter {
   }
 
   private static SchemaRegistry newRegistry() {
+    Predicate<AbsoluteIri> isMetaSchema =
+        it -> it.toString().matches("https?://json-schema\\.org/.*");
     return SchemaRegistry.withDefaultDialect(
         SpecificationVersion.DRAFT_2020_12,
         registry ->
@@ -49,10 +53,6 @@ public final class SchemaLinter {
                     SchemaRegistryConfig.builder()
                         .regularExpressionFactory(it -> EcmaPattern.of(it)::find)
                         .build())
-                .schemaLoader(
-                    loader ->
-                        loader
-                            .fetchRemoteResources(false)
-                            .allow(it -> it.toString().matches("https?://json-schema\\.org/.*"))));
+                .schemaLoader(loader -> loader.fetchRemoteResources(false).allow(isMetaSchema)));
   }
 }

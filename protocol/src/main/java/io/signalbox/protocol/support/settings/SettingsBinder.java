@@ -1,5 +1,7 @@
 package io.signalbox.protocol.support.settings;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import com.google.common.base.CaseFormat;
 import com.google.common.base.Throwables;
 import com.typesafe.config.Config;
@@ -117,9 +119,7 @@ public final class SettingsBinder {
   public static void requireKnownKeys(Config section, String path) {
     Set<String> known = ConfigFactory.defaultReferenceUnresolved().getObject(path).keySet();
     for (String key : section.root().keySet()) {
-      if (!known.contains(key)) {
-        throw new IllegalArgumentException(path + ": unknown key " + key);
-      }
+      checkArgument(known.contains(key), "%s: unknown key %s", path, key);
     }
   }
 }

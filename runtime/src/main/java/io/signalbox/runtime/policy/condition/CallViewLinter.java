@@ -193,12 +193,8 @@ public final class CallViewLinter implements PolicyLinter {
     /** Returns the actions that the table of programs defines. */
     private static List<String> actions() {
       try (InputStream in = LocalCallViews.class.getResourceAsStream("programs.yaml")) {
-        return new YAMLMapper()
-            .readTree(in)
-            .required("actions")
-            .propertyStream()
-            .map(Map.Entry::getKey)
-            .toList();
+        JsonNode actions = new YAMLMapper().readTree(in).required("actions");
+        return actions.propertyStream().map(Map.Entry::getKey).toList();
       } catch (IOException e) {
         throw new UncheckedIOException(e);
       }

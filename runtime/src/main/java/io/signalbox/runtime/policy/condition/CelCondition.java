@@ -153,8 +153,6 @@ final class CelCondition {
 
   /** A condition that cannot be compiled or evaluated. */
   static final class ConditionException extends Exception {
-    private static final long serialVersionUID = 1L;
-
     ConditionException(String reason) {
       super(reason, null, false, false);
     }

@@ -59,13 +59,12 @@ record CelHistory(Map<Window, Totals> totals) {
 
   /** A whole sum is an integer, as a whole number in the arguments is. */
   private static Object sum(Object[] arguments) throws CelEvaluationException {
-    BigDecimal sum =
-        find(arguments)
-            .sum()
-            .orElseThrow(
-                () ->
-                    new CelEvaluationException(
-                        "an earlier call of " + arguments[1] + " has no valid amount"));
+    var total = find(arguments).sum();
+    if (total.isEmpty()) {
+      throw new CelEvaluationException(
+          "an earlier call of " + arguments[1] + " has no valid amount");
+    }
+    BigDecimal sum = total.get();
     return sum.compareTo(BigDecimal.valueOf(sum.longValue())) == 0
         ? (Object) sum.longValue()
         : (Object) sum.doubleValue();
@@ -92,26 +91,23 @@ record CelHistory(Map<Window, Totals> totals) {
 
   private static String tool(CelExpr argument) throws ConditionException {
     CelExpr.CelSelect field = argument.selectOrDefault();
+    String problem = "history needs a tool's name in quotes, or tool.name";
     return field.field().equals("name") && field.operand().identOrDefault().name().equals("tool")
         ? CALLED_TOOL
-        : text(argument)
-            .orElseThrow(
-                () ->
-                    new ConditionException("history needs a tool's name in quotes, or tool.name"));
+        : text(argument).orElseThrow(() -> new ConditionException(problem));
   }
 
   private static Duration duration(CelExpr argument) throws ConditionException {
     CelExpr.CelCall call = argument.callOrDefault();
+    String problem =
+        "history needs a constant, positive duration in hours, minutes or seconds, such as duration('24h')";
     return Optional.of(call)
         .filter(it -> it.function().equals("duration"))
         .flatMap(it -> text(it.args().getFirst()))
         .flatMap(CelCondition::parseDuration)
         .map(CelHistory::toDuration)
         .filter(it -> it.isPositive() && it.toDays() <= 36_500)
-        .orElseThrow(
-            () ->
-                new ConditionException(
-                    "history needs a constant, positive duration in hours, minutes or seconds, such as duration('24h')"));
+        .orElseThrow(() -> new ConditionException(problem));
   }
 
   private static Optional<String> text(CelExpr argument) {

@@ -1,5 +1,7 @@
 package io.signalbox.agents.model.provider.descriptor;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import com.typesafe.config.Config;
 import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.llm.ModelApi;
@@ -35,9 +37,7 @@ public record ProviderSettings(
         || !Set.of("http", "https").contains(String.valueOf(baseUrl.getScheme()))) {
       throw new IllegalArgumentException("base-url is not an http(s) address: " + baseUrl);
     }
-    if (!timeout.isPositive()) {
-      throw new IllegalArgumentException("timeout must be positive, not " + timeout);
-    }
+    checkArgument(timeout.isPositive(), "timeout must be positive, not %s", timeout);
   }
 
   /** Reads a provider's block of settings. */
@@ -59,13 +59,11 @@ public record ProviderSettings(
   }
 
   private static ModelApi parseApi(String id) {
+    String problem =
+        "apis may list chat, responses, anthropic, gemini, bedrock and ollama, not " + id;
     return ModelApi.parse(id)
         .filter(ModelApi::isConversation)
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "apis may list chat, responses, anthropic, gemini, bedrock and ollama, not "
-                        + id));
+        .orElseThrow(() -> new IllegalArgumentException(problem));
   }
 
   /** Appends a path, which may have a query, to the base address and keeps the address's query. */

@@ -1,5 +1,7 @@
 package io.signalbox.agents.model.provider.descriptor;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
@@ -48,19 +50,16 @@ record VertexDescriptor(Supplier<CloudEnvironment> cloud) implements ProviderDes
     Optional<ProviderAuthenticator> authenticator = authenticator(settings);
     String project = settings.getString("project");
     if (project.isBlank()) {
-      if (authenticator.isPresent() || !settings.getString("base-url").isBlank()) {
-        throw new IllegalArgumentException(
-            "A Vertex AI provider has no project. Set project to the id of a Google Cloud project.");
-      }
+      checkArgument(
+          authenticator.isEmpty() && settings.getString("base-url").isBlank(),
+          "A Vertex AI provider has no project. Set project to the id of a Google Cloud project.");
       return Optional.empty();
     }
     String location = settings.getString("location");
-    if (!location.matches("[a-z][a-z0-9-]*")) {
-      throw new IllegalArgumentException(
-          "A Vertex AI location must be a name such as global or europe-west1, not \""
-              + location
-              + "\".");
-    }
+    checkArgument(
+        location.matches("[a-z][a-z0-9-]*"),
+        "A Vertex AI location must be a name such as global or europe-west1, not \"%s\".",
+        location);
     boolean isDirect = settings.getString("base-url").isBlank();
     if (isDirect && authenticator.isEmpty() && settings.getString("api-key").isBlank()) {
       throw new IllegalArgumentException(
@@ -72,13 +71,9 @@ record VertexDescriptor(Supplier<CloudEnvironment> cloud) implements ProviderDes
             ? settings.withValue(
                 "base-url", ConfigValueFactory.fromAnyRef("https://" + host(location) + "/v1"))
             : settings;
-    return Optional.of(
-        new ProviderConfig(
-            ProviderSettings.from(located, "VERTEX_API_KEY"),
-            new VertexAdapter(
-                "/projects/" + ProviderSettings.encodeSegment(project) + "/locations/" + location),
-            false,
-            authenticator));
+    var provider = ProviderSettings.from(located, "VERTEX_API_KEY");
+    String path = "/projects/" + ProviderSettings.encodeSegment(project) + "/locations/" + location;
+    return Optional.of(new ProviderConfig(provider, new VertexAdapter(path), false, authenticator));
   }
 
   private Optional<ProviderAuthenticator> authenticator(Config settings) {
@@ -196,10 +191,9 @@ record VertexDescriptor(Supplier<CloudEnvironment> cloud) implements ProviderDes
       this.email = account.getString("email");
       this.privateKey = account.getString("private-key");
       String url = account.getString("token-url");
-      if (!url.matches("https?://[A-Za-z0-9.-]+(:\\d{1,5})?(/[\\w./-]*)?")) {
-        throw new IllegalArgumentException(
-            "The token address of a service account must be an http(s) address without a query.");
-      }
+      checkArgument(
+          url.matches("https?://[A-Za-z0-9.-]+(:\\d{1,5})?(/[\\w./-]*)?"),
+          "The token address of a service account must be an http(s) address without a query.");
       this.endpoint = URI.create(url);
     }
 
@@ -218,12 +212,11 @@ record VertexDescriptor(Supplier<CloudEnvironment> cloud) implements ProviderDes
               .put("aud", endpoint.toString())
               .put("iat", now)
               .put("exp", now + LIFETIME_SECONDS);
+      String problem =
+          "The service account has no valid private key. Use its key file as Google issued it.";
       return JwtSigner.withKey(privateKey, claims)
           .map(TokenForm::assertion)
-          .orElseThrow(
-              () ->
-                  CallException.unauthenticated(
-                      "The service account has no valid private key. Use its key file as Google issued it."));
+          .orElseThrow(() -> CallException.unauthenticated(problem));
     }
   }
 }

@@ -2,8 +2,6 @@ package io.signalbox.agents.tool.mcp.wire;
 
 /** Thrown when no response can arrive, because a server's process or stream has ended. */
 public final class McpConnectionLostException extends RuntimeException {
-  private static final long serialVersionUID = 1L;
-
   private final boolean sent;
 
   /**

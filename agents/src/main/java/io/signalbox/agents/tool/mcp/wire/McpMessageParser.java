@@ -1,7 +1,7 @@
 package io.signalbox.agents.tool.mcp.wire;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import io.signalbox.protocol.support.json.UntrustedJson;
 import java.util.List;
 import java.util.stream.Stream;
@@ -20,13 +20,8 @@ public final class McpMessageParser {
   }
 
   private static List<JsonNode> parseFrom(String text, int start) {
-    try {
-      JsonNode tree = UntrustedJson.READER.readTree(text.substring(start));
-      return (tree.isArray() ? tree.valueStream() : Stream.of(tree))
-          .filter(it -> it.has("jsonrpc"))
-          .toList();
-    } catch (JsonProcessingException _) {
-      return List.of();
-    }
+    JsonNode tree = UntrustedJson.parse(text.substring(start)).orElse(MissingNode.getInstance());
+    Stream<JsonNode> messages = tree.isArray() ? tree.valueStream() : Stream.of(tree);
+    return messages.filter(it -> it.has("jsonrpc")).toList();
   }
 }
