@@ -113,6 +113,9 @@ final class JqSearchFunctions {
   }
 
   private static JsonNode has(JsonNode input, JsonNode key) {
+    if (input.isNull()) {
+      return JqValues.bool(false);
+    }
     if (input.isObject() && key.isTextual()) {
       return JqValues.bool(input.has(key.textValue()));
     }

@@ -99,4 +99,10 @@ class JqFunctionsTest {
     gives("[5,6,6,7]", "def f(g): g | g; [f(. + 1, . + 2)]", "3");
     gives("55", "def sum($n): if $n == 0 then 0 else $n + sum($n - 1) end; sum(10)", "null");
   }
+
+  @Test
+  void nullHasNoKey() {
+    gives("[false,false]", "[has(\"a\"), has(0)]", "null");
+    gives("\"refused\"", "try has(0) catch \"refused\"", "1");
+  }
 }
