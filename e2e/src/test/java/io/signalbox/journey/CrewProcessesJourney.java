@@ -301,4 +301,60 @@ class CrewProcessesJourney implements CrewScenarios, CrewChatScenarios {
               .asText());
     }
   }
+
+  @Test
+  void oneMembersParallelTasksHaveTheirOwnSessionsAlsoWhenSentBack() throws Exception {
+    crews.agent("counter", "script: [{reply: '{{message}}{{turn}}'}]");
+    String run =
+        crews.begin(
+            """
+    process: parallel
+    members: [counter]
+    tasks:
+      - {name: one, member: counter, description: A}
+      - {name: two, member: counter, description: B, accept: {expression: '.message == "B2"'}}
+    """);
+    crews.result(run);
+    assertThat(crews.said(run, "text")).contains("A1", "B1", "B2");
+
+    crews.agent(
+        "splitter",
+        "script: {turns: [[{reply: {steps: [{to: counter, task: A, session: x}, {to: counter, task: B, session: x}]}}], [{reply: {steps: []}}], [{reply: done}]]}");
+    String managed = crews.begin("{process: hierarchical, manager: splitter, members: [counter]}");
+    crews.result(managed);
+    assertThat(crews.said(managed, "text")).contains("A1", "B1");
+  }
+
+  @Test
+  void parallelQuestionsDoNotWaitForEachOther() throws Exception {
+    crews.put(
+        "tools/gated",
+        "{kind: http, description: Waits, risk: read, approvers: ['role:admin'], config: {url: 'https://unused.invalid'}}");
+    crews.agent("slow", "tools: [gated]\nscript: [{tool: gated}, {reply: done}]");
+    crews.agent(
+        "asker",
+        "messages: [slow]\nscript: [{tools: [{tool: message.ask, arguments: {to: slow, message: A}}, {tool: message.ask, arguments: {to: slow, message: B}}]}, {reply: done}]");
+    crews.send("both", "asker", "s", "go");
+    Eventually.get(
+        "both questions are in progress",
+        () -> crews.items("approvals?run=both"),
+        it -> it.size() == 2);
+    client.post("/v1/runs/both/cancel", "{}");
+  }
+
+  @Test
+  void aFreshSessionRemembersNothing() throws Exception {
+    crews.agent("forgetful", "script: [{reply: 'turn {{turn}}'}]");
+    String asks =
+        "messages: [forgetful]\nscript: [{tool: message.ask, arguments: {to: forgetful, message: A}}, {tool: message.ask, arguments: {to: forgetful, message: B}}, {reply: 'got {{result}}'}]";
+    crews.agent("usual", asks);
+    crews.agent("anew", asks + "\nmessageSessions: {forgetful: fresh}");
+    assertThat(crews.reply("usual", "s", "go")).contains("turn 2");
+    assertThat(crews.reply("anew", "s", "go")).contains("turn 1");
+    for (String it : List.of("{stranger: fresh}", "{forgetful: 'log~user:ann'}")) {
+      client
+          .put("/v1/agents/anew", asks + "\nmodel: scripted/x\nmessageSessions: " + it)
+          .expect(422);
+    }
+  }
 }

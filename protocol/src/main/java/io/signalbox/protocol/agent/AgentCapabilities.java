@@ -5,6 +5,7 @@ import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
 import io.signalbox.protocol.access.BrowserAccess;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -27,6 +28,7 @@ import java.util.Optional;
  * @param clientTools the tools that the sender of a direct message runs
  * @param browser the pages that may chat with it, and the results that they see
  * @param modelOptions the options of its model calls, such as the reasoning effort
+ * @param messageSessions the session in which each receiver gets its messages. Format level 9.
  */
 @JsonInclude(JsonInclude.Include.NON_EMPTY)
 public record AgentCapabilities(
@@ -47,7 +49,12 @@ public record AgentCapabilities(
     @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean stopLoops,
     @JsonSetter(nulls = Nulls.AS_EMPTY) List<ClientTool> clientTools,
     Optional<BrowserAccess> browser,
-    Optional<AgentModelOptions> modelOptions) {
+    Optional<AgentModelOptions> modelOptions,
+    @JsonSetter(nulls = Nulls.AS_EMPTY) Map<String, String> messageSessions) {
+
+  /** The value in {@link #messageSessions} that gives every message a new session. */
+  public static final String FRESH_SESSION = "fresh";
+
   public static final List<String> WHEN_BUSY = List.of("queue", "interrupt", "reject");
   public static final int MAX_RECALL = 20;
   public static final AgentCapabilities NONE =
@@ -69,7 +76,8 @@ public record AgentCapabilities(
           false,
           List.of(),
           Optional.empty(),
-          Optional.empty());
+          Optional.empty(),
+          Map.of());
 
   public AgentCapabilities {
     fallbacks = List.copyOf(fallbacks);
@@ -80,6 +88,7 @@ public record AgentCapabilities(
     knowledge = List.copyOf(knowledge);
     guardrails = List.copyOf(guardrails);
     clientTools = List.copyOf(clientTools);
+    messageSessions = Map.copyOf(messageSessions);
   }
 
   /**

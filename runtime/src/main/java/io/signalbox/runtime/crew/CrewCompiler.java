@@ -155,6 +155,9 @@ public final class CrewCompiler {
     if (hasManager) {
       template.put("manager", fields.requiredText("manager"));
     }
+    if (process.equals("hierarchical")) {
+      template.putPart("session");
+    }
     if (process.equals("orchestrator")) {
       termination.addCondition("stalled", "$context.stuck == true");
     }

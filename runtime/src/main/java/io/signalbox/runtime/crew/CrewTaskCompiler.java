@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.support.json.JsonFieldReader;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -33,7 +34,12 @@ final class CrewTaskCompiler {
   private final ObjectNode dependents = Json.object();
 
   private record CompiledTask(
-      String name, int stageOf, JsonNode step, Optional<LoopBack> parseLoopBack) {}
+      String name, int stageOf, JsonNode step, Optional<LoopBack> parseLoopBack) {
+    /** Returns the arguments of the member's turn, which is nested if its result is checked. */
+    JsonNode turn() {
+      return step.at(step.has("do") ? "/do/0/work/with" : "/with");
+    }
+  }
 
   private record LoopBack(int stageOf, String when) {}
 
@@ -183,6 +189,19 @@ final class CrewTaskCompiler {
     return new LoopBack(stageOf(to), CrewTemplate.unwrapExpression(back.requiredText("when")));
   }
 
+  /** Gives each of a member's tasks in one stage its own session, so that they run together. */
+  private void separateSessions(List<CompiledTask> stage) {
+    List<String> names = List.copyOf(tasks.keySet());
+    List<JsonNode> members = stage.stream().map(it -> it.turn().path("member")).toList();
+    for (CompiledTask task : stage) {
+      if (Collections.frequency(members, task.turn().path("member")) > 1
+          && task.turn() instanceof ObjectNode turn
+          && template.putPart("session")) {
+        turn.put("session", "${ $workflow.id + \"-0%s\" }".formatted(names.indexOf(task.name())));
+      }
+    }
+  }
+
   JsonNode steps() {
     ArrayNode steps = Json.MAPPER.createArrayNode();
     Map<Integer, String> names = new HashMap<>();
@@ -190,6 +209,7 @@ final class CrewTaskCompiler {
         .collect(Collectors.groupingBy(CompiledTask::stageOf, TreeMap::new, Collectors.toList()))
         .forEach(
             (stage, stageTasks) -> {
+              separateSessions(stageTasks);
               names.put(
                   stage,
                   stageTasks.size() == 1 ? stageTasks.getFirst().name() : "stage" + (stage + 1));

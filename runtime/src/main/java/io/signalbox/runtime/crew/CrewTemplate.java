@@ -81,11 +81,12 @@ final class CrewTemplate {
     return this;
   }
 
-  /** Binds a part under its own name, if these templates have it. */
-  void putPart(String part) {
+  /** Binds a part under its own name, and returns whether these templates have it. */
+  boolean putPart(String part) {
     if (parts.has(part)) {
       put(part, render(part));
     }
+    return parts.has(part);
   }
 
   JsonNode render(String part) {

@@ -2,6 +2,7 @@ package io.signalbox.runtime.erasure;
 
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.SessionId;
+import io.signalbox.protocol.agent.SessionOwners;
 import io.signalbox.protocol.conversation.ConversationId;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.journal.UnreadableRows;
@@ -128,9 +129,7 @@ record RunFootprint(
             new SessionId(run.tenant(), call.target(), name.isEmpty() ? nameOfCall : name);
         // A fork has its own copy of a named session, whose name ends with the fork's id.
         boolean isOwn =
-            session.session().equals(nameOfCall)
-                || name.equals(run.id())
-                || name.endsWith("." + run.id());
+            SessionOwners.isNamedAfter(run, session.session()) || name.endsWith("." + run.id());
         (isOwn ? ownSessions : namedSessions).add(session);
       }
     }

@@ -56,12 +56,16 @@ spent: >-
   money: ($context.money + ((.usage.costMicros // 0) + ([$failed.costMicros - ($context.failed.costMicros // 0), 0] | max)) / 1000000)}
   + if $workflow.failedUsage then {failed: $failed} else {} end)
 
-# A turn takes {member, message, reply, hears, through, internal}. An internal turn, such as a plan or a vote, cannot say an end word.
+# A turn that runs beside another of the same member has the session RUN-0NUMBER. The zero keeps it apart from the sessions of single calls.
+session: '${ .session }'
+
+# A turn takes {member, message, reply, hears, through, internal, session}. An internal turn, such as a plan or a vote, cannot say an end word.
 # The callers keep the positions of the replies that make up the result in $context.work, or by task in $context.outputs.
 agent:
   call: agent
   with:
     agent: '${ .member }'
+    session: ^session
     conversation: main
     message: '${ .message }'
     data: '${ $workflow.input.data // {} }'
@@ -129,8 +133,8 @@ answering:
   do:
     - reply:
         call: speak
-        with: {member: '${ .member }', message: '${ .message }', reply: '${ .reply }', hears: '${ .hears }'}
-        output: {as: '${ . + {schema: $input.reply} }'}
+        with: {member: '${ .member }', message: '${ .message }', reply: '${ .reply }', hears: '${ .hears }', session: ^session}
+        output: {as: '${ . + {schema: $input.reply, session: $input.session} }'}
     - questions:
         for: {each: round, in: '${ [range(10)] }'}
         while: '${ «asks» }'
@@ -138,7 +142,7 @@ answering:
           - read:
               call: tool
               with: {tool: conversation.read, arguments: {conversation: main, position: '${ .position }'}}
-              output: {as: '${ . + ($input | {schema}) }'}
+              output: {as: '${ . + ($input | {schema, session}) }'}
           - question:
               call: approval
               with:
@@ -146,7 +150,7 @@ answering:
                 title: '${ "A question of \(.by) in the crew \(«name»)" }'
                 details: {question: '${ .message }', data: '${ .data }', topic: '${ $workflow.input.topic }', relayed: true}
                 approvers: '${ [$workflow.startedBy // empty, "role:admin"] }'
-              output: {as: '${ ($input | {by, position, schema}) + {decision, reason} }'}
+              output: {as: '${ ($input | {by, position, schema, session}) + {decision, reason} }'}
           - declined:
               if: '${ .decision != "approve" }'
               raise: &unanswered
@@ -161,8 +165,8 @@ answering:
               output: {as: '${ $input }'}
           - answer:
               call: speak
-              with: {member: '${ .by }', message: '${ .reason }', reply: '${ .schema }', hears: '${ [.position] }'}
-              output: {as: '${ . + ($input | {schema}) }'}
+              with: {member: '${ .by }', message: '${ .reason }', reply: '${ .schema }', hears: '${ [.position] }', session: ^session}
+              output: {as: '${ . + ($input | {schema, session}) }'}
     - giveUp:
         if: '${ «asks» }'
         raise: *unanswered
@@ -274,12 +278,14 @@ hierarchical:
             if: '${ $context.done | not }'
             call: map
             with:
-              in: '${ .data.steps }'
+              in: >-
+                ${ .position as $plan | .data.steps | map(.to) as $members | to_entries
+                | map(.value.to as $to | .value + {session: (if ($members | indices($to) | length) > 1 then "\($workflow.id)-0\($plan * 100 + .key)" else null end)}) }
               each: step
               do:
                 - step:
                     call: turn
-                    with: {member: '${ $step.to }', message: '${ $step.task }'}
+                    with: {member: '${ $step.to }', message: '${ $step.task }', session: '${ $step.session }'}
                     export: &stepped
                       as: '${ . as $it | $context | if $it.bare then . else .steps = (.steps + [$it | {position}])[-20:] | .work = .steps end }'
 

@@ -4,7 +4,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.WorkflowRef;
+import io.signalbox.protocol.agent.SessionOwners;
 import io.signalbox.protocol.conversation.ConversationId;
 import io.signalbox.protocol.conversation.ConversationStore;
 import io.signalbox.protocol.support.concurrent.Blocking;
@@ -14,10 +16,11 @@ import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * One run in a {@link CrewStream}: what has been read of its conversation and history, and what has
@@ -52,7 +55,7 @@ final class FollowedRun {
 
   private final ModuleClients modules;
 
-  private final Map<String, String> speakersByCall = new HashMap<>();
+  private final Map<String, SessionId> speakersByCall = new LinkedHashMap<>();
   private long historySeq;
   private boolean historyEnded;
   private boolean faulted;
@@ -81,7 +84,17 @@ final class FollowedRun {
 
   /** Returns the agents that have a turn or a message in progress. */
   Set<String> speakers() {
-    return historyEnded ? Set.of() : Set.copyOf(speakersByCall.values());
+    return historyEnded
+        ? Set.of()
+        : speakersByCall.values().stream().map(SessionId::agent).collect(Collectors.toSet());
+  }
+
+  /** Returns the session of a speaker's oldest turn, whose words are shown while it has several. */
+  SessionId sessionOf(String speaker) {
+    return speakersByCall.values().stream()
+        .filter(it -> it.agent().equals(speaker))
+        .findFirst()
+        .orElseThrow();
   }
 
   /** Returns whether the history that has been read ends the run. */
@@ -145,8 +158,10 @@ final class FollowedRun {
       addStart(event);
     } else if (event.type().equals("message.sent")) {
       // Another session may be working for another run, whose words the caller must not see.
-      if (data.at("/arguments/session").asText().equals(id.id())) {
-        speakersByCall.put(data.path("key").asText(), data.path("target").asText());
+      String name = data.at("/arguments/session").asText();
+      if (SessionOwners.isNamedAfter(id, name)) {
+        var session = new SessionId(id.tenant(), data.path("target").asText(), name);
+        speakersByCall.put(data.path("key").asText(), session);
       }
     } else if (data.has("outcome")) {
       speakersByCall.remove(data.path("key").asText());

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.runs.AgentSessionClient;
 import io.signalbox.protocol.Json;
-import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.agent.SessionCommand;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.text.credential.CredentialMasker;
@@ -75,8 +74,7 @@ final class PartialReplyReader {
       return CompletableFuture.completedStage("");
     }
     return sessions
-        .<SessionCommand.Live>ask(
-            new SessionId(run.id.tenant(), agent, run.id.id()), SessionCommand.Listen::new)
+        .<SessionCommand.Live>ask(run.sessionOf(agent), SessionCommand.Listen::new)
         .thenApply(it -> isOwn ? it.words() : CredentialMasker.maskUnfinished(it.words()))
         .exceptionally(_ -> "");
   }

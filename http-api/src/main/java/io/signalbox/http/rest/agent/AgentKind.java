@@ -19,6 +19,7 @@ import io.signalbox.http.rest.support.NamedResourceHandler;
 import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.access.GlobPattern;
 import io.signalbox.protocol.access.Permissions;
 import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.agent.AgentCapabilities;
@@ -36,6 +37,7 @@ import io.signalbox.protocol.reference.ResourceId;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.protocol.support.json.JsonFieldReader;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
@@ -70,6 +72,9 @@ public record AgentKind() implements ResourceKind<AgentDefinition> {
                   "An agent can use only what its author may use: /%s needs the permission %s. Ask an administrator for the permission, or change the definition."
                       .formatted(it.field(), it.permission()));
             });
+    if (!agent.abilities().messageSessions().isEmpty()) {
+      context.formatLevel().require(9, "The field messageSessions");
+    }
     agent.abilities().guardrails().forEach(it -> context.find("guardrail", it));
     return context.save(catalog -> catalog.putAgent(author, agent));
   }
@@ -154,7 +159,26 @@ public record AgentKind() implements ResourceKind<AgentDefinition> {
         fields.flag("stopLoops", false),
         clientTools,
         BrowserAccessParser.parse(fields),
-        fields.optionalObject("modelOptions").map(it -> parseModelOptions(it)));
+        fields.optionalObject("modelOptions").map(it -> parseModelOptions(it)),
+        parseMessageSessions(fields));
+  }
+
+  private static Map<String, String> parseMessageSessions(JsonFieldReader fields) {
+    Map<String, String> sessions = fields.textMap("messageSessions");
+    List<String> patterns = fields.texts("messages");
+    for (var it : sessions.entrySet()) {
+      if (it.getKey().contains("*")
+          || patterns.stream().noneMatch(pattern -> GlobPattern.matches(pattern, it.getKey()))) {
+        fields.addError(
+            "messageSessions",
+            "has " + it.getKey() + ", which is not an agent that messages allows");
+      } else if (!it.getValue().matches("[A-Za-z0-9][A-Za-z0-9._-]{0,63}")) {
+        fields.addError(
+            "messageSessions",
+            "must give each agent fresh, or a name of at most 64 letters, digits, '.', '_' and '-'");
+      }
+    }
+    return sessions;
   }
 
   /** A window that is counted in exchanges is summarised only on request. */

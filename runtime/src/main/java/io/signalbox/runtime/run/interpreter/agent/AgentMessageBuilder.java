@@ -155,7 +155,7 @@ public final class AgentMessageBuilder {
     RunId run = context.run();
     AgentCall call = AgentCall.read(with);
     return call.session()
-        .map(it -> resolveSession(context, it))
+        .map(it -> resolveSession(context, it, true))
         .or(() -> call.conversation().map(_ -> run.id()))
         .<JsonNode>map(it -> Json.object().<ObjectNode>setAll((ObjectNode) with).put("session", it))
         .orElse(with);
@@ -165,11 +165,14 @@ public final class AgentMessageBuilder {
    * Names are private to the run's owner for an end user, and while teams are separated. The name
    * of a direct message was resolved with its request, which can find the sessions of earlier
    * versions.
+   *
+   * @param isOfTask whether a workflow's own task names the session, and not an agent
    */
-  private static String resolveSession(DecisionContext context, String name) {
+  public static String resolveSession(DecisionContext context, String name, boolean isOfTask) {
     RunStartInfo startInfo = context.state().startInfo();
     boolean isCopy = startInfo.forkedFrom().isPresent() || startInfo.replay().isPresent();
-    boolean isDirect = !isCopy && SessionOwners.isDirect(FreezeRules.namespaces(startInfo));
+    boolean isDirect =
+        isOfTask && !isCopy && SessionOwners.isDirect(FreezeRules.namespaces(startInfo));
     boolean isPrivate = OwnedNames.findKey(name).isPresent();
     if (startInfo.owner().endUser().isEmpty()
         && !(isCopy && isPrivate)

@@ -52,11 +52,11 @@ public final class AgentMessageTree {
     return !(execution.work() instanceof TaskState.Returned);
   }
 
-  /** Returns the receiver of a message that is not answered yet. */
-  static Optional<String> receiver(TaskExecution execution) {
+  /** Returns the receiver of a message. */
+  private static Optional<String> receiver(TaskExecution execution) {
     return execution
         .asked()
-        .filter(it -> isOpen(execution) && InternalTools.isMessage(it.tool()))
+        .filter(it -> InternalTools.isMessage(it.tool()))
         .map(it -> MessageArguments.read(it.arguments()).recipient());
   }
 
@@ -111,22 +111,36 @@ public final class AgentMessageTree {
     return execution.asked().filter(it -> it.tool().equals(InternalTools.HANDOFF)).isPresent();
   }
 
-  /** Returns whether this is a handoff to a predecessor, which has a session of its own. */
-  static boolean isHandBack(TaskExecution execution) {
-    return execution.work() instanceof TaskState.Calling call && MessageHop.of(call).back();
+  /** Returns whether a message is alone in its session, so that it has no order to keep. */
+  private static boolean hasOwnSession(TaskExecution execution) {
+    return execution.work() instanceof TaskState.Calling call
+        && (MessageHop.of(call).back()
+            || AgentCall.of(call).session().equals(Optional.of(call.key())));
   }
 
   /** Returns the open messages with the same sender and mailbox, oldest first. */
   public static Stream<TaskExecution> openBetweenSameAgents(
       RunState state, TaskExecution execution) {
-    String to =
-        execution.asked().map(it -> MessageArguments.read(it.arguments()).recipient()).orElse("");
+    return betweenSameAgents(state, execution)
+        .filter(it -> isOpen(it) && !hasOwnSession(it) && !hasOwnSession(execution));
+  }
+
+  /**
+   * Returns whether the sender asks while its earlier question to the receiver is open. A question
+   * that follows a one-way message may depend on it, so it keeps its place in the mailbox.
+   */
+  public static boolean isParallelQuestion(RunState state, TaskExecution message) {
+    List<TaskExecution> all = betweenSameAgents(state, message).toList();
+    return all.stream().allMatch(it -> it.asked().orElseThrow().tool().equals(InternalTools.ASK))
+        && all.stream().anyMatch(it -> it.id() < message.id() && isOpen(it));
+  }
+
+  private static Stream<TaskExecution> betweenSameAgents(RunState state, TaskExecution execution) {
+    String from = FreezeRules.requestingAgent(execution);
+    Optional<String> to = receiver(execution);
     return callsInTask(state, execution).stream()
-        .filter(it -> !isHandBack(it) && !isHandBack(execution))
-        .filter(
-            it ->
-                FreezeRules.requestingAgent(it).equals(FreezeRules.requestingAgent(execution))
-                    && receiver(it).equals(Optional.of(to)));
+        .filter(it -> to.isPresent() && receiver(it).equals(to))
+        .filter(it -> FreezeRules.requestingAgent(it).equals(from));
   }
 
   /**
@@ -135,7 +149,7 @@ public final class AgentMessageTree {
   public static boolean wouldDeadlock(RunState state, String from, String to) {
     Map<String, List<String>> waitsFor = new HashMap<>();
     for (TaskExecution execution : state.live().values()) {
-      if (!RunWaits.isOneWay(execution)) {
+      if (isOpen(execution) && !RunWaits.isOneWay(execution)) {
         receiver(execution)
             .ifPresent(
                 it ->

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.ValidationError;
 import io.signalbox.protocol.access.GlobPattern;
+import io.signalbox.protocol.agent.AgentCapabilities;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.freeze.Freeze;
 import io.signalbox.protocol.run.Outcome;
@@ -215,7 +216,8 @@ public record AgentMessageHandler(
       TaskExecution execution, TaskState.Calling call, String kind, JsonNode arguments) {
     MessageArguments message = MessageArguments.read(arguments);
     String to = message.recipient();
-    ObjectNode with = Json.object().put("agent", to).put("session", context.run().id());
+    ObjectNode with = Json.object().put("agent", to);
+    with.put("session", kind.equals("handoff") ? context.run().id() : session(execution, call, to));
     with.set("message", message.message());
     with.put(AgentCall.VOUCHED, AgentCall.of(call).trustedText());
     Stream.of("conversation", "hears", "members")
@@ -247,5 +249,23 @@ public record AgentMessageHandler(
       AgentCall.of(predecessor.get()).content().data().ifPresent(it -> with.set("data", it));
     }
     calls.dispatch(execution, CallKind.AGENT, to, with, OnUnknownOutcome.IDEMPOTENT);
+  }
+
+  /**
+   * Returns the receiver's session. Only the sender's definition can name one, because a model that
+   * chose the name could be steered into any session of the run's owner.
+   */
+  private String session(TaskExecution execution, TaskState.Calling sender, String to) {
+    String chosen =
+        AgentMessageBuilder.capabilities(context.rules(), sender).messageSessions().get(to);
+    String fresh = context.keyOf(execution);
+    if (chosen == null) {
+      return AgentMessageTree.isParallelQuestion(context.state(), execution)
+          ? fresh
+          : context.run().id();
+    }
+    return chosen.equals(AgentCapabilities.FRESH_SESSION)
+        ? fresh
+        : AgentMessageBuilder.resolveSession(context, chosen, false);
   }
 }
