@@ -103,7 +103,7 @@ final class ApprovalsCommand extends PageCommand {
       details.remove(List.of("userRequest", "userRequestUntrusted"));
     }
     boolean isLocal = approval.path("local").asBoolean();
-    for (String field : isLocal ? List.of("details") : List.of("details", "arguments")) {
+    for (String field : isLocal ? List.of("details") : List.of("details", "arguments", "schema")) {
       if (approval.hasNonNull(field)) {
         out.printJson(label(field), approval.path(field));
       }

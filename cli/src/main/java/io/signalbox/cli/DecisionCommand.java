@@ -2,6 +2,8 @@ package io.signalbox.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine;
 import picocli.CommandLine.Option;
@@ -18,7 +20,7 @@ abstract class DecisionCommand extends ServerCommand {
         names = "--arguments",
         paramLabel = "JSON",
         description =
-            "Replace all arguments of the tool call: a JSON object, @FILE, or - for standard input.")
+            "Replace all arguments of the tool call, or the data of the request: a JSON object, @FILE, or - for standard input.")
     private Optional<String> arguments = Optional.empty();
 
     @Option(
@@ -32,6 +34,34 @@ abstract class DecisionCommand extends ServerCommand {
         names = "--repeats",
         description = "Also approve the same local call in the same thread for 24 hours.")
     private boolean repeats;
+
+    @Option(
+        names = "--set",
+        paramLabel = "FIELD=VALUE",
+        description =
+            "Change one field, and keep the others. The value is JSON, unless the field is text.")
+    private Map<String, String> changes = new LinkedHashMap<>();
+
+    @Override
+    void addChanges(ObjectNode body, GatewayClient client, String path) throws CliException {
+      if (changes.isEmpty()) {
+        return;
+      }
+      JsonNode approval = client.get(path);
+      body.putIfAbsent("argumentsHash", approval.get("argumentsHash"));
+      body.putIfAbsent("arguments", approval.get("arguments"));
+      ObjectNode data = body.withObjectProperty("arguments");
+      for (var it : changes.entrySet()) {
+        JsonNode type = approval.at("/schema/properties").path(it.getKey()).path("type");
+        boolean isText =
+            type.isMissingNode()
+                ? !data.hasNonNull(it.getKey()) || data.get(it.getKey()).isTextual()
+                : type.toString().contains("string");
+        data.set(
+            it.getKey(),
+            isText ? data.textNode(it.getValue()) : InputReader.readJson(it.getValue()));
+      }
+    }
 
     @Override
     ObjectNode body() throws CliException {
@@ -73,13 +103,17 @@ abstract class DecisionCommand extends ServerCommand {
   /** Returns the request without its reason. */
   abstract ObjectNode body() throws CliException;
 
+  /** Adds the edits that depend on the current request at this path. */
+  void addChanges(ObjectNode body, GatewayClient client, String path) throws CliException {}
+
   @Override
   protected int execute(GatewayClient client) throws CliException {
     ObjectNode body = body();
     reason.ifPresent(text -> body.put("reason", text));
     String wholeId = new ShortIdResolver(client).approval(id);
-    JsonNode approval =
-        client.post("/v1/approvals/" + CliPathEncoder.encode(wholeId) + "/decisions", body);
+    String path = "/v1/approvals/" + CliPathEncoder.encode(wholeId);
+    addChanges(body, client, path);
+    JsonNode approval = client.post(path + "/decisions", body);
     StyledText status = AnsiStyle.ofStatus(approval.path("status").asText());
     return showLine(
         approval,

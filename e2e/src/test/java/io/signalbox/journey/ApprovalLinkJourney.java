@@ -3,6 +3,7 @@ package io.signalbox.journey;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.icegreen.greenmail.util.GreenMail;
 import com.icegreen.greenmail.util.ServerSetup;
 import io.signalbox.journey.RecordingService.Said;
@@ -435,5 +436,25 @@ class ApprovalLinkJourney {
           () -> cole.post("/v1/tools/post/call", "{arguments: {n: 5}}").status(),
           it -> it == 202);
     }
+  }
+
+  @Test
+  void aLinkShowsDataAsAFormAndKeepsARefusedEdit() throws Exception {
+    channel("forms");
+    String run =
+        asks(
+            "draft",
+            "notify: [forms], details: {about: vase}, data: {body: '</textarea>', days: 1, urgent: false, quote: '${ \"long \" * 30000 }'}");
+    String link = link("olga@example.com", "Sign draft");
+    assertThat(anybody.get(link).expect(200).response().body())
+        .contains("About: vase", "&lt;/textarea&gt;", "<select name=\"data.urgent\">", "long long");
+    String edit =
+        "decision=approve&reason=Kinder&data.body=Dear%0D%0AAda&data.urgent=true&data.days=";
+    assertThat(form(link, edit + "soon").expect(422).response().body())
+        .contains("Days: string found", "Dear\nAda", "Kinder");
+    form(link, edit + "3").expect(200);
+    ObjectNode data = (ObjectNode) admin.completed(run).at("/output/data");
+    assertThat(data.remove("quote").asText()).hasSize(150_000);
+    Crews.is(data, "{body: \"Dear\\nAda\", days: 3, urgent: true}");
   }
 }

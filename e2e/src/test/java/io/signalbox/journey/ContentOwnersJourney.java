@@ -18,6 +18,8 @@ class ContentOwnersJourney {
 
   private static final String AGENT = "/v1/agents/clerk";
   private static final String CHAT = AGENT + "/sessions/chat";
+  private static final String LOG = AGENT + "/sessions/log";
+  private static final String RELAY = "/v1/agents/relay/sessions/s";
 
   private final Client admin = GATEWAY.client();
   private final Client ann = admin.keyFor("user:ann", "");
@@ -45,6 +47,7 @@ class ContentOwnersJourney {
     admin.deploy(
         "sign", "do: [{a: {call: approval, with: {title: '${ .text }', approvers: '${ .to }'}}}]");
     callersNeverShareASession();
+    definitionsReachOnlyTheSessionOfTheRunsOwner();
     endUsersAreKeptApartAndCanBeDeleted();
     ann.put("/jobs/old", "{}").expect(200);
     rowsOfAnEarlierVersionGetTheirOwners();
@@ -52,12 +55,19 @@ class ContentOwnersJourney {
     admin.put("/v1/teams/red", "{members: ['user:ann'], leads: ['user:lea']}").expect(201);
     admin.put("/v1/teams/blue", "{members: ['user:bob']}").expect(201);
     for (String it :
-        List.of("agent/clerk", "agent/scribe", "workflow/journey/ask", "workflow/journey/sign")) {
+        List.of(
+            "agent/clerk",
+            "agent/relay",
+            "agent/scribe",
+            "workflow/journey/ask",
+            "workflow/journey/sign")) {
       admin.put("/v1/owners/" + it, "{shared: true}").expect(200);
     }
     admin.put("/v1/access-settings", "{separation: teams}").expect(200);
     Eventually.get("separation", () -> bob.get(CHAT + "?owner=user:ann").status(), it -> it == 404);
     sessionsContinueForTheirOwnersOnly();
+    say(lea, RELAY, "alder");
+    assertThat(read(lea, LOG)).contains("alder").doesNotContain("birch", "cedar");
     runsAreReadByTheirOwnersAndListedForLeads();
     jobsOfDifferentOwnersMayShareAName();
     aSharedMemoryScopeHasACopyForEachOwner();
@@ -71,6 +81,33 @@ class ContentOwnersJourney {
     assertThat(read(bob, CHAT)).contains("elm").doesNotContain("oak");
     assertThat(read(lea, CHAT)).as("a reader without a session of this name").contains("oak");
     assertThat(read(admin, CHAT + "?owner=user:bob")).contains("elm");
+  }
+
+  private void definitionsReachOnlyTheSessionOfTheRunsOwner() throws Exception {
+    admin.deploy(
+        "join",
+        "do: [{a: {call: agent, with: {agent: clerk, session: '${ .name }', message: '${ .text }'}}}]");
+    ann.completed(ann.start("join", "input: {name: chat, text: rowan}"));
+    bob.completed(bob.start("join", "input: {name: chat, text: hazel}"));
+    assertThat(read(ann, CHAT)).contains("oak", "rowan").doesNotContain("hazel");
+    assertThat(read(bob, CHAT)).contains("elm", "hazel").doesNotContain("oak");
+
+    ann.completed(ann.start("join", "input: {name: board, text: rowan}"));
+    bob.completed(bob.start("join", "input: {name: board, text: hazel}"));
+    assertThat(read(ann, AGENT + "/sessions/board"))
+        .as("a session that only workflows use")
+        .contains("rowan", "hazel");
+
+    admin
+        .put(
+            "/v1/agents/relay",
+            "{model: scripted/x, messages: [clerk], messageSessions: {clerk: log}, script: [{tool: message.tell, arguments: {to: clerk, message: '{{message}}'}}, {tool: message.ask, arguments: {to: clerk, message: again}}, {reply: told}]}")
+        .expect(201);
+    say(ann, RELAY, "birch");
+    say(bob, RELAY, "cedar");
+    say(ann, RELAY, "maple");
+    assertThat(read(ann, LOG)).contains("birch", "maple").doesNotContain("cedar");
+    assertThat(read(bob, LOG)).contains("cedar", "again").doesNotContain("birch");
   }
 
   private void endUsersAreKeptApartAndCanBeDeleted() throws Exception {

@@ -116,7 +116,6 @@ class DryRunJourney implements ApiDocumentScenarios {
             attempt(REFUND, "[{task: a, decision: perhaps}, {task: a, events: [{}]}]")
                 .problem(422)
                 .findValuesAsText("pointer"))
-        .containsExactlyInAnyOrder(
-            "/standIns/0/decision", "/standIns/1/task", "/standIns/1/events");
+        .containsExactlyInAnyOrder("/standIns/0/decision", "/standIns/1/events");
   }
 }

@@ -35,8 +35,15 @@ final class GetStartedJourney {
           "regression-test.md");
   private static final Path GUIDES = Path.of("../docs/guides");
 
-  /** These guides use the tutorials' job, so they run before the last tutorial stops the server. */
-  private static final List<String> GUIDE_PAGES = List.of("replay.md", "suites.md");
+  /** These guides use the tutorials' server, so they run before the last tutorial stops it. */
+  private static final List<String> GUIDE_PAGES =
+      List.of(
+          "replay.md",
+          "suites.md",
+          "parallel-research.md",
+          "long-lived-agent.md",
+          "email-triage.md",
+          "workflow-tests.md");
 
   private static final String CI_PAGE = "regression-test.md";
   private static final String DOCUMENTED_ADDRESS = "127.0.0.1:7420";

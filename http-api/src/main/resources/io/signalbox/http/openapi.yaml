@@ -5396,11 +5396,22 @@ components:
       additionalProperties: false
       required: [task]
       properties:
-        task: {type: string, description: The JSON pointer or name of the task to mock.}
+        task: {type: string, description: The JSON pointer or name of the task to mock. Its stand-ins answer in order and the last one repeats.}
         result: {description: The result that the task's call returns.}
         status: {type: integer, minimum: 400, maximum: 599, description: Makes the call fail with this status instead.}
         decision: {enum: [approve, reject, nobody], description: The decision of the task's approvers. `nobody` lets the request expire.}
+        reason: {type: string, description: The approvers' comment.}
+        data: {type: object, additionalProperties: true, description: The fields that the approvers change.}
         events: {type: array, maxItems: 100, items: {type: object, additionalProperties: true}, description: The CloudEvents that arrive while the task listens. Only `type` is required.}
+    RehearsedRequest:
+      type: object
+      required: [task, wants, what, with, answered]
+      properties:
+        task: {type: string}
+        wants: {enum: [result, decision, events], description: The field of a `StandIn` that answers this request.}
+        what: {type: string}
+        with: {description: "The arguments of the call, or the attributes of the awaited event."}
+        answered: {type: boolean}
     Rehearsed:
       type: object
       required: [status, asked, history, cut]
@@ -5410,16 +5421,10 @@ components:
         error: {$ref: "#/components/schemas/WorkflowError"}
         asked:
           type: array
-          description: Every call, approval and event that the workflow requested.
-          items:
-            type: object
-            required: [task, wants, what, with, answered]
-            properties:
-              task: {type: string}
-              wants: {enum: [result, decision, events], description: The field of a `StandIn` that answers this request.}
-              what: {type: string}
-              with: {description: "The arguments of the call, or the attributes of the awaited event."}
-              answered: {type: boolean}
+          description: The first of each task's requests for a result, a decision or events.
+          items: {$ref: "#/components/schemas/RehearsedRequest"}
+        requests: {type: array, description: All requests in order., items: {$ref: "#/components/schemas/RehearsedRequest"}}
+        warnings: {type: array, description: The stand-ins that matched nothing or were refused., items: {type: string}}
         history: {type: array, items: {$ref: "#/components/schemas/HistoryEvent"}}
         cut: {type: boolean, description: Whether the test was stopped because it exceeded a limit.}
     Tried:
@@ -6046,7 +6051,8 @@ components:
             the call, `fixedArguments` if an edit is refused, and `reasonWithheld` if the agent does not get the reason of a rejection.
         tool: {type: string}
         local: {type: boolean, description: True if the client executes the call itself. The model's reply is withheld until the approval is decided.}
-        arguments: {}
+        arguments: {description: "The arguments of the call, or the data that an approval task offers to edit."}
+        schema: {type: object, additionalProperties: true, description: The JSON Schema of the data that an approval task offers to edit.}
         argumentsHash: {type: string}
         risk: {type: string}
         requestedBy: {type: string}
@@ -6187,7 +6193,7 @@ components:
       properties:
         decision: {enum: [approve, reject]}
         reason: {type: string}
-        arguments: {type: object, description: "With `approve`, the arguments that replace those of the call."}
+        arguments: {type: object, additionalProperties: true, description: "With `approve`, the object that replaces the arguments of the call or the data of the task."}
         repeats: {type: boolean, description: "With `approve`, the same local call in the same thread needs no further approval for 24 hours. The approval must have `details.repeatKey`."}
         argumentsHash: {type: string, description: The hash of the arguments that the approver reviewed. The decision is rejected if they have changed.}
         requestedAt: {type: string, format: date-time, description: "The `requestedAt` of the approval that the approver reviewed. The decision is rejected if the call has since asked for a further approval."}
@@ -6325,6 +6331,7 @@ components:
         prefix: {type: string, description: The prefix for the names of the server's tools and prompts. The default is the server's name followed by a dot.}
         timeout: {type: string, description: "How long a call may go without a result or progress. The default is PT60S. With progress, a call may take ten times as long, but at most one hour."}
         risk: {enum: [read, write, destructive]}
+        waitWhileDown: {type: string, description: "How long a call waits while the service is down, as an ISO 8601 duration of at most `P1D`."}
         trustAnnotations: {type: boolean, description: Whether to trust the server's own risk annotations.}
         session: {type: string, enum: [caller, run, shared], description: Which calls share a session at the server. The default is `caller`.}
         tools:
@@ -6439,6 +6446,7 @@ components:
         failsWhen: {type: string, description: "A jq condition on the result, such as `.ok == false`. If it is true, the call has failed without an effect."}
         action: {$ref: "#/components/schemas/ActionDeclaration"}
         connector: {type: string, pattern: "^[A-Za-z0-9._-]{1,128}$", description: "The connector that executes the calls inside a private network. If omitted, the gateway executes them."}
+        waitWhileDown: {type: string, description: "How long a call waits while the service is down, as an ISO 8601 duration of at most `P1D`."}
         fuse:
           type: object
           description: The tool's circuit breaker and concurrency limit, per node. Omitted values default to the settings in `signalbox.agents.tools.circuit-breaker`.
@@ -6867,6 +6875,7 @@ components:
             exchanges: {type: integer, minimum: 1, maximum: 1000}
             summarise: {type: boolean, description: Whether the model summarises old turns. It does by default unless `exchanges` is set.}
             pin: {type: boolean}
+        messageSessions: {type: object, additionalProperties: {type: string}, description: "For each agent in `messages`, the name of the session that gets the messages, or `fresh` for a new one each time."}
         handoffFilter:
           type: object
           description: The part of the conversation that the agent's handoffs carry.

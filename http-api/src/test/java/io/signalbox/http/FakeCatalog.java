@@ -295,6 +295,8 @@ final class FakeCatalog implements Catalog {
                   Optional.empty(),
                   List.of(),
                   List.of(),
+                  List.of(),
+                  List.of(),
                   false));
     }
   }

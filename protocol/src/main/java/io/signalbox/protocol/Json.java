@@ -81,4 +81,12 @@ public final class Json {
     }
     return value instanceof TextNode text ? mapper.apply(text) : value;
   }
+
+  /** Returns 0 for equal scalars, where 1 equals 1.0. Pass it to {@code JsonNode.equals}. */
+  public static int compareScalars(JsonNode one, JsonNode other) {
+    if (one.isNumber() && other.isNumber()) {
+      return one.decimalValue().compareTo(other.decimalValue());
+    }
+    return one.equals(other) ? 0 : 1;
+  }
 }

@@ -13,6 +13,7 @@ import io.signalbox.protocol.agent.SessionCommand;
 import io.signalbox.protocol.agent.SessionEvent;
 import io.signalbox.protocol.agent.SessionOwners;
 import io.signalbox.protocol.run.Outcome;
+import io.signalbox.protocol.run.WorkflowError;
 import io.signalbox.protocol.tool.ToolRisk;
 import io.signalbox.text.conversation.ReasoningMarkup;
 import java.time.Duration;
@@ -45,6 +46,15 @@ record SessionDecider(int maxQueue, BooleanSupplier isFinalized) {
     }
     if (state.open(message.key()).isPresent()) {
       return Decision.NOTHING;
+    }
+    if (SessionOwnerGuard.isNameTaken(state, message)) {
+      String reason = "Session " + state.id().session() + " belongs to another owner.";
+      var error =
+          WorkflowError.standard("authorization", 403, "Not allowed", reason, "")
+              .withRule(SessionOwners.TAKEN_NAME_RULE);
+      return reply(
+          message,
+          new Outcome.Failed("authorization", 403, reason, Optional.empty(), Optional.of(error)));
     }
     if (state.erased()) {
       String reason = "Session " + state.id().session() + " was erased; use another one.";
@@ -300,6 +310,30 @@ record SessionDecider(int maxQueue, BooleanSupplier isFinalized) {
   static final class SessionOwnerGuard {
 
     /**
+     * Returns whether a name that a definition has chosen belongs to somebody else, so that the run
+     * must use its owner's private session of that name.
+     */
+    static boolean isNameTaken(SessionState state, SessionCommand.Converse message) {
+      String name = state.id().session();
+      if (message.origin().isEmpty()
+          || OwnedNames.findKey(name).isPresent()
+          || SessionOwners.isNamedAfter(message.run(), name)) {
+        return false;
+      }
+      MessageOrigin origin = message.origin().get();
+      boolean isFromAgent = message.brief().flatMap(MessageContext::hop).isPresent();
+      if (isFromAgent && origin.namespaces().contains(MessageOrigin.SYSTEM_NAMESPACE)) {
+        // The HTTP API has checked only the caller's access to the first agent's session.
+        return state
+            .owner()
+            .map(it -> !OwnedNames.isSame(it, origin.owner()))
+            .orElse(!state.answered().isEmpty());
+      }
+      return !SessionOwners.isDirect(origin.namespaces())
+          && isForeign(state, message.run(), origin);
+    }
+
+    /**
      * Returns whether the message must be kept from another owner's history. Only a workflow shares
      * a session, by a name without an owner, which it cannot use while teams are separated. The
      * same holds for a session whose journal names no sender.
@@ -317,7 +351,9 @@ record SessionDecider(int maxQueue, BooleanSupplier isFinalized) {
       }
       Owner owner = state.owner().get();
       boolean isPersonal =
-          SessionOwners.isDirect(origin.namespaces()) && !owner.equals(Owner.ADMINISTRATORS);
+          !owner.equals(Owner.ADMINISTRATORS)
+              && (SessionOwners.isDirect(origin.namespaces())
+                  || state.currentAudience() == SessionState.Audience.PERSONAL);
       return (isNamedAfterRun || isPersonal) && !OwnedNames.isSame(owner, origin.owner());
     }
   }

@@ -4,6 +4,7 @@ import io.signalbox.agents.session.ContextWindow.LearnedLimit;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.SessionId;
+import io.signalbox.protocol.access.OwnedNames;
 import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.agent.AgentDefinition;
 import io.signalbox.protocol.agent.ContextCompaction;
@@ -39,6 +40,7 @@ import java.util.stream.Stream;
  *     continues from another session
  * @param paused whether the session starts no further messages
  * @param owner absent before the first message, and after a snapshot of an earlier version
+ * @param audience absent in the same cases
  */
 record SessionState(
     SessionId id,
@@ -52,7 +54,8 @@ record SessionState(
     Optional<List<String>> home,
     Optional<CompactedHistory> earlier,
     boolean paused,
-    Optional<Owner> owner) {
+    Optional<Owner> owner,
+    Optional<Audience> audience) {
   static final int MAX_ANSWERED = 256;
 
   SessionState {
@@ -60,6 +63,16 @@ record SessionState(
     answered = List.copyOf(answered);
     memory = List.copyOf(memory);
     transcript = List.copyOf(transcript);
+  }
+
+  /** Who has used a session. Once it is personal or shared, it stays so. */
+  enum Audience {
+    /** Only the workflows of its owner have used it. */
+    UNDECIDED,
+    /** Its owner has talked in it, so it is closed to the runs of other owners. */
+    PERSONAL,
+    /** The workflows of several owners have used it. */
+    SHARED
   }
 
   /** An outcome that was or will be reported to a run, and how the last waits of its turn ended. */
@@ -99,6 +112,7 @@ record SessionState(
         Optional.empty(),
         Optional.empty(),
         false,
+        Optional.empty(),
         Optional.empty());
   }
 
@@ -222,8 +236,9 @@ record SessionState(
   }
 
   SessionState withTranscript(List<SessionView.Entry> updated) {
-    return new SessionState(
-        id, digest, open, answered, memory, updated, usage, erased, home, earlier, paused, owner);
+    var copy = new Draft();
+    copy.transcript = updated;
+    return copy.build();
   }
 
   /** Returns whether a run of this origin may read the session. */
@@ -241,11 +256,29 @@ record SessionState(
     }
     var copy = new Draft();
     copy.owner = SessionOwners.of(id, event);
+    boolean isFork = event instanceof SessionEvent.Continued;
+    copy.audience = copy.owner.map(_ -> isFork ? Audience.PERSONAL : Audience.UNDECIDED);
     return copy.build();
+  }
+
+  /** An earlier version's snapshot shows only whether any workflow has used the session. */
+  Audience currentAudience() {
+    return audience.orElse(home.isEmpty() ? Audience.PERSONAL : Audience.UNDECIDED);
+  }
+
+  private Audience audienceAfter(MessageOrigin origin) {
+    if (currentAudience() != Audience.UNDECIDED) {
+      return currentAudience();
+    }
+    if (owner.filter(it -> OwnedNames.isSame(it, origin.owner())).isEmpty()) {
+      return Audience.SHARED;
+    }
+    return SessionOwners.isDirect(origin.namespaces()) ? Audience.PERSONAL : Audience.UNDECIDED;
   }
 
   SessionState withOwnerNamespaces(Optional<MessageOrigin> origin) {
     var copy = new Draft();
+    copy.audience = origin.map(this::audienceAfter).or(() -> audience);
     copy.home = home.or(() -> namespaces(origin));
     return copy.build();
   }
@@ -272,6 +305,7 @@ record SessionState(
   private final class Draft {
     String digest = SessionState.this.digest;
     Optional<Owner> owner = SessionState.this.owner;
+    Optional<Audience> audience = SessionState.this.audience;
     List<AgentExchange> open = SessionState.this.open;
     List<Answered> answered = SessionState.this.answered;
     List<RememberedTurn> memory = SessionState.this.memory;
@@ -295,7 +329,8 @@ record SessionState(
           home,
           earlier,
           paused,
-          owner);
+          owner,
+          audience);
     }
   }
 

@@ -34,7 +34,8 @@ import java.util.stream.IntStream;
 
 /**
  * Plays a workflow in which an approval task precedes a write, with votes, expiries and retries.
- * The write happens once if a quorum has approved, and never otherwise.
+ * The write happens once if a quorum has approved, and never otherwise. Its service is down at
+ * first.
  */
 final class RejectionTheme implements Theme {
 
@@ -125,12 +126,15 @@ final class RejectionTheme implements Theme {
       this.cluster = cluster;
       this.resources = resources;
       ObjectNode tool = Json.object().put("kind", "http").put("description", "Releases goods.");
-      tool.put("risk", "write").put("onUnknownOutcome", "idempotent");
+      tool.put("risk", "write").put("onUnknownOutcome", "idempotent").put("waitWhileDown", "PT10M");
       tool.putObject("config").put("method", "post").put("url", resources.serviceUrl());
       cluster.catalog.put(new Definition("tool", TOOL, tool));
       cluster.serve(
           TOOL,
           call -> {
+            if (call.attempt() <= 2) {
+              return new OutsideWorld.ServiceAnswer(503, Json.object(), Duration.ZERO);
+            }
             writtenKeys.add(call.key());
             return new OutsideWorld.ServiceAnswer(200, Json.object(), Duration.ZERO);
           });
@@ -154,6 +158,7 @@ final class RejectionTheme implements Theme {
       ObjectNode approval = Json.object().put("call", "approval");
       ObjectNode with = approval.putObject("with").put("title", "Release the goods?");
       with.put("quorum", quorum).put("expires", "PT1H").putArray("approvers").add("role:" + ROLE);
+      with.putObject("data").put("note", "draft");
       ObjectNode write = Json.object().put("call", "tool");
       write.putObject("with").put("tool", TOOL).putObject("arguments");
       if (step.reaction() == Reaction.FAILS || step.reaction() == Reaction.CONTINUES) {
@@ -218,10 +223,14 @@ final class RejectionTheme implements Theme {
       }
       var ballot = new Ballot(vote, new CompletableFuture<>());
       ballots.computeIfAbsent(open.getFirst().approval().id(), _ -> new ArrayList<>()).add(ballot);
+      // All voters make the same edit, so that none voids the vote of another.
+      JsonNode edit = Json.object().put("note", "edited");
       Principal voter = cluster.catalog.authenticate("user:" + ROLE + vote.voter(), Set.of(ROLE));
       ask(
           open.getFirst().run(),
-          open.getFirst().vote(voter, vote.approves()),
+          open.getFirst()
+              .vote(voter, vote.approves())
+              .withArguments(Optional.of(edit).filter(_ -> vote.approves())),
           it -> {
             ballot.answer().complete(it.status());
             replyTo.accept(it);

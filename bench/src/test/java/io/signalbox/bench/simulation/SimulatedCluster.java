@@ -171,7 +171,7 @@ public final class SimulatedCluster {
   /** An approval, and the run that waits for it. */
   record OpenApproval(SimulatedRun run, ApprovalView approval) {
 
-    RunInput vote(Principal voter, boolean approves) {
+    RunInput.Decided vote(Principal voter, boolean approves) {
       return new RunInput.Decided(
           approval.id(),
           approves ? "approve" : "reject",

@@ -10,6 +10,7 @@ import io.signalbox.cli.GatewayClient;
 import io.signalbox.cli.InputReader;
 import io.signalbox.cli.ServerCommand;
 import io.signalbox.cli.StyledText;
+import java.nio.file.Path;
 import java.util.List;
 import picocli.CommandLine;
 import picocli.CommandLine.Parameters;
@@ -34,6 +35,9 @@ public final class DeployCommand extends ServerCommand {
     boolean hasFailed = false;
     for (String file : files) {
       try {
+        if (files.size() > 1 && ResourceFiles.isWorkflowTest(Path.of(file))) {
+          continue;
+        }
         new DefinitionDeployer(client, file)
             .deploy(
                 InputReader.readFile(file),

@@ -46,7 +46,7 @@ public record ResourceFiles(
     for (String argument : paths) {
       for (Path file : expand(Path.of(argument), ignored)) {
         try {
-          if (seen.add(file.toAbsolutePath().normalize())) {
+          if (!isWorkflowTest(file) && seen.add(file.toAbsolutePath().normalize())) {
             List<SourceDocument> found =
                 DocumentParser.parse(InputReader.readFile(file), file.toString());
             documents.addAll(found);
@@ -75,6 +75,15 @@ public record ResourceFiles(
           .ifPresent(it -> errors.add(document.describe("", it + ". Remove one of them.")));
     }
     return new ResourceFiles(resources, errors, List.of());
+  }
+
+  /**
+   * A workflow's tests lie beside it. The name alone proves nothing, because resources' names may
+   * have dots.
+   */
+  static boolean isWorkflowTest(Path file) throws CliException {
+    return file.toString().matches(".*\\.test\\.ya?ml")
+        && InputReader.readFile(file).lines().anyMatch(it -> it.startsWith("tests:"));
   }
 
   private static String remedy(CliException failure) {

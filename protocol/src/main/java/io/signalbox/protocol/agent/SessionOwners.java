@@ -18,6 +18,9 @@ public final class SessionOwners {
    */
   public static final String RUN_PREFIX = "run:";
 
+  /** The rule with which a session refuses a name that means another session for the sender. */
+  public static final String TAKEN_NAME_RULE = "session-owner";
+
   private SessionOwners() {}
 
   /** Returns the owner that the event gives to a session that has none yet. */

@@ -32,7 +32,8 @@ public record ApprovalPreview(String ifApproved, String ifRejected, Optional<Jso
         terms.reasonRequired(),
         terms.neverBy(),
         terms.delegable(),
-        Optional.of(Json.tree(this)));
+        Optional.of(Json.tree(this)),
+        terms.schema());
   }
 
   public ApprovalPreview withoutData() {

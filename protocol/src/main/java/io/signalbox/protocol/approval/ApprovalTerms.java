@@ -15,6 +15,7 @@ import java.util.stream.Stream;
  * @param neverBy approvers who are barred from deciding, as {@code user:ID} or {@code role:NAME}
  * @param delegable whether an approver may delegate the request
  * @param why the findings of the rules, which are shown to the approvers
+ * @param schema the JSON Schema of the data that an approval task offers to edit. Format level 9.
  */
 public record ApprovalTerms(
     List<String> rules,
@@ -22,10 +23,12 @@ public record ApprovalTerms(
     boolean reasonRequired,
     List<String> neverBy,
     boolean delegable,
-    Optional<JsonNode> why) {
+    Optional<JsonNode> why,
+    Optional<JsonNode> schema) {
   /** No conditions beyond the approvers. */
   public static final ApprovalTerms NONE =
-      new ApprovalTerms(List.of(), List.of(), false, List.of(), true, Optional.empty());
+      new ApprovalTerms(
+          List.of(), List.of(), false, List.of(), true, Optional.empty(), Optional.empty());
 
   public ApprovalTerms {
     rules = List.copyOf(rules);
@@ -36,11 +39,11 @@ public record ApprovalTerms(
   /** Returns a copy that also bars these people from deciding. */
   public ApprovalTerms excluding(List<String> people) {
     List<String> barred = Stream.concat(neverBy.stream(), people.stream()).distinct().toList();
-    return new ApprovalTerms(rules, granted, reasonRequired, barred, delegable, why);
+    return new ApprovalTerms(rules, granted, reasonRequired, barred, delegable, why, schema);
   }
 
   /** Returns a copy without earlier approvals. */
   public ApprovalTerms withoutGranted() {
-    return new ApprovalTerms(rules, List.of(), reasonRequired, neverBy, delegable, why);
+    return new ApprovalTerms(rules, List.of(), reasonRequired, neverBy, delegable, why, schema);
   }
 }

@@ -6,22 +6,25 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Simulates the outside world for one task of a dry run. It behaves the same every time the task
- * runs.
+ * One answer of the outside world in a dry run. The stubs of one task answer its requests in order,
+ * and the last one repeats.
  *
+ * @param task the name or the JSON pointer of the task
  * @param result the result of the task's call
  * @param status the HTTP status with which the call fails instead
  * @param decision the decision of the task's approvers
+ * @param reason their comment
+ * @param data the fields that they change
  * @param events the events that arrive, in order, while the task listens
  */
 public record TaskStub(
+    String task,
     Optional<JsonNode> result,
     Optional<Integer> status,
     Optional<Decision> decision,
+    Optional<String> reason,
+    Optional<JsonNode> data,
     List<CloudEvent> events) {
-  /** A stub that specifies nothing. */
-  public static final TaskStub NONE =
-      new TaskStub(Optional.empty(), Optional.empty(), Optional.empty(), List.of());
 
   public TaskStub {
     events = List.copyOf(events);

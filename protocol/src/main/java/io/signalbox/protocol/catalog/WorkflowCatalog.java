@@ -80,15 +80,10 @@ public interface WorkflowCatalog {
   /** Performs a dry run of a definition, which deploys, calls and stores nothing. */
   CompletionStage<DryRunResult> dryRun(DryRun request);
 
-  /**
-   * The request for a dry run.
-   *
-   * @param standIns the stubs by task name or JSON pointer
-   */
-  record DryRun(
-      Principal by, String text, JsonNode input, Map<String, TaskStub> standIns, Instant now) {
+  /** The request for a dry run. */
+  record DryRun(Principal by, String text, JsonNode input, List<TaskStub> standIns, Instant now) {
     public DryRun {
-      standIns = Map.copyOf(standIns);
+      standIns = List.copyOf(standIns);
     }
   }
 
@@ -111,7 +106,9 @@ public interface WorkflowCatalog {
   /**
    * The result of a dry run.
    *
-   * @param asked all external requests in order, whether or not they had a stub
+   * @param asked the first of each task's requests for a result, a decision or events
+   * @param requests all external requests in order, whether or not they had a stub
+   * @param warnings the stubs that answered nothing or were refused
    * @param cut whether the dry run was stopped because it was too long
    */
   record DryRunResult(
@@ -119,10 +116,14 @@ public interface WorkflowCatalog {
       Optional<JsonNode> output,
       Optional<WorkflowError> error,
       List<ExternalRequest> asked,
+      List<ExternalRequest> requests,
+      List<String> warnings,
       List<HistoryEvent> history,
       boolean cut) {
     public DryRunResult {
       asked = List.copyOf(asked);
+      requests = List.copyOf(requests);
+      warnings = List.copyOf(warnings);
       history = List.copyOf(history);
     }
 
@@ -132,7 +133,7 @@ public interface WorkflowCatalog {
      * @param wants the stub field that answers it: {@code result}, {@code decision} or {@code
      *     events}
      * @param what the target of the call or question
-     * @param with the arguments or the expected event's attributes at the first occurrence
+     * @param with the arguments or the expected event's attributes
      */
     public record ExternalRequest(
         String task, String wants, String what, JsonNode with, boolean answered) {}

@@ -15,6 +15,7 @@ import java.util.Optional;
  *     destructiveHint}, {@code idempotentHint}) are trusted
  * @param tools overrides for individual tools, by the server's own tool names
  * @param session which calls share a session at the server; by default, those of one caller
+ * @param waitWhileDown how long a call waits while the server is unavailable
  */
 public record McpServerDefinition(
     String name,
@@ -25,7 +26,8 @@ public record McpServerDefinition(
     ToolRisk risk,
     boolean trustAnnotations,
     Map<String, McpToolRule> tools,
-    Optional<McpSessionScope> session) {
+    Optional<McpSessionScope> session,
+    Optional<Duration> waitWhileDown) {
   public McpServerDefinition {
     tools = Map.copyOf(tools);
   }

@@ -35,12 +35,30 @@ public final class ApprovalText {
 
   /** Returns a local call's arguments and a task's details line by line, and the rest as JSON. */
   public static String of(ApprovalView approval) {
-    return of(approval.arguments(), details(approval), false);
+    return describe(approval, false);
   }
 
   /** Returns the same with every call's arguments line by line, for a card. */
   public static String withoutJson(ApprovalView approval) {
-    return of(approval.arguments(), details(approval), true);
+    return describe(approval, true);
+  }
+
+  private static String describe(ApprovalView approval, boolean asOutline) {
+    return approval.tool().isEmpty() && approval.arguments().isPresent()
+        ? ofTask(approval, approval.arguments().get())
+        : of(approval.arguments(), details(approval), asOutline);
+  }
+
+  /** Returns a task's details, followed by this part of the data that it offers. */
+  public static String ofTask(ApprovalView approval, JsonNode data) {
+    StringJoiner text = new StringJoiner("\n").add(of(Optional.empty(), approval.details(), true));
+    data.forEachEntry((name, value) -> text.add(field(label(name), value)));
+    return text.toString().strip();
+  }
+
+  /** Returns whether an input field would hide a character of this text. */
+  public static boolean hasInvisible(String text) {
+    return INVISIBLE.matcher(text).find();
   }
 
   private static JsonNode details(ApprovalView approval) {
@@ -161,7 +179,7 @@ public final class ApprovalText {
   }
 
   /** Writes a name such as {@code pullRequest} or {@code owner_team} as words. */
-  private static String label(String name) {
+  public static String label(String name) {
     if (!name.matches("[a-z]\\w*")) {
       return oneLine(name);
     }

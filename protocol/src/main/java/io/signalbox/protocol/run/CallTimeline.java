@@ -1,6 +1,7 @@
 package io.signalbox.protocol.run;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.SessionId;
@@ -122,11 +123,11 @@ public final class CallTimeline {
                 .map(call -> new Request(call.kind(), call.target(), arguments))
                 .orElseGet(() -> new Request(CallKind.TOOL, it.tool().get(), arguments));
           }
-          case RunEvent.ApprovalRequested it ->
-              new Request(
-                  CallKind.APPROVAL,
-                  "approval",
-                  Json.object().put("title", it.title()).set("details", it.details()));
+          case RunEvent.ApprovalRequested it -> {
+            ObjectNode shown = Json.object().put("title", it.title()).set("details", it.details());
+            it.arguments().ifPresent(data -> shown.set("data", data));
+            yield new Request(CallKind.APPROVAL, "approval", shown);
+          }
           case RunEvent.EventEmitted it ->
               new Request(CallKind.TOOL, it.event().type(), it.event().toJson().path("data"));
           default -> null;

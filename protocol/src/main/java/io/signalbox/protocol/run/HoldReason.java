@@ -6,6 +6,8 @@ import java.util.Optional;
 
 /** Why a call waits. The reason is derived from the fields that every release has stored. */
 public sealed interface HoldReason {
+  /** The rule that holds a call while its service is down. */
+  String SERVICE_RULE = "service-down";
 
   /** A wait for approvers. */
   enum Review implements HoldReason {
@@ -22,6 +24,8 @@ public sealed interface HoldReason {
     FREEZE,
     /** A budget or a rate limit has no capacity. */
     LIMIT,
+    /** The tool's service is down. */
+    SERVICE,
     /** The holder of an account must connect it. */
     CONSENT,
     /** The end user must confirm the call. */
@@ -53,6 +57,7 @@ public sealed interface HoldReason {
     return switch (rule) {
       case RunEvent.CallHeld.CONFIRMATION_RULE -> Delay.CONFIRMATION;
       case RunEvent.CallHeld.CLIENT_RULE -> Delay.CLIENT;
+      case SERVICE_RULE -> Delay.SERVICE;
       case RunEvent.CallHeld.UNKNOWN_OUTCOME_RULE -> Delay.UNKNOWN_OUTCOME;
       case String it when it.startsWith(RunEvent.CallHeld.CONNECTION_KIND + ":") -> Delay.CONSENT;
       case String it when it.startsWith(RunEvent.CallHeld.JOB_RULE_PREFIX) -> Delay.JOB_EVIDENCE;

@@ -27,6 +27,7 @@ import java.util.function.Consumer;
  * @param confirm whether the end user must confirm each call, before any approval
  * @param action the arguments that are a call's identity and its amount
  * @param failsWhen a jq condition that is true for a result which reports a failure
+ * @param waitWhileDown how long a call waits for an unavailable service
  */
 public record ToolDefinition(
     String name,
@@ -45,7 +46,8 @@ public record ToolDefinition(
     Optional<String> connector,
     @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean confirm,
     Optional<ActionDeclaration> action,
-    Optional<String> failsWhen) {
+    Optional<String> failsWhen,
+    Optional<Duration> waitWhileDown) {
   @JsonCreator
   public ToolDefinition {
     approvers = List.copyOf(approvers);
@@ -83,6 +85,7 @@ public record ToolDefinition(
         Optional.empty(),
         false,
         Optional.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 
@@ -94,6 +97,11 @@ public record ToolDefinition(
   /** Returns a copy with the given condition for a failure. */
   public ToolDefinition withFailsWhen(Optional<String> other) {
     return copy(it -> it.failsWhen = other);
+  }
+
+  /** Returns a copy that waits this long for its service. */
+  public ToolDefinition withWaitWhileDown(Optional<Duration> other) {
+    return copy(it -> it.waitWhileDown = other);
   }
 
   /** Returns a copy with the given approval policy. */
@@ -146,7 +154,8 @@ public record ToolDefinition(
         it.connector,
         it.confirm,
         it.action,
-        it.failsWhen);
+        it.failsWhen,
+        it.waitWhileDown);
   }
 
   /** The components that a copy may replace. */
@@ -158,5 +167,6 @@ public record ToolDefinition(
     boolean confirm = confirm();
     Optional<ActionDeclaration> action = action();
     Optional<String> failsWhen = failsWhen();
+    Optional<Duration> waitWhileDown = waitWhileDown();
   }
 }

@@ -22,6 +22,7 @@ class McpToolNamesTest {
             ToolRisk.WRITE,
             false,
             Map.of(),
+            Optional.empty(),
             Optional.empty()),
         tool);
   }

@@ -493,7 +493,8 @@ final class McpServerRepository {
               config)
           .withConfirm(rule.confirm())
           .withAction(rule.action())
-          .withFailsWhen(rule.failsWhen());
+          .withFailsWhen(rule.failsWhen())
+          .withWaitWhileDown(server.waitWhileDown());
     }
 
     /** A server's own hints count only if the operator trusts them. */
@@ -531,16 +532,17 @@ final class McpServerRepository {
       }
       schema.putArray("required").add(requiredArgument);
       return new ToolDefinition(
-          server.name() + "." + operation,
-          "mcp",
-          description,
-          schema,
-          Optional.empty(),
-          ToolRisk.READ,
-          OnUnknownOutcome.IDEMPOTENT,
-          server.timeout(),
-          List.of(),
-          config(server).put("does", operation));
+              server.name() + "." + operation,
+              "mcp",
+              description,
+              schema,
+              Optional.empty(),
+              ToolRisk.READ,
+              OnUnknownOutcome.IDEMPOTENT,
+              server.timeout(),
+              List.of(),
+              config(server).put("does", operation))
+          .withWaitWhileDown(server.waitWhileDown());
     }
 
     private static ObjectNode config(McpServerDefinition server) {

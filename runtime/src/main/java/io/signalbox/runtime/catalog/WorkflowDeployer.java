@@ -25,6 +25,7 @@ import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.runtime.definition.ArgumentSchemaValidator;
 import io.signalbox.runtime.definition.DefinitionReadResult;
 import io.signalbox.runtime.definition.DefinitionReader;
+import io.signalbox.runtime.definition.EditableData;
 import io.signalbox.runtime.definition.RejectionRule;
 import io.signalbox.runtime.delegation.DefinitionDelegationCheck;
 import io.signalbox.runtime.delegation.DefinitionDelegationCheck.Finding;
@@ -151,6 +152,9 @@ final class WorkflowDeployer {
     WorkflowDefinition definition = readDeployable(node.reader, by, text);
     if (definition.steps().values().stream().anyMatch(RejectionRule::isDeclared)) {
       node.requireFormat.accept(9, "The field " + RejectionRule.FIELD);
+    }
+    if (definition.steps().values().stream().anyMatch(EditableData::isOffered)) {
+      node.requireFormat.accept(9, "An approval with data");
     }
     return definition;
   }

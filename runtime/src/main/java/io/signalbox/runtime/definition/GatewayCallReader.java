@@ -102,6 +102,8 @@ record GatewayCallReader(DefinitionValidator validator) {
         Set.of(
             "title",
             "details",
+            "data",
+            "schema",
             "approvers",
             "quorum",
             "expires",
@@ -118,6 +120,12 @@ record GatewayCallReader(DefinitionValidator validator) {
             validator.addError(with, "a call of approval needs 'approvers'");
           } else {
             checkPrincipals(with.at("approvers"));
+          }
+          checkType(with.at("data"), JsonNode::isObject, "an object");
+          DefinitionNode schema = with.at("schema");
+          if (schema.isPresent() && !schema.node().toString().contains("${")) {
+            EditableData.findSchemaError(schema.node())
+                .ifPresent(it -> validator.addError(schema, it));
           }
           JsonNode quorum = with.at("quorum").node();
           if (!quorum.isMissingNode()

@@ -1,6 +1,11 @@
 package io.signalbox.runtime.dryrun;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.collect.HashMultimap;
+import com.google.common.collect.Multimap;
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.blob.JsonMemoryEstimator;
@@ -8,6 +13,7 @@ import io.signalbox.protocol.catalog.TaskStub;
 import io.signalbox.protocol.catalog.WorkflowCatalog.DryRun;
 import io.signalbox.protocol.catalog.WorkflowCatalog.DryRunResult;
 import io.signalbox.protocol.catalog.WorkflowCatalog.DryRunResult.ExternalRequest;
+import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.definition.WorkflowDefinition;
 import io.signalbox.protocol.event.CloudEvent;
 import io.signalbox.protocol.run.CallStateTracker;
@@ -19,11 +25,13 @@ import io.signalbox.protocol.run.RunView;
 import io.signalbox.protocol.run.StartRun;
 import io.signalbox.protocol.run.Usage;
 import io.signalbox.protocol.support.concurrent.YieldPoint;
+import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.protocol.view.Views.HistoryEvent;
 import io.signalbox.runtime.catalog.DryRunner;
 import io.signalbox.runtime.catalog.TenantRules;
 import io.signalbox.runtime.run.action.ActionLedger;
 import io.signalbox.runtime.run.interpreter.RunInterpreter;
+import io.signalbox.runtime.run.interpreter.authorization.HeldArgumentCheck;
 import io.signalbox.runtime.run.interpreter.decision.RunBounds;
 import io.signalbox.runtime.run.interpreter.decision.RunInput;
 import io.signalbox.runtime.run.state.DueTimes;
@@ -39,11 +47,15 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Executes one run in memory with the real interpreter and the tenant's rules. Stubs answer its
@@ -53,12 +65,12 @@ import java.util.stream.IntStream;
 public final class DryRunExecutor {
   private static final int MAX_EVENTS = 5_000;
   private static final long MAX_BYTES = 8 << 20;
-  private static final long MAX_NANOS = Duration.ofSeconds(5).toNanos();
+  private static final Duration SERVER_TIMEOUT = Duration.ofSeconds(5);
 
   /** No real run has this tag, so its secret markers are never replaced by values. */
   private static final String SECRET_TAG = "0000000000000000";
 
-  private final long startNanos = System.nanoTime();
+  private final long deadlineNanos;
   private final RunInterpreter interpreter;
   private final WorkflowDefinition definition;
   private final TenantRules rules;
@@ -76,13 +88,15 @@ public final class DryRunExecutor {
       RunInterpreter interpreter,
       DryRun request,
       WorkflowDefinition definition,
-      TenantRules rules) {
+      TenantRules rules,
+      Duration timeout) {
+    this.deadlineNanos = System.nanoTime() + timeout.toNanos();
     this.interpreter = interpreter;
     this.definition = definition;
     this.rules = rules.withoutAccounts();
     this.run = new RunId(request.by().tenant(), "trial");
     this.actions = new ActionLedger(run.id(), ActionLedger.Facts.NONE);
-    this.stubs = new StubResponder(run, request.standIns());
+    this.stubs = new StubResponder(run, rules, request.standIns());
     this.now = request.now();
   }
 
@@ -91,9 +105,14 @@ public final class DryRunExecutor {
    * at most, and assumes that every secret exists.
    */
   public static DryRunner withBounds(RunBounds bounds) {
+    return withBounds(bounds, SERVER_TIMEOUT);
+  }
+
+  /** Returns an executor that stops each run after this much real time. */
+  public static DryRunner withBounds(RunBounds bounds, Duration timeout) {
     RunInterpreter interpreter = new RunInterpreter(bounds, _ -> true);
     return (request, definition, rules) ->
-        new DryRunExecutor(interpreter, request, definition, rules).execute(request);
+        new DryRunExecutor(interpreter, request, definition, rules, timeout).execute(request);
   }
 
   private DryRunResult execute(DryRun request) {
@@ -121,7 +140,9 @@ public final class DryRunExecutor {
         view.status(),
         view.output(),
         view.error(),
-        stubs.requests(),
+        List.copyOf(stubs.firstRequests.values()),
+        stubs.requests,
+        stubs.warnings(),
         history,
         !pending.isEmpty() || exceedsSizeLimit());
   }
@@ -135,6 +156,17 @@ public final class DryRunExecutor {
     var decision =
         interpreter.decide(
             run, definition, rules, state, input, now, this::exceedsAnyLimit, actions);
+    if (input instanceof RunInput.Decided
+        && decision.refusal().orElse(null) instanceof Refusal.Invalid it) {
+      it.faults()
+          .forEach(
+              fault ->
+                  stubs.refusals.add(
+                      "A stand-in's decision was refused: "
+                          + fault.pointer()
+                          + " "
+                          + fault.message()));
+    }
     for (RunEvent event : decision.events()) {
       long seq = state.nextSeq();
       state = state.after(event, now);
@@ -159,7 +191,7 @@ public final class DryRunExecutor {
   }
 
   private boolean exceedsAnyLimit() {
-    return exceedsSizeLimit() || System.nanoTime() - startNanos > MAX_NANOS;
+    return exceedsSizeLimit() || System.nanoTime() - deadlineNanos > 0;
   }
 
   /**
@@ -170,18 +202,33 @@ public final class DryRunExecutor {
     private static final int MAX_VOTES = 100;
 
     private final RunId run;
-    private final Map<String, TaskStub> stubs;
-    private final Map<String, ExternalRequest> requests = new LinkedHashMap<>();
+    private final TenantRules rules;
+    private final List<TaskStub> stubs;
+    private final List<ExternalRequest> requests = new ArrayList<>();
+    private final Map<String, ExternalRequest> firstRequests = new LinkedHashMap<>();
     private final Map<String, Long> firstListeners = new HashMap<>();
     private final Set<Long> unanswered = new HashSet<>();
+    private final Set<String> refusals = new LinkedHashSet<>();
 
-    StubResponder(RunId run, Map<String, TaskStub> stubs) {
+    /** The kinds of answer that each stub has given, by its index. */
+    private final Multimap<Integer, String> used = HashMultimap.create();
+
+    StubResponder(RunId run, TenantRules rules, List<TaskStub> stubs) {
       this.run = run;
+      this.rules = rules;
       this.stubs = stubs;
     }
 
-    List<ExternalRequest> requests() {
-      return List.copyOf(requests.values());
+    List<String> warnings() {
+      List<String> warnings = new ArrayList<>(refusals);
+      for (int i = 0; i < stubs.size(); i++) {
+        if (!used.containsKey(i)) {
+          warnings.add(
+              "Stand-in %s, for the task %s, matched no request."
+                  .formatted(i + 1, stubs.get(i).task()));
+        }
+      }
+      return warnings;
     }
 
     /** Returns whether the run still waits for something that has no stub. */
@@ -204,17 +251,9 @@ public final class DryRunExecutor {
     }
 
     private List<RunInput.Performed> call(RunEvent.CallDispatched call) {
-      TaskStub stub = stubFor(call.task());
-      Optional<Outcome> outcome =
-          stub.status()
-              .<Outcome>map(
-                  status ->
-                      new Outcome.Failed(
-                          "communication",
-                          status,
-                          "the stub returned status " + status,
-                          Optional.empty()))
-              .or(() -> stub.result().map(it -> new Outcome.Succeeded(it, Usage.NONE)));
+      Optional<TaskStub> stub =
+          next(call.task(), "result", it -> it.result().isPresent() || it.status().isPresent());
+      Optional<Outcome> outcome = checkArguments(call).or(() -> stub.map(StubResponder::outcome));
       recordRequest(
           call.id(),
           new ExternalRequest(
@@ -223,8 +262,29 @@ public final class DryRunExecutor {
           .toList();
     }
 
+    /** Refuses the arguments that the tool's executor would refuse. */
+    private Optional<Outcome> checkArguments(RunEvent.CallDispatched call) {
+      ToolDefinition tool = rules.tools().get(call.target());
+      if (call.kind() != CallKind.TOOL || tool == null) {
+        return Optional.empty();
+      }
+      return HeldArgumentCheck.describeErrors(tool.parameters(), call.arguments())
+          .map("The arguments do not fit the tool's schema: "::concat)
+          .map(it -> new Outcome.Failed("validation", 422, it, Optional.empty()))
+          .map(it -> it.withCode(ErrorCode.ARGUMENTS_INVALID));
+    }
+
+    private static Outcome outcome(TaskStub stub) {
+      if (stub.status().isEmpty()) {
+        return new Outcome.Succeeded(stub.result().orElseThrow(), Usage.NONE);
+      }
+      int status = stub.status().get();
+      return new Outcome.Failed(
+          "communication", status, "the stub returned status " + status, Optional.empty());
+    }
+
     private List<RunInput.Decided> votes(RunEvent.ApprovalRequested approval) {
-      Optional<TaskStub.Decision> stub = stubFor(approval.task()).decision();
+      Optional<TaskStub> stub = next(approval.task(), "decision", it -> it.decision().isPresent());
       recordRequest(
           approval.id(),
           new ExternalRequest(
@@ -233,27 +293,34 @@ public final class DryRunExecutor {
               approval.title(),
               approval.arguments().orElse(approval.details()),
               stub.isPresent()));
-      return switch (stub.orElse(TaskStub.Decision.NOBODY)) {
+      return switch (stub.flatMap(TaskStub::decision).orElse(TaskStub.Decision.NOBODY)) {
         case APPROVE ->
             IntStream.rangeClosed(1, Math.min(approval.quorum(), MAX_VOTES))
-                .mapToObj(voter -> vote(approval, "approve", voter))
+                .mapToObj(voter -> vote(approval, stub.orElseThrow(), voter))
                 .toList();
-        case REJECT -> List.of(vote(approval, "reject", 1));
+        case REJECT -> List.of(vote(approval, stub.orElseThrow(), 1));
         case NOBODY -> List.of();
       };
     }
 
     /** Votes as a principal who may decide every approval, like the local administrator. */
-    private RunInput.Decided vote(RunEvent.ApprovalRequested approval, String decision, int voter) {
+    private RunInput.Decided vote(RunEvent.ApprovalRequested approval, TaskStub stub, int voter) {
+      ObjectNode edited = Json.object();
+      Stream.concat(approval.arguments().stream(), stub.data().stream())
+          .forEach(it -> it.forEachEntry(edited::set));
       return new RunInput.Decided(
-          approval.approvalId(),
-          decision,
-          new Principal(run.tenant(), "user:stand-in-" + voter, Set.of(), true),
-          Optional.of("dry run"));
+              approval.approvalId(),
+              stub.decision().orElseThrow().name().toLowerCase(Locale.ROOT),
+              new Principal(run.tenant(), "user:stand-in-" + voter, Set.of(), true),
+              Optional.of(stub.reason().orElse("dry run")))
+          .withArguments(stub.data().map(_ -> edited));
     }
 
     private List<RunInput.Delivered> events(RunEvent.ListenStarted listen) {
-      List<CloudEvent> events = stubFor(listen.task()).events();
+      List<CloudEvent> events =
+          next(listen.task(), "events", it -> !it.events().isEmpty())
+              .map(TaskStub::events)
+              .orElse(List.of());
       recordRequest(
           listen.id(),
           new ExternalRequest(
@@ -287,13 +354,29 @@ public final class DryRunExecutor {
               event.bare());
     }
 
-    private TaskStub stubFor(String task) {
-      return stubs.getOrDefault(
-          task, stubs.getOrDefault(task.substring(task.lastIndexOf('/') + 1), TaskStub.NONE));
+    /**
+     * Takes the task's next stub with this kind of answer. A pointer takes precedence over a name.
+     */
+    private Optional<TaskStub> next(String task, String kind, Predicate<TaskStub> answers) {
+      String name =
+          stubs.stream().anyMatch(it -> it.task().equals(task))
+              ? task
+              : task.substring(task.lastIndexOf('/') + 1);
+      Optional<TaskStub> found = Optional.empty();
+      for (int i = 0; i < stubs.size(); i++) {
+        if (stubs.get(i).task().equals(name) && answers.test(stubs.get(i))) {
+          found = Optional.of(stubs.get(i));
+          if (used.put(i, kind)) {
+            break;
+          }
+        }
+      }
+      return found;
     }
 
     private void recordRequest(long executionId, ExternalRequest request) {
-      requests.putIfAbsent(request.wants() + request.task(), request);
+      requests.add(request);
+      firstRequests.putIfAbsent(request.wants() + request.task(), request);
       if (!request.answered()) {
         unanswered.add(executionId);
       }

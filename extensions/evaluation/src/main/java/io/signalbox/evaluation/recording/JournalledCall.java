@@ -117,9 +117,14 @@ record JournalledCall(
 
   private static Outcome decided(Call call, Instant at) {
     var votes = call.all(RunEvent.ApprovalDecided.class).map(it -> it.event().vote()).toList();
+    Optional<JsonNode> data =
+        call.all(RunEvent.ApprovalDecided.class)
+            .flatMap(it -> it.event().arguments().stream())
+            .reduce((_, later) -> later)
+            .or(() -> call.request().event().arguments().optional("data"));
     return new Outcome.Succeeded(
         ApprovalHandler.taskOutput(
-            votes, call.last(RunEvent.ApprovalExpired.class).isPresent(), at),
+            votes, data, call.last(RunEvent.ApprovalExpired.class).isPresent(), at),
         Usage.NONE);
   }
 
@@ -215,10 +220,13 @@ record JournalledCall(
 
   /** Returns the session of a message to an agent. */
   SessionId session() {
+    // A message is sent again if its session's name was taken.
+    JsonNode sent =
+        call.last(RunEvent.CallDispatched.class)
+            .map(it -> it.event().arguments())
+            .orElse(arguments());
     return new SessionId(
-        run.tenant(),
-        target(),
-        AgentCall.read(arguments()).session().orElse(run.id() + "-" + id()));
+        run.tenant(), target(), AgentCall.read(sent).session().orElse(run.id() + "-" + id()));
   }
 
   /**

@@ -11,6 +11,7 @@ import io.signalbox.incidents.diagnosis.RunDiagnosis.State;
 import io.signalbox.protocol.account.ConsentWait;
 import io.signalbox.protocol.run.CallTimeline.Call;
 import io.signalbox.protocol.run.CallTimeline.Recorded;
+import io.signalbox.protocol.run.HoldReason;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunEventBatch;
 import io.signalbox.protocol.run.RunStatus;
@@ -274,6 +275,8 @@ public final class RunDiagnoser {
         }
         case RunEvent.CallHeld.CONFIRMATION_RULE, RunEvent.CallHeld.CLIENT_RULE ->
             waiting(it.task, held, Kind.EVENT, held.event().why());
+        case String _ when rule.equals(HoldReason.SERVICE_RULE) ->
+            waiting(it.task, held, Kind.TIMER, held.event().why());
         case "quota" -> waiting(it.task, held, Kind.BUDGET, held.event().why());
         default ->
             waiting(it.task, held, ErrorClassifier.classifyUnknownOutcome(it), held.event().why());

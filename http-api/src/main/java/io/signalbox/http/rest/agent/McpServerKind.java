@@ -88,6 +88,7 @@ public record McpServerKind(SecretUseCheck secrets) implements ResourceKind<McpS
     if (server.tools().values().stream().anyMatch(it -> it.failsWhen().isPresent())) {
       context.formatLevel().require(9, "The field failsWhen");
     }
+    server.waitWhileDown().ifPresent(_ -> context.formatLevel().require(9, "waitWhileDown"));
     secrets.require(context.call(), server.reach().secretReferences());
     ConnectionTarget.of(name, server.reach())
         .ifPresent(it -> UserAuthenticationCheck.require(context, secrets, it));
@@ -172,7 +173,8 @@ public record McpServerKind(SecretUseCheck secrets) implements ResourceKind<McpS
         fields
             .text("session")
             .map(_ -> fields.choice("session", SESSIONS))
-            .map(McpSessionScope::parse));
+            .map(McpSessionScope::parse),
+        ToolKind.parseWaitWhileDown(fields));
   }
 
   private static Map<String, McpToolRule> parseToolRules(JsonFieldReader fields) {

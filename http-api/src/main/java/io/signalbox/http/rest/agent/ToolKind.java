@@ -114,6 +114,7 @@ public record ToolKind(
   @Override
   public Catalog.Saved store(ResourceContext context, String name, ToolDefinition tool) {
     context.requireActionSupport(tool.action().stream());
+    tool.waitWhileDown().ifPresent(_ -> context.formatLevel().require(9, "waitWhileDown"));
     tool.failsWhen().ifPresent(_ -> context.formatLevel().require(9, "The field failsWhen"));
     if (!tool.trust().directories().isEmpty()) {
       context.formatLevel().require(9, "A directory in knownRecipients");
@@ -162,6 +163,11 @@ public record ToolKind(
 
   @Override
   public ToolDefinition parse(String name, JsonFieldReader fields) {
+    return read(name, fields);
+  }
+
+  /** Parses a tool without a gateway. */
+  public static ToolDefinition read(String name, JsonFieldReader fields) {
     fields.ignore("health", "notice", "approvalNeed");
     fields.requiredText("kind");
     fields.text("kind").map(KIND_OWNERS::get).ifPresent(it -> fields.addError("kind", it));
@@ -211,6 +217,7 @@ public record ToolKind(
     if (action.isPresent() && risk == ToolRisk.READ) {
       fields.addError(ActionDeclaration.FIELD, "needs the risk write or destructive");
     }
+    Optional<Duration> waitWhileDown = parseWaitWhileDown(fields);
     Optional<String> failsWhen = Expressions.parseField(fields, "failsWhen");
     fields.validate();
     return new ToolDefinition(
@@ -230,7 +237,16 @@ public record ToolKind(
         connector,
         confirm,
         action,
-        failsWhen);
+        failsWhen,
+        waitWhileDown);
+  }
+
+  static Optional<Duration> parseWaitWhileDown(JsonFieldReader fields) {
+    Optional<Duration> wait = fields.duration("waitWhileDown");
+    if (wait.filter(it -> it.isNegative() || it.compareTo(Duration.ofDays(1)) > 0).isPresent()) {
+      fields.addError("waitWhileDown", "must be a duration from PT0S to P1D");
+    }
+    return wait;
   }
 
   /** A credential is the name of one in the settings, or an object that names a secret. */

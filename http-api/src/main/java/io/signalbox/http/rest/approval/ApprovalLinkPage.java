@@ -32,7 +32,7 @@ public final class ApprovalLinkPage {
           + "dt{font-weight:600;margin-top:.6rem}dd{margin:0}"
           + "pre{background:#f4f4f5;padding:1rem;overflow:auto;border-radius:.4rem}"
           + "blockquote{margin:0;padding-left:1rem;border-left:3px solid #d4d4d8;white-space:pre-wrap}"
-          + "textarea{width:100%}button{font:inherit;padding:.5rem 1.2rem;margin-right:1rem}"
+          + "textarea,select{width:100%;font:inherit}button{font:inherit;padding:.5rem 1.2rem;margin-right:1rem}"
           + "header{font-weight:700;padding-bottom:.6rem;border-bottom:1px solid #d4d4d8}"
           + "footer{color:#52525b;font-size:.85rem}"
           + ".no{color:#b00020}";
@@ -40,7 +40,9 @@ public final class ApprovalLinkPage {
   private ApprovalLinkPage() {}
 
   /** Renders the approval request and the form for deciding it. */
-  static ApiResponse form(ApprovalView view, Reply.Valid link, Optional<String> validationError) {
+  static ApiResponse form(
+      ApprovalLinkForm form, Reply.Valid link, Optional<String> validationError) {
+    ApprovalView view = form.approval();
     StringBuilder body = new StringBuilder();
     body.append("<h1>").append(escapeHtml(view.title())).append("</h1>");
     validationError.ifPresent(
@@ -69,16 +71,20 @@ public final class ApprovalLinkPage {
                 body.append(
                     "<h2>%s</h2><blockquote>%s</blockquote>"
                         .formatted(escapeHtml(it.label()), escapeHtml(it.text()))));
-    body.append("<h2>").append(view.arguments().isPresent() ? "Arguments" : "Details");
-    body.append("</h2><pre>").append(escapeHtml(ApprovalText.of(view)));
-    body.append("</pre><dl>");
+    String rest = form.describeRest();
+    if (!rest.isEmpty()) {
+      body.append("<h2>").append(view.tool().isPresent() ? "Arguments" : "Details");
+      body.append("</h2><pre>").append(escapeHtml(rest)).append("</pre>");
+    }
+    body.append("<form method=\"post\">").append(form.toHtml()).append("<dl>");
     ApprovalText.effects(view).forEach((label, effect) -> appendEntry(body, label, effect));
-    body.append("</dl><form method=\"post\"><p><label for=\"reason\">Reason");
+    body.append("</dl><p><label for=\"reason\">Reason");
     body.append(view.termsOrDefault().reasonRequired() ? " (needed)" : "");
     body.append(
         "</label><br><textarea id=\"reason\" name=\"reason\" rows=\"3\" maxlength=\"2000\"");
     body.append(view.termsOrDefault().reasonRequired() ? " required" : "");
-    body.append("></textarea></p><p>");
+    body.append(">").append(escapeHtml(form.submitted().getOrDefault("reason", "")));
+    body.append("</textarea></p><p>");
     body.append("<button name=\"decision\" value=\"approve\">Approve</button>");
     body.append("<button name=\"decision\" value=\"reject\">Reject</button></p></form>");
     body.append("<footer>Reference: run ").append(escapeHtml(view.run())).append("</footer>");
@@ -135,7 +141,7 @@ public final class ApprovalLinkPage {
     body.append("</dd>");
   }
 
-  private static String escapeHtml(String text) {
+  static String escapeHtml(String text) {
     return HtmlEscapers.htmlEscaper().escape(text);
   }
 }

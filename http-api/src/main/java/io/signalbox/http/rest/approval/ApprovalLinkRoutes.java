@@ -3,6 +3,7 @@ package io.signalbox.http.rest.approval;
 import static io.signalbox.http.rest.approval.ApprovalLinkPage.errorPage;
 import static io.signalbox.protocol.support.concurrent.Blocking.join;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ApiResponse;
 import io.signalbox.http.core.FormParser;
@@ -17,6 +18,7 @@ import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.audit.AuditNote;
 import io.signalbox.protocol.notify.ApprovalLinkService.Reply;
+import io.signalbox.protocol.run.ApprovalText;
 import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.text.credential.CredentialMasker;
@@ -55,7 +57,7 @@ public record ApprovalLinkRoutes(
           "This request has changed",
           "The arguments were changed after this link was sent, so the link is no longer valid.");
     }
-    return ApprovalLinkPage.form(CredentialMasker.maskApproval(view), link, Optional.empty());
+    return ApprovalLinkPage.form(new ApprovalLinkForm(view, Map.of()), link, Optional.empty());
   }
 
   private ApprovalView loadApproval(Reply.Valid link) {
@@ -63,7 +65,10 @@ public record ApprovalLinkRoutes(
     ApprovalView view =
         join(
             modules.runs().askApproval(run, to -> new RunCommand.GetApproval(link.approval(), to)));
-    return join(modelContent.inlineApproval(run, view));
+    if (view.termsOrDefault().schema().isPresent()) {
+      view = join(modules.blobInliner().blobs().resolve(link.tenant(), view));
+    }
+    return CredentialMasker.maskApproval(join(modelContent.inlineApproval(run, view)));
   }
 
   private ApiResponse decide(ApiCall call) {
@@ -73,15 +78,22 @@ public record ApprovalLinkRoutes(
     }
     Map<String, String> form =
         FormParser.parse(RequestBodyReader.text(call.body().toArrayUnsafe()));
-    String decisionValue = form.getOrDefault("decision", "");
-    String reason = form.getOrDefault("reason", "").strip();
-    return withValidLink(call, link -> decide(call, link, decisionValue, reason));
+    return withValidLink(call, link -> decide(call, link, form));
   }
 
-  private ApiResponse decide(ApiCall call, Reply.Valid link, String decisionValue, String reason) {
+  private ApiResponse decide(ApiCall call, Reply.Valid link, Map<String, String> form) {
+    String decisionValue = form.getOrDefault("decision", "");
+    String reason = form.getOrDefault("reason", "").strip();
+
     if (!decisionValue.equals("approve") && !decisionValue.equals("reject")) {
       return page(loadApproval(link), link);
     }
+    // A decision without fields goes straight to the run, which also audits a late one.
+    Optional<JsonNode> edited =
+        decisionValue.equals("approve")
+                && form.keySet().stream().anyMatch(it -> it.startsWith(ApprovalLinkForm.PREFIX))
+            ? new ApprovalLinkForm(loadApproval(link), form).edited()
+            : Optional.empty();
     Principal principal =
         new Principal(link.tenant(), link.principal(), Set.copyOf(link.roles()), false);
     ApprovalDecisionService.Decision decision =
@@ -93,7 +105,7 @@ public record ApprovalLinkRoutes(
                         ? reason.substring(0, MAX_REASON_LENGTH)
                         : reason)
                 .filter(it -> !it.isEmpty()),
-            Optional.empty(),
+            edited,
             link.argumentsHash(),
             Optional.of("link:" + link.channel()));
     ApprovalView decided;
@@ -103,15 +115,26 @@ public record ApprovalLinkRoutes(
     } catch (ProblemException problem) {
       return problem.status() == 422
           ? ApprovalLinkPage.form(
-              CredentialMasker.maskApproval(loadApproval(link)),
-              link,
-              Optional.of(problem.detail()))
+              new ApprovalLinkForm(loadApproval(link), form), link, Optional.of(describe(problem)))
           : errorPage(problem.status(), "The decision was not accepted", problem.detail());
     }
     // The link is marked after the run has the decision. The run would not accept it twice.
     join(modules.links().use(call.path("token"), decisionValue));
     return ApprovalLinkPage.confirmation(
         decisionValue, decided.status().equals("open") ? "Further approvals are required." : "");
+  }
+
+  private static String describe(ProblemException problem) {
+    StringBuilder text = new StringBuilder(problem.detail());
+    for (JsonNode error : problem.toResponse("").body().orElseThrow().path("errors")) {
+      String field = error.path("pointer").asText().replaceFirst("^/(arguments/?)?", "");
+      text.append(
+          " %s: %s."
+              .formatted(
+                  field.isEmpty() ? "Data" : ApprovalText.label(field),
+                  error.path("message").asText()));
+    }
+    return text.toString();
   }
 
   private ApiResponse withValidLink(ApiCall call, Function<Reply.Valid, ApiResponse> handler) {

@@ -123,7 +123,7 @@ public record ApprovalRoutes(
     if (approval.asks(call.caller())) {
       call.noteReading(owner, "excerpts", call.endpoint().pattern());
     } else if (call.visibility().auditsReadingOf(owner)) {
-      item.remove(List.of("arguments", "terms", "preview", "delegations"));
+      item.remove(List.of("arguments", "schema", "terms", "preview", "delegations"));
       item.put("title", "Approval of " + approval.tool().orElse(approval.task()));
       item.putObject("details");
       item.path("decisions").forEach(it -> ((ObjectNode) it).remove("reason"));
@@ -275,6 +275,7 @@ public record ApprovalRoutes(
         .ifPresent(it -> json.set("preview", Json.tree(it)));
     if (approval.tool().isEmpty() && json.get("terms") instanceof ObjectNode terms) {
       terms.remove("why");
+      Optional.ofNullable(terms.remove("schema")).ifPresent(it -> json.set("schema", it));
     }
     // Only the approvals that guardrails request name a call and have no terms.
     boolean isGuardrailHold = HoldReason.of(approval) == HoldReason.Review.GUARDRAIL;

@@ -17,6 +17,7 @@ import io.signalbox.protocol.catalog.TaskStub;
 import io.signalbox.protocol.catalog.WorkflowCatalog;
 import io.signalbox.protocol.event.CloudEvent;
 import io.signalbox.protocol.support.json.JsonFieldReader;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -46,31 +47,34 @@ public record DryRunRoutes(ModuleClients modules, InstantSource clock) {
     JsonFieldReader fields = JsonFieldReader.of(call.json());
     String definition = fields.requiredText("definition");
     JsonNode input = fields.any("input").orElseGet(Json::object);
-    Map<String, TaskStub> stubs = new HashMap<>();
-    for (JsonFieldReader entry : fields.objects("standIns")) {
-      if (stubs.put(entry.requiredText("task"), parseStub(entry)) != null) {
-        entry.addError("task", "already has an entry in standIns");
-      }
-    }
+    List<TaskStub> stubs = parseStubs(fields, clock.instant());
     fields.validate();
     var dryRun =
         new WorkflowCatalog.DryRun(call.caller(), definition, input, stubs, clock.instant());
     return ApiResponse.ok(join(modules.catalogFor(call).workflows().dryRun(dryRun)));
   }
 
-  private TaskStub parseStub(JsonFieldReader entry) {
+  /** Reads the field {@code standIns} of a request or of a workflow's test. */
+  public static List<TaskStub> parseStubs(JsonFieldReader fields, Instant now) {
+    return fields.objects("standIns").stream().map(it -> parseStub(it, now)).toList();
+  }
+
+  private static TaskStub parseStub(JsonFieldReader entry, Instant now) {
     return new TaskStub(
+        entry.requiredText("task"),
         entry.any("result"),
         Optional.of(entry.integer("status", 0, 400, 599)).filter(it -> it > 0),
         entry
             .matching("decision", DECISION, "must be approve, reject or nobody")
             .filter(DECISION.asMatchPredicate())
             .map(it -> TaskStub.Decision.valueOf(it.toUpperCase(Locale.ROOT))),
-        parseEvents(entry));
+        entry.text("reason"),
+        entry.object("data"),
+        parseEvents(entry, now));
   }
 
   /** Parses CloudEvents in which only the type is required. */
-  private List<CloudEvent> parseEvents(JsonFieldReader entry) {
+  private static List<CloudEvent> parseEvents(JsonFieldReader entry, Instant now) {
     JsonNode eventsNode = entry.any("events").orElseGet(Json.MAPPER::createArrayNode);
     if (!eventsNode.isArray()
         || eventsNode.size() > MAX_EVENTS
@@ -87,8 +91,7 @@ public record DryRunRoutes(ModuleClients modules, InstantSource clock) {
               .put("source", "stand-in")
               .put("id", "stand-in-" + events.size())
               .setAll((ObjectNode) event);
-      events.add(
-          CloudEventParser.parseEvent(withDefaults, "/" + events.size(), clock.instant(), errors));
+      events.add(CloudEventParser.parseEvent(withDefaults, "/" + events.size(), now, errors));
     }
     errors.forEach(it -> entry.addError("events", it.pointer() + ": " + it.message()));
     return events;

@@ -10,6 +10,7 @@ import io.signalbox.protocol.notify.ApprovalLinkService.Reply;
 import io.signalbox.protocol.run.ApprovalView;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.apache.pekko.http.javadsl.model.HttpEntity;
 import org.junit.jupiter.api.Test;
@@ -50,7 +51,9 @@ class ApprovalLinkPageTest {
     Reply.Valid link =
         new Reply.Valid(
             "default", "r-1", "teams", "user:olga", List.of(), Optional.empty(), showsUserRequest);
-    var page = (ApiResponse.RawResponse) ApprovalLinkPage.form(approval, link, Optional.empty());
+    var page =
+        (ApiResponse.RawResponse)
+            ApprovalLinkPage.form(new ApprovalLinkForm(approval, Map.of()), link, Optional.empty());
     return ((HttpEntity.Strict) page.response().entity()).getData().utf8String();
   }
 }

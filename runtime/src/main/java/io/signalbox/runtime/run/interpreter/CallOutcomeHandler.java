@@ -1,10 +1,14 @@
 package io.signalbox.runtime.run.interpreter;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.protocol.access.OwnedNames;
 import io.signalbox.protocol.agent.ClientTool;
+import io.signalbox.protocol.agent.SessionOwners;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.Usage;
+import io.signalbox.protocol.run.WorkflowError;
 import io.signalbox.runtime.run.interpreter.call.AbandonedCallHandler;
 import io.signalbox.runtime.run.interpreter.call.AbandonedCallResumer;
 import io.signalbox.runtime.run.interpreter.call.AnswerRequester;
@@ -17,6 +21,7 @@ import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
 import io.signalbox.runtime.run.interpreter.decision.RunInput;
 import io.signalbox.runtime.run.interpreter.hold.GuardrailHoldHandler;
 import io.signalbox.runtime.run.interpreter.tool.ReplayHandler;
+import io.signalbox.runtime.run.state.AgentCall;
 import io.signalbox.runtime.run.state.TaskExecution;
 import io.signalbox.runtime.run.state.TaskState;
 import io.signalbox.runtime.run.state.TaskState.Stage;
@@ -99,10 +104,13 @@ record CallOutcomeHandler(
               && ClientTool.findHandedOver(failure).isPresent()
               && call.tool().filter(ClientTool::runsInClient).isPresent() ->
           answerRequests.awaitClient(execution, call, ClientTool.findHandedOver(failure).get());
+      case Outcome.Failed failure when current && isSessionNameTaken(call, failure) ->
+          sendToOwnSession(execution, call);
       case Outcome.Failed failure
           when current
               && call.stage() == Stage.SENT
               && (recorder.holdIfLimited(execution, call, failure)
+                  || recorder.holdIfDown(execution, call, failure)
                   || recorder.holdIfRejected(execution, call, failure)) -> {}
       case Outcome.Failed failure when current && call.stage() == Stage.SENT ->
           unknownOutcomes.onFailure(execution, call, failure, "answer");
@@ -115,5 +123,24 @@ record CallOutcomeHandler(
       // A failed probe is repeated when its lease expires. Late answers change nothing.
       case Outcome.Failed _, Outcome.Unknown _, Outcome.Absent _ -> {}
     }
+  }
+
+  private static boolean isSessionNameTaken(TaskState.Calling call, Outcome.Failed failure) {
+    return call.kind() == CallKind.AGENT
+        && failure
+            .error()
+            .flatMap(WorkflowError::rule)
+            .orElse("")
+            .equals(SessionOwners.TAKEN_NAME_RULE)
+        && AgentCall.of(call).session().filter(it -> OwnedNames.findKey(it).isEmpty()).isPresent();
+  }
+
+  /** The owner's direct messages under this name go to the same session. */
+  private void sendToOwnSession(TaskExecution execution, TaskState.Calling call) {
+    String name = AgentCall.of(call).session().orElseThrow();
+    ObjectNode with = call.arguments().deepCopy();
+    with.put("session", OwnedNames.of(name, context.state().startInfo().owner()));
+    String reason = "another owner has a session of this name";
+    unknownOutcomes.gate().resend(execution, call.withArguments(with), reason);
   }
 }

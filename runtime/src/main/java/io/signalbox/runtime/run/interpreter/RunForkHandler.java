@@ -17,6 +17,7 @@ import io.signalbox.protocol.run.ReplayMode;
 import io.signalbox.protocol.run.ReservedLabels;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
+import io.signalbox.runtime.definition.JsonHashes;
 import io.signalbox.runtime.match.EventFilterResolver;
 import io.signalbox.runtime.run.interpreter.agent.AgentMessageBuilder;
 import io.signalbox.runtime.run.interpreter.authorization.ApprovalPreviewer;
@@ -256,6 +257,7 @@ record RunForkHandler(
     Duration elapsed = Duration.between(approval.requestedAt(), context.now());
     JsonNode with =
         approval.tool().isPresent() || !hasOtherData ? Json.object() : evaluateArguments(execution);
+    Optional<JsonNode> data = with.optional("data").filter(JsonNode::isObject);
     context.record(
         new RunEvent.ApprovalRequested(
             execution.id(),
@@ -264,8 +266,8 @@ record RunForkHandler(
             with.path("title").asText(approval.title()),
             with.has("details") ? with.get("details") : approval.details(),
             approval.tool(),
-            approval.arguments(),
-            approval.argumentsHash(),
+            data.or(approval::arguments),
+            data.map(JsonHashes::of).or(approval::argumentsHash),
             approval.risk(),
             approval.requestedBy().startsWith("run:")
                 ? "run:" + context.run().id()

@@ -118,7 +118,8 @@ public final class WriteHistory {
               it.id(),
               KeptCall.APPROVAL,
               approval.id(),
-              ApprovalHandler.taskOutput(approval.decisions(), false, it.vote().at()));
+              ApprovalHandler.taskOutput(
+                  approval.decisions(), approval.arguments(), false, it.vote().at()));
       case RunEvent.EventReceived it
           when state.get(it.id()).work() instanceof TaskState.Consuming work
               && work.closed()

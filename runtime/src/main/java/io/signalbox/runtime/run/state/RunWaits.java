@@ -156,7 +156,7 @@ public final class RunWaits {
       case UNKNOWN_OUTCOME, JOB_EVIDENCE -> Optional.empty();
       case CONFIRMATION -> Optional.of(Kind.CONFIRMATION);
       case CLIENT -> Optional.of(Kind.CLIENT);
-      case FREEZE, LIMIT, CONSENT -> Optional.of(Kind.OTHER);
+      case FREEZE, LIMIT, SERVICE, CONSENT -> Optional.of(Kind.OTHER);
       case REPLAY -> {
         String name = held.rule().substring(RunEvent.CallHeld.REPLAY_RULE_PREFIX.length());
         yield Optional.of(

@@ -49,6 +49,7 @@ class ApprovedToolsTest {
         Optional.of(connector).filter(it -> !it.isEmpty()),
         false,
         Optional.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 

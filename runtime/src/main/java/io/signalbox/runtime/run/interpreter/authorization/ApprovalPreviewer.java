@@ -43,7 +43,7 @@ public record ApprovalPreviewer(DecisionContext context) {
     DecisionFlow flow = DecisionFlow.of(context.definition(), step, Places.ROOT);
     List<WorkflowStep> later = flow.later();
     Optional<JsonNode> data =
-        step.source().path("with").has("details")
+        step.source().path("with").has("details") || terms.schema().isPresent()
             ? Optional.empty()
             : Optional.of(data(execution, step, later)).filter(it -> !it.isEmpty());
     return new ApprovalPreview(

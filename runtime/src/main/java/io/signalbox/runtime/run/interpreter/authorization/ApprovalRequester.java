@@ -15,6 +15,7 @@ import io.signalbox.protocol.run.ApprovalView.Escalation;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.TaskCall;
 import io.signalbox.protocol.tool.ToolDefinition;
+import io.signalbox.runtime.definition.EditableData;
 import io.signalbox.runtime.definition.JsonHashes;
 import io.signalbox.runtime.policy.PolicyCheckResult;
 import io.signalbox.runtime.policy.PolicyDecision;
@@ -35,6 +36,7 @@ public record ApprovalRequester(DecisionContext context) {
     request(
         execution,
         with,
+        EditableData.read(with),
         "workflow-definition",
         it -> new ApprovalPreviewer(context).addTo(it, execution));
   }
@@ -42,12 +44,13 @@ public record ApprovalRequester(DecisionContext context) {
   /** Asks whether the task of a repaired run may write, with the arguments of an approval task. */
   public void requestForRepair(
       TaskExecution execution, JsonNode with, String rule, ApprovalPreview preview) {
-    request(execution, with, rule, preview::storeIn);
+    request(execution, with, Optional.empty(), rule, preview::storeIn);
   }
 
   private void request(
       TaskExecution execution,
       JsonNode with,
+      Optional<EditableData> editable,
       String rule,
       UnaryOperator<ApprovalTerms> addPreview) {
 
@@ -69,8 +72,8 @@ public record ApprovalRequester(DecisionContext context) {
             with.path("title").asText("Approval of " + execution.task()),
             with.path("details").isMissingNode() ? Json.object() : with.path("details"),
             Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
+            editable.map(EditableData::data),
+            editable.map(it -> JsonHashes.of(it.data())),
             Optional.empty(),
             isQuestion ? "run:" + context.run().id() : context.requester(),
             approvers(texts(with.path("approvers"))),
@@ -90,7 +93,8 @@ public record ApprovalRequester(DecisionContext context) {
                             ? texts(with.path("neverBy"))
                             : excludedApprovers(texts(with.path("neverBy"))),
                         with.path("delegable").asBoolean(true),
-                        Optional.empty())))));
+                        Optional.empty(),
+                        editable.map(EditableData::schema))))));
   }
 
   /**
@@ -196,7 +200,8 @@ public record ApprovalRequester(DecisionContext context) {
                     policy.reasonRequired(),
                     excludedApprovers(policy.excludeOwner() ? owners(agent) : List.of()),
                     policy.delegable(),
-                    Optional.of(reasons(approvals))))));
+                    Optional.of(reasons(approvals)),
+                    Optional.empty()))));
   }
 
   private List<String> owners(String agent) {

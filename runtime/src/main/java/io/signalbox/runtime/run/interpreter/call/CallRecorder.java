@@ -10,6 +10,7 @@ import io.signalbox.protocol.freeze.Freeze;
 import io.signalbox.protocol.mcp.McpToolMetadata;
 import io.signalbox.protocol.model.ChatFormat;
 import io.signalbox.protocol.quota.LimitExceeded;
+import io.signalbox.protocol.run.HoldReason;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
@@ -19,6 +20,7 @@ import io.signalbox.runtime.run.interpreter.decision.AccountSelector;
 import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
 import io.signalbox.runtime.run.interpreter.decision.FreezeRules;
 import io.signalbox.runtime.run.state.CallApprovals;
+import io.signalbox.runtime.run.state.PlanningCalls;
 import io.signalbox.runtime.run.state.TaskExecution;
 import io.signalbox.runtime.run.state.TaskState;
 import java.time.Duration;
@@ -103,6 +105,21 @@ public record CallRecorder(DecisionContext context) {
     Duration delay = failed.retryAfter().orElse(DEFAULT_DELAY);
     hold(execution, call, failed.limited().get().rule(), failed.detail(), delay);
     return true;
+  }
+
+  /** Holds a call whose tool waits while its service is down, and returns whether it did. */
+  public boolean holdIfDown(
+      TaskExecution execution, TaskState.Calling call, Outcome.Failed failed) {
+    boolean waits =
+        ServiceWait.isDown(call, failed)
+            && call.attempt() <= ServiceWait.of(call).retries()
+            && !PlanningCalls.isPlanning(execution);
+    if (waits) {
+      String reason = "the call waits for its service: " + failed.detail();
+      hold(
+          execution, call, HoldReason.SERVICE_RULE, reason, ServiceWait.pauseAfter(call.attempt()));
+    }
+    return waits;
   }
 
   /** Holds a call with an unknown outcome until the service can be called again. */

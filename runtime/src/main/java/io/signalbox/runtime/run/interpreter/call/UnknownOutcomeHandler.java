@@ -63,7 +63,10 @@ public record UnknownOutcomeHandler(
       ErrorCode code,
       Duration delay) {
     // Attempts that found the service unavailable had no effect and do not count.
-    int attempts = reliesOnKey(call) ? call.doubts() + 1 : call.attempt();
+    int attempts =
+        reliesOnKey(call)
+            ? call.doubts() + 1
+            : Math.max(Math.min(call.doubts() + 1, call.attempt()), countedAttempts(call));
     // A probe under another account would not find the call's effect.
     boolean cannotProbe =
         call.onUnknownOutcome() == OnUnknownOutcome.PROBE
@@ -94,11 +97,19 @@ public record UnknownOutcomeHandler(
     }
   }
 
+  /**
+   * The attempts that a tool may spend on waiting for its service do not count towards the limit.
+   */
+  private static int countedAttempts(TaskState.Calling call) {
+    return call.attempt() - ServiceWait.of(call).retries();
+  }
+
   /** Retries later, because this failure shows nothing about the earlier attempts. */
   void retryLater(TaskExecution execution, TaskState.Calling call, Outcome.Failed failed) {
     String reason = CallRecorder.EARLIER_ATTEMPT_PREFIX + failed.detail();
     boolean forbidden = failed.error().flatMap(WorkflowError::rule).isPresent();
-    if (!forbidden && call.attempt() < context.bounds().attempts() * HARMLESS_ATTEMPTS_FACTOR) {
+    if (!forbidden
+        && countedAttempts(call) < context.bounds().attempts() * HARMLESS_ATTEMPTS_FACTOR) {
       recorder.holdUnknown(execution, call, reason, backoff(call, failed.retryAfter()));
     } else {
       recorder.referToPerson(execution, call.key(), reason);
@@ -342,7 +353,7 @@ public record UnknownOutcomeHandler(
    * Handles a lease that expired before the call was sent. It had no effect, whatever its policy.
    */
   public void onLeaseExpired(TaskExecution execution, TaskState.Calling call) {
-    if (call.attempt() < context.bounds().attempts()) {
+    if (countedAttempts(call) < context.bounds().attempts()) {
       gate.send(
           execution,
           OutgoingCall.again(

@@ -43,11 +43,16 @@ public record ApprovalHandler(
     }
     completer.complete(
         execution,
-        taskOutput(approval.decisions(), approval.status().equals("expired"), context.now()));
+        taskOutput(
+            approval.decisions(),
+            approval.arguments(),
+            approval.status().equals("expired"),
+            context.now()));
   }
 
   /** Returns the output of a {@code call: approval} task that ended with these votes. */
-  public static JsonNode taskOutput(List<Vote> votes, boolean isExpired, Instant now) {
+  public static JsonNode taskOutput(
+      List<Vote> votes, Optional<JsonNode> data, boolean isExpired, Instant now) {
     // A request can expire with fewer approvals than its quorum.
 
     Optional<Vote> last =
@@ -58,6 +63,7 @@ public record ApprovalHandler(
             .put("by", last.map(Vote::by).orElse("system"))
             .put("reason", last.flatMap(Vote::reason).orElse(""))
             .put("at", last.map(Vote::at).orElse(now).toString());
+    data.ifPresent(it -> output.set("data", it));
     return output.set("decisions", Json.tree(votes));
   }
 

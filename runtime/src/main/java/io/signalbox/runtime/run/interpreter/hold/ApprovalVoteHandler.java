@@ -12,6 +12,7 @@ import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.TaskCall;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.runtime.definition.ArgumentSchemaValidator;
+import io.signalbox.runtime.definition.EditableData;
 import io.signalbox.runtime.definition.JsonHashes;
 import io.signalbox.runtime.policy.PolicyDecision;
 import io.signalbox.runtime.run.interpreter.authorization.ApprovalRules;
@@ -184,6 +185,11 @@ public record ApprovalVoteHandler(
 
   /** Edited arguments must match the tool's schema and pass the policies. */
   private Optional<Refusal> checkEditedArguments(OpenApproval open, RunInput.Decided vote) {
+    Optional<JsonNode> schema = open.approval().termsOrDefault().schema();
+    if (schema.isPresent() && vote.decision().equals("approve")) {
+      return checkData(
+          new EditableData(open.approval().arguments().orElseThrow(), schema.get()), vote);
+    }
     if (vote.arguments().isEmpty()) {
       return Optional.empty();
     }
@@ -194,7 +200,7 @@ public record ApprovalVoteHandler(
           invalid(
               "The arguments cannot be changed with this decision.",
               "/arguments",
-              "only the approval of a tool call can change its arguments"));
+              "can be changed only by approving a tool call, or a task that offers data"));
     }
     if (LocalCallHolds.isHold(open.execution())) {
       return localCalls.checkEdit(open.execution(), vote.arguments().get());
@@ -227,6 +233,17 @@ public record ApprovalVoteHandler(
                   it.rule()));
       case PolicyDecision.Held _, PolicyDecision.Allowed _ -> Optional.empty();
     };
+  }
+
+  /** Unchanged data is checked too, because the workflow may have left a required field empty. */
+  private static Optional<Refusal> checkData(EditableData offered, RunInput.Decided vote) {
+    List<ValidationError> errors = offered.validate(vote.arguments().orElse(offered.data()));
+    var refusal =
+        new Refusal.Invalid(
+            "The data does not fit the form. Correct it, or reject the request.", errors);
+    return errors.isEmpty()
+        ? Optional.empty()
+        : Optional.of(refusal.withCode(ErrorCode.ARGUMENTS_INVALID));
   }
 
   private void vote(OpenApproval open, RunInput.Decided decided) {

@@ -52,7 +52,7 @@ public record HeldCallHandler(
           giveUp(execution, call);
         }
       }
-      case FREEZE, LIMIT, UNKNOWN_OUTCOME, REPLAY -> {
+      case FREEZE, LIMIT, SERVICE, UNKNOWN_OUTCOME, REPLAY -> {
         if (isDue) {
           endWait(execution, call);
         }

@@ -14,6 +14,7 @@ import io.signalbox.protocol.tool.InternalTools;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.replay.RecordedToolMatcher;
+import io.signalbox.runtime.definition.EditableData;
 import io.signalbox.runtime.run.interpreter.call.CallSender;
 import io.signalbox.runtime.run.interpreter.call.CallSettler;
 import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
@@ -44,6 +45,7 @@ public record ReplayHandler(
     ObjectNode arguments =
         Json.object().put("title", with.path("title").asText("Approval of " + execution.task()));
     arguments.set("details", with.has("details") ? with.get("details") : Json.object());
+    EditableData.read(with).ifPresent(it -> arguments.set("data", it.data()));
     calls.dispatch(
         execution, CallKind.APPROVAL, "approval", arguments, OnUnknownOutcome.IDEMPOTENT);
   }

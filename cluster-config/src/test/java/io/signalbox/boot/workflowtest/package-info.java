@@ -1,0 +1,4 @@
+@NullMarked
+package io.signalbox.boot.workflowtest;
+
+import org.jspecify.annotations.NullMarked;
