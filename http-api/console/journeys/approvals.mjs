@@ -21,6 +21,19 @@ export const approvalJourneys = {
     assert.equal((await page.request.get(`${env.url}/v1/me`)).status(), 401)
   },
 
+  async 'an approver edits a draft in its form'({ env, user, open, name }) {
+    const schema = '{ required: [body], properties: { body: { type: string, title: Reply, minLength: 5 } } }'
+    await env.workflow(name, [`ask: { call: approval, with: { title: Send, approvers: ['role:compliance-officer'], data: { to: ada, body: Draft }, schema: ${schema} } }`])
+    const run = await env.run(name)
+    const page = await open(`/approvals/${run.waitingFor[0].id}`, env.carol)
+    await user.write(page, /^Reply/, 'No')
+    await user.press(page, 'button', /^Approve$/)
+    await page.getByText(/Body: must be at least 5/).waitFor()
+    await user.write(page, /^Reply/, 'It ships today.')
+    await user.press(page, 'button', /^Approve$/)
+    assert.deepEqual((await env.ended(run.id)).output.data, { to: 'ada', body: 'It ships today.' })
+  },
+
   async 'a 64-bit ID is shown with all its digits, and survives an edit of another argument'({ env, user, open, name }) {
     const order = '9007199254740993'
     await env.request('PUT', `/v1/tools/${name}`, { kind: 'http', description: 'Pays', risk: 'write', approvers: ['role:compliance-officer'], approval: { quorum: 2 }, config: { method: 'post', url: env.environment.SANDBOX_URL } })

@@ -2,6 +2,7 @@ import { useRef, useState } from 'react'
 import { Button, Input, Label, Menu, MenuItem, MenuTrigger, Popover, Text, TextArea, TextField } from 'react-aria-components'
 import { Add, Close, Formula } from '../ui/icons'
 import { bare, formatPath } from '../workflow/condition'
+import { fieldNames } from './fieldNames'
 import css from './Form.module.css'
 import slot from './Slot.module.css'
 import type { RunSample } from './useSample'
@@ -20,8 +21,11 @@ interface Props {
   remove?: () => void
 }
 
-/** A text field that saves on blur. An expression is previewed against the values of a recent run. */
-export function Field({ label, value, hint, code, long, seen = null, save, remove }: Props) {
+/** A text field that saves on blur. It shows plain references to fields by name. An expression is previewed against the values of a recent run. */
+export function Field({ label, value: source, hint, code, long, seen = null, save, remove }: Props) {
+  const [asSource, setAsSource] = useState(false)
+  const names = fieldNames(code || asSource || source.includes('‹') ? [] : (seen?.known ?? []).map(({ path }) => path))
+  const value = names.show(source)
   const [draft, setDraft] = useState(value)
   const [last, setLast] = useState(value)
   const [here, setHere] = useState(false)
@@ -29,11 +33,12 @@ export function Field({ label, value, hint, code, long, seen = null, save, remov
   const input = useRef<HTMLInputElement & HTMLTextAreaElement>(null)
   const formula = draft.trim().startsWith('${')
   const outcome = useEvaluation(here && formula ? bare(draft) : null, seen?.values ?? null)
-  const done = (now = draft) => { if (now !== value) save(now) }
+  const done = (now = draft) => { if (names.parse(now) !== source) save(names.parse(now)) }
   const insert = (path: string) => {
     const at = input.current?.selectionStart ?? draft.length
     const inside = formula && at > draft.indexOf('${') + 1 && at <= draft.lastIndexOf('}')
-    const next = draft.trim() === '' ? `\${ ${path} }` : `${draft.slice(0, at)}${inside ? path : `\${ ${path} }`}${draft.slice(at)}`
+    const reference = names.show(`\${ ${path} }`)
+    const next = draft.trim() === '' ? reference : `${draft.slice(0, at)}${inside ? path : reference}${draft.slice(at)}`
     setDraft(next)
     done(next)
   }
@@ -43,6 +48,7 @@ export function Field({ label, value, hint, code, long, seen = null, save, remov
       <span className={css.head}>
         <Label>{label}</Label>
         {formula && <span className={css.formula}><Formula size={13} aria-hidden />expression</span>}
+        {value !== source && <Button className={css.small!} aria-label={`Edit ${label} as an expression`} onPress={() => setAsSource(true)}><Formula size={13} /></Button>}
         {seen && seen.known.length > 0 && (
           <MenuTrigger>
             <Button className={css.small!} aria-label={`Insert a value into ${label}`}><Add size={13} />value</Button>

@@ -18,6 +18,7 @@ import { defaultBranch } from '../workflow/suggestions'
 import type { Schema } from '../workflows/schema'
 import { Choice, Time } from './Choice'
 import { Condition } from './Condition'
+import { Escalations, isPlainEscalation } from './Escalations'
 import { Field } from './Field'
 import css from './Form.module.css'
 import { ApproverPicker, ChannelPicker } from './NamePickers'
@@ -88,6 +89,8 @@ function StepField({ field, of, text, seen, catalog, change }: StepFieldProps) {
     const NamePicker = as === 'people' ? ApproverPicker : ChannelPicker
     return <NamePicker label={label} values={((json(node) ?? []) as unknown[]).map(String)} onChange={(next) => setParts(next.length === 0 ? '' : flow(next))} />
   }
+  const escalation = keys.join('.') === 'with.escalate' && (json(node) ?? [])
+  if (isPlainEscalation(escalation)) return <Escalations steps={escalation} save={(next) => setParts(next.length === 0 ? '' : flow(next))} />
   if (as === 'condition' && plain) return <Condition label={label} when={old} seen={seen} save={set} />
   if (as === 'yes' && plain) return <Choice label={label} value={old} save={(next) => set(next === '' ? '' : next === 'true')} choices={{ '': 'default', true: 'yes', false: 'no' }} />
   if (choices && plain && !formula) return <Choice label={label} value={old} save={set} choices={{ ...(old === '' || old in choices ? {} : { [old]: old }), ...(field.wanted && old ? {} : { '': 'default' }), ...choices }} />

@@ -1,3 +1,5 @@
+import { useQuery } from '@tanstack/react-query'
+import { read } from '../api/gateway'
 import { useApproverChoices, useNameChoices } from '../forms/useChoices'
 import { MultiPicker } from '../ui/Picker'
 import css from './Form.module.css'
@@ -11,5 +13,7 @@ export function ApproverPicker(props: Props) {
 
 /** Chooses the channels that an approval step notifies. */
 export function ChannelPicker(props: Props) {
-  return <div className={css.picker}><MultiPicker {...props} options={useNameChoices('/v1/channels')} allowCustom /></div>
+  const { error } = useQuery(read('/v1/channels', { query: { limit: 1 } }))
+  const empty = error ? `The channels cannot be listed, so type a channel’s name. ${error.message}` : undefined
+  return <div className={css.picker}><MultiPicker {...props} options={useNameChoices('/v1/channels')} allowCustom empty={empty} /></div>
 }

@@ -6,10 +6,12 @@ import { ModalDialog } from '../forms/dialogs'
 import { TextInput } from '../forms/inputs'
 import { Button } from '../ui/Button'
 import { changes } from '../workflow/changes'
+import { describeStep } from '../workflow/describe'
 import { put } from '../workflow/edit'
 import { merge, merged } from '../workflow/merge'
+import { heading } from '../workflow/names'
 import { apply } from '../workflow/text'
-import { read } from '../workflow/tree'
+import { every, read } from '../workflow/tree'
 import { deploy, source } from './calls'
 import { Diff, ChangeList } from './Diff'
 import type { Version } from './draft'
@@ -41,7 +43,7 @@ export function Publish({ base, newest, text, underWay, close, published, overta
   return (
     <Sheet title={`Publish version ${version}?`} close={close}>
       <p>New runs will use this version.{underWay > 0 && base && ` The ${underWay === 1 ? 'run' : `${underWay} runs`} in progress ${underWay === 1 ? 'stays' : 'stay'} on the version ${underWay === 1 ? 'it' : 'they'} started with.`}</p>
-      <ChangeList changes={base ? changes(base.text, text) : ['New workflow']} />
+      <ChangeList changes={base ? changes(base.text, text) : ['New workflow', ...[...every(read(text).main)].map((step) => `${heading(step.name)}: ${describeStep(step)}`)]} />
       <Diff before={base?.text ?? ''} after={after} />
       {error && <p role="alert" className={css.refusal}>{faster ? `Another user has already published version ${version}.` : problem ? [problem.detail || problem.title, ...(problem.errors ?? []).map(({ message }) => message)].join(' ') : error.message}</p>}
       <TextInput label="Version" kind="code" value={version} onChange={(text) => setVersion(text.trim())} />

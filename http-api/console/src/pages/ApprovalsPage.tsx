@@ -23,6 +23,7 @@ import { toStops, callEffects, changes, heldModelContent, holdingRules, isGranta
 import { ActionTable, describeHiddenActions } from './ActionTable'
 import { PlanDifferences } from './PlanDifferences'
 import { Delegate, StandingGrant } from './ApprovalDialogs'
+import { ApprovalForm, isReadable } from './ApprovalForm'
 import { LocalCallArguments } from './LocalCallArguments'
 import { RecentDecisions } from './RecentDecisions'
 import { AWAITING_APPROVAL } from './statusFilter'
@@ -72,6 +73,12 @@ function NewestApproval({ run }: { run: string }) {
     : <p className={css.none}>This run has no approval that you can see. Only its approvers and its team can see one.</p>
 }
 
+/** Adds the fields that the gateway has refused to its message. */
+function describeRefusal({ message, problem }: ApiError): string {
+  const fields = (problem.errors ?? []).map((error) => `${heading(error.pointer.replace(/^\/(arguments\/?)?/, '') || 'data')}: ${error.message}.`)
+  return [message, ...fields].join(' ')
+}
+
 function ApprovalDetails({ id }: { id: string }) {
   const question = read('/v1/approvals/{id}', { path: { id } })
   const approval = useSuspenseQuery({ ...question, refetchInterval: 10_000 }).data
@@ -80,6 +87,8 @@ function ApprovalDetails({ id }: { id: string }) {
   /** The request as the user reviewed it. The decision applies only to these arguments. */
   const [seen, look] = useState(approval)
   const [draft, write] = useState<Record<string, string> | null>(null)
+  const [data, setData] = useState<Arguments | null>(null)
+  const form = useRef<HTMLFormElement>(null)
   const [reason, setReason] = useState('')
   const [asked, ask] = useState(false)
   const [repeats, setRepeats] = useState(false)
@@ -96,7 +105,7 @@ function ApprovalDetails({ id }: { id: string }) {
   const editable: Arguments = repairs ? { arguments: given } : given
   const parsed: Arguments = Object.fromEntries(Object.entries(editable).map(([key, value]) => [key, draft?.[key] === undefined ? value : parseArgument(value, draft[key])]))
   const faulty = Object.keys(parsed).filter((key) => parsed[key] === undefined && editable[key] !== undefined)
-  const values = repairs ? ((parsed.arguments ?? given) as Arguments) : parsed
+  const values = repairs ? ((parsed.arguments ?? given) as Arguments) : (data ?? parsed)
   const edited = changes(given, values)
   const repeatable = edited.length === 0 && Object.hasOwn(approval.details ?? {}, 'repeatKey')
   const moved = approval.argumentsHash === seen.argumentsHash ? [] : changes(given, (approval.arguments ?? {}) as Arguments)
@@ -106,11 +115,12 @@ function ApprovalDetails({ id }: { id: string }) {
       decision, requestedAt: approval.requestedAt, ...(reason.trim() && { reason: reason.trim() }), ...(seen.argumentsHash && { argumentsHash: seen.argumentsHash }), ...(decision === 'approve' && edited.length > 0 && { arguments: values as never }),
       ...(decision === 'approve' && repeatable && repeats && { repeats }),
     } })),
-    onSuccess: (after) => { cache.setQueryData(question.queryKey, after); look(after); write(null) },
+    onSuccess: (after) => { cache.setQueryData(question.queryKey, after); look(after); write(null); setData(null) },
     // The request may have changed whether or not the decision was accepted.
     onSettled: () => { setTimeout(() => void cache.invalidateQueries(), LIST_REFRESH_DELAY_MS); return cache.invalidateQueries() },
   })
   function send(decision: 'approve' | 'reject') {
+    if (decision === 'approve' && !isReadable(form.current)) return
     const needed = decision === 'reject' || approval.terms?.reasonRequired
     if (!needed || reason.trim() !== '') return decide.mutate(decision)
     ask(true)
@@ -183,11 +193,12 @@ function ApprovalDetails({ id }: { id: string }) {
         <section className={css.moved} role="alert">
           <h3><Warning size={16} aria-hidden />The arguments changed while you were reviewing them</h3>
           <dl>{moved.map(({ name: key, was, is }) => <div key={key}><dt>{heading(key)}</dt><dd><del><Value value={was} /></del> <ins><Value value={is} /></ins></dd></div>)}</dl>
-          <Button onPress={() => { look(approval); write(null); decide.reset() }}>Review new arguments</Button>
+          <Button onPress={() => { look(approval); write(null); setData(null); decide.reset() }}>Review new arguments</Button>
         </section>
       )}
       <SteeringPassages findings={steeredFindings(seen)} />
       {details && <section aria-label="Details"><Fields value={details} links={!approval.tool} /></section>}
+      {seen.schema && <ApprovalForm key={seen.argumentsHash} ref={form} schema={seen.schema} values={open ? values : (approval.arguments as Arguments)} onChange={open && !voted ? setData : undefined} />}
 
       {reasons(approval).length > 0 && <section>
         <h3>Why approval is required</h3>
@@ -219,7 +230,7 @@ function ApprovalDetails({ id }: { id: string }) {
               <Label>{words ? 'Your answer' : 'Reason'} <span data-asked={asked && reason.trim() === '' ? true : undefined}>{asked && !words ? 'enter a reason to continue' : approval.terms?.reasonRequired ? 'required' : 'required to reject'}</span></Label><Input ref={field} />
             </TextField>
             {words && <p><Button look="main" isDisabled={decide.isPending} onPress={() => send('approve')}>Send answer</Button></p>}
-            {decide.error && <p role="alert" className={css.refused}>{moved.length > 0 ? 'Your decision was not recorded, because the arguments have changed.' : decide.error instanceof ApiError ? decide.error.message : 'The gateway did not respond. Try again.'}</p>}
+            {decide.error && <p role="alert" className={css.refused}>{moved.length > 0 ? 'Your decision was not recorded, because the arguments have changed.' : decide.error instanceof ApiError ? describeRefusal(decide.error) : 'The gateway did not respond. Try again.'}</p>}
           </>
         )}
         {failed && run.error?.detail && <p className={css.failure}>{run.error.detail}</p>}

@@ -35,10 +35,11 @@ const COMMON: Field[] = [
 
 const CALLS: Record<string, Field[]> = {
   tool: [field('with.tool', 'Tool', 'tool', wanted), field('with.arguments', 'Arguments', 'values', wanted)],
-  agent: [field('with.agent', 'Agent', 'agent', wanted), field('with.message', 'Message', 'long', wanted), field('with.data', 'Data', 'parts'), field('with.session', 'Session', 'text', { hint: 'Messages in one session share their history' })],
+  agent: [field('with.agent', 'Agent', 'agent', wanted), field('with.message', 'Message', 'long', wanted), field('with.data', 'Data', 'values'), field('with.session', 'Session', 'text', { hint: 'Messages in one session share their history' })],
   crew: [field('with.crew', 'Crew', 'crew', wanted), field('with.topic', 'Topic', 'long', { ...wanted, hint: 'What the crew is asked to do' }), field('with.data', 'Data', 'parts')],
   approval: [
     field('with.title', 'Title', 'long', wanted), field('with.approvers', 'Approvers', 'people', wanted), field('with.details', 'Details', 'values', wanted),
+    field('with.data', 'Fields that the approver can edit', 'values', wanted), field('with.schema', 'Schema of those fields', 'parts', { hint: 'A JSON Schema with titles, choices and limits' }),
     field('with.expires', 'Expires after', 'time', wanted), field('with.onReject', 'If rejected or expired', 'text', { ...wanted, choices: { fail: 'fail this step', continue: 'continue with the decision' } }),
     field('with.quorum', 'Required approvals', 'number'), field('with.escalate', 'Escalation', 'parts', { hint: "Adds approvers after a time, such as [{ after: PT4H, to: ['role:admin'] }]." }), field('with.notify', 'Notification channels', 'channels'),
   ],

@@ -64,7 +64,7 @@ function runSchema(get: Getter): Schema {
 
 function callSchema(get: Getter, catalog: Catalog): Schema {
   switch (get('call')) {
-    case 'approval': return exactly(FIELDS.approval)
+    case 'approval': return approvalSchema(get)
     case 'agent': return agentSchema(get, catalog)
     case 'model': return get('with', 'request', 'messages') === undefined ? UNKNOWN : { type: 'object', properties: FIELDS.model }
     case 'crew': return exactly(FIELDS.crew)
@@ -78,6 +78,12 @@ function callSchema(get: Getter, catalog: Catalog): Schema {
     }
     default: return UNKNOWN
   }
+}
+
+function approvalSchema(get: Getter): Schema {
+  const [offered, schema] = [get('with', 'data'), get('with', 'schema') as Schema | undefined]
+  if (offered === undefined && schema === undefined) return exactly(FIELDS.approval)
+  return exactly({ ...FIELDS.approval, data: { type: 'object', properties: { ...templateSchema(offered).properties, ...schema?.properties } } })
 }
 
 function toolSchema(get: Getter, { tools }: Catalog): Schema {

@@ -1,14 +1,16 @@
 import { useState } from 'react'
+import { parseExactJson } from '../api/exactJson'
 import { heading } from '../workflow/names'
 import css from './Lists.module.css'
 import { resolved, shape, type Schema } from './schema'
 
-interface Props { schema: Schema; root: Schema; label: string; value: unknown; needed?: boolean; change: (value: unknown) => void }
+/** With `prose`, every free text takes several lines. */
+interface Props { prose?: boolean; schema: Schema; root: Schema; label: string; value: unknown; needed?: boolean; change: (value: unknown) => void }
 
 const TYPES: Record<string, string> = { date: 'date', email: 'email', uri: 'url', password: 'password', time: 'time' }
 
 /** Renders a form field for each value in a schema. Empty fields are omitted from the result. */
-export function SchemaField({ schema: given, root, label, value, needed, change }: Props) {
+export function SchemaField({ schema: given, root, label, value, needed, prose, change }: Props) {
   const schema = resolved(given, root)
   const kind = shape(schema)
   const title = schema.title ?? label
@@ -18,7 +20,7 @@ export function SchemaField({ schema: given, root, label, value, needed, change 
   if (kind === 'group') {
     const now = (value ?? {}) as Record<string, unknown>
     const fields = Object.entries(schema.properties!).map(([key, part]) => (
-      <SchemaField key={key} schema={part} root={root} label={heading(key)} needed={schema.required?.includes(key)} value={now[key]} change={(next) => {
+      <SchemaField key={key} schema={part} root={root} prose={prose} label={heading(key)} needed={schema.required?.includes(key)} value={now[key]} change={(next) => {
         const { [key]: _, ...rest } = now
         change(next === undefined ? (Object.keys(rest).length > 0 || needed ? rest : undefined) : { ...now, [key]: next })
       }} />
@@ -37,8 +39,8 @@ export function SchemaField({ schema: given, root, label, value, needed, change 
         </select>
       ) : kind === 'texts' ? (
         <textarea rows={3} required={needed} value={Array.isArray(value) ? value.join('\n') : ''} onChange={({ target }) => change(target.value === '' ? undefined : target.value.split('\n'))} />
-      ) : kind === 'long' ? (
-        <textarea rows={4} required={needed} maxLength={schema.maxLength} value={text} onChange={({ target }) => change(target.value === '' ? undefined : target.value)} />
+      ) : kind === 'long' || (prose && kind === 'text' && !schema.format) ? (
+        <textarea rows={Math.min(16, Math.max(kind === 'long' ? 4 : 1, text.split('\n').length + Math.floor(text.length / 80)))} required={needed} maxLength={schema.maxLength} value={text} onChange={({ target }) => change(target.value === '' ? undefined : target.value)} />
       ) : kind === 'text' ? (
         <input type={TYPES[schema.format ?? ''] ?? 'text'} required={needed} pattern={schema.pattern} minLength={schema.minLength} maxLength={schema.maxLength} value={text} onChange={({ target }) => change(target.value === '' ? undefined : target.value)} />
       ) : (
@@ -60,7 +62,7 @@ export function Json({ label, hint, value, needed, change }: { label: string; hi
       <textarea data-code rows={Math.min(14, Math.max(4, text.split('\n').length))} required={needed} spellCheck={false} value={text} aria-invalid={fault !== '' || undefined} onChange={({ target }) => {
         setText(target.value)
         try {
-          change(target.value.trim() === '' ? undefined : JSON.parse(target.value))
+          change(target.value.trim() === '' ? undefined : parseExactJson(target.value))
           setFault('')
           target.setCustomValidity('')
         } catch (error) {
