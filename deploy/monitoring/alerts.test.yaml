@@ -27,8 +27,8 @@ tests:
       - { series: 'signalbox_files_max{job="signalbox",instance="a"}', values: '100x60' }
       - { series: 'signalbox_runs_affected{job="signalbox",instance="a"}', values: '1x60' }
       - { series: 'signalbox_runs_unsettled{job="signalbox",instance="a"}', values: '1x60' }
-      - { series: 'signalbox_runs_ended_total{job="signalbox",status="faulted"}', values: '0+2x60' }
-      - { series: 'signalbox_runs_ended_total{job="signalbox",status="completed"}', values: '0+8x60' }
+      - { series: 'signalbox_problems_open{job="signalbox"}', values: '1x60' }
+      - { series: 'signalbox_problems_open{job="other signalbox"}', values: '0x60' }
       - { series: 'signalbox_model_time_to_first_token_seconds_bucket{job="signalbox",model="m",le="30"}', values: '0+1x60' }
       - { series: 'signalbox_model_time_to_first_token_seconds_bucket{job="signalbox",model="m",le="60"}', values: '0+10x60' }
       - { series: 'signalbox_model_time_to_first_token_seconds_bucket{job="signalbox",model="m",le="+Inf"}', values: '0+10x60' }

@@ -111,12 +111,12 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "A database failover lost journal rows of {{ $value }} run(s) in {{ $labels.job }}. Their calls may be repeated."
-      - alert: SignalboxRunsFail
-        expr: sum by (job) (rate(signalbox_runs_ended_total{status="faulted"}[10m])) > 0.1 * sum by (job) (rate(signalbox_runs_ended_total[10m]))
-        for: 10m
+      - alert: SignalboxProblemsOpen
+        expr: max by (job) (signalbox_problems_open) > 0
+        for: 1m
         labels: { severity: warning }
         annotations:
-          summary: "More than 10% of the runs in {{ $labels.job }} are failing."
+          summary: "{{ $labels.job }} has {{ $value }} open problems."
       - alert: SignalboxModelsSlow
         expr: histogram_quantile(0.5, sum by (job, provider, model, le) (rate(signalbox_model_time_to_first_token_seconds_bucket[10m]))) > 30
         for: 10m

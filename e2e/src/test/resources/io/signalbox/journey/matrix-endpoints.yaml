@@ -231,6 +231,10 @@ unrelated:
     /v1/runs/{id}: GET DELETE
     /v1/runs/{id}/history: GET
     /v1/runs/{id}/diagnosis: GET
+    /v1/problems: GET
+    /v1/problems/{id}: GET PATCH
+    /v1/problems/{id}/customers: GET
+    /v1/activity: GET
     /v1/runs/{id}/trace: GET
     /v1/runs/{id}/recording: GET
     /v1/runs/{id}/comparison: GET

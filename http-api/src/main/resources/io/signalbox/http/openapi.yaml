@@ -492,6 +492,7 @@ paths:
         - {name: status, in: query, schema: {$ref: "#/components/schemas/RunStatus"}}
         - {name: namespace, in: query, schema: {type: string}}
         - {name: workflow, in: query, schema: {type: string}}
+        - {name: problem, in: query, description: "Lists the runs that this problem affected, including hidden ones.", schema: {type: string}}
         - {name: label, in: query, description: A label filter in the form `key=value`., schema: {type: string, pattern: "^[^=]+=.*$"}}
         - {name: q, in: query, description: "The text to search for. A hidden run is found only by the last eight or more characters of its ID, or by the ID of its model call.", schema: {type: string}}
         - {name: from, in: query, schema: {type: string, format: date-time}}
@@ -577,6 +578,68 @@ paths:
       responses:
         "204": {description: The search was deleted.}
         default: {$ref: "#/components/responses/Problem"}
+  /v1/problems:
+    get:
+      operationId: listProblems
+      summary: List problems
+      description: Lists the groups of failures, denials, limits, fallbacks and slowdowns among the runs that the caller may list. Open problems come first.
+      tags: [runs]
+      parameters:
+        - {name: state, in: query, schema: {enum: [open, watching, muted, resolved]}}
+        - {name: team, in: query, schema: {type: string}}
+        - {name: agent, in: query, schema: {type: string}}
+        - {name: workflow, in: query, description: A workflow in the form `NAMESPACE/NAME`., schema: {type: string}}
+        - {name: tool, in: query, schema: {type: string}}
+        - {name: provider, in: query, schema: {type: string}}
+        - {$ref: "#/components/parameters/Limit"}
+        - {$ref: "#/components/parameters/Cursor"}
+      responses:
+        "200": {description: A page of problems., content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/ProblemGroup"}}, nextCursor: {type: string}}}}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/problems/{id}:
+    parameters: [{name: id, in: path, required: true, schema: {type: string}}]
+    get:
+      operationId: getProblem
+      summary: Get a problem
+      description: Returns a problem with its chart, the suspect change, a failed and a good run, and the affected customers.
+      tags: [runs]
+      responses:
+        "200": {description: The problem., content: {application/json: {schema: {$ref: "#/components/schemas/ProblemDetail"}}}}
+        default: {$ref: "#/components/responses/Problem"}
+    patch:
+      operationId: updateProblem
+      summary: Mute, resolve or reopen a problem
+      description: A muted problem never notifies. A resolved one notifies again when it returns. The caller must lead the team, or control all affected runs.
+      tags: [runs]
+      requestBody: {required: true, content: {application/json: {schema: {type: object, additionalProperties: false, required: [state], properties: {state: {enum: [open, muted, resolved]}}}}}}
+      responses:
+        "200": {description: The problem., content: {application/json: {schema: {$ref: "#/components/schemas/ProblemGroup"}}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/problems/{id}/customers:
+    parameters: [{name: id, in: path, required: true, schema: {type: string}}]
+    get:
+      operationId: listProblemCustomers
+      summary: List the customers that a problem affected
+      description: Lists up to 50,000 end users of the affected runs. A longer CSV file is refused.
+      tags: [runs]
+      parameters:
+        - {name: format, in: query, description: "`Accept: text/csv` also selects CSV.", schema: {enum: [json, csv]}}
+      responses:
+        "200": {description: The customers., content: {application/json: {schema: {$ref: "#/components/schemas/ProblemCustomers"}}, text/csv: {schema: {type: string}}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/activity:
+    get:
+      operationId: getActivity
+      summary: Get failures and latency by the hour
+      description: Counts the turns of agents, the calls of tools or the attempts with providers, for the 500 busiest names.
+      tags: [runs]
+      parameters:
+        - {name: by, in: query, schema: {enum: [agent, tool, provider], default: agent}}
+        - {name: name, in: query, schema: {type: string}}
+        - {name: hours, in: query, schema: {type: integer, minimum: 1, maximum: 168, default: 24}}
+      responses:
+        "200": {description: The activity., content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Activity"}}}}}}}
+        default: {$ref: "#/components/responses/Problem"}
   /v1/runs/{id}/diagnosis:
     parameters: [{$ref: "#/components/parameters/RunId"}]
     get:
@@ -652,7 +715,7 @@ paths:
         replaced by `{"$large": "/v1/blobs/DIGEST", "bytes": N}` and can be fetched here.
       tags: [runs]
       responses:
-        "200": {description: The value., content: {application/json: {schema: true}}}
+        "200": {description: The value., content: {application/json: {schema: {}}}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/runs/{id}/suspend:
     parameters: [{$ref: "#/components/parameters/RunId"}]
@@ -5296,6 +5359,7 @@ components:
         approvals: {type: integer, description: "The number of approvals that the caller can decide now, capped at 500."}
         unknownOutcomes: {type: integer, description: The number of runs with an unknown outcome that must be resolved.}
         faulted: {type: integer, description: The number of runs that failed in the last 24 hours.}
+        failedChats: {type: integer, description: The number of messages to agents that failed in the last 24 hours.}
         running: {type: integer}
         waiting: {type: integer, description: "The number of waiting runs, capped at 200,000."}
         suspended: {type: integer}
@@ -5340,12 +5404,98 @@ components:
       type: object
       required: [items, position]
       properties: {items: {type: array, items: {$ref: "#/components/schemas/Change"}}, position: {type: string}}
+    ProblemGroup:
+      type: object
+      required: [id, title, summary, state, kind, code, subject, runs, since, lastAt, openings]
+      properties:
+        id: {type: string}
+        title: {type: string}
+        summary: {type: string}
+        state: {enum: [open, watching, muted, resolved], description: A problem is `watching` while it is too rare for a notice.}
+        kind: {enum: [failure, denial, limit, fallback, stuck, latency, cost]}
+        code: {type: string, description: "The error code, or the kind if there is no error."}
+        rule: {type: string}
+        team: {type: string}
+        subject: {type: object, required: [kind, name], properties: {kind: {enum: [agent, workflow, crew, key, team]}, name: {type: string}}}
+        target: {type: object, required: [kind, name], properties: {kind: {enum: [tool, model, step]}, name: {type: string}}}
+        runs: {type: integer, description: The number of affected runs that the caller may list.}
+        since: {type: string, format: date-time}
+        lastAt: {type: string, format: date-time}
+        openedAt: {type: string, format: date-time}
+        openings: {type: integer, description: How often the problem has opened.}
+        suspect: {$ref: "#/components/schemas/ProblemChange"}
+    ProblemChange:
+      type: object
+      required: [kind, name, at]
+      properties:
+        kind: {type: string}
+        name: {type: string}
+        version: {type: string, description: Absent if the resource was deleted.}
+        previousVersion: {type: string, description: Absent if the resource was created.}
+        at: {type: string, format: date-time}
+    ProblemDetail:
+      allOf:
+        - {$ref: "#/components/schemas/ProblemGroup"}
+        - type: object
+          required: [chart, customers]
+          properties:
+            chart:
+              type: object
+              required: [stepSeconds, points, affected, changes]
+              properties:
+                stepSeconds: {type: integer}
+                points: {type: array, items: {$ref: "#/components/schemas/ActivityPoint"}}
+                affected: {type: array, items: {type: object, required: [at, runs], properties: {at: {type: string, format: date-time}, runs: {type: integer}}}}
+                changes: {type: array, description: "The suspects, and the later changes of the same resources.", items: {$ref: "#/components/schemas/ProblemChange"}}
+            diff:
+              type: array
+              description: The suspect change. Absent if the caller may not read the resource.
+              items: {type: object, required: [pointer], properties: {pointer: {type: string}, from: {}, to: {}}}
+            failedRun: {type: string}
+            goodRun: {type: string}
+            customers: {$ref: "#/components/schemas/ProblemCustomers"}
+    ProblemCustomers:
+      type: object
+      required: [count, items]
+      properties:
+        count: {type: integer}
+        items:
+          type: array
+          items:
+            type: object
+            required: [endUser, runs, firstAt, lastAt, lastRun]
+            properties:
+              endUser: {type: string}
+              runs: {type: integer}
+              firstAt: {type: string, format: date-time}
+              lastAt: {type: string, format: date-time}
+              lastRun: {type: string}
+    ActivityPoint:
+      type: object
+      description: The calls of one interval. Latency and cost are the means of its successful calls.
+      required: [at, calls, failures]
+      properties:
+        at: {type: string, format: date-time}
+        calls: {type: integer}
+        failures: {type: integer}
+        latencyMs: {type: integer}
+        costMicros: {type: integer}
+    Activity:
+      type: object
+      required: [name, calls, failures, hours]
+      properties:
+        name: {type: string}
+        calls: {type: integer}
+        failures: {type: integer}
+        latencyMs: {type: integer}
+        hours: {type: array, items: {$ref: "#/components/schemas/ActivityPoint"}}
     Diagnosis:
       type: object
       required: [state, causes, chain, differs, alike, next]
       properties:
+        problems: {type: array, items: {type: string}, description: The IDs of the problems that affected the run.}
         retryFrom: {type: string, format: json-pointer, description: "The `task` with which to retry the run, if a retry from the failed task would not reach the cause."}
-        state: {enum: [failed, waiting, stuck, degraded, well], description: "`stuck` means that the run needs intervention. `degraded` means that a call failed although the run did not."}
+        state: {enum: [failed, waiting, stuck, degraded, well], description: "`stuck` means that the run needs intervention. `degraded` means that the run did not fail, but a call failed, fell back or was part of a slowdown, or an agent gave up."}
         causes:
           type: array
           description: The possible causes, most likely first.
@@ -5355,7 +5505,7 @@ components:
             properties:
               task: {type: string, format: json-pointer, description: The task's JSON pointer. Empty if the cause concerns the whole run.}
               seq: {type: integer, description: The sequence number of the event in the history.}
-              kind: {enum: [toolError, timeout, result, policy, budget, limit, modelRefusal, expression, lostNode, lostDatabase, approvalExpired, approvalRejected, toolChanged, missingSecret, connection, input, childRun, unknownOutcome, rateLimit, frozen, egress, guardrail, raised, cancelled, suspended, approval, event, timer, other]}
+              kind: {enum: [toolError, timeout, result, policy, budget, limit, modelRefusal, expression, lostNode, lostDatabase, approvalExpired, approvalRejected, toolChanged, missingSecret, connection, input, childRun, unknownOutcome, rateLimit, frozen, egress, guardrail, raised, cancelled, suspended, approval, event, timer, fallback, latency, cost, other]}
               why: {type: string}
         chain:
           type: array

@@ -16,13 +16,11 @@ import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.Sha256;
 import io.signalbox.protocol.connection.SecretOrigins;
-import io.signalbox.protocol.notify.BudgetNotification;
-import io.signalbox.protocol.notify.ConsentNotification;
+import io.signalbox.protocol.notify.Announcement;
 import io.signalbox.protocol.notify.Notification;
 import io.signalbox.protocol.notify.NotificationRequest;
 import io.signalbox.protocol.notify.NotificationRequest.DeliveryResult;
 import io.signalbox.protocol.notify.NotificationSender;
-import io.signalbox.protocol.quota.BudgetNotice;
 import io.signalbox.protocol.run.ApprovalText;
 import io.signalbox.protocol.run.Outcome;
 import jakarta.mail.AuthenticationFailedException;
@@ -96,8 +94,7 @@ public record NotificationChannels(
         JsonNode card =
             switch (notification) {
               case NotificationRequest it -> TeamsApprovalCard.of(it);
-              case BudgetNotification it -> TeamsApprovalCard.of(it.notice());
-              case ConsentNotification it -> TeamsApprovalCard.of(it);
+              case Announcement it -> TeamsApprovalCard.of(it.content());
             };
         requireSuccess(
             post(URI.create(secret(notification, "url")), bytes(card), Map.of(), notification),
@@ -122,8 +119,13 @@ public record NotificationChannels(
         bytes(
             switch (notification) {
               case NotificationRequest it -> approvalBody(it, now);
-              case BudgetNotification it -> BudgetNoticeMessages.webhook(it, now);
-              case ConsentNotification it -> ConsentMessages.webhook(it, now);
+              case Announcement it ->
+                  Json.object()
+                      .put("type", it.content().type())
+                      .put("timestamp", now.toString())
+                      .set(
+                          "data",
+                          it.content().data().deepCopy().put("channel", it.channel().name()));
             });
     Map<String, List<String>> headers = new HashMap<>();
     sign(secret(notification, "secret"), notification.id(), now, body)
@@ -243,19 +245,11 @@ public record NotificationChannels(
   static final class TeamsApprovalCard {
     private static final int MAX_LINES = 60;
 
-    /** Renders a notice about a budget, which needs no response. */
-    static JsonNode of(BudgetNotice notice) {
+    static JsonNode of(Announcement.Content content) {
       ObjectNode envelope = Json.object();
-      addTextBlock(
-          addCard(envelope, notice.headline()).withArrayProperty("body"), notice.message());
-      return envelope;
-    }
-
-    static JsonNode of(ConsentNotification notification) {
-      ObjectNode envelope = Json.object();
-      ObjectNode card = addCard(envelope, notification.headline());
-      addTextBlock(card.withArrayProperty("body"), notification.message());
-      addLink(card, "Connect your account", notification.link());
+      ObjectNode card = addCard(envelope, content.headline());
+      addTextBlock(card.withArrayProperty("body"), content.message());
+      content.link().ifPresent(it -> addLink(card, it.label(), it.url()));
       return envelope;
     }
 
@@ -345,10 +339,10 @@ public record NotificationChannels(
     void send(Notification notification) throws CallException {
       switch (notification) {
         case NotificationRequest it -> send(it, ApprovalSummary.headline(it), bodyText(it));
-        case ConsentNotification it ->
-            send(it, it.headline(), it.message() + "\n\n" + it.link() + "\n");
-        case BudgetNotification it ->
-            send(it, it.notice().headline(), it.notice().message() + "\n");
+        case Announcement it -> {
+          String link = it.content().link().map(page -> "\n" + page.url() + "\n").orElse("");
+          send(it, it.content().headline(), it.content().message() + "\n" + link);
+        }
       }
     }
 

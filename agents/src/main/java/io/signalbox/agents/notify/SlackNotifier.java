@@ -1,14 +1,14 @@
 package io.signalbox.agents.notify;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.agents.tool.http.OutboundResponse;
 import io.signalbox.agents.tool.http.ResponseBodyParser;
 import io.signalbox.agents.tool.outcome.OutcomeClassifier;
 import io.signalbox.agents.tool.support.CallException;
 import io.signalbox.protocol.Json;
-import io.signalbox.protocol.notify.BudgetNotification;
-import io.signalbox.protocol.notify.ConsentNotification;
+import io.signalbox.protocol.notify.Announcement;
 import io.signalbox.protocol.notify.Notification;
 import io.signalbox.protocol.notify.NotificationRequest;
 import io.signalbox.protocol.notify.NotificationRequest.Topic;
@@ -26,9 +26,23 @@ record SlackNotifier(NotificationChannels channels, URI defaultBaseUrl) {
   Optional<JsonNode> deliver(Notification notification) throws CallException {
     return switch (notification) {
       case NotificationRequest it -> deliverApproval(it);
-      case BudgetNotification it -> post(BudgetNoticeMessages.slack(it.notice()), it);
-      case ConsentNotification it -> post(ConsentMessages.slack(it), it);
+      case Announcement it -> post(render(it.content()), it);
     };
+  }
+
+  /** The message is plain text, because a caller chooses the model name that it may contain. */
+  static ObjectNode render(Announcement.Content content) {
+    ObjectNode body = Json.object().put("text", content.headline());
+    ArrayNode blocks = body.putArray("blocks");
+    addSection(blocks, "plain_text", content.message());
+    content
+        .link()
+        .ifPresent(it -> addSection(blocks, "mrkdwn", "<" + it.url() + "|" + it.label() + ">"));
+    return body;
+  }
+
+  private static void addSection(ArrayNode blocks, String type, String text) {
+    blocks.addObject().put("type", "section").putObject("text").put("type", type).put("text", text);
   }
 
   private Optional<JsonNode> deliverApproval(NotificationRequest notification)

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.agents.notify.NotificationChannels.TeamsApprovalCard;
+import io.signalbox.protocol.notify.Announcement;
 import io.signalbox.protocol.quota.BudgetNotice;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -21,9 +22,11 @@ class BudgetNoticeMessagesTest {
             Optional.empty(),
             model);
     assertThat(
-            TeamsApprovalCard.of(notice).at("/attachments/0/content/body").findValuesAsText("text"))
+            TeamsApprovalCard.of(Announcement.Content.of(notice))
+                .at("/attachments/0/content/body")
+                .findValuesAsText("text"))
         .containsExactly(notice.headline(), "p/\\[x\\](http://example.com)<!channel>");
-    JsonNode slack = BudgetNoticeMessages.slack(notice);
+    JsonNode slack = SlackNotifier.render(Announcement.Content.of(notice));
     assertThat(slack.path("text").asText()).doesNotContain(model);
     assertThat(slack.at("/blocks/0/text/type").asText()).isEqualTo("plain_text");
   }

@@ -51,7 +51,7 @@ class ThreadCleanerTest {
   ThreadCleanerTest() throws IOException {
     threads = new ThreadFixture(DATABASE.database(), folder);
     sql(
-        "truncate model_thread, model_segment, model_request, model_call, model_cleanup, content_key");
+        "truncate model_thread, model_segment, model_request, model_call, model_cleanup, content_key cascade");
     sql("update model_sweep set checked_until = '-infinity'");
   }
 

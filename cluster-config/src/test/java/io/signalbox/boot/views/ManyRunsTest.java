@@ -109,7 +109,8 @@ class ManyRunsTest {
                         Optional.empty(),
                         Optional.empty(),
                         false,
-                        true),
+                        true,
+                        Optional.empty()),
                     50,
                     Optional.empty()));
   }

@@ -156,7 +156,8 @@ class PostgresViewsTest {
         Optional.empty(),
         Optional.empty(),
         false,
-        true);
+        true,
+        Optional.empty());
   }
 
   private static Optional<String> set(String text) {

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.node.NullNode;
 import io.signalbox.boot.TestDatabase;
 import io.signalbox.incidents.diagnosis.DiagnosisQuery;
 import io.signalbox.incidents.diagnosis.RunDiagnosis;
+import io.signalbox.incidents.problem.ProblemMonitor;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.access.Grant;
@@ -25,6 +26,7 @@ import io.signalbox.protocol.run.WorkflowError;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
 import io.signalbox.protocol.view.Views;
 import io.signalbox.runtime.encryption.ContentKeyStore;
+import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Instant;
@@ -196,16 +198,19 @@ class UserOverviewTest {
   void aFaultedRunIsDiagnosedAndThoseThatFailedAlikeAreCounted() {
     var keys = ContentKeyStore.of(views.orElseThrow().kit().system().classicSystem());
     RunId run = new RunId("t", "broken");
+    var monitor = new ProblemMonitor(DATABASE.database(), keys);
+    monitor.catchUp();
+    DATABASE
+        .database()
+        .callOrRefuse(it -> Sql.update(it, "update problem_check set due = 'epoch'"));
+    monitor.catchUp();
     RunDiagnosis found =
         DATABASE
             .database()
             .callOrRefuse(it -> new DiagnosisQuery(it, keys).diagnose(run, Visibility.ALL, NOW))
             .orElseThrow();
     assertThat(found.state()).isEqualTo(RunDiagnosis.State.FAILED);
-    assertThat(found.differs())
-        .contains(
-            new RunDiagnosis.Difference("model of agent ada", "small", "large"),
-            new RunDiagnosis.Difference("policy house", "version none", "version 1"));
+    assertThat(found.differs()).as("the run used neither the agent nor the policy").isEmpty();
     assertThat(found.alike()).isEqualTo(new RunDiagnosis.Alike(1, List.of("alike")));
   }
 

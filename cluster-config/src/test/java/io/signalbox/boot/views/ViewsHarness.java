@@ -146,7 +146,8 @@ final class ViewsHarness implements AutoCloseable {
         Optional.empty(),
         Optional.empty(),
         false,
-        true);
+        true,
+        Optional.empty());
   }
 
   @Override

@@ -6,17 +6,28 @@ import io.signalbox.extension.ExtensionContext;
 import io.signalbox.http.RouteContext;
 import io.signalbox.http.rest.ApiParts;
 import io.signalbox.incidents.diagnosis.DiagnosisRoutes;
+import io.signalbox.incidents.problem.ProblemMonitor;
+import io.signalbox.incidents.problem.ProblemRoutes;
 import io.signalbox.incidents.search.IncidentRoutes;
 import io.signalbox.incidents.search.IncidentSearch;
 import io.signalbox.incidents.search.JoinedThreadActivity;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Adds the diagnosis of runs, and the searches of stored content for incidents and erasures. */
+/**
+ * Adds problems, the diagnosis of runs, and the searches of stored content for incidents and
+ * erasures.
+ */
 public record IncidentsExtension() implements Extension {
   @Override
   public String name() {
     return "incidents";
+  }
+
+  @Override
+  public void start(ExtensionContext node) {
+    ProblemMonitor.start(node);
   }
 
   @Override
@@ -25,10 +36,11 @@ public record IncidentsExtension() implements Extension {
 
     IncidentSearch search = new IncidentSearch(stores, api.services().memories());
     return new ApiParts(
-        Stream.concat(
-                new IncidentRoutes(api.modules(), search, node.audit(), api.clock())
-                    .endpoints().stream(),
-                new DiagnosisRoutes(node).endpoints().stream())
+        Stream.of(
+                new IncidentRoutes(api.modules(), search, node.audit(), api.clock()).endpoints(),
+                new DiagnosisRoutes(node).endpoints(),
+                new ProblemRoutes(node).endpoints())
+            .flatMap(List::stream)
             .toList(),
         Optional.empty(),
         Optional.of(search),

@@ -5,8 +5,7 @@ import java.time.Instant;
 import java.util.Optional;
 
 /** A node-local request to deliver one message from the outbox through a channel. */
-public sealed interface Notification
-    permits NotificationRequest, BudgetNotification, ConsentNotification {
+public sealed interface Notification permits NotificationRequest, Announcement {
   /** Returns the message's id, which is the same for every attempt. */
   String id();
 

@@ -121,7 +121,8 @@ public interface Views {
       Optional<Instant> to,
       Optional<String> waitingFor,
       boolean hidden,
-      boolean trials) {
+      boolean trials,
+      Optional<String> problem) {
     /** Selects every run that has the label, even a hidden one. */
     public static RunFilter labelled(String tenant, Visibility visibility, String label) {
       Optional<String> any = Optional.empty();
@@ -138,7 +139,8 @@ public interface Views {
           anyTime,
           any,
           true,
-          true);
+          true,
+          any);
     }
   }
 

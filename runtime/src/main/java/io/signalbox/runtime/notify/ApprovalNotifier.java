@@ -6,14 +6,12 @@ import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.access.Team;
-import io.signalbox.protocol.account.ConsentWait;
 import io.signalbox.protocol.approval.NotificationChannel;
 import io.signalbox.protocol.approval.NotificationChannel.Kind;
 import io.signalbox.protocol.approval.NotificationChannel.Person;
 import io.signalbox.protocol.approval.UserRequest;
+import io.signalbox.protocol.notify.Announcement;
 import io.signalbox.protocol.notify.ApprovalLinkService;
-import io.signalbox.protocol.notify.BudgetNotification;
-import io.signalbox.protocol.notify.ConsentNotification;
 import io.signalbox.protocol.notify.Notification;
 import io.signalbox.protocol.notify.NotificationRequest;
 import io.signalbox.protocol.notify.NotificationRequest.DeliveryResult;
@@ -165,10 +163,7 @@ public final class ApprovalNotifier implements ApprovalLinkService {
     LOG.warn(
         "{} for {} through {} (attempt {}): {}",
         exhausted ? "Giving up on the notification" : "Will retry the notification",
-        due.notice()
-            .map(it -> "budget " + it.budget())
-            .or(() -> due.consent().map(ConsentWait::rule))
-            .orElse("approval " + due.approvalId()),
+        due.notice().map(Announcement.Content::headline).orElse("approval " + due.approvalId()),
         due.channelName(),
         due.attempts(),
         reason);
@@ -251,10 +246,17 @@ public final class ApprovalNotifier implements ApprovalLinkService {
       Optional<Person> addressed =
           Optional.of(new Person(due.recipient(), Owner.person(due.recipient()), List.of()))
               .filter(it -> channel.kind() == Kind.EMAIL && !it.address().isEmpty())
-              .filter(_ -> due.notice().get().budget().startsWith(Team.KIND + ":"));
+              .filter(
+                  _ ->
+                      due.notice()
+                          .get()
+                          .data()
+                          .path("budget")
+                          .asText()
+                          .startsWith(Team.KIND + ":"));
       return addressed.isPresent() || hasRecipient(connection, due, channel)
           ? Optional.of(
-              new BudgetNotification(
+              new Announcement(
                   due.id(),
                   due.tenant(),
                   channel,
@@ -262,9 +264,6 @@ public final class ApprovalNotifier implements ApprovalLinkService {
                   due.notice().get(),
                   now.plus(settings.lease())))
           : Optional.empty();
-    }
-    if (due.consent().isPresent()) {
-      return toConsentRequest(connection, due, due.consent().get(), now);
     }
     if (due.approval().isEmpty()) {
       // Its run has been deleted.
@@ -325,23 +324,6 @@ public final class ApprovalNotifier implements ApprovalLinkService {
       preview.remove("data");
     }
     return Json.MAPPER.convertValue(json, ApprovalView.class);
-  }
-
-  private Optional<Notification> toConsentRequest(
-      Connection connection, Due due, ConsentWait consent, Instant now) throws SQLException {
-    NotificationChannel channel = due.channel().orElseThrow();
-    return hasRecipient(connection, due, channel)
-        ? Optional.of(
-            new ConsentNotification(
-                due.id(),
-                due.tenant(),
-                channel,
-                person(channel, due.recipient()),
-                consent,
-                due.run(),
-                consent.link(due.tenant(), settings.publicUrl()),
-                now.plus(settings.lease())))
-        : Optional.empty();
   }
 
   /**

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.account.ConsentWait;
 import io.signalbox.protocol.approval.NotificationChannel;
 import io.signalbox.protocol.journal.UnreadableRows;
+import io.signalbox.protocol.notify.Announcement;
 import io.signalbox.protocol.notify.NotificationRequest.Topic;
 import io.signalbox.protocol.quota.BudgetNotice;
 import io.signalbox.protocol.run.ApprovalView;
@@ -27,8 +28,7 @@ final class NotificationOutbox {
    * A due notification, with its approval as the views have it.
    *
    * @param what the topic, if the notification is about an approval
-   * @param notice the notice, if it is about a budget
-   * @param consent the awaited consent, if it is about a connection
+   * @param notice the message, if it is about anything else
    */
   record Due(
       String tenant,
@@ -38,8 +38,7 @@ final class NotificationOutbox {
       String channelName,
       String recipient,
       Optional<Topic> what,
-      Optional<BudgetNotice> notice,
-      Optional<ConsentWait> consent,
+      Optional<Announcement.Content> notice,
       int attempts,
       Optional<ApprovalView> approval,
       Optional<NotificationChannel> channel,
@@ -84,7 +83,8 @@ final class NotificationOutbox {
                 """,
         row -> {
           Optional<Due> read =
-              UnreadableRows.read("notification", row.getString("id"), () -> readDue(row));
+              UnreadableRows.read(
+                  "notification", row.getString("id"), () -> readDue(row, settings.publicUrl()));
           read.ifPresent(due::add);
           if (read.isEmpty() && row.getInt("attempts") >= settings.attempts()) {
             moveToDeadLetters(
@@ -185,8 +185,24 @@ final class NotificationOutbox {
     return json == null ? Optional.empty() : Optional.of(Sql.parseJson(json, type));
   }
 
-  private static Due readDue(ResultSet row) throws SQLException {
-    boolean isConsent = row.getString("what").equals(ConsentWait.KIND);
+  private static Optional<Announcement.Content> readNotice(ResultSet row, String publicUrl)
+      throws SQLException {
+    return switch (row.getString("what")) {
+      case "budget" -> read(row, "notice", BudgetNotice.class).map(Announcement.Content::of);
+      case "problem" ->
+          read(row, "notice", JsonNode.class)
+              .map(it -> Announcement.Content.ofProblem(it, publicUrl));
+      case ConsentWait.KIND -> {
+        ConsentWait consent = Sql.json(row, "notice", ConsentWait.class);
+        String link = consent.link(row.getString("tenant"), publicUrl);
+        yield Optional.of(Announcement.Content.of(consent, row.getString("run"), link));
+      }
+      default -> Optional.empty();
+    };
+  }
+
+  private static Due readDue(ResultSet row, String publicUrl) throws SQLException {
+    Optional<Announcement.Content> notice = readNotice(row, publicUrl);
     return new Due(
         row.getString("tenant"),
         row.getString("id"),
@@ -195,10 +211,9 @@ final class NotificationOutbox {
         row.getString("channel"),
         row.getString("recipient"),
         Optional.of(row.getString("what"))
-            .filter(it -> !it.equals("budget") && !isConsent)
+            .filter(_ -> notice.isEmpty())
             .map(it -> Topic.valueOf(it.toUpperCase(Locale.ROOT))),
-        isConsent ? Optional.empty() : read(row, "notice", BudgetNotice.class),
-        isConsent ? read(row, "notice", ConsentWait.class) : Optional.empty(),
+        notice,
         row.getInt("attempts"),
         read(row, "approval_body", ApprovalView.class),
         read(row, "channel_body", NotificationChannel.class),

@@ -61,7 +61,13 @@ final class CallInsert {
           select %2$s, case when response is not null and (select true from model_request r
             where r.thread = c.thread and r.digest = c.request limit 1) then response end
           from accepted c on conflict do nothing
-          returning %3$s),
+          returning %3$s, run, requested_model, latency_ms, run_audited),
+        sampled as (insert into call_sample
+            (tenant, run, namespace, owner, team, subject, target, model, at, millis, cost_micros, failed, audited)
+          select tenant, run, namespace, caller, coalesce(%5$s, ''), call_subject(agent, namespace, null, caller, %5$s),
+            left('model:' || requested_model, 200), model, started_at + latency_ms * interval '1 millisecond',
+            latency_ms, cost_micros, status <> 200, run_audited is true
+          from logged where status <> 499),
         counted as (%4$s)
       select n from accepted
       """
@@ -69,7 +75,8 @@ final class CallInsert {
             CALLS.query(),
             COPIED,
             UsageTotals.CALL_COLUMNS,
-            UsageTotals.addToShard("logged", shard));
+            UsageTotals.addToShard("logged", shard),
+            CallOwnerColumns.TEAM);
   }
 
   static UUID responseKey(String tenant, String thread, String responseId) {

@@ -119,6 +119,11 @@ record ThreadPruner(Connection connection, ContentKeyStore keys) {
             tenant,
             runs);
     Sql.update(connection, ERASE_CALLS, ERASED, tenant, runs);
+    Sql.update(
+        connection,
+        "delete from problem_occurrence where tenant = ? and run = any (?)",
+        tenant,
+        runs);
     removeRequests(tenant, runs, threads);
   }
 

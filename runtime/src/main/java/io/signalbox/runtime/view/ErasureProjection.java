@@ -31,6 +31,7 @@ final class ErasureProjection {
           where v.tenant = gone.tenant and v.run = gone.run),
         actions as (delete from action a using gone
           where a.tenant = gone.tenant and a.run = gone.run),
+        troubles as (delete from problem_occurrence o using gone where o.tenant = gone.tenant and o.run = gone.run),
         listening as (delete from subscription s using gone
           where s.tenant = gone.tenant and s.run = gone.run),
         given_up as (delete from dead_letter d using gone

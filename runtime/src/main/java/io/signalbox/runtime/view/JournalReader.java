@@ -286,14 +286,12 @@ public final class JournalReader {
       RunProjection view = RunProjection.empty(run);
       SubscriptionProjection subscriptions = new SubscriptionProjection();
       NotificationProjection notifications = new NotificationProjection();
-      RunFailureProjection failures = new RunFailureProjection();
       try (ResultSet row = Sql.open(connection, FETCH_SIZE, ROWS, id, id)) {
         while (row.next()) {
           RunEventBatch batch =
               JournalRow.read(row.getBytes("event_payload"), RunEventBatch.class, cipher).batch();
           RunProjection before = view;
           view = before.apply(batch);
-          failures.add(run, batch);
           if (row.getLong("sequence_number") >= skipped.firstRow() && !skipped.isErased()) {
             subscriptions.apply(run, batch);
             notifications.apply(run, batch, before, view);
@@ -302,10 +300,10 @@ public final class JournalReader {
       }
       // An erased run stays in the list of runs, but its approvals do not.
       RunProjection shown =
-          skipped.isErased() ? new RunProjection(run, view.row(), Map.of()) : view;
-      new RunViewTables(connection).store(RunViewTables.prepare(List.of(shown)));
+          skipped.isErased() ? new RunProjection(run, view.row(), Map.of(), List.of()) : view;
+      new RunViewTables(connection)
+          .store(RunViewTables.prepare(List.of(shown), Map.of(run, shown.samples())));
       subscriptions.store(connection);
-      failures.store(connection);
       notifications.store(connection);
       return true;
     }

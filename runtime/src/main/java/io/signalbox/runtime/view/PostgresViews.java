@@ -335,8 +335,9 @@ public record PostgresViews(
 
     private static final String FAULTED =
         """
-        select 'faulted' as status, namespace, count(*) from run_view
-        where tenant = ? and status = 'faulted' and ended_at >= ? and not hidden and %s group by namespace
+        select case when hidden then 'failedChats' else 'faulted' end as status, namespace, count(*) from run_view
+        where tenant = ? and status = 'faulted' and ended_at >= ? and (not hidden or workflow = 'ask-agent') and %s
+        group by hidden, namespace
         """;
 
     private static final String UNKNOWN_OUTCOMES =

@@ -92,6 +92,9 @@ public final class RunListQuery {
                       + ")",
                   OwnerColumns.parameters(searchable, likePattern(it), likePattern(it))));
     }
+    String isAffected =
+        "id in (select run from problem_occurrence where problem = ? and tenant = ?)";
+    query.problem().ifPresent(it -> page.where(isAffected, it, query.tenant()));
     query.from().ifPresent(from -> page.where("started_at >= ?", from));
     query.to().ifPresent(to -> page.where("started_at < ?", to));
     if (query.waitingFor().equals(Optional.of("outcome"))) {

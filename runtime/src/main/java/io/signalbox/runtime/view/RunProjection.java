@@ -4,6 +4,7 @@ import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.account.ActingAccount;
 import io.signalbox.protocol.account.ConsentWait;
 import io.signalbox.protocol.run.ApprovalView;
+import io.signalbox.protocol.run.CallTimeline;
 import io.signalbox.protocol.run.ListenMatch;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunEventBatch;
@@ -11,8 +12,10 @@ import io.signalbox.runtime.run.state.ApprovalEventApplier;
 import io.signalbox.runtime.view.RunViewRow.Hold;
 import io.signalbox.runtime.view.RunViewRow.Open;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -24,15 +27,19 @@ import java.util.stream.Collectors;
  *
  * @param row absent before the first batch
  * @param approvals by id; those that were open before and those changed since
+ * @param samples those of the latest batch
  */
 public record RunProjection(
-    RunId run, Optional<RunViewRow> row, Map<String, ApprovalView> approvals) {
+    RunId run,
+    Optional<RunViewRow> row,
+    Map<String, ApprovalView> approvals,
+    List<CallSample> samples) {
   public RunProjection {
     approvals = Map.copyOf(approvals);
   }
 
   public static RunProjection empty(RunId run) {
-    return new RunProjection(run, Optional.empty(), Map.of());
+    return new RunProjection(run, Optional.empty(), Map.of(), List.of());
   }
 
   /** Returns the state after one more event batch of this run. */
@@ -41,9 +48,11 @@ public record RunProjection(
     OpenTaskTracker tasks = new OpenTaskTracker(before.open());
     Map<String, ApprovalView> updatedApprovals = new HashMap<>(approvals);
     boolean notCopied = batch.copiedFrom().isEmpty();
+    List<CallSample> sampled = new ArrayList<>();
     for (RunEvent event : batch.facts()) {
       tasks.apply(event);
       if (notCopied) {
+        tasks.sample(event, batch.at(), before).ifPresent(sampled::add);
         ApprovalProjection.apply(event, run, batch.at(), updatedApprovals);
       }
       before = before.apply(event);
@@ -62,7 +71,7 @@ public record RunProjection(
             before.hidden(),
             tasks.open(),
             before.owner());
-    return new RunProjection(run, Optional.of(updated), updatedApprovals);
+    return new RunProjection(run, Optional.of(updated), updatedApprovals, sampled);
   }
 
   private RunViewRow initialRow(RunEventBatch batch) {
@@ -244,6 +253,15 @@ public record RunProjection(
       }
     }
 
+    /** Notes the start of the event's call, and returns the event's sample. */
+    Optional<CallSample> sample(RunEvent event, Instant at, RunViewRow run) {
+      long id = CallTimeline.callId(event).orElse(0L);
+      Optional<CallSample.Start> known = Optional.ofNullable(open.get(id)).flatMap(Open::call);
+      Optional<CallSample.Start> next = CallSample.startAfter(known, event, at, run);
+      open.computeIfPresent(id, (_, it) -> new Open(it.parent(), it.hold(), next));
+      return CallSample.of(known, event, at, run);
+    }
+
     private void onUnknownOutcome(RunEvent.CallUnknown it) {
       hasAbandoned |= !open.containsKey(it.id());
       switch (it.policy()) {
@@ -274,11 +292,12 @@ public record RunProjection(
 
     private void hold(long id, Hold hold) {
       Open previous = open.getOrDefault(id, new Open(0, Optional.empty()));
-      open.put(id, new Open(previous.parent(), Optional.of(hold)));
+      open.put(id, new Open(previous.parent(), Optional.of(hold), previous.call()));
     }
 
     private void release(long id) {
-      open.computeIfPresent(id, (_, previous) -> new Open(previous.parent(), Optional.empty()));
+      open.computeIfPresent(
+          id, (_, previous) -> new Open(previous.parent(), Optional.empty(), previous.call()));
     }
 
     private void close(long id) {

@@ -38,9 +38,13 @@ public record RunViewRow(
   }
 
   /** An unfinished task execution and what it waits for. */
-  public record Open(long parent, Optional<Hold> hold) {
+  public record Open(long parent, Optional<Hold> hold, Optional<CallSample.Start> call) {
     @JsonCreator
     public Open {}
+
+    Open(long parent, Optional<Hold> hold) {
+      this(parent, hold, Optional.empty());
+    }
   }
 
   /**

@@ -42,12 +42,14 @@ record RunViewTables(Connection connection) {
       return runs;
     }
     for (RunViewRow runRow : loadRows(ids)) {
-      runs.put(runRow.run(), new RunProjection(runRow.run(), Optional.of(runRow), Map.of()));
+      runs.put(
+          runRow.run(), new RunProjection(runRow.run(), Optional.of(runRow), Map.of(), List.of()));
     }
     loadApprovals(ids)
         .forEach(
             (id, approvals) ->
-                runs.computeIfPresent(id, (_, run) -> new RunProjection(id, run.row(), approvals)));
+                runs.computeIfPresent(
+                    id, (_, run) -> new RunProjection(id, run.row(), approvals, List.of())));
     return runs;
   }
 
@@ -114,31 +116,34 @@ record RunViewTables(Connection connection) {
   /** Runs converted to rows of the two tables. */
   record PreparedRows(BulkRows runRows, BulkRows loadApprovals) {}
 
-  static PreparedRows prepare(Collection<RunProjection> runs) {
-    BulkRows runRows = new BulkRows(18);
+  static PreparedRows prepare(
+      Collection<RunProjection> runs, Map<RunId, List<CallSample>> samples) {
+    BulkRows runRows = new BulkRows(19);
     BulkRows approvals = new BulkRows(8);
     for (RunProjection run : runs) {
-      run.row().ifPresent(runRow -> add(runRows, runRow));
+      List<CallSample> sampled = samples.getOrDefault(run.run(), List.of());
+      run.row().ifPresent(runRow -> add(runRows, runRow, sampled));
       run.approvals().values().forEach(view -> add(approvals, run.run().tenant(), view));
     }
     return new PreparedRows(runRows, approvals);
   }
 
+  /** Only a full join is never planned as a nested loop, which a large batch could not afford. */
   void store(PreparedRows rows) throws SQLException {
     rows.runRows()
         .execute(
             connection,
             """
-            insert into run_view (tenant, id, namespace, workflow, version, digest, status, labels,
+            with given as (select * from %s as row (tenant, id, namespace, workflow, version, digest, status, labels,
+              started_at, ended_at, waiting_for, hidden, search, open, owner, owner_team, end_user, caused_by, samples)),
+            stored as (insert into run_view (tenant, id, namespace, workflow, version, digest, status, labels,
               started_at, ended_at, waiting_for, hidden, search, open, owner, owner_team, end_user,
               caused_by)
             select tenant, id, namespace, workflow, version, digest, status, cast(labels as jsonb),
               cast(started_at as timestamptz), cast(ended_at as timestamptz),
               cast(waiting_for as jsonb), cast(hidden as boolean), search, cast(open as jsonb),
               owner, owner_team, end_user, cast(caused_by as jsonb)
-            from %s as row (tenant, id, namespace, workflow, version, digest, status, labels,
-              started_at, ended_at, waiting_for, hidden, search, open, owner, owner_team, end_user,
-              caused_by)
+            from given
             on conflict (tenant, id) do update set status = excluded.status,
               version = excluded.version, digest = excluded.digest, labels = excluded.labels,
               search = excluded.search, ended_at = excluded.ended_at, waiting_for = excluded.waiting_for, open = excluded.open,
@@ -146,6 +151,13 @@ record RunViewTables(Connection connection) {
               owner_team = case when excluded.owner is null then run_view.owner_team else excluded.owner_team end,
               end_user = case when excluded.owner is null then run_view.end_user else excluded.end_user end,
               caused_by = case when excluded.owner is null then run_view.caused_by else excluded.caused_by end
+            returning tenant, id, namespace, workflow, coalesce(owner, 'administrators') as owner, owner_team)
+            insert into call_sample (tenant, run, namespace, owner, team, subject, target, at, millis, cost_micros, failed)
+            select v.tenant, v.id, v.namespace, v.owner, coalesce(v.owner_team, ''),
+              call_subject(left(s.agent, 200), v.namespace, v.workflow, v.owner, v.owner_team), left(s.target, 200),
+              s.at, s.millis, s.cost, s.failed
+            from stored v full join given g using (tenant, id) cross join jsonb_to_recordset(cast(g.samples as jsonb))
+              as s (agent text, target text, at timestamptz, millis bigint, cost bigint, failed boolean)
             """);
     rows.loadApprovals()
         .execute(
@@ -160,7 +172,7 @@ record RunViewTables(Connection connection) {
             """);
   }
 
-  private static void add(BulkRows runRows, RunViewRow runRow) {
+  private static void add(BulkRows runRows, RunViewRow runRow, List<CallSample> samples) {
     runRows.add(
         runRow.run().tenant(),
         runRow.run().id(),
@@ -179,7 +191,8 @@ record RunViewTables(Connection connection) {
         runRow.owner().map(Owner::principal).orElse(null),
         runRow.owner().flatMap(Owner::team).orElse(null),
         runRow.owner().flatMap(Owner::endUser).orElse(null),
-        runRow.owner().flatMap(CausedByColumn::text).orElse(null));
+        runRow.owner().flatMap(CausedByColumn::text).orElse(null),
+        toJsonb(samples));
   }
 
   private static void add(BulkRows approvals, String tenant, ApprovalView view) {

@@ -48,7 +48,7 @@ final class ViewSlice {
   private final ErasureProjection erasures = new ErasureProjection(entries);
   private final AgentUsageProjection spending = new AgentUsageProjection();
   private final SessionListProjection sessions = new SessionListProjection();
-  private final RunFailureProjection failures = new RunFailureProjection();
+  private final Map<RunId, List<CallSample>> samples = new HashMap<>();
   private final LostModelCallProjection lostCalls = new LostModelCallProjection();
   private final ActionProjection actions = new ActionProjection();
   private final RunViewTables.PreparedRows runRows;
@@ -83,7 +83,7 @@ final class ViewSlice {
                 starters.computeIfAbsent(id, context.startedBy())));
       }
     }
-    this.runRows = RunViewTables.prepare(runs.values());
+    this.runRows = RunViewTables.prepare(runs.values(), samples);
   }
 
   /**
@@ -140,13 +140,13 @@ final class ViewSlice {
       notifications.apply(runId, batch, current, after);
       if (after.row().filter(it -> !it.labels().containsKey(ReplayMode.LABEL)).isPresent()) {
         actions.add(runId, row.sequenceNumber(), batch);
+        samples.computeIfAbsent(runId, _ -> new ArrayList<>()).addAll(after.samples());
       }
     }
     erasures.add(row, batch);
     lostCalls.add(row, batch);
     entries.addRunRow(id, row.sequenceNumber(), batch, startedBy);
     if (!isSkipped) {
-      failures.add(runId, batch);
       subscriptions.apply(runId, batch);
     }
     wakes.put(id, WakeProjection.of(row.entityId(), row.sequenceNumber(), batch));
@@ -192,7 +192,6 @@ final class ViewSlice {
     WakeProjection.store(connection, wakes.values());
     WakeProjection.pingIfAwaitingConsent(
         connection, runs.values().stream().flatMap(it -> it.row().stream()).toList());
-    failures.store(connection);
     actions.store(connection, keys);
     spending.store(connection);
     lostCalls.store(connection, keys);

@@ -182,7 +182,8 @@ public record CaseSourceSearch(ModuleClients modules, CallLog callLog, ReplaySto
             query.to(),
             Optional.empty(),
             false,
-            true);
+            true,
+            Optional.empty());
     return pages(
             at -> Blocking.await(modules.views().listRuns(filter, PAGE_SIZE, at)),
             Views.Page::nextCursor)

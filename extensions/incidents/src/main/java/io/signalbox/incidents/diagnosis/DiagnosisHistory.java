@@ -9,6 +9,7 @@ import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunEventBatch;
 import io.signalbox.protocol.run.RunStatus;
 import io.signalbox.protocol.run.WorkflowError;
+import io.signalbox.protocol.tool.InternalTools;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.runtime.run.interpreter.RetryPlanner;
 import io.signalbox.runtime.run.state.AbandonedCalls;
@@ -16,6 +17,7 @@ import io.signalbox.runtime.run.state.RunStartInfo;
 import io.signalbox.runtime.run.state.RunState;
 import io.signalbox.runtime.run.state.TaskExecution;
 import io.signalbox.runtime.run.state.TaskState;
+import io.signalbox.runtime.view.CallSample;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -32,7 +34,7 @@ import java.util.stream.Stream;
 public final class DiagnosisHistory {
   private final Map<Long, TaskRecord> executions = new LinkedHashMap<>();
   private final CallTimeline timeline = new CallTimeline();
-  private final List<RunEventBatch> batches = new ArrayList<>();
+  final List<RunEventBatch> batches = new ArrayList<>();
   private final Map<String, Long> settledByKey = new HashMap<>();
   private RunState state = RunState.UNSTARTED;
   final Map<String, ToolDefinition> tools = new TreeMap<>();
@@ -51,6 +53,9 @@ public final class DiagnosisHistory {
 
   /** The cancellation, suspension or freeze that stopped the run. */
   Optional<Recorded<RunEvent>> stopped = Optional.empty();
+
+  /** Whether the run is a crew that completed without finishing its work. */
+  boolean hasGivenUp;
 
   RunStatus status = RunStatus.PENDING;
   Instant lastBatchAt = Instant.EPOCH;
@@ -78,6 +83,10 @@ public final class DiagnosisHistory {
 
   boolean canRetryFrom(String task) {
     return RetryPlanner.canStartAt(task, batches);
+  }
+
+  boolean isCrew() {
+    return started.filter(it -> it.workflow().namespace().equals(InternalTools.CREWS)).isPresent();
   }
 
   boolean isCompensated() {
@@ -161,6 +170,9 @@ public final class DiagnosisHistory {
           it.error().ifPresent(error -> faulted = Optional.of(new Recorded<>(error, seq, at)));
       case RunEvent.RunFaulted it ->
           faulted = faulted.or(() -> Optional.of(new Recorded<>(it.error(), seq, at)));
+      case RunEvent.RunCompleted it ->
+          hasGivenUp =
+              started.isPresent() && CallSample.hasGivenUp(started.get().workflow(), it.output());
       case RunEvent.RunRetried _ -> faulted = Optional.empty();
       case RunEvent.RunCancelled _, RunEvent.RunSuspended _, RunEvent.RunFrozen _ ->
           stopped = Optional.of(new Recorded<>(event, seq, at));

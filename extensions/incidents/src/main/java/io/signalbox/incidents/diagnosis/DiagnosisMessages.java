@@ -132,6 +132,8 @@ final class DiagnosisMessages {
       case SUSPENDED -> "Resume the run when it may continue.";
       case APPROVAL -> "One of the approvers has to decide.";
       case EVENT, TIMER -> "No action is needed. The run continues automatically.";
+      case FALLBACK -> "Check the route's preferred model. Its fallback may cost more.";
+      case LATENCY, COST -> "Run `signalbox problems` to see since when, and what has changed.";
       case CANCELLED, OTHER -> "Read the history, starting at the first cause.";
     };
   }

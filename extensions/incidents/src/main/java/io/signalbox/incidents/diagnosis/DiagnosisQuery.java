@@ -2,8 +2,13 @@ package io.signalbox.incidents.diagnosis;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
+import io.signalbox.incidents.activity.CallSeries;
+import io.signalbox.incidents.activity.ProblemKind;
+import io.signalbox.incidents.activity.SuspectFinder;
+import io.signalbox.incidents.activity.SuspectFinder.Change;
 import io.signalbox.incidents.diagnosis.RunDiagnosis.Alike;
 import io.signalbox.incidents.diagnosis.RunDiagnosis.Difference;
+import io.signalbox.incidents.diagnosis.RunDiagnosis.Kind;
 import io.signalbox.incidents.diagnosis.RunDiagnosis.State;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.RefusalException;
@@ -14,15 +19,15 @@ import io.signalbox.protocol.run.RunEventBatch;
 import io.signalbox.protocol.view.AffectedRun;
 import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.failover.AffectedRunTable;
-import io.signalbox.runtime.history.RunRowReader;
-import io.signalbox.runtime.run.state.RunStartInfo;
 import io.signalbox.runtime.storage.Sql;
 import io.signalbox.runtime.storage.VisibilitySql;
 import io.signalbox.runtime.view.OwnerColumns;
 import io.signalbox.runtime.view.RunHistoryQuery;
 import java.sql.Connection;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -47,44 +52,28 @@ public record DiagnosisQuery(Connection connection, ContentKeyStore keys) {
   private static final String DEFINITION =
       "select body from resource where tenant = ? and kind = 'workflow' and digest = ? limit 1";
 
-  /** Finds the policies and agents that changed between the two runs. */
-  private static final String CHANGED =
-      """
-      select c.kind, c.name, coalesce(w.version, 'none') as old_version, c.version,
-              w.body ->> 'model' as old_model, c.body ->> 'model' as model
-      from resource c
-      left join lateral (
-        select o.version, o.body from resource o
-        where o.tenant = c.tenant and o.kind = c.kind and o.namespace = c.namespace
-          and o.name = c.name and o.ordinal < c.ordinal
-        order by o.ordinal desc limit 1) w on true
-      where c.tenant = ? and c.kind in ('policy', 'agent')
-        and c.created_at > ? and c.created_at <= ?
-      order by c.ordinal desc limit 10
-      """;
-
   private static final int MAX_COUNTED = 1000;
   private static final int MAX_LISTED = 5;
 
-  private static final String SIMILAR_RUNS =
+  private static final String OCCURRENCES =
       """
-      select o.run from run_failure f
-      join run_view v on v.tenant = f.tenant and v.id = f.run
-      join run_failure o on o.tenant = f.tenant and o.failure = f.failure and o.run <> f.run
-      join run_view w on w.tenant = o.tenant and w.id = o.run and w.namespace = v.namespace
-        and w.workflow = v.workflow and w.status = 'faulted'
-      where f.tenant = ? and f.run = ?
-        and exists (select from run_view s where s.tenant = w.tenant and s.id = w.id and %s)
-      order by w.started_at desc limit %d
+      select p.id, p.kind, p.target, case when p.openings > 0 and o.at >= cast(p.evidence #>> '{onset,since}' as timestamptz)
+        then p.evidence -> 'suspects' end as suspects
+      from problem_occurrence o join problem p on p.id = o.problem where o.tenant = ? and o.run = ?
+      order by p.kind in ('fallback', 'latency', 'cost'), o.at desc
       """;
 
-  private static final String SIMILAR_CALLS =
-      """
-      with failed as (select tenant, id, error_code from logged_call where tenant = ? and id = ? and status = 'faulted')
-      select o.id as run from failed f join logged_run o on o.tenant = f.tenant and o.id <> f.id
-        and o.status = 'faulted' and o.error_code is not distinct from f.error_code
-      where %s order by o.started_at desc limit %d
-      """;
+  /** A problem of the run, with its suspects if the run is part of its latest opening. */
+  private record Membership(
+      String problem, ProblemKind kind, String target, Optional<List<Change>> suspects) {
+    static Membership read(ResultSet row) throws SQLException {
+      return new Membership(
+          row.getString("id"),
+          ProblemKind.parse(row.getString("kind")),
+          row.getString("target"),
+          Sql.optionalText(row, "suspects").map(it -> List.of(Sql.parseJson(it, Change[].class))));
+    }
+  }
 
   /** Returns the diagnosis, or nothing if the run is unknown. */
   public Optional<RunDiagnosis> diagnose(RunId run, Visibility visibility, Instant now)
@@ -95,8 +84,23 @@ public record DiagnosisQuery(Connection connection, ContentKeyStore keys) {
         : diagnoseJournal(run, visibility, now);
   }
 
-  private Optional<RunDiagnosis> diagnoseJournal(RunId run, Visibility visibility, Instant now)
-      throws SQLException {
+  /** Returns the run's unrecovered trouble. */
+  public List<Trouble> findTroubles(RunFacts facts) throws SQLException {
+    // An outage fails thousands of plain model calls, which the call log alone explains.
+    boolean isPlain =
+        facts.isLogged()
+            && facts.models().stream()
+                .allMatch(
+                    it ->
+                        it.error()
+                            .flatMap(ErrorCode::parse)
+                            .map(code -> ProblemKind.of(code) == ProblemKind.FAILURE)
+                            .orElse(!facts.isAudited()));
+    return new TroubleFinder(facts, isPlain ? new DiagnosisHistory() : load(facts.run())).find();
+  }
+
+  /** Reads a run's history, which is empty if the run is unknown. */
+  DiagnosisHistory load(RunId run) throws SQLException {
     RunHistoryQuery journal = new RunHistoryQuery(connection, keys, run);
     DiagnosisHistory history = new DiagnosisHistory();
     long row = 1;
@@ -111,87 +115,123 @@ public record DiagnosisQuery(Connection connection, ContentKeyStore keys) {
             .withCode(ErrorCode.LIMIT_EXCEEDED);
       }
       if (row == 1 && next.getFirst().firstSeq() > 1) {
-        return Optional.empty(); // The run was deleted, or its archive was detached.
+        break; // The run was deleted, or its archive was detached.
       }
       next.forEach(history::append);
       row += next.size();
     }
+    return history;
+  }
+
+  private Optional<RunDiagnosis> diagnoseJournal(RunId run, Visibility visibility, Instant now)
+      throws SQLException {
+    DiagnosisHistory history = load(run);
     if (history.startInfo().isEmpty()) {
       return Optional.empty();
     }
-    RunStartInfo start = history.startInfo().get();
-    boolean isLogged = new RunRowReader(connection, keys).findCall(run).isPresent();
+    Sql.forceIndexScans(connection);
+    JsonNode definition = definition(run, history.startInfo().get().digest());
+    List<Membership> problems =
+        Sql.query(connection, OCCURRENCES, Membership::read, run.tenant(), run.id());
+    List<String> ids = problems.stream().map(Membership::problem).toList();
     RunDiagnosis found =
-        RunDiagnoser.diagnose(
-            history, definition(run, start.digest()), findSimilar(run, isLogged, visibility), now);
-    if (found.state() == State.FAILED || found.state() == State.STUCK) {
-      String task = found.causes().getFirst().task();
-      List<RunEventBatch> successful =
-          lastSuccessfulRun(isLogged ? "logged_run" : "run_view", run, start, task, visibility);
-      if (!successful.isEmpty()) {
-        found =
-            found
-                .withDifferences(RunDiagnoser.compare(history, successful, task))
-                .withDifferences(
-                    resourceChanges(run.tenant(), successful.getFirst().at(), start.at()));
+        RunDiagnoser.diagnose(history, definition, Alike.NONE, now)
+            .withProblems(ids, findSimilar(run, ids, visibility));
+    for (RunFacts facts : RunFacts.load(connection, List.of(run))) {
+      found = addSilentCauses(found, facts, problems);
+      if (found.state() != State.WELL && found.state() != State.WAITING) {
+        String task = found.causes().getFirst().task();
+        found = found.withDifferences(compare(facts, history, task, problems, visibility));
       }
     }
     return Optional.of(found);
   }
 
+  private static RunDiagnosis addSilentCauses(
+      RunDiagnosis diagnosis, RunFacts facts, List<Membership> problems) {
+    RunDiagnosis found = diagnosis;
+    for (RunFacts.ModelUse it : facts.models()) {
+      if (it.fallback().isPresent()) {
+        found = found.withCause(Kind.FALLBACK, it.model() + " fell back to " + it.fallback().get());
+      }
+    }
+    for (Membership it : problems) {
+      if (it.kind().isDoubling()) {
+        String why =
+            "the %s of %s was at least twice the usual"
+                .formatted(it.kind().text(), it.target().replaceFirst(":", " "));
+        found = found.withCause(Kind.valueOf(it.kind().name()), why);
+      }
+    }
+    return found;
+  }
+
+  /** Returns the differences from the last good run of the same subject, and the suspects. */
+  private List<Difference> compare(
+      RunFacts facts,
+      DiagnosisHistory history,
+      String task,
+      List<Membership> problems,
+      Visibility visibility)
+      throws SQLException {
+    SuspectFinder finder = new SuspectFinder(connection, facts.run().tenant());
+    List<RunEventBatch> baseline = lastSuccessfulRun(facts.run(), task, visibility);
+    Optional<List<Change>> suspects = problems.stream().findFirst().flatMap(Membership::suspects);
+    List<Trouble> troubles = new TroubleFinder(facts, history).find();
+    if (suspects.isEmpty() && !troubles.isEmpty()) {
+      Trouble it = troubles.getFirst();
+      Optional<CallSeries.Success> good =
+          it.series().findGoodRuns(connection, it.reason().kind(), it.at()).stream()
+              .filter(call -> call.at().isBefore(it.at()) && !call.run().equals(it.run()))
+              .findFirst();
+      Optional<Instant> lastGood =
+          good.isPresent()
+              ? Optional.of(finder.findClearedUntil(good.get()))
+              : baseline.stream().findFirst().map(RunEventBatch::at);
+      suspects = Optional.of(finder.findSuspects(it.used(), lastGood, it.at()));
+    }
+    List<Difference> differences = new ArrayList<>(RunDiagnoser.compare(history, baseline, task));
+    for (Change change : suspects.orElse(List.of())) {
+      differences.add(describe(change, finder.findBodies(change)));
+    }
+    return differences;
+  }
+
+  private static Difference describe(Change change, Optional<SuspectFinder.Bodies> bodies) {
+    String resource = change.kind() + " " + change.name();
+    Optional<String> before = bodies.map(it -> it.before().path("model").textValue());
+    Optional<String> after = bodies.map(it -> it.after().path("model").textValue());
+    return before.isPresent() && after.isPresent() && !before.equals(after)
+        ? new Difference("model of " + resource, before.get(), after.get())
+        : new Difference(
+            resource,
+            "version " + change.previousVersion().orElse("none"),
+            "version " + change.version().orElse("none"));
+  }
+
   /**
-   * Returns the key batches of the workflow's last successful run before this one. The list is
-   * empty if there is none.
+   * Returns the key batches of the workflow's last successful run before this one. Chats, jobs and
+   * model calls have none, because all agents and keys share their built-in workflows.
    */
-  private List<RunEventBatch> lastSuccessfulRun(
-      String table, RunId run, RunStartInfo start, String task, Visibility visibility)
+  private List<RunEventBatch> lastSuccessfulRun(RunId run, String task, Visibility visibility)
       throws SQLException {
     VisibilitySql.Condition searchable = OwnerColumns.SQL.searchable(visibility);
-    List<String> ids =
-        Sql.query(
-            connection,
-            """
-      select id from %1$s where tenant = ? and namespace = ? and workflow = ? and status = 'completed'
-        and started_at < (select started_at from %1$s where tenant = ? and id = ? limit 1) and %2$s
-      order by started_at desc limit 1
-      """
-                .formatted(table, searchable.sql()),
-            row -> row.getString("id"),
-            OwnerColumns.parameters(
-                searchable,
-                run.tenant(),
-                start.workflow().namespace(),
-                start.workflow().name(),
-                run.tenant(),
-                run.id()));
-    return ids.isEmpty()
+    String sql =
+        """
+        with r as (select * from run_view where tenant = ? and id = ? and (namespace <> 'signalbox' or workflow = 'call-tool'))
+        select good.id from r cross join lateral (
+          select id from run_view where (tenant, namespace, workflow) = (r.tenant, r.namespace, r.workflow)
+            and status = 'completed' and started_at < r.started_at and %s order by started_at desc limit 1) good
+        """
+            .formatted(searchable.sql());
+    Object[] parameters = OwnerColumns.parameters(searchable, run.tenant(), run.id());
+    Optional<String> id = Sql.first(connection, sql, row -> row.getString("id"), parameters);
+    return id.isEmpty()
         ? List.of()
-        : new RunHistoryQuery(connection, keys, new RunId(run.tenant(), ids.getFirst()))
-            .keyBatches(task);
+        : new RunHistoryQuery(connection, keys, new RunId(run.tenant(), id.get())).keyBatches(task);
   }
 
-  private List<Difference> resourceChanges(String tenant, Instant successful, Instant now)
-      throws SQLException {
-    return Sql.query(
-        connection,
-        CHANGED,
-        row -> {
-          String resource = row.getString("kind") + " " + row.getString("name");
-          String oldModel = row.getString("old_model");
-          String newModel = row.getString("model");
-          return oldModel != null && newModel != null && !oldModel.equals(newModel)
-              ? new Difference("model of " + resource, oldModel, newModel)
-              : new Difference(
-                  resource,
-                  "version " + row.getString("old_version"),
-                  "version " + row.getString("version"));
-        },
-        tenant,
-        successful,
-        now);
-  }
-
-  private JsonNode definition(RunId run, String digest) throws SQLException {
+  JsonNode definition(RunId run, String digest) throws SQLException {
     return Sql.first(
             connection,
             DEFINITION,
@@ -201,16 +241,23 @@ public record DiagnosisQuery(Connection connection, ContentKeyStore keys) {
         .orElse(MissingNode.getInstance());
   }
 
-  /** Finds other runs of the same workflow that faulted in the same way and are still faulted. */
-  private Alike findSimilar(RunId run, boolean isLogged, Visibility visibility)
+  /** Finds the other runs of the first problem in the run's namespace. */
+  private Alike findSimilar(RunId run, List<String> problems, Visibility visibility)
       throws SQLException {
     VisibilitySql.Condition searchable = OwnerColumns.SQL.searchable(visibility);
+    String sql =
+        """
+        with own as (select problem, run, namespace from problem_occurrence where problem = ? and run = ?)
+        select other.run from own cross join lateral (select run from problem_occurrence
+          where (problem, namespace) = (own.problem, own.namespace) and run <> own.run and %s order by at desc limit %d) other
+        """
+            .formatted(searchable.sql(), MAX_COUNTED);
     List<String> others =
         Sql.query(
             connection,
-            (isLogged ? SIMILAR_CALLS : SIMILAR_RUNS).formatted(searchable.sql(), MAX_COUNTED),
+            sql,
             row -> row.getString("run"),
-            OwnerColumns.parameters(searchable, run.tenant(), run.id()));
+            OwnerColumns.parameters(searchable, problems.stream().findFirst(), run.id()));
     return new Alike(others.size(), others.subList(0, Math.min(MAX_LISTED, others.size())));
   }
 }

@@ -13,6 +13,7 @@ import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.WorkflowError;
 import io.signalbox.runtime.run.state.CallEventApplier;
 import io.signalbox.runtime.run.state.ChildRunCall;
+import io.signalbox.runtime.view.CallSample;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -22,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Finds the calls that failed, were refused or have an unknown outcome, even if an agent, a job or
@@ -38,8 +40,19 @@ final class FailedCallFinder {
    * made again and succeeded.
    */
   static List<Finding> find(Collection<TaskRecord> tasks, boolean canRetry) {
+    Map<String, List<TaskRecord>> failed =
+        findUnrecovered(tasks).stream()
+            .collect(
+                Collectors.groupingBy(TaskRecord::name, LinkedHashMap::new, Collectors.toList()));
+    return failed.values().stream()
+        .map(it -> describe(it.getFirst(), it.size(), canRetry))
+        .toList();
+  }
+
+  /** Returns all those failures, newest first. A turn that gave up at its limit is one too. */
+  static List<TaskRecord> findUnrecovered(Collection<TaskRecord> tasks) {
     Map<String, Set<JsonNode>> succeeded = new HashMap<>();
-    Map<String, List<TaskRecord>> failed = new LinkedHashMap<>();
+    List<TaskRecord> failed = new ArrayList<>();
     Set<String> replaced = new HashSet<>();
     for (TaskRecord task : List.copyOf(tasks).reversed()) {
       if (task.calls(CallKind.WORKFLOW)) {
@@ -52,18 +65,16 @@ final class FailedCallFinder {
           continue;
         }
       }
-      if (task.isIn(CallState.SUCCEEDED)) {
+      if (task.isIn(CallState.SUCCEEDED) && !hasGivenUp(task)) {
         succeeded.computeIfAbsent(task.name(), _ -> new HashSet<>()).add(argumentsOf(task));
       } else if (errorOf(task)
           .filter(
               it -> !isRecovered(task, it.event(), succeeded.getOrDefault(task.name(), Set.of())))
           .isPresent()) {
-        failed.computeIfAbsent(task.name(), _ -> new ArrayList<>()).add(task);
+        failed.add(task);
       }
     }
-    return failed.values().stream()
-        .map(it -> describe(it.getFirst(), it.size(), canRetry))
-        .toList();
+    return failed;
   }
 
   private static JsonNode argumentsOf(TaskRecord task) {
@@ -82,7 +93,19 @@ final class FailedCallFinder {
             .anyMatch(it -> it.attempts > 0 && it.output.isPresent() && it.caught.isEmpty());
   }
 
-  private static Optional<Recorded<WorkflowError>> errorOf(TaskRecord task) {
+  private static boolean hasGivenUp(TaskRecord task) {
+    return task.calls(CallKind.AGENT) && task.result().filter(CallSample::hasGivenUp).isPresent();
+  }
+
+  static Optional<Recorded<WorkflowError>> errorOf(TaskRecord task) {
+    if (hasGivenUp(task)) {
+      String detail =
+          task.name()
+              + " reached its limit of model calls (limits.modelCalls), and had to reply without further tools";
+      WorkflowError error = unknown(detail, ErrorCode.LIMIT_EXCEEDED, task.task);
+      return task.last(RunEvent.CallSettled.class)
+          .map(it -> new Recorded<>(error, it.seq(), it.at()));
+    }
     return task.call
         .filter(it -> it.request().event().kind() != CallKind.APPROVAL)
         .filter(it -> hasFailed(task, it))
@@ -144,7 +167,7 @@ final class FailedCallFinder {
         task.isIn(CallState.UNKNOWN)
             ? "it is unknown whether " + task.name() + " took effect: " + detail
             : task.wasSent()
-                ? DiagnosisMessages.describeFailure(task, error)
+                ? (hasGivenUp(task) ? detail : DiagnosisMessages.describeFailure(task, error))
                 : task.name() + " was not sent" + rule + ": " + detail;
     Kind kind = ErrorClassifier.classify(task, error);
     return new Finding(

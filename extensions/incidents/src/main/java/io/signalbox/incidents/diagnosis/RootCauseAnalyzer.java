@@ -41,7 +41,15 @@ final class RootCauseAnalyzer {
   static List<Finding> analyze(
       DiagnosisHistory history, JsonNode definition, Recorded<WorkflowError> error) {
     RootCauseAnalyzer analyzer = new RootCauseAnalyzer(history, definition);
+    List<TaskRecord> survived =
+        history.executions().stream().filter(it -> it.error.isEmpty()).toList();
+    List<Finding> failedCalls = FailedCallFinder.find(survived, true);
+    // A crew gives up in a generated step, which its author cannot correct.
+    if (history.isCrew() && definition.at(error.event().instance()).has("raise")) {
+      failedCalls.forEach(analyzer::add);
+    }
     analyzer.explain(error, 0);
+    failedCalls.forEach(analyzer::add);
     return analyzer.causes;
   }
 

@@ -9,6 +9,7 @@ import io.signalbox.incidents.diagnosis.RunDiagnosis.Kind;
 import io.signalbox.incidents.diagnosis.RunDiagnosis.Link;
 import io.signalbox.incidents.diagnosis.RunDiagnosis.State;
 import io.signalbox.protocol.account.ConsentWait;
+import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.run.CallTimeline.Call;
 import io.signalbox.protocol.run.CallTimeline.Recorded;
 import io.signalbox.protocol.run.HoldReason;
@@ -59,11 +60,13 @@ public final class RunDiagnoser {
               ? RetryAdvice.of(history, findings.getFirst())
               : new RetryAdvice(questions.getFirst().remedy(), Optional.empty());
       return new RunDiagnosis(
-          State.FAILED, causes, chain, List.of(), similar, next.text(), next.from());
+          State.FAILED, causes, chain, List.of(), similar, next.text(), next.from(), List.of());
     }
     List<Finding> failures = FailedCallFinder.find(history.executions(), false);
     if (waits.isEmpty() && failures.isEmpty()) {
-      return healthy(history);
+      return history.hasGivenUp
+          ? healthy(history).withCause(Kind.LIMIT, "the crew stalled or used all its turns")
+          : healthy(history);
     }
     boolean needsNoAction =
         !isStuck
@@ -105,7 +108,7 @@ public final class RunDiagnoser {
 
   private static RunDiagnosis diagnosis(State state, List<Cause> causes, String next) {
     return new RunDiagnosis(
-        state, causes, chain(causes), List.of(), Alike.NONE, next, Optional.empty());
+        state, causes, chain(causes), List.of(), Alike.NONE, next, Optional.empty(), List.of());
   }
 
   private static RunDiagnosis healthy(DiagnosisHistory history) {
@@ -254,6 +257,21 @@ public final class RunDiagnoser {
 
     private static Optional<Wait> findOverdue(TaskRecord it, Instant now) {
       String reason = "the call to " + it.name() + " never reported an outcome";
+      if (it.calls(CallKind.AGENT)) {
+        Instant lastSign =
+            it.children.isEmpty()
+                ? it.startedAt
+                : it.children.getLast().last(RunEvent.class).map(Recorded::at).orElse(it.startedAt);
+        return it.last(RunEvent.CallDispatched.class)
+            .filter(_ -> lastSign.plus(OVERDUE).isBefore(now))
+            .map(
+                call ->
+                    waiting(
+                        it.task,
+                        call,
+                        Kind.OTHER,
+                        it.name() + " has not replied; its session may be busy or paused"));
+      }
       return it.last(RunEvent.CallDispatched.class)
           .filter(call -> !call.event().kind().durable())
           .filter(call -> call.event().leaseUntil().plus(OVERDUE).isBefore(now))

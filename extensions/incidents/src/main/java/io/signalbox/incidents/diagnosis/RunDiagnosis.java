@@ -13,7 +13,7 @@ import java.util.stream.Stream;
  * @param causes the causes, most likely first; empty if the run is healthy
  * @param chain the events from the first cause to the run's current position
  * @param differs the differences from the last successful run of the same workflow
- * @param alike other runs of the workflow that failed in the same way
+ * @param alike the other runs of the same problem
  * @param retryFrom the task at which a retry must start, unless that is the failed one
  */
 public record RunDiagnosis(
@@ -23,7 +23,8 @@ public record RunDiagnosis(
     List<Difference> differs,
     Alike alike,
     String next,
-    Optional<String> retryFrom) {
+    Optional<String> retryFrom,
+    List<String> problems) {
 
   public RunDiagnosis {
     causes = List.copyOf(causes);
@@ -34,7 +35,21 @@ public record RunDiagnosis(
   /** Returns a copy with additional differences. */
   public RunDiagnosis withDifferences(List<Difference> others) {
     List<Difference> all = Stream.concat(differs.stream(), others.stream()).toList();
-    return new RunDiagnosis(state, causes, chain, all, alike, next, retryFrom);
+    return new RunDiagnosis(state, causes, chain, all, alike, next, retryFrom, problems);
+  }
+
+  /** Returns a copy that names the run's problems and the other runs of the first. */
+  RunDiagnosis withProblems(List<String> ids, Alike others) {
+    return new RunDiagnosis(state, causes, chain, differs, others, next, retryFrom, ids);
+  }
+
+  /** Returns a copy with a cause that the journal does not show. The run is then not healthy. */
+  RunDiagnosis withCause(Kind kind, String why) {
+    List<Cause> all =
+        Stream.concat(causes.stream(), Stream.of(new Cause("", 1, kind, why))).toList();
+    String advice = state == State.WELL ? DiagnosisMessages.remedy(kind) : next;
+    State worse = state == State.WELL ? State.DEGRADED : state;
+    return new RunDiagnosis(worse, all, chain, differs, alike, advice, retryFrom, problems);
   }
 
   /** Returns a copy that tells which fields of a tool have changed, but not their values. */
@@ -47,7 +62,7 @@ public record RunDiagnosis(
                         ? new Difference(it.what(), "an earlier value", "another value")
                         : it)
             .toList();
-    return new RunDiagnosis(state, causes, chain, hidden, alike, next, retryFrom);
+    return new RunDiagnosis(state, causes, chain, hidden, alike, next, retryFrom, problems);
   }
 
   /** The condition of a run. */
@@ -92,6 +107,9 @@ public record RunDiagnosis(
     APPROVAL,
     EVENT,
     TIMER,
+    FALLBACK,
+    LATENCY,
+    COST,
     OTHER;
 
     @JsonValue

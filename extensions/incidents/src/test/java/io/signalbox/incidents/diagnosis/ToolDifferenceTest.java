@@ -44,7 +44,8 @@ final class ToolDifferenceTest {
             differences,
             new RunDiagnosis.Alike(0, List.of()),
             "",
-            Optional.empty());
+            Optional.empty(),
+            List.of());
     assertThat(diagnosis.withoutToolValues().differs().toString())
         .contains("tool crm config")
         .doesNotContain("crm.example");

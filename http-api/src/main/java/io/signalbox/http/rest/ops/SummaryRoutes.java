@@ -53,7 +53,7 @@ public record SummaryRoutes(ModuleClients modules, QuotaQueryClient quotas, Inst
   private static ObjectNode counts(Views.Summary it, Permissions rights) {
     ObjectNode counts = Json.object().put("approvals", it.approvals());
     for (String category :
-        List.of("unknownOutcomes", "faulted", "running", "waiting", "suspended")) {
+        List.of("unknownOutcomes", "faulted", "failedChats", "running", "waiting", "suspended")) {
       counts.put(
           category,
           it.runs().getOrDefault(category, Map.of()).entrySet().stream()

@@ -148,8 +148,9 @@ public record RunRoutes(
             from,
             to,
             waitingFor,
-            hidden,
-            !trials.equals(Optional.of("false")));
+            hidden || call.query("problem").isPresent(),
+            !trials.equals(Optional.of("false")),
+            call.query("problem"));
     var page = join(modules.views().listRuns(filter, limit, QueryParameters.cursor(call)));
     var items = NamespaceScopeGuard.filter(call, page.items(), Views.RunRow::namespace);
     return ListResponses.page(

@@ -10,13 +10,15 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Writes usage totals as CSV (RFC 4180) that a spreadsheet can open without running formulas. */
-final class UsageCsv {
+public final class UsageCsv {
   private static final Pattern FORMULA = Pattern.compile("^(?:[\\t\\r\\n]|\\s*[=+@-])");
   private static final Pattern PLAIN = Pattern.compile("[\\w:/.@-]*");
 
   /** Scripts read columns by their position, so the file leaves out the total that came later. */
   static final List<String> TOTALS =
       UsageQuery.TOTALS.stream().filter(it -> !it.equals("estimatedCalls")).toList();
+
+  private UsageCsv() {}
 
   /** A file is passed on without its request, so each row says which days and calls it covers. */
   static String write(UsageQuery query, String covers, List<ObjectNode> items) {
@@ -52,7 +54,8 @@ final class UsageCsv {
         : YearMonth.parse(dayOrMonth).atEndOfMonth().toString();
   }
 
-  private static String line(Stream<String> cells) {
+  /** Returns one row with its line break. */
+  public static String line(Stream<String> cells) {
     return cells.map(UsageCsv::cell).collect(Collectors.joining(",", "", "\r\n"));
   }
 

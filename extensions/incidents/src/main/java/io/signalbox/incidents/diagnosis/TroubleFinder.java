@@ -1,0 +1,214 @@
+package io.signalbox.incidents.diagnosis;
+
+import io.signalbox.incidents.activity.CallSeries;
+import io.signalbox.incidents.activity.ProblemKind;
+import io.signalbox.incidents.diagnosis.RunFacts.ModelUse;
+import io.signalbox.incidents.diagnosis.Trouble.Reason;
+import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.SessionId;
+import io.signalbox.protocol.definition.CallKind;
+import io.signalbox.protocol.quota.LimitExceeded;
+import io.signalbox.protocol.run.CallState;
+import io.signalbox.protocol.run.CallTimeline;
+import io.signalbox.protocol.run.HoldReason;
+import io.signalbox.protocol.run.Outcome;
+import io.signalbox.protocol.run.RunEvent;
+import io.signalbox.protocol.run.WorkflowError;
+import io.signalbox.runtime.view.CallSample;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * Lists the unrecovered trouble of one run. It leaves out mere consequences, such as the failure of
+ * an agent whose tool failed, so that one incident makes one problem. This class is pure.
+ */
+record TroubleFinder(RunFacts facts, DiagnosisHistory history) {
+  private static final int MAX_TROUBLES = 20;
+
+  /** People and clients decide these outcomes. */
+  private static final Set<ErrorCode> INTENDED =
+      Set.of(
+          ErrorCode.CALL_DECLINED,
+          ErrorCode.CLIENT_DISCONNECTED,
+          ErrorCode.INTERRUPTED,
+          ErrorCode.RUN_CANCELLED);
+
+  /** No edit of a calling agent or workflow makes the same tool fail in these ways. */
+  private static final Set<String> EXTERNAL =
+      Set.of(
+          ErrorCode.AUTHENTICATION_FAILED.id(),
+          ErrorCode.SECRET_MISSING.id(),
+          ErrorCode.SERVICE_UNREACHABLE.id());
+
+  List<Trouble> find() {
+    List<TaskRecord> failed = FailedCallFinder.findUnrecovered(history.executions());
+    List<Trouble> calls = new ArrayList<>();
+    for (TaskRecord task : failed) {
+      if (!isConsequence(task, failed) && !task.isIn(CallState.REJECTED) && !isBeingRetried(task)) {
+        FailedCallFinder.errorOf(task)
+            .filter(it -> !INTENDED.contains(it.event().errorCode()))
+            .ifPresent(it -> calls.add(trouble(task, reasonOf(task, it.event()), it.at())));
+      }
+    }
+    history.executions().forEach(it -> findStuck(it).ifPresent(calls::add));
+    findFault(failed).ifPresent(calls::add);
+    facts.models().forEach(it -> findInCallLog(it).ifPresent(calls::add));
+    Map<List<?>, Trouble> distinct = new LinkedHashMap<>();
+    calls.forEach(
+        it -> distinct.merge(List.of(it.series(), it.reason()), it, TroubleFinder::countAgain));
+    return distinct.values().stream().limit(MAX_TROUBLES).toList();
+  }
+
+  private static Trouble countAgain(Trouble it, Trouble other) {
+    return new Trouble(
+        it.run(),
+        it.series(),
+        it.reason(),
+        it.at(),
+        it.task(),
+        it.calls() + other.calls(),
+        it.used());
+  }
+
+  /** A child run has its own trouble, and an agent may fail because one of its calls did. */
+  private boolean isConsequence(TaskRecord task, List<TaskRecord> failed) {
+    return task.last(RunEvent.ChildPinned.class).isPresent()
+        || (task.descendants().anyMatch(failed::contains) && findFailedModel(task).isEmpty());
+  }
+
+  private boolean isBeingRetried(TaskRecord task) {
+    return !history.status.ended()
+        && task.ancestors()
+            .anyMatch(
+                it ->
+                    it.isOpen()
+                        && it.caught.isEmpty()
+                        && (it.retry.isPresent() || it.attempts > 0));
+  }
+
+  private static Reason reasonOf(TaskRecord task, WorkflowError error) {
+    Optional<String> limit =
+        task.outcome().orElse(null) instanceof Outcome.Failed it
+            ? it.limited().map(LimitExceeded::rule)
+            : Optional.empty();
+    return Reason.of(error.errorCode(), error.rule().or(() -> limit));
+  }
+
+  private Optional<Trouble> findStuck(TaskRecord task) {
+    if (task.isIn(CallState.UNKNOWN) && task.isOpen()) {
+      var reason = new Reason(ProblemKind.STUCK, ErrorCode.OUTCOME_UNKNOWN.id(), Optional.empty());
+      return task.last(RunEvent.CallUnknown.class).map(it -> trouble(task, reason, it.at()));
+    }
+    return task.last(RunEvent.CallHeld.class)
+        .filter(_ -> task.isIn(CallState.HELD))
+        .flatMap(held -> reasonOf(held.event()).map(it -> trouble(task, it, held.at())));
+  }
+
+  private static Optional<Reason> reasonOf(RunEvent.CallHeld held) {
+    return switch (HoldReason.of(held)) {
+      case LIMIT -> Optional.of(Reason.of(ErrorCode.BUDGET_EXCEEDED, Optional.of(held.rule())));
+      case CONSENT ->
+          Optional.of(
+              new Reason(ProblemKind.STUCK, ErrorCode.CONNECTION_REQUIRED.id(), Optional.empty()));
+      case SERVICE ->
+          Optional.of(
+              new Reason(ProblemKind.STUCK, ErrorCode.SERVICE_UNREACHABLE.id(), Optional.empty()));
+      case FREEZE, CONFIRMATION, CLIENT, UNKNOWN_OUTCOME, JOB_EVIDENCE, REPLAY -> Optional.empty();
+    };
+  }
+
+  /** Returns the run's own fault, unless a failed call or a rejection explains it. */
+  private Optional<Trouble> findFault(List<TaskRecord> failed) {
+    if (history.hasGivenUp && failed.isEmpty()) {
+      Reason reason = Reason.of(ErrorCode.LIMIT_EXCEEDED, Optional.empty());
+      return Optional.of(trouble(facts.series(), reason, history.lastBatchAt, ""));
+    }
+    if (history.faulted.isEmpty()) {
+      return Optional.empty();
+    }
+    WorkflowError error = history.faulted.get().event();
+    boolean isRaised = error.errorCode() == ErrorCode.ERROR_RAISED || history.isCrew();
+    boolean isExplained =
+        failed.stream()
+                .anyMatch(
+                    it ->
+                        isRaised
+                            || it.task.equals(error.instance())
+                            || it.ancestors()
+                                .anyMatch(
+                                    above -> above.caught.isPresent() && above.output.isEmpty()))
+            || (isRaised && history.findLast(it -> it.hasApproval("rejected")).isPresent());
+    if (isExplained || INTENDED.contains(error.errorCode())) {
+      return Optional.empty();
+    }
+    // Only the steps of a workflow were written by its author.
+    boolean isWorkflow = facts.series().subject().startsWith("workflow:");
+    CallSeries series = facts.seriesOf("", isWorkflow ? CallSample.stepOf(error.instance()) : "");
+    Reason reason = Reason.of(error.errorCode(), error.rule());
+    return Optional.of(trouble(series, reason, history.faulted.get().at(), error.instance()));
+  }
+
+  private Optional<Trouble> findInCallLog(ModelUse use) {
+    return use.error()
+        .filter(_ -> history.started.isEmpty())
+        .flatMap(ErrorCode::parse)
+        .filter(it -> !INTENDED.contains(it))
+        .map(it -> Reason.of(it, Optional.empty()))
+        .or(() -> use.fallback().map(_ -> Reason.of(ProblemKind.FALLBACK)))
+        .map(it -> trouble(facts.seriesOf(use.agent(), use.target()), it, use.at(), ""));
+  }
+
+  private Optional<ModelUse> findFailedModel(TaskRecord turn) {
+    return facts.models().stream()
+        .filter(it -> it.agent().equals(turn.name()) && it.error().isPresent())
+        .findFirst();
+  }
+
+  private Trouble trouble(TaskRecord task, Reason reason, Instant at) {
+    CallTimeline.Call call = task.call.orElseThrow();
+    CallKind kind = call.request().event().kind();
+    CallSeries series =
+        kind == CallKind.AGENT
+            ? facts.seriesOf(task.name(), findFailedModel(task).map(ModelUse::target).orElse(""))
+            : facts.seriesOf(
+                call.session().map(SessionId::agent).orElse(""),
+                CallSample.targetOf(kind, task.name(), task.task));
+    return trouble(series, reason, at, task.task);
+  }
+
+  private Trouble trouble(CallSeries series, Reason reason, Instant at, String task) {
+    return new Trouble(facts.run().id(), series, reason, at, task, 1, listUsed(series, reason));
+  }
+
+  private List<String> listUsed(CallSeries series, Reason reason) {
+    Set<String> used = new TreeSet<>(Set.of(series.target()));
+    boolean isTool = series.target().startsWith("tool:");
+    if (isTool && EXTERNAL.contains(reason.code())) {
+      return List.copyOf(used);
+    }
+    reason
+        .rule()
+        .ifPresent(it -> used.add(it.replaceFirst("^budget:team:", "team:").split("/", 2)[0]));
+    if (reason.code().equals(ErrorCode.PERMISSION_DENIED.id())) {
+      used.add("team:" + series.team());
+    }
+    if (series.subject().startsWith("agent:")) {
+      used.add(series.subject());
+    }
+    history
+        .startInfo()
+        .ifPresent(it -> used.add(facts.series().subject() + "@" + it.workflow().version()));
+    if (!isTool && !series.target().startsWith("model:")) {
+      // Any earlier result can make a step or a whole turn fail.
+      history.tools.keySet().forEach(it -> used.add("tool:" + it));
+      facts.models().forEach(it -> used.addAll(List.of(it.target(), "agent:" + it.agent())));
+    }
+    return List.copyOf(used);
+  }
+}

@@ -1,0 +1,142 @@
+package io.signalbox.incidents.problem;
+
+import com.fasterxml.jackson.annotation.JsonIgnore;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import io.signalbox.incidents.activity.CallSeries;
+import io.signalbox.incidents.activity.Onset;
+import io.signalbox.incidents.activity.ProblemKind;
+import io.signalbox.incidents.activity.SuspectFinder;
+import io.signalbox.incidents.diagnosis.Trouble;
+import io.signalbox.protocol.LowerCaseEnum;
+import io.signalbox.protocol.reference.ResourceId;
+import io.signalbox.runtime.storage.Sql;
+import java.math.BigDecimal;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+
+/**
+ * The trouble of one team that has the same subject, target and cause, as the API shows it.
+ *
+ * @param runs the number of affected runs that the reader may list
+ * @param openings how often the problem has opened
+ */
+public record Problem(
+    String id,
+    State state,
+    @JsonIgnore CallSeries series,
+    @JsonUnwrapped Trouble.Reason reason,
+    @JsonIgnore Evidence evidence,
+    long runs,
+    Instant lastAt,
+    Optional<Instant> openedAt,
+    int openings) {
+  /** Only the step from watching or resolved to open causes a notice. */
+  public enum State implements LowerCaseEnum {
+    OPEN,
+    /** The occurrences are as rare as ordinary noise. */
+    WATCHING,
+    MUTED,
+    RESOLVED;
+
+    static State parse(String text) {
+      return valueOf(text.toUpperCase(Locale.ROOT));
+    }
+  }
+
+  /**
+   * What was known when the problem last opened. It is stored, because samples are thinned later.
+   */
+  public record Evidence(
+      Onset onset, List<SuspectFinder.Change> suspects, List<String> used, List<String> goodRuns) {}
+
+  static Problem read(ResultSet row) throws SQLException {
+    return new Problem(
+        row.getString("id"),
+        State.parse(row.getString("state")),
+        CallSeries.read(row),
+        new Trouble.Reason(
+            ProblemKind.parse(row.getString("kind")),
+            row.getString("code"),
+            Sql.optionalText(row, "rule")),
+        Sql.json(row, "evidence", Evidence.class),
+        row.getLong("runs"),
+        Sql.instant(row, "last_at"),
+        Sql.optionalInstant(row, "opened_at"),
+        row.getInt("openings"));
+  }
+
+  @JsonProperty
+  public Optional<String> team() {
+    return Optional.of(series.team()).filter(it -> !it.isEmpty());
+  }
+
+  @JsonProperty
+  ResourceId subject() {
+    return parseId(series.subject());
+  }
+
+  @JsonProperty
+  Optional<ResourceId> target() {
+    return Optional.of(series.target()).filter(it -> !it.isEmpty()).map(Problem::parseId);
+  }
+
+  @JsonProperty
+  Instant since() {
+    return evidence.onset().since();
+  }
+
+  @JsonProperty
+  Optional<SuspectFinder.Change> suspect() {
+    return evidence.suspects().stream().findFirst();
+  }
+
+  @JsonProperty
+  String title() {
+    String cause = reason.rule().orElse(reason.code());
+    String predicate =
+        switch (reason.kind()) {
+          case FAILURE -> "fails with " + reason.code();
+          case DENIAL -> "is denied (" + cause + ")";
+          case LIMIT -> "reaches a limit (" + cause + ")";
+          case FALLBACK -> "falls back to another model";
+          case STUCK -> "is stuck with " + cause;
+          case LATENCY -> "has become slow";
+          case COST -> "costs more for each call";
+        };
+    return subject().name() + target().map(it -> ": " + it.name()).orElse("") + " " + predicate;
+  }
+
+  @JsonProperty
+  String summary() {
+    Onset onset = evidence.onset();
+    String extent =
+        onset
+            .levels()
+            .map(
+                it ->
+                    "The median rose from %s to %s."
+                        .formatted(format(it.usual()), format(it.current())))
+            .orElse(
+                "It affected %d of the first %d calls.".formatted(onset.affected(), onset.calls()));
+    return extent
+        + suspect()
+            .map(it -> " It began after " + it.describe() + ".")
+            .orElse(" Nothing changed in the gateway for these runs.");
+  }
+
+  private String format(long level) {
+    return reason.kind() == ProblemKind.COST
+        ? "$" + BigDecimal.valueOf(level, 6).stripTrailingZeros().toPlainString()
+        : level + " ms";
+  }
+
+  private static ResourceId parseId(String text) {
+    String[] parts = text.split(":", 2);
+    return new ResourceId(parts[0], parts[1]);
+  }
+}

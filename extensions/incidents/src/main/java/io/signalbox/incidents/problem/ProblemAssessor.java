@@ -1,0 +1,198 @@
+package io.signalbox.incidents.problem;
+
+import io.signalbox.incidents.activity.CallSeries;
+import io.signalbox.incidents.activity.CallSeries.Success;
+import io.signalbox.incidents.activity.Onset;
+import io.signalbox.incidents.activity.Onset.Tally;
+import io.signalbox.incidents.activity.ProblemKind;
+import io.signalbox.incidents.activity.SuspectFinder;
+import io.signalbox.incidents.diagnosis.Trouble;
+import io.signalbox.incidents.problem.ProblemTable.Candidate;
+import io.signalbox.protocol.connection.PriceList;
+import io.signalbox.runtime.storage.Database;
+import io.signalbox.runtime.storage.Sql;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Savepoint;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Decides whether a problem exceeds the noise, since when it does, and which change is its suspect.
+ */
+record ProblemAssessor(Connection connection, Instant now) {
+  private static final Logger LOG = LoggerFactory.getLogger(ProblemAssessor.class);
+  private static final long MIN_SLOWDOWN_MILLIS = 500;
+  private static final int MAX_GOOD_RUNS = 20;
+
+  /** A call that was never allowed is denied as intended, unless that happens this often. */
+  private static final int MIN_DENIALS = 10;
+
+  private static final Duration DENIAL_PERIOD = Duration.ofMinutes(10);
+
+  /** A change stays suspect until this many failures should have followed it. */
+  private static final int CLEARING_FAILURES = 4;
+
+  /** An agent repeats a failing call a few times, so only a larger number counts in full. */
+  private static final String FAILURES =
+      """
+      select at, case when calls < 20 then 1 else calls end as calls from problem_occurrence
+      where problem = ? and at > greatest(?, now() - interval '7 days') order by at desc limit 5000
+      """;
+
+  /** Resolving accepts the new level, and one doubling is enough for a series. */
+  private static final String IS_SETTLED =
+      """
+      select from problem where (tenant, team, subject, target) = (?, ?, ?, ?) and kind in ('latency', 'cost')
+        and (resolved_at > ? or (kind <> ? and state in ('open', 'muted')))
+      """;
+
+  /** Compares the problem's occurrences with the successes of the same time. */
+  void assessFailures(Candidate problem) throws SQLException {
+    Sql.RowMapper<Tally> mapper =
+        row -> new Tally(Sql.instant(row, "at"), row.getInt("calls"), true);
+    List<Tally> failures =
+        Sql.query(connection, FAILURES, mapper, problem.id(), problem.resolvedAt());
+    List<Success> calls = problem.series().findSuccesses(connection, now);
+    // A fallback or a step can spoil a run although its call counts as a success.
+    boolean countsRuns =
+        calls.isEmpty()
+            || problem.kind() == ProblemKind.FALLBACK
+            || problem.series().target().startsWith("step:");
+    List<Success> good =
+        countsRuns ? problem.series().findGoodRuns(connection, problem.kind(), now) : calls;
+    // The samples of a busy series do not reach as far back as its rare failures.
+    Instant horizon = good.size() < MAX_GOOD_RUNS ? Instant.MIN : good.getLast().at();
+    List<Tally> tallies = new ArrayList<>(failures);
+    tallies.removeIf(it -> it.at().isBefore(horizon) && !it.equals(failures.getFirst()));
+    good.forEach(it -> tallies.add(new Tally(it.at(), it.weight(), false)));
+    boolean isIntended =
+        problem.kind() == ProblemKind.DENIAL
+            && calls.isEmpty()
+            && failures.stream()
+                    .filter(it -> it.at().plus(DENIAL_PERIOD).isAfter(now))
+                    .mapToDouble(Tally::calls)
+                    .sum()
+                < MIN_DENIALS;
+    Optional<Onset> onset = Onset.ofFailures(tallies);
+    if (onset.isPresent()) {
+      conclude(problem, onset.get(), onset.get().isSignificant() && !isIntended);
+    }
+  }
+
+  /** Records the calls of the series whose cost or latency has doubled without other trouble. */
+  void assessDoubling(CallSeries series) throws SQLException {
+    List<Success> calls = new ArrayList<>(series.findSuccesses(connection, now));
+    if (!calls.isEmpty()
+        && series.subject().startsWith("agent:")
+        && series.target().startsWith("model:")) {
+      // An agent's new model is compared with its former one.
+      Instant first = calls.getLast().at();
+      series.findRelated(connection, "model:", now).stream()
+          .filter(it -> it.at().isBefore(first))
+          .forEach(calls::add);
+    }
+    calls.removeIf(
+        it ->
+            it.isUnchecked()
+                || !it.troubles().stream()
+                    .map(ProblemKind::parse)
+                    .allMatch(ProblemKind::isDoubling));
+    List<Success> priced = calls.stream().filter(it -> it.cost() > 0).toList();
+    assessDoubling(series, ProblemKind.COST, priced, Success::cost, 1);
+    assessDoubling(series, ProblemKind.LATENCY, calls, Success::millis, MIN_SLOWDOWN_MILLIS);
+  }
+
+  private void assessDoubling(
+      CallSeries series,
+      ProblemKind kind,
+      List<Success> calls,
+      ToLongFunction<Success> measure,
+      long minIncrease)
+      throws SQLException {
+    Onset onset = Onset.ofDoubling(calls, measure, minIncrease).orElse(null);
+    if (onset == null
+        || Sql.exists(
+            connection,
+            IS_SETTLED,
+            series.tenant(),
+            series.team(),
+            series.subject(),
+            series.target(),
+            onset.since(),
+            kind.text())) {
+      return;
+    }
+    List<String> used = new ArrayList<>(List.of(series.target()));
+    if (series.target().startsWith("model:") && !series.subject().startsWith("team:")) {
+      used.add(series.subject());
+    }
+    if (kind == ProblemKind.COST) {
+      used.add(PriceList.KIND);
+    }
+    List<Trouble> troubles =
+        calls.stream()
+            .limit(onset.calls())
+            .filter(
+                it ->
+                    it.isFreeOf(kind)
+                        && measure.applyAsLong(it) >= 2 * onset.levels().orElseThrow().usual())
+            .map(it -> new Trouble(it.run(), series, Trouble.Reason.of(kind), it.at(), "", 1, used))
+            .toList();
+    for (Candidate problem : ProblemTable.record(connection, troubles, List.of())) {
+      conclude(problem, onset, true);
+    }
+  }
+
+  private void conclude(Candidate problem, Onset onset, boolean exceedsNoise) throws SQLException {
+    if (exceedsNoise) {
+      Sql.update(connection, "update problem set confirmed_at = now() where id = ?", problem.id());
+    }
+    if (problem.state() == Problem.State.WATCHING || problem.state() == Problem.State.RESOLVED) {
+      ProblemTable.update(connection, problem, explain(problem, onset), exceedsNoise);
+    }
+  }
+
+  private Problem.Evidence explain(Candidate problem, Onset onset) throws SQLException {
+    String sql =
+        "select distinct unnest(used) as id from (select used from problem_occurrence where problem = ? and at >= ? order by at limit 5) o";
+    List<String> used =
+        Sql.query(connection, sql, row -> row.getString("id"), problem.id(), onset.since());
+    List<Success> all = problem.series().findGoodRuns(connection, problem.kind(), now);
+    List<Success> before =
+        all.stream().filter(it -> it.startedAt().isBefore(onset.since())).toList();
+    // If only some runs fail, a few good ones after a change do not clear it.
+    long lucky = CLEARING_FAILURES * (long) (all.size() - before.size()) / onset.affected();
+    SuspectFinder finder = new SuspectFinder(connection, problem.series().tenant());
+    Optional<Instant> lastGood =
+        before.isEmpty()
+            ? Optional.empty()
+            : Optional.of(
+                finder.findClearedUntil(before.get(Math.clamp(lucky, 0, before.size() - 1))));
+    List<String> examples =
+        Stream.concat(before.stream(), all.stream())
+            .map(Success::run)
+            .limit(MAX_GOOD_RUNS)
+            .toList();
+    Savepoint start = connection.setSavepoint();
+    try {
+      return new Problem.Evidence(
+          onset, finder.findSuspects(used, lastGood, onset.since()), used, examples);
+    } catch (SQLException e) {
+      if (!Database.isCausedByData(e)) {
+        throw e;
+      }
+      // One unreadable definition must not keep all problems from opening.
+      connection.rollback(start);
+      LOG.warn("Could not search for the suspect of problem {}: {}", problem.id(), e.toString());
+      return new Problem.Evidence(onset, List.of(), List.of(), examples);
+    }
+  }
+}

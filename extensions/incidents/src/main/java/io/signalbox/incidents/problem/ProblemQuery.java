@@ -1,0 +1,206 @@
+package io.signalbox.incidents.problem;
+
+import com.google.common.collect.Comparators;
+import io.signalbox.incidents.activity.CallSeries;
+import io.signalbox.incidents.activity.SuspectFinder;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.RefusalException;
+import io.signalbox.protocol.access.AccessLevel;
+import io.signalbox.protocol.access.Owner;
+import io.signalbox.protocol.access.Principal;
+import io.signalbox.protocol.access.Visibility;
+import io.signalbox.runtime.storage.Sql;
+import io.signalbox.runtime.storage.VisibilitySql;
+import io.signalbox.runtime.view.OwnerColumns;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Reads problems and totals for one caller. Every statement sees only the rows of runs that the
+ * caller may list, through the named queries that {@link #query} puts before it.
+ */
+public record ProblemQuery(Connection connection, Principal caller) {
+  private static final VisibilitySql WITHOUT_END_USER =
+      new VisibilitySql("owner", "team", "cast(null as text)");
+  private static final int CHART_POINTS = 60;
+
+  private static final String PROBLEMS =
+      "select p.*, s.runs from problem p join (select id, sum(runs) as runs from share group by id) s using (id) ";
+
+  private static final String LIST =
+      PROBLEMS
+          + """
+      cross join jsonb_to_record(cast(? as jsonb)) as f (state text, team text, agent text, workflow text, tool text, provider text)
+      where (p.state = f.state and p.team = f.team and subject = 'agent:' || agent and target = 'tool:' || tool
+          and subject in ('workflow:' || workflow, replace(workflow, 'crews/', 'crew:'))) is not false
+        and (provider is null or exists (select from total t
+          where (t.team, t.subject, t.target, t.provider) = (p.team, p.subject, p.target, f.provider)))
+      order by p.state <> 'open', coalesce(opened_at, last_at) desc, id offset ? limit ?
+      """;
+
+  private static final String POINT =
+      """
+      sum(calls) as calls, sum(failures) as failures, round(sum(millis) / nullif(sum(calls - failures), 0)) as "latencyMs",
+      round(sum(cost_micros) / nullif(sum(calls - failures), 0)) as "costMicros"
+      """;
+
+  /** The calls of one interval, with the means of its successes. */
+  record Point(
+      Instant at, long calls, long failures, Optional<Long> latencyMs, Optional<Long> costMicros) {}
+
+  record Activity(
+      String name, long calls, long failures, Optional<Long> latencyMs, List<Point> hours) {}
+
+  record Affected(Instant at, long runs) {}
+
+  record Chart(
+      long stepSeconds,
+      List<Point> points,
+      List<Affected> affected,
+      List<SuspectFinder.Change> changes) {}
+
+  record Customer(String endUser, long runs, Instant firstAt, Instant lastAt, String lastRun) {}
+
+  record Customers(long count, List<Customer> items) {}
+
+  /** Returns the problem, or refuses with 404 if the caller may list none of its runs. */
+  public Problem require(String id) throws SQLException {
+    return query(PROBLEMS + "where id = ?", Problem::read, id).stream()
+        .findFirst()
+        .orElseThrow(() -> RefusalException.notFound("There is no problem " + id + "."));
+  }
+
+  /** Lists problems without reading any occurrence. */
+  List<Problem> list(Map<String, String> filters, long offset, int limit) throws SQLException {
+    return query(LIST, Problem::read, Json.tree(filters).toString(), offset, limit);
+  }
+
+  /** Returns whether the caller may speak for all whom the problem affects. */
+  boolean mayChange(Problem problem, String permission) throws SQLException {
+    Visibility visibility = Visibility.of(caller);
+    boolean leads = problem.team().filter(visibility.led()::contains).isPresent();
+    Sql.RowMapper<Boolean> controls =
+        row -> {
+          Owner owner = new Owner(row.getString("owner"), problem.team(), Optional.empty());
+          return caller.rights().allowsIn(row.getString("namespace"), permission)
+              && (leads || visibility.accessTo(owner).allows(AccessLevel.CONTROL));
+        };
+    String sql = "select namespace, owner from problem_share where problem = ? and runs > 0";
+    return !Sql.query(connection, sql, controls, problem.id()).contains(false);
+  }
+
+  /** Returns a chart that shows as much time before the onset as after it. */
+  Chart chart(Problem problem, Instant now) throws SQLException {
+    Duration age = Comparators.max(Duration.between(problem.since(), now), Duration.ofMinutes(10));
+    Instant from = problem.since().minus(age);
+    long minutes = Duration.between(from, now).toMinutes();
+    // Totals that are older than 20 minutes have been merged into five minutes.
+    long step = minutes <= 20 ? 60 : 300 * Math.ceilDiv(minutes, 5 * CHART_POINTS);
+    String bin = "select date_bin('%d seconds', at, 'epoch') as at, ".formatted(step);
+    CallSeries series = problem.series();
+    String target =
+        series.target().startsWith("step:") && !problem.reason().kind().isDoubling()
+            ? ""
+            : series.target();
+    String points =
+        bin
+            + POINT
+            + "from total where (team, subject, target) = (?, ?, ?) and at >= ? group by 1 order by 1";
+    String affected =
+        bin
+            + "count(*) as runs from occurrence where problem = ? and at >= ? group by 1 order by 1";
+    List<SuspectFinder.Change> changes = new ArrayList<>(problem.evidence().suspects());
+    List<String> used =
+        problem.evidence().used().stream()
+            .map(it -> it.replaceFirst("^((workflow|crew):.*)@.*", "$1"))
+            .toList();
+    changes.addAll(
+        new SuspectFinder(connection, caller.tenant()).findChanges(used, problem.since(), now));
+    return new Chart(
+        step,
+        read(Point.class, points, series.team(), series.subject(), target, from),
+        read(Affected.class, affected, problem.id(), from),
+        changes);
+  }
+
+  Optional<String> findFailedRun(Problem problem) throws SQLException {
+    String sql = "select run from occurrence where problem = ? order by at desc limit 100";
+    return findReadable(query(sql, row -> row.getString("run"), problem.id()));
+  }
+
+  /** Returns the first of the runs whose content the caller may read. */
+  Optional<String> findReadable(List<String> runs) throws SQLException {
+    String sql =
+        "select run from unnest(cast(? as text[])) run where exists (select from readable where id = run offset 0) limit 1";
+    return query(sql, row -> row.getString("run"), runs).stream().findFirst();
+  }
+
+  Customers customers(Problem problem, int limit) throws SQLException {
+    String sql =
+        """
+        with customer as (select end_user as "endUser", count(*) as runs, min(at) as "firstAt", max(at) as "lastAt",
+          (array_agg(run order by at desc))[1] as "lastRun" from occurrence where problem = ? and end_user is not null group by 1)
+        select count(*), array(select c from customer c order by runs desc, "endUser" limit ?) as items from customer
+        """;
+    return read(Customers.class, sql, problem.id(), limit).getFirst();
+  }
+
+  /** Returns the hours of each {@code agent}, {@code tool} or {@code provider}. */
+  List<Activity> activity(String by, Optional<String> name, Instant from) throws SQLException {
+    String sql =
+        """
+        select name, sum(calls) as calls, sum(failures) as failures, jsonb_agg(to_jsonb(h) - 'name' order by at) as hours,
+          round(sum("latencyMs" * (calls - failures)) / nullif(sum(calls - failures), 0)) as "latencyMs"
+        from (select date_bin('1 hour', at, 'epoch') as at, case ? when 'provider' then provider
+            when 'tool' then substring(target from '^tool:(.*)')
+            else case when target = '' then substring(subject from '^agent:(.*)') end end as name, %s
+          from total where at >= ? group by 1, 2) h
+        where name <> '' and name = coalesce(?, name) group by name order by 2 desc, name limit 500
+        """
+            .formatted(POINT);
+    return read(Activity.class, sql, by, from, name);
+  }
+
+  /** Reads rows whose columns have the names of a record's components. */
+  private <T> List<T> read(Class<T> type, String sql, Object... parameters) throws SQLException {
+    return query(
+        "select to_json(r) as body from (" + sql + ") r",
+        row -> Sql.json(row, "body", type),
+        parameters);
+  }
+
+  private <T> List<T> query(String sql, Sql.RowMapper<T> mapper, Object... parameters)
+      throws SQLException {
+    Visibility visibility = Visibility.of(caller);
+    VisibilitySql.Condition counted = WITHOUT_END_USER.listed(visibility);
+    VisibilitySql.Condition listed = OwnerColumns.SQL.listed(visibility);
+    VisibilitySql.Condition readable = OwnerColumns.SQL.readable(visibility);
+    List<String> namespaces =
+        caller.rights().simplified().stream()
+            .filter(it -> it.covers("run:read"))
+            .map(it -> it.namespace().replace("_", "\\_").replace('*', '%'))
+            .toList();
+    List<Object> all = new ArrayList<>(List.of(caller.tenant(), namespaces));
+    Stream.of(counted, counted, listed, readable).forEach(it -> all.addAll(it.parameters()));
+    all.addAll(List.of(parameters));
+    String visible =
+        """
+        with reader (tenant, namespaces) as not materialized (select ?, cast(? as text[])),
+        share as not materialized (select p.id, s.* from reader join problem p using (tenant)
+          join problem_share s on s.problem = p.id where runs > 0 and evidence is not null and %1$s and %2$s),
+        total as not materialized (select * from reader join call_total using (tenant) where %1$s and %2$s),
+        occurrence as not materialized (select * from reader join problem_occurrence using (tenant) where %1$s and %3$s),
+        readable as not materialized (select * from reader join examined_run using (tenant) where %1$s and %4$s)
+        """
+            .formatted(
+                "namespace like any (namespaces)", counted.sql(), listed.sql(), readable.sql());
+    return Sql.query(connection, visible + sql, mapper, all.toArray());
+  }
+}

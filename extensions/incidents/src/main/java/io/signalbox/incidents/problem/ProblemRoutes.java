@@ -1,0 +1,203 @@
+package io.signalbox.incidents.problem;
+
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.extension.ExtensionContext;
+import io.signalbox.http.core.ApiCall;
+import io.signalbox.http.core.ApiResponse;
+import io.signalbox.http.core.HttpEndpoint;
+import io.signalbox.http.core.OwnerRule;
+import io.signalbox.http.core.ProblemException;
+import io.signalbox.http.core.QueryParameters;
+import io.signalbox.http.core.Urgency;
+import io.signalbox.http.rest.agent.JsonDifference;
+import io.signalbox.http.rest.support.DefinitionCredentials;
+import io.signalbox.http.rest.usage.UsageCsv;
+import io.signalbox.incidents.activity.SuspectFinder;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.access.AccessLevel;
+import io.signalbox.protocol.access.Principal;
+import io.signalbox.protocol.access.Visibility;
+import io.signalbox.protocol.catalog.DefinitionOwners;
+import io.signalbox.protocol.outage.NodeClock;
+import io.signalbox.protocol.reference.ResourceId;
+import io.signalbox.protocol.support.concurrent.Blocking;
+import io.signalbox.protocol.support.concurrent.FairConcurrencyLimiter;
+import io.signalbox.protocol.support.settings.SettingsBinder;
+import io.signalbox.runtime.storage.Database;
+import io.signalbox.runtime.storage.OwnerTable;
+import io.signalbox.runtime.storage.Sql;
+import io.signalbox.runtime.view.ViewQueryExecutor;
+import io.signalbox.runtime.view.ViewSettings;
+import io.signalbox.text.credential.PlainCredentials;
+import java.sql.SQLException;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.apache.pekko.http.javadsl.model.ContentTypes;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+
+/** The routes that list, explain and change problems, and show failures and latency by the hour. */
+public final class ProblemRoutes {
+  private static final String READ = "run:read";
+  private static final String CHANGE = "run:retry";
+  private static final int MAX_QUERIES = 4;
+  private static final int SHOWN_CUSTOMERS = 100;
+  private static final int MAX_CUSTOMERS = 50_000;
+
+  private final ViewQueryExecutor queries;
+
+  private record Detail(
+      @JsonUnwrapped Problem problem,
+      ProblemQuery.Chart chart,
+      Optional<List<JsonDifference>> diff,
+      Optional<String> failedRun,
+      Optional<String> goodRun,
+      ProblemQuery.Customers customers) {}
+
+  @FunctionalInterface
+  private interface Reader<T> {
+    T read(ProblemQuery query) throws SQLException;
+  }
+
+  public ProblemRoutes(ExtensionContext node) {
+    ViewSettings views =
+        SettingsBinder.bind(node.config().getConfig("signalbox.runtime.views"), ViewSettings.class);
+    var limiter = new FairConcurrencyLimiter(MAX_QUERIES, views.maxConcurrentQueries());
+    this.queries = new ViewQueryExecutor(node.database(), views.statementTimeout(), limiter);
+  }
+
+  public List<HttpEndpoint> endpoints() {
+    var patch =
+        new HttpEndpoint.Draft(
+            "PATCH", "/v1/problems/{id}", Urgency.ORDINARY, HttpEndpoint.blocking(this::change));
+    return Stream.of(
+            HttpEndpoint.get("/v1/problems", this::list),
+            HttpEndpoint.get("/v1/problems/{id}", this::show),
+            HttpEndpoint.get("/v1/problems/{id}/customers", this::customers),
+            HttpEndpoint.get("/v1/activity", this::activity),
+            patch)
+        .map(
+            it -> it.requires(it.equals(patch) ? CHANGE : READ, OwnerRule.HANDLER).inAnyNamespace())
+        .toList();
+  }
+
+  private ApiResponse list(ApiCall call) {
+    Map<String, String> filters = new HashMap<>();
+    QueryParameters.choice(call, "state", List.of("open", "watching", "muted", "resolved"))
+        .ifPresent(it -> filters.put("state", it));
+    for (String name : List.of("team", "agent", "workflow", "tool", "provider")) {
+      call.query(name).ifPresent(it -> filters.put(name, it));
+    }
+    int limit = QueryParameters.limit(call);
+    long offset = QueryParameters.number(call, "cursor", 0, 0, Integer.MAX_VALUE);
+    List<Problem> found = execute(call, it -> it.list(filters, offset, limit + 1));
+    return QueryParameters.page(found, limit, _ -> Long.toString(offset + limit), Json::tree);
+  }
+
+  private ApiResponse show(ApiCall call) {
+    return ApiResponse.ok(execute(call, it -> describe(it, it.require(call.path("id")))));
+  }
+
+  private static Detail describe(ProblemQuery query, Problem problem) throws SQLException {
+    return new Detail(
+        problem,
+        query.chart(problem, NodeClock.now()),
+        problem.suspect().isPresent() ? diff(query, problem.suspect().get()) : Optional.empty(),
+        query.findFailedRun(problem),
+        query.findReadable(problem.evidence().goodRuns()),
+        query.customers(problem, SHOWN_CUSTOMERS));
+  }
+
+  /** Returns the change if the caller may read the whole resource. A secret has nothing to show. */
+  private static Optional<List<JsonDifference>> diff(
+      ProblemQuery query, SuspectFinder.Change change) throws SQLException {
+    Principal caller = query.caller();
+    String kind = change.kind();
+    ResourceId id = new ResourceId(kind, change.name());
+    Visibility visibility = Visibility.of(caller);
+    boolean mayRead =
+        DefinitionOwners.KINDS.contains(kind)
+            ? id.namespace()
+                    .map(it -> caller.rights().allowsIn(it, "workflow:read"))
+                    .orElse(caller.rights().allowsInAnyNamespace(kind + ":read"))
+                && new OwnerTable(query.connection(), caller.tenant())
+                    .readIfSeparated()
+                    .accessOf(visibility, id)
+                    .allows(AccessLevel.READ)
+            : !kind.equals(ResourceId.SECRET)
+                && caller.rights().allowsInAllNamespaces("admin:" + kind + ":read");
+    return new SuspectFinder(query.connection(), caller.tenant())
+        .findBodies(change)
+        .filter(_ -> mayRead)
+        .map(it -> JsonDifference.between(mask(id, it.before()), mask(id, it.after())));
+  }
+
+  private static JsonNode mask(ResourceId id, ObjectNode body) {
+    return id.namespace().isPresent()
+        ? PlainCredentials.maskSettings(body)
+        : DefinitionCredentials.mask(id.kind(), body);
+  }
+
+  private ApiResponse change(ApiCall call) {
+    String state =
+        call.bind(it -> it.requiredChoice("state", List.of("open", "muted", "resolved")));
+    String id = call.path("id");
+    if (!execute(call, it -> it.mayChange(it.require(id), CHANGE))) {
+      throw ProblemException.notOwner(
+          "Problem %s affects runs that you do not control. Ask a lead of its team.".formatted(id));
+    }
+    Reader<Problem> update =
+        it -> {
+          ProblemTable.setState(it.connection(), id, Problem.State.parse(state));
+          return it.require(id);
+        };
+    return ApiResponse.ok(execute(call, update));
+  }
+
+  private ApiResponse customers(ApiCall call) {
+    boolean isCsv =
+        QueryParameters.choice(call, "format", List.of("json", "csv"))
+            .or(() -> call.header("Accept"))
+            .orElse("")
+            .contains("csv");
+    var customers = execute(call, it -> it.customers(it.require(call.path("id")), MAX_CUSTOMERS));
+    if (!isCsv) {
+      return ApiResponse.ok(customers);
+    }
+    if (customers.count() > MAX_CUSTOMERS) {
+      throw ProblemException.invalid(
+          "The problem affected more than %d customers. Read their runs with GET /v1/runs?problem=ID."
+              .formatted(MAX_CUSTOMERS));
+    }
+    StringBuilder csv = new StringBuilder("endUser,runs,firstAt,lastAt,lastRun\r\n");
+    for (ProblemQuery.Customer it : customers.items()) {
+      csv.append(UsageCsv.line(Json.tree(it).valueStream().map(JsonNode::asText)));
+    }
+    return new ApiResponse.RawResponse(
+        HttpResponse.create().withEntity(ContentTypes.TEXT_CSV_UTF8, csv.toString()));
+  }
+
+  private ApiResponse activity(ApiCall call) {
+    String by =
+        QueryParameters.choice(call, "by", List.of("agent", "tool", "provider")).orElse("agent");
+    Optional<String> name = call.query("name");
+    long hours = QueryParameters.number(call, "hours", 24, 1, 168);
+    Instant from = NodeClock.now().truncatedTo(ChronoUnit.HOURS).minus(hours - 1, ChronoUnit.HOURS);
+    return ApiResponse.ok(Map.of("items", execute(call, it -> it.activity(by, name, from))));
+  }
+
+  private <T> T execute(ApiCall call, Reader<T> reader) {
+    Database.Work<T> work =
+        connection -> {
+          Sql.forceIndexScans(connection);
+          return reader.read(new ProblemQuery(connection, call.caller()));
+        };
+    return Blocking.join(queries.submit(call.tenant(), work));
+  }
+}

@@ -1,0 +1,123 @@
+package io.signalbox.runtime.view;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.SessionId;
+import io.signalbox.protocol.WorkflowRef;
+import io.signalbox.protocol.agent.MessageOrigin;
+import io.signalbox.protocol.definition.CallKind;
+import io.signalbox.protocol.run.Outcome;
+import io.signalbox.protocol.run.RunEvent;
+import io.signalbox.protocol.tool.InternalTools;
+import io.signalbox.protocol.tool.OnUnknownOutcome;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The end of a call, a turn or a run, as the table {@code call_sample} queues it for the totals and
+ * the problems. It holds no content.
+ *
+ * @param agent the agent that made the call or took the turn, or an empty string
+ * @param target empty for a whole turn or run, and absent if the sample only asks for a check of
+ *     the run
+ */
+public record CallSample(
+    String agent,
+    Optional<String> target,
+    Instant at,
+    long millis,
+    Optional<Long> cost,
+    boolean failed) {
+  /** A call that has not ended yet. */
+  public record Start(String agent, Optional<String> target, Instant at) {
+    CallSample end(Instant now, Optional<Long> cost, boolean failed) {
+      return new CallSample(
+          agent, target, now, Math.max(0, Duration.between(at, now).toMillis()), cost, failed);
+    }
+  }
+
+  /** Names a call's target. An address may hold content, so other calls are named by their step. */
+  public static String targetOf(CallKind kind, String name, String task) {
+    return switch (kind) {
+      case TOOL, MODEL -> kind.text() + ":" + name;
+      case AGENT -> "";
+      case HTTP, OPENAPI, APPROVAL, WORKFLOW, PROCESS, A2A, JOB -> stepOf(task);
+    };
+  }
+
+  /** Names the step with this JSON pointer as a target. */
+  public static String stepOf(String task) {
+    return task.isEmpty() ? "" : "step:" + task.substring(task.lastIndexOf('/') + 1);
+  }
+
+  /** Returns whether an agent gave this reply only because it had no model calls left. */
+  public static boolean hasGivenUp(JsonNode reply) {
+    return reply.path("metadata").path("limitReached").asBoolean();
+  }
+
+  /** Returns whether a run with this output is a crew that stalled or ran out of turns. */
+  public static boolean hasGivenUp(WorkflowRef workflow, JsonNode output) {
+    List<String> reasons = output.path("ended").valueStream().map(JsonNode::asText).toList();
+    return workflow.namespace().equals(InternalTools.CREWS)
+        && !reasons.isEmpty()
+        && List.of("stalled", "maxTurns").containsAll(reasons);
+  }
+
+  /** Returns the start of the event's call as it is known after the event. */
+  static Optional<Start> startAfter(
+      Optional<Start> known, RunEvent event, Instant at, RunViewRow run) {
+    return switch (event) {
+      case RunEvent.ToolRequested it -> Optional.of(toolCall(it.session(), it.tool(), at));
+      case RunEvent.CallDispatched it -> {
+        String agent =
+            it.kind() == CallKind.AGENT ? it.target() : known.map(Start::agent).orElse("");
+        // The call log samples the model calls of clients, and a child run samples itself.
+        boolean isCounted =
+            it.kind() == CallKind.MODEL
+                ? !isBuiltIn(run)
+                : it.kind() == CallKind.AGENT || !it.kind().durable();
+        String target = targetOf(it.kind(), it.target(), it.task());
+        yield Optional.of(new Start(agent, Optional.of(target).filter(_ -> isCounted), at));
+      }
+      case RunEvent.CallSettled _, RunEvent.ToolRefused _ -> Optional.empty();
+      default -> known;
+    };
+  }
+
+  /** Returns the sample of an event that ends something, or that may mean trouble for its run. */
+  static Optional<CallSample> of(
+      Optional<Start> known, RunEvent event, Instant at, RunViewRow run) {
+    Start unnamed = new Start("", Optional.empty(), at);
+    Start whole = isBuiltIn(run) ? unnamed : new Start("", Optional.of(""), run.startedAt());
+    return Optional.ofNullable(
+        switch (event) {
+          case RunEvent.CallSettled it when it.outcome() instanceof Outcome.Succeeded ok -> {
+            Start call = known.orElse(unnamed);
+            boolean isTurn = call.target().equals(Optional.of(""));
+            Optional<Long> cost = Optional.of(ok.usage().costMicros()).filter(micros -> micros > 0);
+            yield call.end(at, cost, isTurn && hasGivenUp(ok.result()));
+          }
+          case RunEvent.CallSettled _ -> known.orElse(unnamed).end(at, Optional.empty(), true);
+          case RunEvent.CallUnknown it when it.policy() == OnUnknownOutcome.ASK ->
+              known.orElse(unnamed).end(at, Optional.empty(), true);
+          case RunEvent.ToolRefused it ->
+              toolCall(it.session(), it.tool(), at).end(at, Optional.empty(), true);
+          case RunEvent.RunCompleted it when !isBuiltIn(run) ->
+              whole.end(at, Optional.empty(), hasGivenUp(run.workflow(), it.output()));
+          case RunEvent.RunFaulted _ -> whole.end(at, Optional.empty(), true);
+          case RunEvent.TaskFaulted _, RunEvent.CallUnknown _, RunEvent.CallHeld _ ->
+              unnamed.end(at, Optional.empty(), true);
+          case RunEvent.RunErased _ -> unnamed.end(at, Optional.empty(), false);
+          default -> null;
+        });
+  }
+
+  private static Start toolCall(SessionId session, String tool, Instant at) {
+    return new Start(session.agent(), Optional.of(targetOf(CallKind.TOOL, tool, "")), at);
+  }
+
+  private static boolean isBuiltIn(RunViewRow run) {
+    return run.workflow().namespace().equals(MessageOrigin.SYSTEM_NAMESPACE);
+  }
+}
