@@ -1,6 +1,6 @@
 import { useNavigate } from '@tanstack/react-router'
 import { useState } from 'react'
-import { Input, Tab, TabList, TabPanel, Tabs } from 'react-aria-components'
+import { Tab, TabList, TabPanel, Tabs } from 'react-aria-components'
 import { gateway, unwrap } from '../api/gateway'
 import { ActionDialog } from '../forms/ActionDialog'
 import { TextInput } from '../forms/inputs'
