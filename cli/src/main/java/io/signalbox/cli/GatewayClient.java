@@ -126,6 +126,11 @@ public final class GatewayClient implements AutoCloseable {
         "PUT " + path);
   }
 
+  JsonNode patch(String path, JsonNode body) throws CliException {
+    HttpRequest.Builder request = newRequest(path).header("Content-Type", JSON);
+    return send(request.method("PATCH", BodyPublishers.ofString(body.toString())), "PATCH " + path);
+  }
+
   /** Sends a POST request that changes nothing, so the gateway need not store its response. */
   public JsonNode query(String path, JsonNode body) throws CliException {
     return send(

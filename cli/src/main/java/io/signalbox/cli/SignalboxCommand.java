@@ -58,6 +58,7 @@ import picocli.CommandLine.Spec;
       RunsCommand.class,
       WatchCommand.class,
       WhyCommand.class,
+      ProblemsCommand.class,
       AffectedRunsCommand.class,
       ActionsCommand.class,
       ApprovalsCommand.class,

@@ -102,7 +102,7 @@ record IncidentScenarios(Client client, Crews crews, StubOpenAiModel model) {
     ask(app, "case", "{role: user, content: Order 48213}").expect(200);
     app.post(
             "/v1/agents/returns/sessions/visit/messages",
-            "{message: 'Where is #48213? 退款'}",
+            "{content: 'Where is #48213? 退款'}",
             "Signalbox-On-Behalf-Of",
             "cust-7")
         .expect(200);

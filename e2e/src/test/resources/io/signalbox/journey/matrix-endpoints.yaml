@@ -6,6 +6,7 @@ continues:
   POST /mcp/toolsets/{toolset}: MCP
   POST /v1/runs/{id}/resume: RETRY
   POST /v1/runs/{id}/resolve: RETRY
+  POST /v1/problems/{id}/repair: RETRY
   POST /v1/links/{token}: APPROVAL
   POST /v1/dead-letters/{id}/resend: EVENT
   POST /v1/agents/{name}/ag-ui: REST
@@ -254,6 +255,7 @@ unrelated:
     /v1/threads/{id}: GET
     /v1/incidents/search: POST
     /v1/search: POST
+    /v1/problems/{id}/repair: GET DELETE
     /v1/audit: GET
     /v1/audit/verify: GET
     /v1/audit/export: GET

@@ -1082,6 +1082,47 @@ paths:
                     properties: {offset: {type: integer, description: The number of calls before this page. Present if `offset` or `around` chose the page.}, items: {type: array, items: {$ref: "#/components/schemas/TranscriptCall"}}, nextCursor: {type: string}, unreadable: {$ref: "#/components/schemas/UnreadableItems"}}
         default: {$ref: "#/components/responses/Problem"}
 
+  /v1/problems/{id}/repair:
+    parameters: [{name: id, in: path, required: true, schema: {type: string}}]
+    post:
+      operationId: repairProblem
+      summary: Retry the faulted runs of a problem
+      description: >-
+        Retries, in the background, up to 10,000 faulted runs that the caller may read and retry. It tries one run first, and
+        stops if the failure returns. The same request during a repair returns that repair. Returns 409 if there is no such
+        run, or if another repair is in progress.
+      tags: [runs]
+      parameters: [{$ref: "#/components/parameters/IdempotencyKey"}]
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              properties:
+                dryRun: {type: boolean, description: Only shows what would be sent again.}
+                workflowVersion: {type: string, description: Migrates each run to this version first. It needs `run:migrate`.}
+                resendUnknown: {type: boolean, description: Also retries runs with a write that may have taken effect.}
+      responses:
+        "200": {description: The result of a dry run., content: {application/json: {schema: {$ref: "#/components/schemas/RepairPreview"}}}}
+        "202": {description: The repair., content: {application/json: {schema: {$ref: "#/components/schemas/Repair"}}}}
+        default: {$ref: "#/components/responses/Problem"}
+    get:
+      operationId: getRepair
+      summary: Get the latest repair of a problem
+      description: Returns the progress of the repair, which is kept for 30 days after its end.
+      tags: [runs]
+      responses:
+        "200": {description: The repair., content: {application/json: {schema: {$ref: "#/components/schemas/Repair"}}}}
+        default: {$ref: "#/components/responses/Problem"}
+    delete:
+      operationId: stopRepair
+      summary: Stop the repair of a problem
+      description: Retries no further run. The runs that were already retried continue.
+      tags: [runs]
+      responses:
+        "200": {description: The repair., content: {application/json: {schema: {$ref: "#/components/schemas/Repair"}}}}
+        default: {$ref: "#/components/responses/Problem"}
   /v1/search:
     post:
       operationId: searchContent

@@ -8,6 +8,7 @@ import io.signalbox.http.rest.ApiParts;
 import io.signalbox.incidents.diagnosis.DiagnosisRoutes;
 import io.signalbox.incidents.problem.ProblemMonitor;
 import io.signalbox.incidents.problem.ProblemRoutes;
+import io.signalbox.incidents.repair.RepairRoutes;
 import io.signalbox.incidents.search.IncidentRoutes;
 import io.signalbox.incidents.search.IncidentSearch;
 import io.signalbox.incidents.search.JoinedThreadActivity;
@@ -39,7 +40,8 @@ public record IncidentsExtension() implements Extension {
         Stream.of(
                 new IncidentRoutes(api.modules(), search, node.audit(), api.clock()).endpoints(),
                 new DiagnosisRoutes(node).endpoints(),
-                new ProblemRoutes(node).endpoints())
+                new ProblemRoutes(node).endpoints(),
+                new RepairRoutes(node, api.modules()).start())
             .flatMap(List::stream)
             .toList(),
         Optional.empty(),

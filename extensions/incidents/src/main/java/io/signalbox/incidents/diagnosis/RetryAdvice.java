@@ -11,8 +11,12 @@ import java.util.Set;
  * The next step for a faulted run. It recommends only a retry that the run would accept.
  *
  * @param from the task at which the retry must start, unless that is the failed one
+ * @param needsMigration whether a retry on the same version would fail on a recorded result
  */
-record RetryAdvice(String text, Optional<String> from) {
+record RetryAdvice(String text, Optional<String> from, boolean needsMigration) {
+  RetryAdvice(String text, Optional<String> from) {
+    this(text, from, false);
+  }
 
   /** Returns the advice for the most likely cause of the fault. */
   static RetryAdvice of(DiagnosisHistory history, Finding finding) {
@@ -46,7 +50,8 @@ record RetryAdvice(String text, Optional<String> from) {
       return new RetryAdvice(
           "A retry keeps the result of %s, because it cannot go back past a write. Deploy a version in which the failed task handles that result, then run `signalbox retry RUN --migrate VERSION`. Otherwise fork the run from before that task, which repeats its writes."
               .formatted(task),
-          Optional.empty());
+          Optional.empty(),
+          true);
     }
     return isPassed
         ? new RetryAdvice(

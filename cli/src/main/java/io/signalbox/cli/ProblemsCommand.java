@@ -1,0 +1,89 @@
+package io.signalbox.cli;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.Optional;
+import picocli.CommandLine;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The {@code problems} command, which lists, shows, mutes, resolves and repairs problems. */
+@CommandLine.Command(
+    name = "problems",
+    description = "List problems, open ones first, or show one.",
+    subcommands = {
+      ProblemsCommand.ShowCommand.class,
+      ProblemsCommand.MuteCommand.class,
+      ProblemsCommand.CloseCommand.class,
+      RepairCommand.class
+    })
+final class ProblemsCommand extends PageCommand {
+  @Parameters(arity = "0..1", paramLabel = "ID", description = "The problem to show.")
+  private String id = "list";
+
+  @Option(names = "--state", description = "Filter by open, watching, muted or resolved.")
+  private Optional<String> state = Optional.empty();
+
+  @Override
+  protected int execute(GatewayClient client) throws CliException {
+    if (!id.equals("list")) {
+      JsonNode problem = client.get(path(id));
+      return show(problem, () -> print(problem, out));
+    }
+    JsonNode page = getPage(client, "/v1/problems", QueryString.empty().with("state", state));
+    return showPage(
+        page,
+        "No problems were found.",
+        it -> printItems(it.valueStream().toList(), "", "id", "state", "team", "runs", "title"));
+  }
+
+  static String path(String id) {
+    return "/v1/problems/" + CliPathEncoder.encode(id);
+  }
+
+  private static void print(JsonNode problem, TerminalWriter out) {
+    out.printFields(problem, "{id}  {state}  {title}");
+    out.printFields(problem, "{summary}");
+    out.printFields(problem, "runs      {runs:count} from {since:time} to {lastAt:time}");
+    for (JsonNode it : problem.path("diff")) {
+      out.printFields(it, "changed   {pointer}: %s -> %s", it.path("from"), it.path("to"));
+    }
+    problem
+        .at("/customers/items")
+        .forEach(it -> out.printFields(it, "customer  {endUser}, last in run {lastRun}"));
+    if (problem.has("failedRun")) {
+      out.printFields(problem, "example   signalbox why {failedRun}");
+    }
+  }
+
+  @CommandLine.Command(name = "show", description = "Show a problem's cause and customers.")
+  static class ShowCommand extends ServerCommand {
+    @Parameters(paramLabel = "ID", description = "The ID of the problem.")
+    private String id = "";
+
+    JsonNode send(GatewayClient client, String path) throws CliException {
+      return client.get(path);
+    }
+
+    @Override
+    protected int execute(GatewayClient client) throws CliException {
+      JsonNode problem = send(client, path(id));
+      return show(problem, () -> print(problem, out));
+    }
+  }
+
+  @CommandLine.Command(name = "mute", description = "Stop the notices of a problem.")
+  static final class MuteCommand extends ShowCommand {
+    @Override
+    JsonNode send(GatewayClient client, String path) throws CliException {
+      return client.patch(path, CliJson.object().put("state", "muted"));
+    }
+  }
+
+  @CommandLine.Command(name = "resolve", description = "Close a problem until it returns.")
+  static final class CloseCommand extends ShowCommand {
+    @Override
+    JsonNode send(GatewayClient client, String path) throws CliException {
+      return client.patch(path, CliJson.object().put("state", "resolved"));
+    }
+  }
+}

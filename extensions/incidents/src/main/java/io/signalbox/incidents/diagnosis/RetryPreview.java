@@ -1,0 +1,175 @@
+package io.signalbox.incidents.diagnosis;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.LowerCaseEnum;
+import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.run.CallState;
+import io.signalbox.protocol.run.CallTimeline;
+import io.signalbox.protocol.run.KeptCall;
+import io.signalbox.protocol.run.ParentRun;
+import io.signalbox.protocol.run.RunEvent;
+import io.signalbox.protocol.tool.OnUnknownOutcome;
+import io.signalbox.protocol.tool.ToolRisk;
+import io.signalbox.runtime.failover.AffectedRunTable;
+import io.signalbox.runtime.run.interpreter.RetryPlanner;
+import io.signalbox.runtime.run.interpreter.decision.PlannedRetry;
+import io.signalbox.runtime.run.state.RunStartInfo;
+import io.signalbox.runtime.storage.Sql;
+import java.sql.SQLException;
+import java.time.Instant;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/**
+ * What a retry of a faulted run would send again, and whether it is safe without a person's check.
+ * It holds no content of the run.
+ *
+ * @param from the task at which the retry must start, unless that is the failed one
+ * @param reason why the run must not be retried unattended
+ */
+public record RetryPreview(
+    String run,
+    Action action,
+    Optional<String> from,
+    Optional<String> reason,
+    Set<Send> sends,
+    long keptWrites) {
+  /** How a repair treats the run. */
+  public enum Action implements LowerCaseEnum {
+    CONTINUE,
+    REREAD,
+    SKIP
+  }
+
+  /** A call that is made again. */
+  public record Send(String task, String target, boolean writes) {}
+
+  /** Returns the preview of a run that is left to a person. */
+  public static RetryPreview skip(String run, String reason) {
+    return new RetryPreview(run, Action.SKIP, Optional.empty(), Optional.of(reason), Set.of(), 0);
+  }
+
+  /** Reads the preview of one run from its journal and those of its unfinished children. */
+  public static final class Reader {
+    private static final int MAX_CHILDREN = 200;
+
+    /** A fork has the start time of its source. */
+    private static final String FORKED =
+        """
+        select from run_view r join run_view o using (tenant, namespace, workflow, started_at)
+        where tenant = ? and r.id = ? and o.id <> r.id and exists (select from audit_entry e where e.action = 'run.forked'
+          and e.persistence_id in ('run|' || r.tenant || '|' || r.id, 'run|' || r.tenant || '|' || o.id))
+        """;
+
+    private final DiagnosisQuery query;
+    private final RunId run;
+    private final Set<Send> sends = new LinkedHashSet<>();
+    private final Set<String> children = new HashSet<>();
+    private Optional<String> doubted = Optional.empty();
+    private long keptWrites;
+
+    public Reader(DiagnosisQuery query, RunId run) {
+      this.query = query;
+      this.run = run;
+    }
+
+    /** Returns whether a task of this name has started after the time and completed. */
+    public boolean hasPassed(String task, Instant since) throws SQLException {
+      Predicate<TaskRecord> isNew = it -> it.output.isPresent() && it.startedAt.isAfter(since);
+      return query.load(run).findLast(isNew.and(it -> it.task.endsWith(task))).isPresent();
+    }
+
+    /** Returns the preview for a retry, which may follow a migration. */
+    public RetryPreview read(boolean migrates, boolean resendsUnknown) throws SQLException {
+      DiagnosisHistory history = query.load(run);
+      if (history.faulted.isEmpty() || history.isCompensated()) {
+        return skip(run.id(), "The run is no longer faulted, or it has undone its tasks.");
+      }
+      RunStartInfo start = history.startInfo().orElseThrow();
+      if (start.parent().filter(ParentRun::awaited).isPresent()
+          || Sql.exists(query.connection(), FORKED, run.tenant(), run.id())
+          || AffectedRunTable.findOpen(query.connection(), run).isPresent()) {
+        return skip(
+            run.id(),
+            "Its work may have been done by a fork or its parent, or before a database failover. Check that, and retry it alone.");
+      }
+      JsonNode definition = query.definition(run, start.digest());
+      Finding finding =
+          RootCauseAnalyzer.analyze(history, definition, history.faulted.get()).getFirst();
+      RetryAdvice advice = RetryAdvice.of(history, finding);
+      if (advice.needsMigration() && !migrates) {
+        return skip(run.id(), advice.text());
+      }
+      var planner = new RetryPlanner(advice.from());
+      history.batches.forEach(planner::apply);
+      if (planner.plan() instanceof PlannedRetry.Refused(String reason)) {
+        return skip(run.id(), reason);
+      }
+      addCalls(history, advice.from());
+      if (doubted.isPresent() && !resendsUnknown) {
+        return skip(
+            run.id(),
+            "The call of %s may have taken effect. Check that in the other system. If it had none, retry the run, or repair with --resend-unknown."
+                .formatted(doubted.get()));
+      }
+      Action action = advice.from().isPresent() ? Action.REREAD : Action.CONTINUE;
+      return new RetryPreview(run.id(), action, advice.from(), Optional.empty(), sends, keptWrites);
+    }
+
+    private void addCalls(DiagnosisHistory history, Optional<String> from) throws SQLException {
+      Optional<String> first = from.or(() -> history.faulted.map(it -> it.event().instance()));
+      long since =
+          history
+              .findLast(
+                  it ->
+                      first.equals(Optional.of(it.task))
+                          && it.call.flatMap(CallTimeline.Call::session).isEmpty())
+              .map(it -> it.id)
+              .orElse(0L);
+      for (TaskRecord task : history.executions()) {
+        // A result that an earlier retry has used again belongs to another execution.
+        if (task.call.filter(it -> it.id() == task.id).isPresent()) {
+          addCall(task, task.id >= since || task.isOpen() || task.isCancelled);
+        }
+      }
+    }
+
+    private void addCall(TaskRecord task, boolean isRestarted) throws SQLException {
+      CallTimeline.Call call = task.call.orElseThrow();
+      CallTimeline.Request request = call.request().event();
+      Optional<RunEvent.CallDispatched> sent = call.first(RunEvent.CallDispatched.class);
+      boolean writes =
+          switch (request.kind()) {
+            case TOOL -> sent.flatMap(it -> it.risk()).orElse(ToolRisk.WRITE) != ToolRisk.READ;
+            case HTTP -> !request.target().matches("(?s)(GET|HEAD|OPTIONS) .*");
+            case OPENAPI, PROCESS, A2A -> true;
+            case AGENT, APPROVAL, WORKFLOW, MODEL, JOB -> false;
+          };
+      if (writes && task.isIn(CallState.SUCCEEDED)) {
+        keptWrites++;
+        return;
+      }
+      if (isRestarted) {
+        sends.add(new Send(task.task, KeptCall.targetOf(request.kind(), request.target()), writes));
+      }
+      // A run assumes that the person who retries it has checked such a call.
+      OnUnknownOutcome policy = sent.map(it -> it.onUnknownOutcome()).orElse(OnUnknownOutcome.ASK);
+      boolean isRepeatable =
+          policy == OnUnknownOutcome.IDEMPOTENT || policy == OnUnknownOutcome.PROBE;
+      if (writes && !isRepeatable && call.state().mayHaveTakenEffect()) {
+        doubted = Optional.of(task.task);
+      }
+      Optional<String> child = call.first(RunEvent.ChildPinned.class).map(it -> it.run());
+      if (child.isPresent() && !task.isIn(CallState.SUCCEEDED) && children.add(child.get())) {
+        if (children.size() > MAX_CHILDREN) {
+          doubted = Optional.of(task.task);
+        } else {
+          addCalls(query.load(new RunId(run.tenant(), child.get())), Optional.empty());
+        }
+      }
+    }
+  }
+}

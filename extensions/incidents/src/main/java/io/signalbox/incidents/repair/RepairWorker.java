@@ -1,0 +1,214 @@
+package io.signalbox.incidents.repair;
+
+import static io.signalbox.protocol.support.concurrent.Blocking.join;
+
+import io.signalbox.http.core.ProblemException;
+import io.signalbox.http.core.ProblemMapper;
+import io.signalbox.http.runs.ModuleClients;
+import io.signalbox.incidents.diagnosis.DiagnosisQuery;
+import io.signalbox.incidents.diagnosis.RetryPreview;
+import io.signalbox.incidents.repair.Repair.Fault;
+import io.signalbox.incidents.repair.Repair.State;
+import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.access.Caller;
+import io.signalbox.protocol.access.Permissions;
+import io.signalbox.protocol.outage.NodeClock;
+import io.signalbox.protocol.run.RunCommand;
+import io.signalbox.protocol.run.RunReply;
+import io.signalbox.protocol.run.RunStatus;
+import io.signalbox.protocol.run.RunView;
+import io.signalbox.protocol.support.concurrent.Blocking;
+import io.signalbox.runtime.access.PersonTable;
+import io.signalbox.runtime.encryption.ContentKeyStore;
+import io.signalbox.runtime.storage.Database;
+import java.sql.Connection;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.apache.pekko.actor.typed.ActorRef;
+
+/**
+ * Advances one repair with the ordinary commands of its runs. It stores a run's fault before it
+ * sends the retry, and retries only while the run still has that fault, so any node can continue
+ * after a crash. Methods block.
+ */
+record RepairWorker(RepairStore store, ContentKeyStore keys, ModuleClients modules, Repair repair) {
+  private static final Duration TURN = Duration.ofSeconds(4);
+  private static final Duration PAUSE = Duration.ofMillis(100);
+
+  /** How long the result of a run is awaited. The first one may need a person's approval. */
+  private static final Duration RUN_TIMEOUT = Duration.ofMinutes(10);
+
+  private static final Duration TRIAL_TIMEOUT = Duration.ofDays(1);
+
+  /** Works for a few seconds, and then leaves the repair to the next turn of any node. */
+  void takeTurn() {
+    if (isStillAllowed()) {
+      Blocking.pollUntil(TURN, PAUSE, () -> !advanceAll());
+      store.release(repair);
+    } else {
+      stop(repair.caller().id() + " may no longer repair these runs.");
+    }
+  }
+
+  private boolean isStillAllowed() {
+    Caller caller = repair.caller();
+    Permissions rights =
+        caller.rights(join(modules.catalog().roles(repair.tenant()))).orElseThrow();
+    boolean migrates = repair.version().isPresent();
+    return repair.namespaces().stream().allMatch(it -> Repair.isAllowed(rights, it, migrates))
+        && !store
+            .database()
+            .callOrRefuse(it -> PersonTable.isDisabled(it, repair.tenant(), caller.id()));
+  }
+
+  /** Returns whether a run is so recent that its result is worth waiting for in this turn. */
+  private boolean advanceAll() {
+    List<RepairStore.Item> items = store.admit(repair.id());
+    if (items.isEmpty() && count(State.PENDING) == 0) {
+      store.end(repair, repair.caller().id(), Optional.empty());
+    }
+    for (RepairStore.Item item : items) {
+      try {
+        advance(item, new RunId(repair.tenant(), item.run()));
+      } catch (RuntimeException e) {
+        ProblemException problem = ProblemMapper.toProblem(e);
+        if (isTemporary(problem) && !isOlder(item, RUN_TIMEOUT.multipliedBy(2))) {
+          return false;
+        }
+        // The text of a refusal can quote content, which this table must not hold.
+        skip(
+            item,
+            "The run answered with %s. A dry run shows the details."
+                .formatted(problem.errorCodeId()));
+      }
+    }
+    return items.stream().anyMatch(it -> !isOlder(it, TURN.multipliedBy(2)));
+  }
+
+  private void advance(RepairStore.Item item, RunId id) {
+    RunView run = join(modules.runs().get(id));
+    if (run.status() == RunStatus.FAULTED) {
+      Fault fault = Fault.of(run);
+      if (item.fault().orElse(fault).at().equals(fault.at())) {
+        retry(item, id, fault);
+      } else {
+        onFailed(item, item.fault().orElseThrow(), fault);
+      }
+    } else if (item.fault().isEmpty() || run.status() == RunStatus.CANCELLED) {
+      settle(item, State.SKIPPED, "The run is " + run.status().text() + " by now.");
+    } else if (run.status() == RunStatus.COMPLETED
+        || (run.status() == RunStatus.WAITING && hasPassed(id, item.fault().get()))) {
+      settle(item, State.REPAIRED, "");
+    } else {
+      onUnfinished(item, run.waitingFor().stream().map(RunView.WaitingFor::kind).toList());
+    }
+  }
+
+  private void retry(RepairStore.Item item, RunId run, Fault fault) {
+    RetryPreview preview = inspect(run);
+    if (preview.reason().isPresent()) {
+      skip(item, preview.reason().get());
+    } else if (store.beginRetry(repair, run.id(), fault)) {
+      migrate(run, false);
+      String by = repair.caller().id();
+      Function<ActorRef<RunReply>, RunCommand> retry =
+          to ->
+              new RunCommand.Control(
+                  RunCommand.Verb.RETRY, by, Optional.empty(), preview.from(), to);
+      join(modules.runs().ask(run, retry));
+    }
+  }
+
+  /** A run also refuses if an earlier retry, whose answer was lost, has just reached it. */
+  private void skip(RepairStore.Item item, String reason) {
+    CompletionStage<RunView> run = modules.runs().get(new RunId(repair.tenant(), item.run()));
+    var isUnchanged = run.thenApply(it -> it.endedAt().equals(item.fault().map(Fault::at)));
+    if (item.fault().isEmpty()
+        || isOlder(item, RUN_TIMEOUT)
+        || join(isUnchanged.exceptionally(_ -> true))) {
+      settle(item, State.SKIPPED, reason);
+    }
+  }
+
+  private void onFailed(RepairStore.Item item, Fault before, Fault now) {
+    // The stop is stored first, so that a crash cannot let the repair go on.
+    if (now.error().equals(before.error()) && now.task().equals(before.task())) {
+      stop("The failure has returned. Remove its cause, and repair again.");
+    } else if (count(State.FAILED) >= count(State.REPAIRED)) {
+      stop("More runs have failed in another way than were repaired.");
+    }
+    settle(item, State.FAILED, "It failed with " + now.error() + ".");
+  }
+
+  private void onUnfinished(RepairStore.Item item, List<String> waits) {
+    boolean isTrial = count(State.REPAIRED) == 0;
+    boolean needsPerson = waits.contains("approval") || waits.contains("outcome");
+    boolean isLeft = !isTrial && (needsPerson || isOlder(item, RUN_TIMEOUT));
+    String detail = waits.isEmpty() ? "" : "It waits for: " + waits.getFirst() + ".";
+    settle(item, isLeft ? State.WAITING : State.RUNNING, detail);
+    if (isTrial && isOlder(item, TRIAL_TIMEOUT)) {
+      stop("The first run has not passed its failed task within a day.");
+    }
+  }
+
+  /** Returns what the repair would do with the run, and changes nothing. */
+  RetryPreview preview(RunId run) {
+    try {
+      migrate(run, true);
+      return inspect(run);
+    } catch (RuntimeException e) {
+      ProblemException problem = ProblemMapper.toProblem(e);
+      if (isTemporary(problem)) {
+        throw problem;
+      }
+      return RetryPreview.skip(run.id(), problem.detail());
+    }
+  }
+
+  private void migrate(RunId run, boolean isDryRun) {
+    for (Repair.Version it : repair.version().stream().toList()) {
+      Function<ActorRef<RunReply>, RunCommand> migrate =
+          to ->
+              new RunCommand.Migrate(
+                  it.workflow(), it.digest(), isDryRun, repair.caller().id(), to);
+      join(modules.runs().ask(run, migrate));
+    }
+  }
+
+  private RetryPreview inspect(RunId run) {
+    Database.Work<RetryPreview> read =
+        it -> reader(it, run).read(repair.version().isPresent(), repair.resendsUnknown());
+    return store.database().callOrRefuse(read);
+  }
+
+  private boolean hasPassed(RunId run, Fault fault) {
+    return store.database().callOrRefuse(it -> reader(it, run).hasPassed(fault.task(), fault.at()));
+  }
+
+  private RetryPreview.Reader reader(Connection connection, RunId run) {
+    return new RetryPreview.Reader(new DiagnosisQuery(connection, keys), run);
+  }
+
+  private int count(State state) {
+    return store.count(repair).getOrDefault(state, 0);
+  }
+
+  private void settle(RepairStore.Item item, State state, String detail) {
+    store.settle(repair, item.run(), state, detail);
+  }
+
+  private void stop(String reason) {
+    store.end(repair, repair.caller().id(), Optional.of(reason));
+  }
+
+  private static boolean isTemporary(ProblemException problem) {
+    return problem.status() > 500 || problem.status() == 429;
+  }
+
+  private static boolean isOlder(RepairStore.Item item, Duration age) {
+    return item.since().plus(age).isBefore(NodeClock.now());
+  }
+}
