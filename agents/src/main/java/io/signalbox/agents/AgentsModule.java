@@ -143,12 +143,9 @@ public final class AgentsModule {
     InstantSource clock = NodeClock.SOURCE;
     OutboundHttpTransport transport = settings.tools().openTransport();
     var _ = system.getWhenTerminated().thenRun(transport::close);
-    return new NotificationChannels(
-        settings.notifications(),
-        transport,
-        new SecretStore(settings.tools().secrets(), clock),
-        new OAuthTokenCache(settings.tools().tokens()),
-        clock);
+    var secrets = new SecretStore(settings.tools().secrets(), clock);
+    var tokens = new OAuthTokenCache(settings.tools().tokens());
+    return new NotificationChannels(settings.notifications(), transport, secrets, tokens, clock);
   }
 
   /**
@@ -190,12 +187,9 @@ public final class AgentsModule {
             settings.guardrails(), detectors.apply(context), pseudonyms, DatabaseOutage.of(system));
     ClusterSharding sharding = ClusterSharding.get(system);
 
-    ModelCallServices modelCalls =
-        new ModelCallServices(
-            pipeline,
-            settings.estimate(),
-            sharedServices.replays(),
-            settings.sessions().modelTimeout());
+    Duration timeout = settings.sessions().modelTimeout();
+    var modelCalls =
+        new ModelCallServices(pipeline, settings.estimate(), sharedServices.replays(), timeout);
     var exchanges = LiveExchanges.of(system);
     var modelExecutor =
         new ModelCallExecutor(
@@ -243,11 +237,9 @@ public final class AgentsModule {
             circuitBreakers,
             inlineExecutor,
             permits);
+    var supervised = Behaviors.supervise(CallDispatcher.create(callServices)).onFailure(RESTART);
     ActorRef<Perform> dispatcher =
-        system.systemActorOf(
-            Behaviors.supervise(CallDispatcher.create(callServices)).onFailure(RESTART),
-            "signalbox-hands",
-            Props.empty());
+        system.systemActorOf(supervised, "signalbox-hands", Props.empty());
     return new Services(
         inlineExecutor,
         accounts,

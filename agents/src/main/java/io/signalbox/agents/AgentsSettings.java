@@ -46,13 +46,8 @@ public record AgentsSettings(
 
   /** Returns these settings for a node whose catalog provides stored secrets and providers. */
   public AgentsSettings withStored(TenantConnectionSource source, UserConnectionStore store) {
+    var secrets = tools.secrets().withStored(source, Optional.of(store));
     return new AgentsSettings(
-        sessions,
-        models,
-        tools.withSecrets(tools.secrets().withStored(source, Optional.of(store))),
-        notifications,
-        quota,
-        estimate,
-        guardrails);
+        sessions, models, tools.withSecrets(secrets), notifications, quota, estimate, guardrails);
   }
 }

@@ -42,12 +42,9 @@ record AdminKey(String text, boolean created, boolean generated) {
     byte[] random = new byte[BYTES];
     new SecureRandom().nextBytes(random);
     String text = "sbk_" + Base64.getUrlEncoder().withoutPadding().encodeToString(random);
-    Path tempFile =
-        Files.createTempFile(
-            data,
-            ".admin",
-            ".key",
-            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+    var ownerOnly =
+        PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
+    Path tempFile = Files.createTempFile(data, ".admin", ".key", ownerOnly);
     try {
       Files.writeString(tempFile, text + "\n", StandardCharsets.UTF_8);
       // Linking is atomic and never overwrites another node's key.

@@ -12,11 +12,9 @@ import java.nio.file.StandardOpenOption;
 record DataFolderLock(FileLock lock) implements AutoCloseable {
   /** Acquires the lock. Fails if another process holds it for the same node index. */
   static DataFolderLock acquire(Path data, int node) throws IOException {
+    Path file = data.resolve("node-" + node + ".lock");
     FileChannel channel =
-        FileChannel.open(
-            data.resolve("node-" + node + ".lock"),
-            StandardOpenOption.CREATE,
-            StandardOpenOption.WRITE);
+        FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
     try {
       FileLock lock = channel.tryLock();
       if (lock != null) {

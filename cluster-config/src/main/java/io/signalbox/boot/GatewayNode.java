@@ -165,12 +165,9 @@ public final class GatewayNode implements AutoCloseable {
       Config fullConfig =
           store.withJournalConfig(
               ClusterFormation.pekkoConfig(settings.cluster()).withFallback(config));
+      var setup = ClusterFormation.setup(fullConfig, settings.cluster(), store::open);
       ActorSystem<Void> system =
-          ActorSystem.create(
-              Behaviors.empty(),
-              NAME,
-              ClusterFormation.setup(fullConfig, settings.cluster(), store::open)
-                  .and(store.journalPool()));
+          ActorSystem.create(Behaviors.empty(), NAME, setup.and(store.journalPool()));
       startedSystem = Optional.of(system);
       // The configured port may be 0.
       LoggingSetup.nameNode(settings.cluster().host(), system.address().getPort().orElse(0));
@@ -273,10 +270,8 @@ public final class GatewayNode implements AutoCloseable {
     assembly.stopAcceptingRequests();
     assembly.finishRequests(stopTimeout);
     assembly.close();
-    CompletableFuture<Done> ended =
-        CoordinatedShutdown.get(system)
-            .runAll(CoordinatedShutdown.jvmExitReason())
-            .toCompletableFuture();
+    var shutdown = CoordinatedShutdown.get(system).runAll(CoordinatedShutdown.jvmExitReason());
+    CompletableFuture<Done> ended = shutdown.toCompletableFuture();
     try {
       ended.get(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
     } catch (ExecutionException | TimeoutException e) {

@@ -74,12 +74,9 @@ public final class Main {
     DataFolders.createTraversable(settings.data());
     boolean firstStart =
         settings.adminKey().isEmpty() && !Files.exists(AdminKey.file(settings.data()));
+    Path folder = settings.data().resolve("logs");
     Path log =
-        LoggingSetup.start(
-            settings.data().resolve("logs"),
-            logName(arguments),
-            settings.log(),
-            arguments.foreground());
+        LoggingSetup.start(folder, logName(arguments), settings.log(), arguments.foreground());
     warnings.forEach(LoggerFactory.getLogger(ConfigLoader.class)::warn);
     if (!arguments.foreground()) {
       // The launcher shows these lines. In the foreground, the log already goes to standard error.

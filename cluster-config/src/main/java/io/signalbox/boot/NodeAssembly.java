@@ -156,11 +156,8 @@ final class NodeAssembly implements AutoCloseable {
     UndeliverableMessages.watch(system);
     CompletableFuture<TenantConnectionSource> catalog = new CompletableFuture<>();
     TenantConnectionSource stored = TenantConnectionSource.deferred(catalog);
-    AgentsSettings agentSettings =
-        settings
-            .agents()
-            .withStored(
-                stored, SharedServicesModule.userConnections(system, database, settings.runtime()));
+    var users = SharedServicesModule.userConnections(system, database, settings.runtime());
+    AgentsSettings agentSettings = settings.agents().withStored(stored, users);
     BlobStore blobs = RuntimeModule.blobs(system, database, settings.runtime());
     CompletableFuture<ModelCallRulesSource> modelCallRules = new CompletableFuture<>();
     CompletableFuture<TranscriptAnalyzer> transcripts = new CompletableFuture<>();
@@ -169,13 +166,10 @@ final class NodeAssembly implements AutoCloseable {
         new ExtensionContext(
             system, database, blobs, agentSettings.tools(), () -> Blocking.await(memoryCalls));
     CallLog.Pricing pricing = new StoredProviderPrices(agentSettings.models(), stored).pricing();
+    var toolAccounts = ToolSourceAssembly.connections(agentSettings.tools());
     SharedAgentServices sharedServices =
         SharedServicesModule.start(
-            system,
-            database,
-            () -> extensions.memory(node),
-            pricing,
-            ToolSourceAssembly.connections(agentSettings.tools()));
+            system, database, () -> extensions.memory(node), pricing, toolAccounts);
     ExtensionEraser eraser =
         new ExtensionEraser(database, extensions.erasureHooks(node), sharedServices.memories());
     eraser.register();
@@ -213,11 +207,8 @@ final class NodeAssembly implements AutoCloseable {
     transcripts.complete(runtime.transcripts());
     memoryCalls.complete(agents.memoryCalls());
     extensions.all().forEach(it -> it.start(node));
-    McpServerMonitor.start(
-        system,
-        settings.agents().tools().mcp(),
-        agents.openMcpServers(),
-        runtime.catalog().mcpServers());
+    var mcp = settings.agents().tools().mcp();
+    McpServerMonitor.start(system, mcp, agents.openMcpServers(), runtime.catalog().mcpServers());
     CallDrain calls = new CallDrain(system, agents.permits(), agents.whenSettled());
     CoordinatedShutdown.get(system).addTask("settle-calls", "last-calls", calls::finishCalls);
     drain = Optional.of(calls);
@@ -238,15 +229,15 @@ final class NodeAssembly implements AutoCloseable {
       SharedAgentServices sharedServices,
       ClusterUpgrade upgrade) {
     var missingCredentials = ToolSourceAssembly.missingCredentials(settings.agents().tools());
+    var detectors = agents.detectors();
+    var providers = settings.agents().models().providerNames();
+    var directory = agents.connections();
     var builtIn =
         ResourceKindRegistry.builtIn(
-            agents.detectors(),
-            settings.agents().models().providerNames(),
-            agents.connections(),
-            agents.models(),
-            missingCredentials,
-            agents.tools());
+            detectors, providers, directory, agents.models(), missingCredentials, agents.tools());
     ResourceKindRegistry resourceKinds = extensions.addKindsTo(builtIn, node, agents.connections());
+    var sender = AgentsModule.notificationSender(system, agentSettings);
+    Duration timeout = settings.http().askTimeout();
     return new HttpDependencies(
         runtime.catalog(),
         runtime.events(),
@@ -254,12 +245,7 @@ final class NodeAssembly implements AutoCloseable {
         runtime.access(),
         agents.mcp(),
         RuntimeModule.notifier(
-            system,
-            database,
-            settings.runtime(),
-            sharedServices.callLog(),
-            AgentsModule.notificationSender(system, agentSettings),
-            settings.http().askTimeout()),
+            system, database, settings.runtime(), sharedServices.callLog(), sender, timeout),
         AgentsModule.slackResponder(agentSettings),
         runtime.audit(),
         node.blobs(),
@@ -379,12 +365,11 @@ final class NodeAssembly implements AutoCloseable {
 
     /** A built-in provider that needs no key works without any setting. */
     private Stream<String> usableProviders() {
+      var keyless = connections.kinds().stream().filter(it -> !it.requiresKey());
       return Stream.concat(
           connections.configuredProviders().stream()
               .map(ConnectionDirectory.ConfiguredProvider::name),
-          connections.kinds().stream()
-              .filter(it -> !it.requiresKey())
-              .map(ConnectionDirectory.Kind::kind));
+          keyless.map(ConnectionDirectory.Kind::kind));
     }
 
     /** The secret {@code shop-key} can come from the environment as {@code SHOP_KEY}. */

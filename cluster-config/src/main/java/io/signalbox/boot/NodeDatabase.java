@@ -103,11 +103,8 @@ final class NodeDatabase implements AutoCloseable {
       throws IOException, InvalidConfigurationException {
     DatabaseSettings databaseSettings = settings.database();
     if (!databaseSettings.url().isBlank()) {
-      return new NodeDatabase(
-          DatabaseAddress.parse(databaseSettings),
-          Optional.empty(),
-          Optional.empty(),
-          databaseSettings);
+      var address = DatabaseAddress.parse(databaseSettings);
+      return new NodeDatabase(address, Optional.empty(), Optional.empty(), databaseSettings);
     }
     Optional<Path> key = Optional.of(settings.data().resolve("content.key"));
     if (!ownsEmbedded) {

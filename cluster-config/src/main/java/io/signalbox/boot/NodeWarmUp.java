@@ -139,11 +139,9 @@ final class NodeWarmUp implements AutoCloseable {
   private Map<String, Integer> sendToPrivateGateway()
       throws IOException, InvalidConfigurationException {
     // The operator's own extensions could act outside this process. The guardrail needs this one.
-    ExtensionRegistry extensions =
-        new ExtensionRegistry(
-            ExtensionRegistry.installed().all().stream()
-                .filter(it -> it.name().equals("detectors"))
-                .toList());
+    var detectors =
+        ExtensionRegistry.installed().all().stream().filter(it -> it.name().equals("detectors"));
+    var extensions = new ExtensionRegistry(detectors.toList());
     try (var standIn = new Listener(LOOPBACK, 0, WarmUpTraffic::answerAsStandIn);
         GatewayNode gateway =
             GatewayNode.start(
@@ -234,14 +232,13 @@ final class NodeWarmUp implements AutoCloseable {
       WarmUpTraffic.respond(exchange, 200, "{\"status\":\"up\",\"checks\":[]}");
     } else {
       exchange.getResponseHeaders().set("Retry-After", "1");
-      WarmUpTraffic.respond(
-          exchange,
-          503,
+      String body =
           """
           {"status":"down","checks":[{"name":"api","status":"down","detail":"%1$s"}],\
           "code":"not_ready","detail":"%1$s","error":{"code":"not_ready","message":"%1$s"}}\
           """
-              .formatted("The node is warming up. Retry in a few seconds."));
+              .formatted("The node is warming up. Retry in a few seconds.");
+      WarmUpTraffic.respond(exchange, 503, body);
     }
   }
 

@@ -160,12 +160,10 @@ public final class VerifyAudit {
 
   private static String format(JsonNode verdict) {
     StringBuilder args = new StringBuilder();
+    String key = verdict.path("keyId").asText();
     args.append(
         "checkpoint %s of %s, signed with key %s%n"
-            .formatted(
-                verdict.path("checkpoint").asText(),
-                verdict.path("at").asText(),
-                verdict.path("keyId").asText()));
+            .formatted(verdict.path("checkpoint").asText(), verdict.path("at").asText(), key));
     args.append(
         "%d rows of %d entities, %d of them deleted and %d erased%n"
             .formatted(

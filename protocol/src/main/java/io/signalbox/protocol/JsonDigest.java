@@ -20,10 +20,8 @@ public final class JsonDigest {
   private static void write(JsonNode value, StringBuilder out) {
     if (value.isObject()) {
       out.append('{');
-      value
-          .propertyStream()
-          .sorted(Map.Entry.comparingByKey())
-          .forEach(it -> write(it.getValue(), writeString(it.getKey(), out)));
+      var sorted = value.propertyStream().sorted(Map.Entry.comparingByKey());
+      sorted.forEach(it -> write(it.getValue(), writeString(it.getKey(), out)));
       out.append('}');
     } else if (value.isArray()) {
       out.append('[');

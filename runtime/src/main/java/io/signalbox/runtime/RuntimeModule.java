@@ -181,14 +181,12 @@ public final class RuntimeModule {
     database.poller().start(system, database.pool());
     UnreadableEntityTable.start(system, database);
     Expressions.setLimits(settings.expressions());
-    NodeCatalog catalog =
+    var permissions = new DefinitionPermissions(Optional.of(processes), settings.catalogs());
+    var catalog =
         new NodeCatalog(
             database,
             builtins,
-            new DefinitionReader(
-                settings.definitions(),
-                settings.schemas().load(),
-                new DefinitionPermissions(Optional.of(processes), settings.catalogs())),
+            new DefinitionReader(settings.definitions(), settings.schemas().load(), permissions),
             DryRunExecutor.withBounds(settings.limits()),
             keys,
             secrets,
@@ -196,11 +194,8 @@ public final class RuntimeModule {
             FormatLevel.of(system)::require);
     catalog.startRefreshing(system);
     CatalogChangeAnnouncer.start(system, catalog);
-    ActorRef<EventCommand> events =
-        spawn(
-            system,
-            EventRouter.create(database, catalog.definitions(), blobs, settings.events()),
-            "events");
+    var router = EventRouter.create(database, catalog.definitions(), blobs, settings.events());
+    ActorRef<EventCommand> events = spawn(system, router, "events");
     RunDependencies parts =
         new RunDependencies(
             new RunInterpreter(settings.limits(), secrets, FormatLevel.of(system)::current),
@@ -370,9 +365,7 @@ public final class RuntimeModule {
   }
 
   private static <T> ActorRef<T> spawn(ActorSystem<?> system, Behavior<T> behavior, String name) {
-    return system.systemActorOf(
-        Behaviors.supervise(behavior).onFailure(Exception.class, RESTART),
-        "signalbox-" + name,
-        Props.empty());
+    var supervised = Behaviors.supervise(behavior).onFailure(Exception.class, RESTART);
+    return system.systemActorOf(supervised, "signalbox-" + name, Props.empty());
   }
 }

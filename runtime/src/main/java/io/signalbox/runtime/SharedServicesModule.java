@@ -75,11 +75,10 @@ public final class SharedServicesModule {
         "compensated actions",
         new ActionCorrector(database, keys)::applyCompensations,
         "select min(id) from action_reversal_due");
+    var recorder =
+        new McpRequestRecorder(new McpRequestTable(database, keys, actions), NodeClock.SOURCE);
     var mcpRequests =
-        new McpUpgradeBridge(
-            new McpRequestRecorder(new McpRequestTable(database, keys, actions), NodeClock.SOURCE),
-            database,
-            () -> FormatLevel.of(system).atLeast(9));
+        new McpUpgradeBridge(recorder, database, () -> FormatLevel.of(system).atLeast(9));
     scheduleMaintenance(system, "the MCP requests of release 0.5", mcpRequests::sweep);
     SessionJournalReader journals = new JdbcSessionJournals(database, keys);
     return new SharedAgentServices(

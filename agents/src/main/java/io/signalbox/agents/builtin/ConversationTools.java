@@ -21,13 +21,10 @@ record ConversationTools(ConversationStore store, ConversationId id) {
   private static final int EXCERPT_LENGTH = 200;
 
   JsonNode say(String key, JsonNode arguments) {
-    Remark message =
-        Remark.say(
-            key,
-            arguments.path("by").asText(),
-            Optional.ofNullable(arguments.path("to").textValue()),
-            arguments.path("text").asText(),
-            arguments.path("vouched").asText());
+    var recipient = Optional.ofNullable(arguments.path("to").textValue());
+    String text = arguments.path("text").asText();
+    String vouched = arguments.path("vouched").asText();
+    Remark message = Remark.say(key, arguments.path("by").asText(), recipient, text, vouched);
     List<String> words = texts(arguments.path("mentions"));
     ObjectNode result =
         Json.object()
@@ -84,12 +81,8 @@ record ConversationTools(ConversationStore store, ConversationId id) {
     long from = Math.max(1, end - MAX_ENTRIES);
     List<Long> heard = request.path("hears").valueStream().map(JsonNode::asLong).toList();
     List<ConversationStore.Entry> entries = new ArrayList<>();
-    heard.stream()
-        .filter(it -> it > 1 && it <= from)
-        .distinct()
-        .sorted()
-        .limit(MAX_ENTRIES)
-        .forEach(it -> find(it).ifPresent(entries::add));
+    var earlier = heard.stream().filter(it -> it > 1 && it <= from).distinct().sorted();
+    earlier.limit(MAX_ENTRIES).forEach(it -> find(it).ifPresent(entries::add));
     for (long position = from; position < end; ) {
       List<ConversationStore.Entry> page = store.readAfter(id, position, (int) (end - position));
       entries.addAll(page);

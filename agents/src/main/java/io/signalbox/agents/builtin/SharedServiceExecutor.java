@@ -41,16 +41,11 @@ public record SharedServiceExecutor(SharedAgentServices services, ClusterShardin
   }
 
   private JsonNode invoke(Perform call, JsonNode arguments) {
-    var conversation =
-        new ConversationTools(
-            services.conversations(),
-            new ConversationId(call.run(), arguments.path("conversation").asText()));
+    var id = new ConversationId(call.run(), arguments.path("conversation").asText());
+    var conversation = new ConversationTools(services.conversations(), id);
+    JsonNode names = arguments.path("scopes");
     List<MemoryScope> scopes =
-        arguments
-            .path("scopes")
-            .valueStream()
-            .map(it -> new MemoryScope(call.run().tenant(), it.asText()))
-            .toList();
+        names.valueStream().map(it -> new MemoryScope(call.run().tenant(), it.asText())).toList();
     return switch (call.tool().orElseThrow().name()) {
       case InternalTools.SAY -> conversation.say(call.key(), arguments);
       case InternalTools.READ -> conversation.read(arguments);
@@ -83,16 +78,12 @@ public record SharedServiceExecutor(SharedAgentServices services, ClusterShardin
             optionalText(arguments, "about"),
             arguments.path("importance").asDouble(MemoryNote.DEFAULT_IMPORTANCE),
             MemoryNote.sourceOf(call.run(), call.key()));
-    var addition =
-        new MemoryService.NewMemory(
-            call.key(),
-            note,
-            Optional.ofNullable(arguments.get("supersedes")).map(JsonNode::asLong),
-            Optional.ofNullable(arguments.get("keepDays")).map(it -> Duration.ofDays(it.asLong())));
-    return Json.object()
-        .put("scope", scope.name())
-        .put("id", services.memories().add(scope, List.of(addition)).getFirst())
-        .put("trust", note.trust());
+    var supersedes = Optional.ofNullable(arguments.get("supersedes")).map(JsonNode::asLong);
+    var lifetime =
+        Optional.ofNullable(arguments.get("keepDays")).map(it -> Duration.ofDays(it.asLong()));
+    var addition = new MemoryService.NewMemory(call.key(), note, supersedes, lifetime);
+    long id = services.memories().add(scope, List.of(addition)).getFirst();
+    return Json.object().put("scope", scope.name()).put("id", id).put("trust", note.trust());
   }
 
   private static Optional<String> optionalText(JsonNode arguments, String name) {

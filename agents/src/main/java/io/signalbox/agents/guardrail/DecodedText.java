@@ -128,12 +128,9 @@ final class DecodedText {
   }
 
   private DetectorMatch spanning(DetectorMatch match, int start, int end) {
-    return new DetectorMatch(
-        match.kind(),
-        match.rule(),
-        position(splitsCharacter(start) ? start - 1 : start),
-        position(splitsCharacter(end) ? end + 1 : end),
-        match.score());
+    int from = position(splitsCharacter(start) ? start - 1 : start);
+    int to = position(splitsCharacter(end) ? end + 1 : end);
+    return new DetectorMatch(match.kind(), match.rule(), from, to, match.score());
   }
 
   private boolean splitsCharacter(int index) {
@@ -161,10 +158,9 @@ final class DecodedText {
     int i = 0;
     while (i < text.length()) {
       char next = text.charAt(i);
+      boolean isSpace = next == '+' && inQuery && isOutermost;
       Optional<Escape> escape =
-          next == '+' && inQuery && isOutermost
-              ? Optional.of(new Escape(' ', i + 1))
-              : findEscape(i, inPath);
+          isSpace ? Optional.of(new Escape(' ', i + 1)) : findEscape(i, inPath);
       moved[decoded.length()] = position(i);
       if (escape.isPresent()) {
         decoded.appendCodePoint(escape.get().codePoint());

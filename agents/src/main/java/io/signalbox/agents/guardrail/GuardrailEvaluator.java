@@ -167,11 +167,8 @@ public record GuardrailEvaluator(DetectorRegistry detectors, int maxCharacters, 
   }
 
   private static Evaluation verdict(List<LocatedFinding> found, boolean isConclusive) {
-    GuardrailAction mostSevere =
-        found.stream()
-            .map(it -> it.finding().action())
-            .max(Comparator.naturalOrder())
-            .orElse(GuardrailAction.ALLOW);
+    var strictest = found.stream().map(it -> it.finding().action()).max(Comparator.naturalOrder());
+    GuardrailAction mostSevere = strictest.orElse(GuardrailAction.ALLOW);
     Map<String, List<DetectorMatch>> redactions = new HashMap<>();
     List<GuardrailFinding> findings = new ArrayList<>();
     for (LocatedFinding located : found) {

@@ -89,10 +89,8 @@ final class AgentOutputValidator {
     ChoiceReplyReader choices = new ChoiceReplyReader(schema.get(), instructions);
     String text = JsonReplyParser.withoutReasoning(reply);
     List<JsonReplyParser.Candidate> all = JsonReplyParser.candidates(text);
-    Optional<JsonNode> chosen =
-        all.stream().anyMatch(it -> it.value().isObject())
-            ? Optional.empty()
-            : choices.readProse(reply);
+    boolean hasObject = all.stream().anyMatch(it -> it.value().isObject());
+    Optional<JsonNode> chosen = hasObject ? Optional.empty() : choices.readProse(reply);
     if (chosen.isPresent()) {
       return check(choices, chosen.get());
     }
@@ -114,12 +112,11 @@ final class AgentOutputValidator {
         at == null || at.getLineNr() < 1
             ? ""
             : " (see line %d, column %d)".formatted(at.getLineNr(), at.getColumnNr());
-    return new Verdict.Invalid(
-        List.of(
-            "not one JSON value"
-                + place
-                + ". Write no other text, put names and texts in double quotes, use each name once, and close all brackets."),
-        "it is not one JSON value" + place);
+    String advice =
+        "not one JSON value"
+            + place
+            + ". Write no other text, put names and texts in double quotes, use each name once, and close all brackets.";
+    return new Verdict.Invalid(List.of(advice), "it is not one JSON value" + place);
   }
 
   private static Verdict check(ChoiceReplyReader choices, JsonNode written) {
@@ -368,10 +365,8 @@ final class AgentOutputValidator {
     private void correctChoices(JsonNode part, JsonNode value) {
       if (value.isArray() && part.has("items")) {
         // A longer list is invalid anyway.
-        value
-            .valueStream()
-            .limit(part.path("maxItems").asInt(Integer.MAX_VALUE))
-            .forEach(it -> correctChoices(part.get("items"), it));
+        var items = value.valueStream().limit(part.path("maxItems").asInt(Integer.MAX_VALUE));
+        items.forEach(it -> correctChoices(part.get("items"), it));
       } else if (value instanceof ObjectNode object) {
         part.path("properties")
             .forEachEntry(

@@ -74,10 +74,8 @@ record ConversationContextLoader(SharedAgentServices services, HandoffLoader han
             .map(it -> new MessageContext.MessageRef(it.session().orElseThrow(), it.key()));
     HandedConversation handed =
         handoffs.load(exchange, chain.toList(), entries.isEmpty() ? maxTokens : maxTokens / 2);
-    int budget =
-        maxTokens
-            - PromptTokens.of(handed.work() + handed.notes())
-            - handed.turns().stream().mapToInt(PlainTurn::tokens).sum();
+    int ofTurns = handed.turns().stream().mapToInt(PlainTurn::tokens).sum();
+    int budget = maxTokens - PromptTokens.of(handed.work() + handed.notes()) - ofTurns;
     List<Remark> remarks = entries.stream().map(ConversationStore.Entry::remark).toList();
     Map<String, List<Attachment>> files =
         new RemarkFileLoader(handoffs.journals(), handoffs.blobs()).load(remarks, budget / 2);

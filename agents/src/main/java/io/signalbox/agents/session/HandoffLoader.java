@@ -38,11 +38,8 @@ record HandoffLoader(
   private record Link(SessionId session, AgentExchange exchange, HandoffFilter filter) {}
 
   static Optional<MessageContext.MessageRef> source(AgentExchange exchange) {
-    return exchange
-        .messageContext()
-        .hop()
-        .filter(it -> it.kind().equals("handoff"))
-        .map(MessageContext.Hop::from);
+    var hop = exchange.messageContext().hop();
+    return hop.filter(it -> it.kind().equals("handoff")).map(MessageContext.Hop::from);
   }
 
   /**
@@ -70,21 +67,15 @@ record HandoffLoader(
     }
     List<String> parts = links.stream().map(HandoffLoader::describe).toList();
     String work = String.join("", TokenShares.shorten(parts, maxTokens / 2));
-    List<Attachment> files =
-        links.stream()
-            .flatMap(HandoffLoader::files)
-            .distinct()
-            .limit(Attachment.MAX_COUNT)
-            .toList();
+    var allFiles = links.stream().flatMap(HandoffLoader::files).distinct();
+    List<Attachment> files = allFiles.limit(Attachment.MAX_COUNT).toList();
     if (direct.isEmpty()) {
       return new HandedConversation(Optional.empty(), "", List.of(), "", work, files, List.of());
     }
     Link first = direct.getFirst();
     SessionHistory history = sessions.load(journals, first.session()).shownHistory();
-    String notes =
-        first.filter().turns().isPresent()
-            ? ""
-            : PromptTokens.shorten(history.earlier().text(), maxTokens / 4);
+    boolean limitsTurns = first.filter().turns().isPresent();
+    String notes = limitsTurns ? "" : PromptTokens.shorten(history.earlier().text(), maxTokens / 4);
     List<ShownContent> shown = new ArrayList<>();
     shown.add(ShownContent.of(ShownContent.Kind.MESSAGE, notes, history.sensitive()));
     history.earlier().shownAnswers().forEach(shown::add);
@@ -118,16 +109,13 @@ record HandoffLoader(
       shown.addAll(1, ShownContents.of(loaded, first.filter().tools()).toList());
     }
     int omitted = wanted.size() - turns.size();
-    return new HandedConversation(
-        Optional.of(first.session()),
+    String summary =
         omitted == 0
             ? notes
-            : notes + "\n(" + omitted + " exchanges after the first are left out.)",
-        turns,
-        PromptTokens.shorten(request(first), maxTokens / 2),
-        work,
-        files,
-        shown);
+            : notes + "\n(" + omitted + " exchanges after the first are left out.)";
+    String request = PromptTokens.shorten(request(first), maxTokens / 2);
+    return new HandedConversation(
+        Optional.of(first.session()), summary, turns, request, work, files, shown);
   }
 
   private List<RememberedTurn> resolve(AgentExchange receiver, List<RememberedTurn> turns) {
@@ -146,10 +134,8 @@ record HandoffLoader(
         turn.handoffResult()
             .filter(it -> it.path(HandoffResults.ANSWERED_BY).asText().equals(agent))
             .isPresent();
-    Optional<String> key =
-        turn.work()
-            .filter(it -> answered || it.handedTo().equals(Optional.of(agent)))
-            .map(TurnRecord::key);
+    var work = turn.work().filter(it -> answered || it.handedTo().equals(Optional.of(agent)));
+    Optional<String> key = work.map(TurnRecord::key);
     if (key.isEmpty()) {
       return "";
     }
@@ -173,15 +159,11 @@ record HandoffLoader(
         break;
       }
       HandoffFilter own = received.agent().abilities().handoffFilter().orElse(HandoffFilter.NONE);
-      filter =
-          new HandoffFilter(
-              filter.tools() && own.tools(),
-              Stream.concat(filter.turns().stream(), own.turns().stream()).min(Integer::compare));
-      links.addFirst(
-          new Link(
-              session,
-              new AgentExchange(received.withResolvedMessage(), 0, events, 0, 0, Optional.empty()),
-              filter));
+      var limits = Stream.concat(filter.turns().stream(), own.turns().stream());
+      filter = new HandoffFilter(filter.tools() && own.tools(), limits.min(Integer::compare));
+      var exchange =
+          new AgentExchange(received.withResolvedMessage(), 0, events, 0, 0, Optional.empty());
+      links.addFirst(new Link(session, exchange, filter));
       next = source(links.getFirst().exchange());
     }
     return links;

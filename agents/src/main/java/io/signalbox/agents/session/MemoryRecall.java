@@ -43,12 +43,11 @@ final class MemoryRecall {
 
   /** Returns the search for a message. Its query is complete only if the blobs are loaded. */
   static ModelAnswer.Call call(SessionEvent.MessageReceived received) {
-    return new ModelAnswer.Call(
-        InternalTools.RECALL_CALL_ID,
-        InternalTools.SEARCH,
+    var arguments =
         Json.object()
             .put("query", PromptTokens.shorten(query(received), MAX_QUERY_TOKENS))
-            .put("limit", received.agent().abilities().recall().orElseThrow()));
+            .put("limit", received.agent().abilities().recall().orElseThrow());
+    return new ModelAnswer.Call(InternalTools.RECALL_CALL_ID, InternalTools.SEARCH, arguments);
   }
 
   private static String query(SessionEvent.MessageReceived received) {
@@ -123,11 +122,7 @@ final class MemoryRecall {
    * results.
    */
   static RememberedTurn removeFrom(RememberedTurn turn) {
-    return new RememberedTurn(
-        turn.message(),
-        turn.reply(),
-        turn.vouched(),
-        turn.calls(),
-        turn.work().map(it -> it.withMemories(Optional.empty())));
+    var work = turn.work().map(it -> it.withMemories(Optional.empty()));
+    return new RememberedTurn(turn.message(), turn.reply(), turn.vouched(), turn.calls(), work);
   }
 }

@@ -53,12 +53,8 @@ record PromptBuilder(
     var received = exchange.received();
     Optional<String> purpose = exchange.purpose(exchange.asked());
     boolean summarises = purpose.equals(Optional.of(SessionStepPlanner.SUMMARY));
-    AgentDefinition agent =
-        received
-            .agent()
-            .with(
-                exchange.model().orElseThrow(),
-                received.agent().outputSchema().filter(_ -> purpose.isEmpty()));
+    var schema = received.agent().outputSchema().filter(_ -> purpose.isEmpty());
+    AgentDefinition agent = received.agent().with(exchange.model().orElseThrow(), schema);
     boolean isLast = exchange.isLastCall();
     // The last call may still end the turn with a finish, or with a handoff unless one has failed.
     boolean handoffFailed =
@@ -156,10 +152,8 @@ record PromptBuilder(
         .shownHistory()
         .summarised(exchange.compaction(exchange.asked()))
         .forEach(it -> prompt.add(PlainTurn.of(MemoryRecall.removeFrom(it)).limitedTo(maxTokens)));
-    int words =
-        Math.min(
-            Math.clamp(limit / 20, 150, 1_000),
-            exchange.received().agent().limits().maxOutputTokens() / 2);
+    int maxOutput = exchange.received().agent().limits().maxOutputTokens();
+    int words = Math.min(Math.clamp(limit / 20, 150, 1_000), maxOutput / 2);
     prompt.addUser(
         "Sum up this session so far, with what you were told of its earlier part, in at most "
             + words
@@ -224,13 +218,12 @@ record PromptBuilder(
           .append(":\n");
     }
     for (ConversationContext.ShownMessage it : shown.messages()) {
+      String said =
+          it.remark().session().isPresent() ? delimitUntrusted(it.textWithFileCount()) : it.text();
       text.append(it.remark().by())
           .append(it.remark().to().map(to -> " to " + to).orElse(""))
           .append(": ")
-          .append(
-              it.remark().session().isPresent()
-                  ? delimitUntrusted(it.textWithFileCount())
-                  : it.text())
+          .append(said)
           .append("\n\n");
     }
     // A remote agent gets only this message.
@@ -289,11 +282,8 @@ record PromptBuilder(
 
   private void appendSection(StringBuilder text, String title, String content) {
     if (!content.isBlank()) {
-      text.append('\n')
-          .append(title)
-          .append('\n')
-          .append(ScriptPlaceholders.fillInstructions(exchange.received().data(), content.strip()))
-          .append('\n');
+      var filled = ScriptPlaceholders.fillInstructions(exchange.received().data(), content.strip());
+      text.append('\n').append(title).append('\n').append(filled).append('\n');
     }
   }
 
@@ -408,10 +398,8 @@ record PromptBuilder(
         input.set(CrewAgent.SENSITIVE_TEXTS, Json.tree(replies));
       }
       waits.forEach(it -> input.withArrayProperty(CrewAgent.WAIT_IDS).add(it.waitId()));
-      exchange
-          .messageContext()
-          .chat()
-          .ifPresent(it -> ChatContext.of(Optional.empty(), it.clientTools()).addTo(input));
+      var chat = exchange.messageContext().chat();
+      chat.ifPresent(it -> ChatContext.of(Optional.empty(), it.clientTools()).addTo(input));
       TurnInput given = TurnRecord.of(exchange).input();
       if (given.hasData()) {
         input.set(

@@ -115,9 +115,8 @@ record SessionGuardrails(GuardrailEnforcer guardrails, BlobStore blobs) {
   /** Returns the message that the action edits, if input guardrails apply to it. */
   static Optional<SessionEvent.MessageReceived> findGuardedTarget(
       SessionState state, SessionEvent.Steered action) {
-    return state
-        .open(action.key())
-        .filter(_ -> action.act() == Mailbox.Act.EDIT)
+    var edited = state.open(action.key()).filter(_ -> action.act() == Mailbox.Act.EDIT);
+    return edited
         .map(AgentExchange::received)
         .filter(
             it -> it.guards().filter(guards -> guards.inspects(GuardrailStage.INPUT)).isPresent());
@@ -341,12 +340,9 @@ record SessionGuardrails(GuardrailEnforcer guardrails, BlobStore blobs) {
         JsonNode redacted = inspection.content().path(CALLS).path(calls.size());
         calls.add(isReply(it) ? new ModelAnswer.Call(it.id(), it.tool(), redacted) : it);
       }
-      return new ModelAnswer.ToolCalls(
-          inspection.content().path(TEXT).asText(),
-          calls,
-          metadata(answer.metadata(), inspection, inspection.report().get()),
-          answer.usage(),
-          answer.attached());
+      String text = inspection.content().path(TEXT).asText();
+      var metadata = metadata(answer.metadata(), inspection, inspection.report().get());
+      return new ModelAnswer.ToolCalls(text, calls, metadata, answer.usage(), answer.attached());
     }
 
     private static boolean isReply(ModelAnswer.Call call) {
@@ -367,10 +363,8 @@ record SessionGuardrails(GuardrailEnforcer guardrails, BlobStore blobs) {
     }
 
     private static ModelAnswer withheld(JsonNode metadata, Inspection inspection, Usage usage) {
-      return new ModelAnswer.Text(
-          "",
-          metadata(metadata, inspection, blocked(inspection)).put("withheld", inspection.reason()),
-          usage);
+      var annotated = metadata(metadata, inspection, blocked(inspection));
+      return new ModelAnswer.Text("", annotated.put("withheld", inspection.reason()), usage);
     }
 
     private static GuardrailReport blocked(Inspection inspection) {

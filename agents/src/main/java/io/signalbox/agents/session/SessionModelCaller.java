@@ -124,11 +124,9 @@ final class SessionModelCaller {
     CompletableFuture<Done> stop = new CompletableFuture<>();
     String billKey =
         "%s/%d/%d/%s".formatted(exchange.key(), exchange.asked(), attempt, incarnationId);
-    CompletableFuture<ModelAnswer> answer =
-        guardrails.checkOutputAsync(
-            exchange,
-            spans,
-            modelService.callAsync(billKey, received, spans, stop, prompt::load, prompt::complete));
+    var unchecked =
+        modelService.callAsync(billKey, received, spans, stop, prompt::load, prompt::complete);
+    CompletableFuture<ModelAnswer> answer = guardrails.checkOutputAsync(exchange, spans, unchecked);
     pending = Optional.of(new PendingCall(key, call, attempt, answer, stop));
     hasOpenAttempt = true;
     context.pipeToSelf(
@@ -298,14 +296,12 @@ final class SessionModelCaller {
     /** A trial's first message follows the reply that the recorded session had got before it. */
     private Optional<JsonNode> findRemoteReply() {
       var received = exchange.received();
-      return dependencies
-          .remoteReplies()
-          .find(state, exchange)
-          .or(
-              () ->
-                  PortableCheckpoints.findReplay(state.id(), received.brief(), received.origin())
-                      .flatMap(it -> PortableCheckpoints.findHistory(dependencies, it))
-                      .flatMap(RecordedHistory::remoteReply));
+      var remote = dependencies.remoteReplies().find(state, exchange);
+      return remote.or(
+          () ->
+              PortableCheckpoints.findReplay(state.id(), received.brief(), received.origin())
+                  .flatMap(it -> PortableCheckpoints.findHistory(dependencies, it))
+                  .flatMap(RecordedHistory::remoteReply));
     }
 
     /**
@@ -362,13 +358,9 @@ final class SessionModelCaller {
       String notes = earlier.next();
       List<PlainTurn> turns = new ArrayList<>();
       for (PlainTurn turn : handed.turns()) {
+        var media = files(turn.media(), false);
         turns.add(
-            new PlainTurn(
-                earlier.next(),
-                earlier.next(),
-                earlier.next(),
-                earlier.next(),
-                files(turn.media(), false)));
+            new PlainTurn(earlier.next(), earlier.next(), earlier.next(), earlier.next(), media));
       }
       List<ConversationContext.ShownMessage> shown = new ArrayList<>();
       for (ConversationContext.ShownMessage it : context.messages()) {
@@ -376,9 +368,7 @@ final class SessionModelCaller {
         shown.add(
             new ConversationContext.ShownMessage(it.remark(), remarks.next(), files.toList()));
       }
-      return new ConversationContext(
-          List.copyOf(shown),
-          context.leftOut(),
+      var checked =
           new HandedConversation(
               handed.origin(),
               notes,
@@ -387,8 +377,9 @@ final class SessionModelCaller {
               isRemote ? texts(List.of(handed.request()), true).getFirst() : "",
               texts(List.of(handed.work()), true).getFirst(),
               files(handed.files(), true),
-              handed.shown()),
-          context.sensitive());
+              handed.shown());
+      return new ConversationContext(
+          List.copyOf(shown), context.leftOut(), checked, context.sensitive());
     }
 
     private List<Attachment> files(List<Attachment> files, boolean required) {
@@ -423,12 +414,8 @@ final class SessionModelCaller {
     private Optional<JsonNode> check(JsonNode content, boolean required) {
       AppliedGuardrails guards = message.guards().orElseThrow();
       // An approval of the message does not cover this context.
-      var inspection =
-          guardrails.inspect(
-              message.run(),
-              GuardrailStage.INPUT,
-              new AppliedGuardrails(guards.where(), guards.rules(), false),
-              content);
+      var uncleared = new AppliedGuardrails(guards.where(), guards.rules(), false);
+      var inspection = guardrails.inspect(message.run(), GuardrailStage.INPUT, uncleared, content);
       if (required && !inspection.passed()) {
         throw new RefusalException(new Refusal.NotAllowed(inspection.reason(), "guardrail"));
       }

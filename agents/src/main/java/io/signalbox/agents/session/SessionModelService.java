@@ -66,10 +66,8 @@ record SessionModelService(
           }
         };
     Thread thread = Thread.ofVirtual().name("model").start(work);
-    var _ =
-        result
-            .orTimeout(settings.modelTimeout().toMillis(), TimeUnit.MILLISECONDS)
-            .whenComplete((_, _) -> thread.interrupt());
+    var timed = result.orTimeout(settings.modelTimeout().toMillis(), TimeUnit.MILLISECONDS);
+    var _ = timed.whenComplete((_, _) -> thread.interrupt());
     return result;
   }
 

@@ -109,10 +109,9 @@ final class SessionTranscript {
       Entry last = transcript.get(i);
       if (last.role().equals("agent") && last.metadata().path("key").equals(context.get("key"))) {
         ObjectNode metadata = last.metadata().<ObjectNode>deepCopy().without(Attachment.FIELD);
+        var annotated = withFiles(metadata, files);
         transcript.set(
-            i,
-            new Entry(
-                last.at(), last.role(), last.content(), last.tool(), withFiles(metadata, files)));
+            i, new Entry(last.at(), last.role(), last.content(), last.tool(), annotated));
         return;
       }
     }
@@ -193,10 +192,8 @@ final class SessionTranscript {
     if (MemoryRecall.isCall(callId)) {
       return Optional.of(InternalTools.SEARCH);
     }
-    return exchange.calls().stream()
-        .filter(call -> call.id().equals(callId))
-        .map(ModelAnswer.Call::tool)
-        .findFirst();
+    var matching = exchange.calls().stream().filter(call -> call.id().equals(callId));
+    return matching.map(ModelAnswer.Call::tool).findFirst();
   }
 
   private static ObjectNode merge(ObjectNode context, JsonNode metadata) {
@@ -212,10 +209,8 @@ final class SessionTranscript {
 
   private static Entry entry(
       Instant at, String role, String content, Optional<String> tool, JsonNode metadata) {
-    JsonNode marked =
-        content.length() > MAX_ENTRY_LENGTH
-            ? metadata.<ObjectNode>deepCopy().put("truncated", true)
-            : metadata;
+    boolean isTooLong = content.length() > MAX_ENTRY_LENGTH;
+    JsonNode marked = isTooLong ? metadata.<ObjectNode>deepCopy().put("truncated", true) : metadata;
     return new Entry(at, role, SessionText.truncate(content, MAX_ENTRY_LENGTH), tool, marked);
   }
 

@@ -105,11 +105,9 @@ final class TurnRenderer {
     // A remote agent gets the files themselves.
     boolean isRemote = exchange.isRemote();
     String input = (PlainTurn.inputText(turn.input()) + (isRemote ? "" : files.fileText())).strip();
+    String data = input.isEmpty() ? "" : "\n\n" + delimit(input);
     addUser(
-        dateNotice(turn.input().date())
-            + message
-            + (input.isEmpty() ? "" : "\n\n" + delimit(input))
-            + omittedCalls(turn),
+        dateNotice(turn.input().date()) + message + data + omittedCalls(turn),
         isRemote ? turn.input().files() : files.media());
     turn.rounds().forEach(it -> addRound(it, isCurrent));
     earlierCalls += turn.rounds().isEmpty() ? 0 : turn.rounds().getLast().call();
@@ -168,13 +166,10 @@ final class TurnRenderer {
                 && !exchange.earlierCalls().isEmpty()
             ? ok.note().map(it -> "\n" + it).orElse("")
             : "";
+    String text = edit + delimit(result.text() + note);
+    boolean failed = !(call.outcome() instanceof Outcome.Succeeded);
     messages.add(
-        new PromptMessage.Tool(
-            id(round, call),
-            call.tool(),
-            edit + delimit(result.text() + note),
-            !(call.outcome() instanceof Outcome.Succeeded),
-            result.media()));
+        new PromptMessage.Tool(id(round, call), call.tool(), text, failed, result.media()));
   }
 
   void addPlanRequest() {

@@ -115,10 +115,9 @@ public final class CallDispatcher extends AbstractBehavior<Perform> {
       return this;
     }
     // The probe of a cancelled run's call is not cancelled with it.
+    boolean sends = call.mode() == Perform.Mode.SEND;
     CancellationSignal signal =
-        call.mode() == Perform.Mode.SEND
-            ? unjournalled.cancellation(call.run())
-            : new CancellationSignal();
+        sends ? unjournalled.cancellation(call.run()) : new CancellationSignal();
     Runnable task =
         () -> {
           try (var _ = Traces.enter(call.run(), call.trace())) {
@@ -169,11 +168,9 @@ public final class CallDispatcher extends AbstractBehavior<Perform> {
   }
 
   private static Outcome overloaded() {
-    return new Outcome.Failed(
-            "communication",
-            503,
-            "This node has too many calls in flight. Retry in " + RETRY_AFTER.toSeconds() + " s.",
-            Optional.of(RETRY_AFTER))
+    String detail =
+        "This node has too many calls in flight. Retry in " + RETRY_AFTER.toSeconds() + " s.";
+    return new Outcome.Failed("communication", 503, detail, Optional.of(RETRY_AFTER))
         .withCode(ErrorCode.OVERLOADED);
   }
 

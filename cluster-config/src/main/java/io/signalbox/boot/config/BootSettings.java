@@ -42,10 +42,9 @@ public record BootSettings(
     try {
       Config own = config.getConfig("signalbox");
       long messageSize = own.getBytes("cluster.max-message-size");
+      boolean isSizeInRange = messageSize >= 256 << 10 && messageSize <= 1 << 30;
       SettingCheck.require(
-          messageSize >= 256 << 10 && messageSize <= 1 << 30,
-          "signalbox.cluster.max-message-size",
-          "must be 256 KiB to 1 GiB");
+          isSizeInRange, "signalbox.cluster.max-message-size", "must be 256 KiB to 1 GiB");
       return new SettingsBinder(own)
           .with("database", DatabaseSettings.from(own.getConfig("database")))
           .with("cluster", ClusterSettings.from(own.getConfig("cluster")))

@@ -29,10 +29,8 @@ public record ClusterSettings(
     seeds.forEach(seed -> requireHostPort("signalbox.cluster.seeds", seed));
     SettingCheck.require(
         port >= 0 && port <= 65_535, "signalbox.cluster.port", "must be 0 to 65535");
-    SettingCheck.require(
-        !roles.isEmpty() && ROLES.containsAll(roles),
-        "signalbox.cluster.roles",
-        "must be some of " + ROLES);
+    boolean areKnown = !roles.isEmpty() && ROLES.containsAll(roles);
+    SettingCheck.require(areKnown, "signalbox.cluster.roles", "must be some of " + ROLES);
     SettingCheck.require(
         discovery.method() == DiscoverySettings.Method.NONE
             || !seeds.isEmpty()

@@ -337,10 +337,8 @@ public final class ConfigLoader {
         known.add(EnvironmentOverrides.variableName(SettingAliases.oldPath(setting.getKey())));
       }
       for (Config config : List.of(file, resolved.withOnlyPath("signalbox"))) {
-        VARIABLE
-            .matcher(config.root().render(ConfigRenderOptions.concise()))
-            .results()
-            .forEach(it -> known.add(it.group()));
+        var variables = VARIABLE.matcher(config.root().render(ConfigRenderOptions.concise()));
+        variables.results().forEach(it -> known.add(it.group()));
       }
       String secretPrefix = resolved.getString("signalbox.agents.tools.secrets.env-prefix");
       return environment.keySet().stream()
@@ -430,11 +428,9 @@ public final class ConfigLoader {
       var file = TranslatedSource.of(parsedFile, defaults);
 
       Set<String> warnings = new TreeSet<>();
+      var references = SubstitutionAliases.oldReferences(parsedFile);
       for (Map<String, String> renamed :
-          List.of(
-              properties.renamed(),
-              file.renamed(),
-              SubstitutionAliases.oldReferences(parsedFile))) {
+          List.of(properties.renamed(), file.renamed(), references)) {
         renamed.forEach((old, current) -> warnings.add(SettingAliases.warning(old, current)));
       }
       environment
@@ -451,13 +447,11 @@ public final class ConfigLoader {
       conflicts.addAll(file.conflicts());
       var substitutions = new SubstitutionAliases(file, defaults);
       conflicts.addAll(substitutions.findMixedSelfReferences(file.config()));
-      return new ConfigSources(
-          properties.config().withFallback(environment.config()).withFallback(file.config()),
-          List.of(properties, environment, file),
-          substitutions,
-          findUnknownKeys(file.config(), defaults),
-          conflicts,
-          warnings);
+      Config merged =
+          properties.config().withFallback(environment.config()).withFallback(file.config());
+      var sources = List.of(properties, environment, file);
+      var unknown = findUnknownKeys(file.config(), defaults);
+      return new ConfigSources(merged, sources, substitutions, unknown, conflicts, warnings);
     }
 
     /**

@@ -49,10 +49,8 @@ final class ConfigTree {
    * object is not a group. It is one setting, a map whose keys the operator chooses.
    */
   static Set<String> keysOfGroup(Config defaults, String path) {
-    return find(defaults, path)
-        .flatMap(ConfigTree::asObject)
-        .<Set<String>>map(it -> new TreeSet<>(it.keySet()))
-        .orElse(Set.of());
+    var section = find(defaults, path).flatMap(ConfigTree::asObject);
+    return section.<Set<String>>map(it -> new TreeSet<>(it.keySet())).orElse(Set.of());
   }
 
   /** Returns the path of every setting at or below a path of the defaults. */

@@ -47,10 +47,8 @@ public record DatabaseSettings(
         schema.matches("([a-z_][a-z0-9_]{0,62})?"),
         "signalbox.database.schema",
         "must have only lower-case letters, digits and underscores");
-    SettingCheck.require(
-        schema.isEmpty() || !url.isBlank(),
-        "signalbox.database.schema",
-        "applies only to an external database; set signalbox.database.url");
+    String rule = "applies only to an external database; set signalbox.database.url";
+    SettingCheck.require(schema.isEmpty() || !url.isBlank(), "signalbox.database.schema", rule);
     SettingCheck.require(poolSize >= 2, "signalbox.database.pool-size", "must be at least 2");
     SettingCheck.require(
         journalConnections >= 1, "signalbox.database.journal-connections", "must be at least 1");

@@ -32,10 +32,8 @@ public record DiscoverySettings(Method method, String secret, int port) {
 
   static DiscoverySettings from(Config config) {
     String method = config.getString("method").toUpperCase(Locale.ROOT);
-    SettingCheck.require(
-        List.of("NONE", "KUBERNETES", "DNS", "STATIC").contains(method),
-        PATH + "method",
-        "must be none, kubernetes, dns or static");
+    boolean isKnown = List.of("NONE", "KUBERNETES", "DNS", "STATIC").contains(method);
+    SettingCheck.require(isKnown, PATH + "method", "must be none, kubernetes, dns or static");
     return new DiscoverySettings(
         Method.valueOf(method), config.getString("secret"), config.getInt("port"));
   }

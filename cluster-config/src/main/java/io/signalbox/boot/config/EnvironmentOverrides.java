@@ -33,10 +33,8 @@ final class EnvironmentOverrides {
         String variable = variableName(path);
         String text = environment.get(variable);
         if (text != null) {
-          found =
-              found.withValue(
-                  path,
-                  value(entry.getValue() instanceof ConfigList ? list(text) : text, variable));
+          Object parsed = entry.getValue() instanceof ConfigList ? list(text) : text;
+          found = found.withValue(path, value(parsed, variable));
         }
       }
     }

@@ -124,11 +124,8 @@ final class SubstitutionAliases {
   }
 
   private static Stream<String> references(ConfigValue value) {
-    return SUBSTITUTION
-        .matcher(value.render(ConfigRenderOptions.concise()))
-        .results()
-        .map(it -> it.group(1))
-        .distinct();
+    var references = SUBSTITUTION.matcher(value.render(ConfigRenderOptions.concise()));
+    return references.results().map(it -> it.group(1)).distinct();
   }
 
   private static ConfigValue referenceTo(String path) {

@@ -25,30 +25,23 @@ record ConnectorSettings(
   ConnectorSettings {
     gateways = List.copyOf(gateways);
     tools = List.copyOf(tools);
-    require(
-        maxConcurrentCalls > 0 && maxConcurrentCalls <= 10_000,
-        "max-concurrent-calls",
-        "must be from 1 to 10000");
+    boolean isInRange = maxConcurrentCalls > 0 && maxConcurrentCalls <= 10_000;
+    require(isInRange, "max-concurrent-calls", "must be from 1 to 10000");
     require(maxConnectionAge.toSeconds() >= 1, "max-connection-age", "must be at least 1s");
-    require(
-        minBackoff.isPositive() && minBackoff.compareTo(maxBackoff) <= 0,
-        "min-backoff",
-        "must be positive and at most max-backoff");
+    boolean isOrdered = minBackoff.isPositive() && minBackoff.compareTo(maxBackoff) <= 0;
+    require(isOrdered, "min-backoff", "must be positive and at most max-backoff");
     require(!gateways.isEmpty(), "gateways", "names no gateway; set one with --gateway URL");
     require(!tools.isEmpty(), "tools", "allows no tool; allow some with --tools NAME,...");
   }
 
   static ConnectorSettings from(Config config) {
+    var proxy = Optional.of(config.getString("proxy")).filter(it -> !it.isBlank());
     return new SettingsBinder(config)
         .with(
             "gateways",
             config.getStringList("gateways").stream().map(ConnectorSettings::gateway).toList())
         .with("tls", tls(config))
-        .with(
-            "proxy",
-            Optional.of(config.getString("proxy"))
-                .filter(it -> !it.isBlank())
-                .map(ConnectorSettings::proxy))
+        .with("proxy", proxy.map(ConnectorSettings::proxy))
         .bind(ConnectorSettings.class);
   }
 
@@ -71,10 +64,8 @@ record ConnectorSettings(
 
   private static InetSocketAddress proxy(String text) {
     URI uri = uri("proxy", text);
-    require(
-        "http".equals(uri.getScheme()) && uri.getHost() != null && uri.getPort() > 0,
-        "proxy",
-        "'" + text + "' is not of the form http://HOST:PORT");
+    boolean isValid = "http".equals(uri.getScheme()) && uri.getHost() != null && uri.getPort() > 0;
+    require(isValid, "proxy", "'" + text + "' is not of the form http://HOST:PORT");
     return InetSocketAddress.createUnresolved(uri.getHost(), uri.getPort());
   }
 

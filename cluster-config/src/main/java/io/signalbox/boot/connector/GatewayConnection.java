@@ -207,12 +207,9 @@ final class GatewayConnection implements WebSocket.Listener {
    * waits for it.
    */
   private Outcome execute(Perform request) {
+    String late = "The call reached the connector too late, so nothing was sent.";
     return clock.elapsedSince(lastAnswered).compareTo(ConnectorFrame.IDLE_TIMEOUT) > 0
-        ? new Outcome.Failed(
-            "timeout",
-            503,
-            "The call reached the connector too late, so nothing was sent.",
-            Optional.empty())
+        ? new Outcome.Failed("timeout", 503, late, Optional.empty())
         : executor.execute(request);
   }
 

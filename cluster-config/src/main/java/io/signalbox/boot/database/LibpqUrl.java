@@ -41,11 +41,10 @@ record LibpqUrl(String jdbcUrl, Optional<String> user, Optional<String> password
     String path = Optional.ofNullable(parts.group("path")).orElse("/");
     String query = translate(Optional.ofNullable(parts.group("query")).orElse(""));
     try {
+      var user = Optional.ofNullable(parts.group("user")).filter(it -> !it.isEmpty());
       return new LibpqUrl(
           "jdbc:postgresql://" + hosts + path + (query.isEmpty() ? "" : "?" + query),
-          Optional.ofNullable(parts.group("user"))
-              .filter(it -> !it.isEmpty())
-              .map(LibpqUrl::decode),
+          user.map(LibpqUrl::decode),
           Optional.ofNullable(parts.group("password")).map(LibpqUrl::decode));
     } catch (IllegalArgumentException _) {
       throw notAUrl();

@@ -72,11 +72,8 @@ public final class PrimaryConnections {
    * because a server that hangs still accepts connections.
    */
   static List<DatabaseAddress> splitHosts(DatabaseAddress address) {
-    String url =
-        address
-            .url()
-            .replaceAll(
-                "socketTimeout=[0-9]+", "socketTimeout=" + seconds(address, "connectTimeout"));
+    var timeout = seconds(address, "connectTimeout");
+    String url = address.url().replaceAll("socketTimeout=[0-9]+", "socketTimeout=" + timeout);
     Matcher hosts = HOSTS.matcher(url);
     Stream<String> urls =
         hosts.find()

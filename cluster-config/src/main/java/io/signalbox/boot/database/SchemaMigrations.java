@@ -104,11 +104,9 @@ public final class SchemaMigrations {
         failure.isPresent();
         failure = connectionFailure(pool)) {
       failIfPermanent(failure.get(), address);
-      log.warn(
-          "Still waiting for the database at {} after {} s: {}",
-          address,
-          Duration.ofNanos(System.nanoTime() - startedAt).toSeconds(),
-          failure.get().getMessage());
+      long seconds = Duration.ofNanos(System.nanoTime() - startedAt).toSeconds();
+      String reason = failure.get().getMessage();
+      log.warn("Still waiting for the database at {} after {} s: {}", address, seconds, reason);
       RetryPause.of(RETRY_INTERVAL);
     }
   }

@@ -63,10 +63,8 @@ final class BillOfMaterials {
   }
 
   private void addConsole(String notices) {
-    NOTICE
-        .matcher(notices)
-        .results()
-        .forEach(it -> add("library", "npm", it.group(1), it.group(2), it.group(3)));
+    var packages = NOTICE.matcher(notices).results();
+    packages.forEach(it -> add("library", "npm", it.group(1), it.group(2), it.group(3)));
   }
 
   private ObjectNode add(String type, String registry, String name, String version, String terms) {

@@ -108,10 +108,8 @@ public final class PackagingTool {
           } else if (!NativeLibraries.isNeverNeeded(name)) {
             byte[] content = UniversalBinaries.thin(name, in.readAllBytes(), platform);
             Path path = Path.of(name);
-            Path first =
-                NativeLibraries.isLibrary(name)
-                    ? libraries.putIfAbsent(Sha256.hex(content), path)
-                    : null;
+            boolean isLibrary = NativeLibraries.isLibrary(name);
+            Path first = isLibrary ? libraries.putIfAbsent(Sha256.hex(content), path) : null;
             if (first != null && path.equals(first.resolveSibling(path.getFileName()))) {
               ReproducibleTar.addLink(out, name, String.valueOf(first.getFileName()));
             } else {
@@ -226,10 +224,8 @@ public final class PackagingTool {
 
     void repairAll() throws IOException {
       try (Stream<Path> files = Files.walk(distribution)) {
-        files
-            .map(distribution::relativize)
-            .filter(it -> isPage(it) && !it.startsWith("runtime/legal"))
-            .forEach(pages::add);
+        var paths = files.map(distribution::relativize);
+        paths.filter(it -> isPage(it) && !it.startsWith("runtime/legal")).forEach(pages::add);
       }
       while (!pages.isEmpty()) {
         repair(pages.remove());

@@ -49,11 +49,8 @@ record PostgresLayout(
           "User {} cannot reach {}, so its database is stored in {}.", account.uid(), real, base);
     }
     Path folder = DataFolders.createPrivate(base.resolve("pg"), account);
-    return new PostgresLayout(
-        folder,
-        PostgresBinaries.install(binariesCache(base, account), platform),
-        account,
-        settings);
+    var binaries = PostgresBinaries.install(binariesCache(base, account), platform);
+    return new PostgresLayout(folder, binaries, account, settings);
   }
 
   Path cluster() {

@@ -33,11 +33,8 @@ final class PostgresLogReader {
 
   private static Stream<String> lastFatalLine(Path file) {
     try (Stream<String> lines = Files.lines(file)) {
-      return lines
-          .filter(line -> line.contains("FATAL:") || line.contains("PANIC:"))
-          .reduce((_, later) -> later)
-          .map(line -> line + " (" + file + ")")
-          .stream();
+      var fatal = lines.filter(line -> line.contains("FATAL:") || line.contains("PANIC:"));
+      return fatal.reduce((_, later) -> later).map(line -> line + " (" + file + ")").stream();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

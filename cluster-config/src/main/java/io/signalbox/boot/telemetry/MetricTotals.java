@@ -21,10 +21,8 @@ final class MetricTotals {
 
   synchronized void add(PeriodSnapshot period) {
     last = period;
-    var timers =
-        CollectionConverters.asJava(period.timers()).stream()
-            .map(MetricTotals::withoutIdleSeries)
-            .toList();
+    var allTimers = CollectionConverters.asJava(period.timers());
+    var timers = allTimers.stream().map(MetricTotals::withoutIdleSeries).toList();
     var _ =
         totals.add(
             new PeriodSnapshot(
@@ -53,15 +51,10 @@ final class MetricTotals {
   /** Kamon rebuilds a series' whole histogram for each period, even for one without values. */
   private static <S extends Metric.Settings> MetricSnapshot<S, Distribution> withoutIdleSeries(
       MetricSnapshot<S, Distribution> timer) {
-    var changed =
-        CollectionConverters.asJava(timer.instruments()).stream()
-            .filter(it -> it.value().count() > 0)
-            .toList();
-    return new MetricSnapshot<>(
-        timer.name(),
-        timer.description(),
-        timer.settings(),
-        CollectionConverters.asScala(changed).toSeq());
+    var series = CollectionConverters.asJava(timer.instruments());
+    var changed = series.stream().filter(it -> it.value().count() > 0).toList();
+    var instruments = CollectionConverters.asScala(changed).toSeq();
+    return new MetricSnapshot<>(timer.name(), timer.description(), timer.settings(), instruments);
   }
 
   private static <T> Seq<T> none() {

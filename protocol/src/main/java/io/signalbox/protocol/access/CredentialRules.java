@@ -24,12 +24,10 @@ public record CredentialRules(List<CredentialReservation> reservations) {
     // Only these references select a field. In the others, a dot is part of the name.
     Stream<String> withFields =
         texts(toolConfig.at("/reach/secrets").valueStream()).map(it -> it.split("\\.", 2)[0]);
-    Stream<String> whole =
-        Stream.of(
-                List.of(toolConfig.at("/credential/secret")),
-                toolConfig.at("/reach/authentication").findValues("use"),
-                toolConfig.path("authentication").findValues("use"))
-            .flatMap(it -> texts(it.stream()));
+    var ofTool = List.of(toolConfig.at("/credential/secret"));
+    var ofServer = toolConfig.at("/reach/authentication").findValues("use");
+    var ofService = toolConfig.path("authentication").findValues("use");
+    Stream<String> whole = Stream.of(ofTool, ofServer, ofService).flatMap(it -> texts(it.stream()));
     return Stream.of(configuredNamesIn(toolConfig).stream(), whole, withFields)
         .flatMap(it -> it)
         .distinct()

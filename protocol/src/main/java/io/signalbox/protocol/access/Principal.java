@@ -71,15 +71,11 @@ public record Principal(
             .map(it -> new CausingPerson(it, CausingPerson.Via.KEY, Optional.empty()))
             .stream()
             .toList();
+    var held = Optional.of(roles);
+    var client = membership.client();
+    boolean isBrowser = membership.browser().isPresent();
     return new Caller(
-            id,
-            Optional.of(roles),
-            onBehalfOf,
-            scopes,
-            Optional.empty(),
-            Optional.empty(),
-            membership.client(),
-            membership.browser().isPresent())
+            id, held, onBehalfOf, scopes, Optional.empty(), Optional.empty(), client, isBrowser)
         .withOwner(owner().withCausedBy(issuer));
   }
 

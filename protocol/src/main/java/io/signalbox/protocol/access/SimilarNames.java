@@ -12,12 +12,11 @@ public final class SimilarNames {
   /** Returns the nearest candidate within the given edits. Case and separators do not count. */
   public static Optional<String> closest(String name, Collection<String> candidates, int maxEdits) {
     int length = normalize(name).length();
+    var byDistance = Comparator.<String>comparingInt(it -> distance(name, it));
     return candidates.stream()
         .filter(it -> Math.abs(normalize(it).length() - length) <= maxEdits)
         .filter(it -> distance(name, it) <= maxEdits)
-        .min(
-            Comparator.<String>comparingInt(it -> distance(name, it))
-                .thenComparing(Comparator.naturalOrder()));
+        .min(byDistance.thenComparing(Comparator.naturalOrder()));
   }
 
   /** Counts insertions, deletions, replacements and swaps of adjacent characters. */

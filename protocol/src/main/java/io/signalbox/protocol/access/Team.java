@@ -63,9 +63,8 @@ public record Team(
 
   /** Returns the permissions to call the team's models and tools. */
   public Set<Grant> grants() {
-    return Stream.concat(
-            models.stream().map(ModelPermissions::permission),
-            tools.stream().map(it -> "tool:" + it + ":call"))
+    var ofTools = tools.stream().map(it -> "tool:" + it + ":call");
+    return Stream.concat(models.stream().map(ModelPermissions::permission), ofTools)
         .map(it -> new Grant("*", it))
         .collect(Collectors.toUnmodifiableSet());
   }

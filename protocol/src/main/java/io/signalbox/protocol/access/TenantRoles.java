@@ -51,10 +51,9 @@ public record TenantRoles(
 
   public TenantRoles {
     roles = Map.copyOf(roles);
+    var exclusiveRoles = roles.values().stream().filter(Role::isExclusive);
     exclusive =
-        Stream.concat(
-                exclusive.stream(),
-                roles.values().stream().filter(Role::isExclusive).map(Role::name))
+        Stream.concat(exclusive.stream(), exclusiveRoles.map(Role::name))
             .filter(name -> !name.equals(Role.MEMBER))
             .collect(Collectors.toUnmodifiableSet());
     restricted = Set.copyOf(restricted);

@@ -68,12 +68,10 @@ public record ConnectionTarget(
    * Returns a digest of the places that get a connection's tokens. A change needs a new consent.
    */
   public String binding() {
+    String audience = authentication.audience().orElse("");
+    String provider = authentication.provider().map(ConnectionTarget::describe).orElse("");
     return Sha256.hexOfLines(
-        url,
-        authentication.method().text(),
-        authentication.audience().orElse(""),
-        describe(authentication.server()),
-        authentication.provider().map(ConnectionTarget::describe).orElse(""));
+        url, authentication.method().text(), audience, describe(authentication.server()), provider);
   }
 
   private static String describe(IssuerSettings it) {

@@ -47,11 +47,8 @@ public record UserAuthentication(
     JsonFieldReader fields = authentication.nestedObject("user");
     fields.requiredText("method");
     String name = fields.choice("method", Stream.of(Method.values()).map(Method::text).toList());
-    Method method =
-        Stream.of(Method.values())
-            .filter(it -> it.text().equals(name))
-            .findFirst()
-            .orElse(Method.TOKEN);
+    var named = Stream.of(Method.values()).filter(it -> it.text().equals(name)).findFirst();
+    Method method = named.orElse(Method.TOKEN);
     CredentialPlacement placement =
         CredentialPlacement.parse(fields).orElse(CredentialPlacement.BEARER);
     if (placement.scheme().equals("query")

@@ -81,10 +81,8 @@ public record Attachment(
   }
 
   private static Optional<Charset> charsetOf(String mediaType) {
-    return CHARSET
-        .matcher(mediaType)
-        .results()
-        .findFirst()
+    var declared = CHARSET.matcher(mediaType).results().findFirst();
+    return declared
         .map(it -> Charset.forName(it.group(1), StandardCharsets.UTF_8))
         .filter(it -> !it.equals(StandardCharsets.UTF_8));
   }

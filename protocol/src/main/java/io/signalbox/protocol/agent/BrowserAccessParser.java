@@ -22,17 +22,15 @@ public final class BrowserAccessParser {
 
   /** Returns the field if the definition has it, and adds its errors to the reader. */
   public static Optional<BrowserAccess> parse(JsonFieldReader definition) {
+    String example =
+        "an exact origin such as https://shop.example, in lower case and without a path, a wildcard or the default port";
     return definition
         .object(BrowserAccess.FIELD)
         .map(_ -> definition.nestedObject(BrowserAccess.FIELD))
         .map(
             it ->
                 new BrowserAccess(
-                    list(
-                        it,
-                        "origins",
-                        ORIGIN,
-                        "an exact origin such as https://shop.example, in lower case and without a path, a wildcard or the default port"),
+                    list(it, "origins", ORIGIN, example),
                     list(it, "results", TOOL, "the name or pattern of a tool")));
   }
 

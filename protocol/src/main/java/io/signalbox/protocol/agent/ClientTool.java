@@ -56,10 +56,8 @@ public record ClientTool(String name, String description, JsonNode parameters) {
 
   private static ClientTool parseOne(JsonFieldReader item) {
     String name = item.requiredText("name");
-    item.matching(
-        "name",
-        NAME,
-        "must have at most 64 letters, digits, _ and -, and begin with a letter or _");
+    String nameRule = "must have at most 64 letters, digits, _ and -, and begin with a letter or _";
+    item.matching("name", NAME, nameRule);
     JsonNode parameters = item.object("parameters").orElseGet(Json::object);
     if (parameters.isEmpty()) {
       parameters = Json.object().put("type", "object");

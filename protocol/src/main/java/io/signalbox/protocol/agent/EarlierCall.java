@@ -68,11 +68,7 @@ public record EarlierCall(
             && failed.error().flatMap(WorkflowError::rule).orElse("").startsWith("guardrail");
     JsonNode recipient =
         arguments.has("to") && reply ? Json.object().set("to", arguments.get("to")) : LEFT_OUT;
-    return new EarlierCall(
-        key,
-        tool,
-        reply || blocked ? recipient : arguments,
-        edited,
+    Outcome reduced =
         switch (outcome) {
           case Outcome.Succeeded it ->
               new Outcome.Succeeded(reply ? LEFT_OUT : it.result(), Usage.NONE);
@@ -80,18 +76,16 @@ public record EarlierCall(
               new Outcome.Failed(it.kind(), it.status(), it.detail(), Optional.empty());
           case Outcome.Unknown it -> new Outcome.Unknown(it.detail());
           case Outcome.Absent it -> it;
-        });
+        };
+    return new EarlierCall(key, tool, reply || blocked ? recipient : arguments, edited, reduced);
   }
 
   private EarlierCall shortened(int maxLength) {
-    return new EarlierCall(
-        key,
-        tool,
-        shortened(arguments, maxLength),
-        edited,
+    Outcome brief =
         outcome instanceof Outcome.Succeeded it
             ? new Outcome.Succeeded(shortened(it.result(), maxLength), Usage.NONE)
-            : outcome.mapMessages(it -> shortened(it, maxLength)));
+            : outcome.mapMessages(it -> shortened(it, maxLength));
+    return new EarlierCall(key, tool, shortened(arguments, maxLength), edited, brief);
   }
 
   private static JsonNode shortened(JsonNode value, int maxLength) {

@@ -93,13 +93,12 @@ public sealed interface SessionEvent {
 
     /** Returns the origin under which the model calls for this message are logged. */
     public ModelCallRecord.Origin callOrigin() {
+      var namespace = origin.flatMap(it -> it.namespaces().stream().findFirst());
       return new ModelCallRecord.Origin(
           run.tenant(),
           Optional.of(run.id()),
           origin.map(MessageOrigin::owner).orElseGet(() -> Owner.of("unknown")),
-          origin
-              .flatMap(it -> it.namespaces().stream().findFirst())
-              .orElse(MessageOrigin.SYSTEM_NAMESPACE),
+          namespace.orElse(MessageOrigin.SYSTEM_NAMESPACE),
           Optional.of(agent.name()),
           agent.model(),
           Map.of());

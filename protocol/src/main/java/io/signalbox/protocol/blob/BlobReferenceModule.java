@@ -107,10 +107,8 @@ public final class BlobReferenceModule extends SimpleModule {
      */
     private static JsonNode renameKeys(JsonNode node, UnaryOperator<String> rename, int minTildes) {
       if (minTildes == 2 && isReference(node)) {
-        return new BlobReference(
-                node.get(BlobReference.MARKER_FIELD).textValue(),
-                node.get(BlobReference.BYTES_FIELD).longValue())
-            .node();
+        String digest = node.get(BlobReference.MARKER_FIELD).textValue();
+        return new BlobReference(digest, node.get(BlobReference.BYTES_FIELD).longValue()).node();
       }
       if (node instanceof ObjectNode object) {
         return renameKeys(object, rename, minTildes);

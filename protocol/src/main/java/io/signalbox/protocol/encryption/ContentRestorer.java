@@ -39,10 +39,8 @@ public final class ContentRestorer {
       // Blob references are decoded later, at their positions in the row.
       values = Optional.of(Json.MAPPER.readTree(content.get()));
     }
-    return mapper
-        .readerFor(type)
-        .withAttribute(ContentRestorer.class, new ContentRestorer(values))
-        .readValue(row);
+    var restorer = new ContentRestorer(values);
+    return mapper.readerFor(type).withAttribute(ContentRestorer.class, restorer).readValue(row);
   }
 
   /** Returns the restorer for the row being read, if its content was extracted. */

@@ -47,10 +47,8 @@ public final class ToolResultNormalizer {
       return unwrap(value.get("text"));
     }
     if (isListOfTexts(value)) {
-      return value
-          .valueStream()
-          .map(ToolResultNormalizer::unwrap)
-          .collect(Collectors.joining("\n"));
+      var parts = value.valueStream().map(ToolResultNormalizer::unwrap);
+      return parts.collect(Collectors.joining("\n"));
     }
     if (isListOfTexts(value.path("content")) && hasOnly(value, MCP_RESULT_FIELDS)) {
       return unwrap(value.get("content"));

@@ -120,13 +120,7 @@ public record TaintEvidence(
     UnaryOperator<Finding> withoutPassage =
         it -> new Finding(it.argument(), it.sources(), it.why(), Optional.empty(), it.subject());
     List<Finding> findings = steered.stream().map(withoutPassage).toList();
-    return new TaintEvidence(
-        known,
-        gatewayTool,
-        outbound,
-        findings,
-        untrusted,
-        sensitive,
-        plans.stream().map(PlanReport::withoutContent).toList());
+    var reports = plans.stream().map(PlanReport::withoutContent).toList();
+    return new TaintEvidence(known, gatewayTool, outbound, findings, untrusted, sensitive, reports);
   }
 }

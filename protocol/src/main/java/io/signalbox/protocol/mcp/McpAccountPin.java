@@ -60,11 +60,8 @@ public record McpAccountPin(List<Form> forms, boolean isExtra) {
       String text = McpPins.canonical(item);
       List<String> words = wordsOf(text);
       Set<String> shared = Set.copyOf(wordsOf(McpPins.canonical(other)));
-      List<Integer> own =
-          IntStream.range(0, words.size())
-              .filter(i -> !shared.contains(words.get(i)))
-              .boxed()
-              .toList();
+      var positions = IntStream.range(0, words.size());
+      List<Integer> own = positions.filter(i -> !shared.contains(words.get(i))).boxed().toList();
       List<Integer> open = own.size() <= MAX_OPEN_WORDS ? own : List.of();
       return new Form(open, digestWithout(open, text));
     }
@@ -170,10 +167,9 @@ public record McpAccountPin(List<Form> forms, boolean isExtra) {
     }
     if (PROSE.contains(field) && first.isTextual() && second.isTextual()) {
       Set<String> shared = Set.copyOf(wordsOf(second.asText()));
-      return Optional.of(
-          TextNode.valueOf(
-              WORD.matcher(first.asText())
-                  .replaceAll(it -> shared.contains(it.group()) ? "$0" : "…")));
+      String common =
+          WORD.matcher(first.asText()).replaceAll(it -> shared.contains(it.group()) ? "$0" : "…");
+      return Optional.of(TextNode.valueOf(common));
     }
     if (first.size() == second.size()
         && first.isArray()

@@ -42,17 +42,9 @@ public record McpServerStatus(
   /** Returns a copy whose items keep the server's own names. */
   public McpServerStatus withoutPrefix() {
     ObjectNode definition = ((ObjectNode) Json.tree(server)).put("prefix", "");
+    var changed = Json.fromTree(definition, McpServerDefinition.class);
     return new McpServerStatus(
-        tenant,
-        Json.fromTree(definition, McpServerDefinition.class),
-        digest,
-        health,
-        trouble,
-        since,
-        seenAt,
-        offered,
-        accepted,
-        changes,
+        tenant, changed, digest, health, trouble, since, seenAt, offered, accepted, changes,
         leftOut);
   }
 

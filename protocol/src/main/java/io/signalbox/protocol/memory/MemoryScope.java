@@ -40,10 +40,8 @@ public record MemoryScope(String tenant, String name) {
    * such as {@code person::service:ci} for other principals.
    */
   public static String personalScopeOf(String principal) {
-    return "person:"
-        + (principal.matches("user:[^:].*")
-            ? principal.substring("user:".length())
-            : ":" + principal);
+    boolean isUser = principal.matches("user:[^:].*");
+    return "person:" + (isUser ? principal.substring("user:".length()) : ":" + principal);
   }
 
   /**

@@ -51,10 +51,9 @@ public final class ChatFormat {
 
   /** Returns the request's output token limit, if it sets one. */
   public static Optional<Integer> maxOutputTokens(JsonNode request) {
-    return Stream.of("max_completion_tokens", "max_tokens")
-        .map(it -> request.path(it).asInt())
-        .filter(it -> it > 0)
-        .max(Comparator.naturalOrder());
+    var limits =
+        Stream.of("max_completion_tokens", "max_tokens").map(it -> request.path(it).asInt());
+    return limits.filter(it -> it > 0).max(Comparator.naturalOrder());
   }
 
   /** Returns whether a request asks for embeddings and not for a completion. */

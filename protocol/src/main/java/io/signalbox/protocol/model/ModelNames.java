@@ -24,9 +24,7 @@ public final class ModelNames {
         };
     String vendor =
         name.startsWith("claude-") ? "anthropic" : name.startsWith("gemini-") ? "gemini" : ofApi;
-    return Stream.of(vendor, ofApi.equals("openai") ? ofApi : vendor)
-        .distinct()
-        .map(provider -> provider + "/" + name)
-        .toList();
+    var providers = Stream.of(vendor, ofApi.equals("openai") ? ofApi : vendor).distinct();
+    return providers.map(provider -> provider + "/" + name).toList();
   }
 }

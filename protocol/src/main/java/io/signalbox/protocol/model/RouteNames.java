@@ -36,10 +36,8 @@ public final class RouteNames {
 
   /** Returns the name of the route with this alias. Of several, the first by name counts. */
   public static Optional<String> findByAlias(Collection<ModelRoute> routes, String alias) {
-    return routes.stream()
-        .filter(it -> it.alias().equals(Optional.of(alias)))
-        .map(ModelRoute::name)
-        .min(Comparator.naturalOrder());
+    var matching = routes.stream().filter(it -> it.alias().equals(Optional.of(alias)));
+    return matching.map(ModelRoute::name).min(Comparator.naturalOrder());
   }
 
   public static boolean isPattern(String name) {

@@ -27,11 +27,9 @@ public record BudgetBalance(
   }
 
   public BudgetBalance min(BudgetBalance other) {
-    return new BudgetBalance(
-        min(costMicros, other.costMicros),
-        min(tokens, other.tokens),
-        min(calls, other.calls),
-        min(rateTokens, other.rateTokens));
+    var cost = min(costMicros, other.costMicros);
+    var rate = min(rateTokens, other.rateTokens);
+    return new BudgetBalance(cost, min(tokens, other.tokens), min(calls, other.calls), rate);
   }
 
   private static Optional<Long> min(Optional<Long> one, Optional<Long> other) {

@@ -92,36 +92,24 @@ public record BudgetShare(
 
   /** Starts a call whose capacity was promised or has been taken from the spare part. */
   public BudgetShare start(QuotaAmounts most, Instant now) {
+    var started = used.plus(new QuotaCapacity(QuotaAmounts.NONE, 0, terms.call(most).starts()));
+    Instant occupied = terms.occupiedUntil(recovered, now).plusNanos(terms.intervalNanos());
     return new BudgetShare(
-        id,
-        terms,
-        used.plus(new QuotaCapacity(QuotaAmounts.NONE, 0, terms.call(most).starts())),
-        reserved.plus(new QuotaCapacity(most, 1, 0)),
-        spare,
-        terms.occupiedUntil(recovered, now).plusNanos(terms.intervalNanos()));
+        id, terms, started, reserved.plus(new QuotaCapacity(most, 1, 0)), spare, occupied);
   }
 
   /** Takes back the start of a call that was never sent, so that a rate limit does not count it. */
   public BudgetShare withoutStart() {
-    return new BudgetShare(
-        id,
-        terms,
-        used.without(new QuotaCapacity(QuotaAmounts.NONE, 0, 1)),
-        reserved,
-        spare,
-        recovered);
+    var oneStart = new QuotaCapacity(QuotaAmounts.NONE, 0, 1);
+    return new BudgetShare(id, terms, used.without(oneStart), reserved, spare, recovered);
   }
 
   /** Ends a call. The rest of its reservation becomes spare, unless the share was given back. */
   public BudgetShare end(QuotaAmounts most, QuotaAmounts actual) {
     QuotaCapacity released = new QuotaCapacity(most, 1, 0);
     QuotaCapacity consumed = new QuotaCapacity(actual, 0, 0);
+    var left = spare.map(it -> it.plus(released).without(consumed));
     return new BudgetShare(
-        id,
-        terms,
-        used.plus(consumed),
-        reserved.without(released),
-        spare.map(it -> it.plus(released).without(consumed)),
-        recovered);
+        id, terms, used.plus(consumed), reserved.without(released), left, recovered);
   }
 }

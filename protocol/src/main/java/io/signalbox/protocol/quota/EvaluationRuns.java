@@ -33,14 +33,8 @@ public final class EvaluationRuns {
   /** Returns the name of one attempt of a trial. The IDs of its runs begin with that name. */
   public static String name(
       String evaluation, Optional<Long> budgetMicros, boolean isPerTrial, int trial, int attempt) {
-    return PREFIX
-        + evaluation
-        + budgetMicros.map(it -> "-b" + it).orElse("")
-        + "-t"
-        + trial
-        + "a"
-        + attempt
-        + (isPerTrial ? "p" : "");
+    String budget = budgetMicros.map(it -> "-b" + it).orElse("");
+    return PREFIX + evaluation + budget + "-t" + trial + "a" + attempt + (isPerTrial ? "p" : "");
   }
 
   /** Returns whether only an evaluation may start a run with this ID. */

@@ -31,19 +31,15 @@ public record QuotaAmounts(
   }
 
   public QuotaAmounts plus(QuotaAmounts other) {
+    long cost = costMicros + other.costMicros;
     return new QuotaAmounts(
-        calls + other.calls,
-        tokens + other.tokens,
-        costMicros + other.costMicros,
-        millis + other.millis);
+        calls + other.calls, tokens + other.tokens, cost, millis + other.millis);
   }
 
   public QuotaAmounts minus(QuotaAmounts other) {
+    long cost = costMicros - other.costMicros;
     return new QuotaAmounts(
-        calls - other.calls,
-        tokens - other.tokens,
-        costMicros - other.costMicros,
-        millis - other.millis);
+        calls - other.calls, tokens - other.tokens, cost, millis - other.millis);
   }
 
   /** Returns a copy without negative amounts, which a refund after a correction could cause. */

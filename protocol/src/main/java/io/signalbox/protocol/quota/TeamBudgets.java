@@ -89,11 +89,8 @@ public final class TeamBudgets {
 
   /** Returns the amount if it is for this period. An amount that cannot be read allows nothing. */
   private static Optional<Long> micros(String amount, String unit) {
-    return Optional.of(
-            TeamBudget.parse(amount)
-                .map(it -> it.dollars().movePointRight(6).longValue())
-                .orElse(0L))
-        .filter(_ -> unit(amount).equals(unit));
+    var micros = TeamBudget.parse(amount).map(it -> it.dollars().movePointRight(6).longValue());
+    return Optional.of(micros.orElse(0L)).filter(_ -> unit(amount).equals(unit));
   }
 
   private static Budget budget(

@@ -57,12 +57,9 @@ public record RecordedFailure(String cause, int afterReplies) {
    * Returns the failure of the last model call, after which an agent had no reply to go on with.
    */
   public static Optional<Outcome.Failed> ofLastModelCall(Recording recording) {
-    return recording
-        .modelSteps()
-        .reduce((_, last) -> last)
-        .flatMap(RecordedStep.ModelStep::outcome)
-        .filter(Outcome.Failed.class::isInstance)
-        .map(Outcome.Failed.class::cast);
+    var outcome =
+        recording.modelSteps().reduce((_, last) -> last).flatMap(RecordedStep.ModelStep::outcome);
+    return outcome.filter(Outcome.Failed.class::isInstance).map(Outcome.Failed.class::cast);
   }
 
   /**

@@ -52,11 +52,8 @@ public record RecordedWait(
   /** Returns the waits of a recording. */
   public static List<RecordedWait> in(Recording recording) {
     JsonNode waits = recording.input().path(FIELD);
-    return waits
-        .valueStream()
-        .filter(JsonNode::isObject)
-        .map(it -> Json.fromTree(it, RecordedWait.class))
-        .toList();
+    var objects = waits.valueStream().filter(JsonNode::isObject);
+    return objects.map(it -> Json.fromTree(it, RecordedWait.class)).toList();
   }
 
   /** Returns whether the recording has both the call and a message that overtook it. */

@@ -166,13 +166,8 @@ public record Recording(
 
   /** Returns the names of the called tools that ran in the agent's own process. */
   public List<String> localTools() {
-    return toolSteps()
-        .filter(RecordedStep.ToolStep::local)
-        .map(RecordedStep.ToolStep::tool)
-        .distinct()
-        .filter(it -> gatewayToolOf(it).isEmpty())
-        .sorted()
-        .toList();
+    var names = toolSteps().filter(RecordedStep.ToolStep::local).map(RecordedStep.ToolStep::tool);
+    return names.distinct().filter(it -> gatewayToolOf(it).isEmpty()).sorted().toList();
   }
 
   /** A thread lists every call as local, although a job may have sent it to the gateway. */
@@ -187,11 +182,8 @@ public record Recording(
 
   /** Returns the names of the called tools that are not local. */
   public List<String> calledGatewayTools() {
-    return toolSteps()
-        .filter(it -> !it.local())
-        .map(RecordedStep.ToolStep::tool)
-        .distinct()
-        .toList();
+    var names = toolSteps().filter(it -> !it.local()).map(RecordedStep.ToolStep::tool);
+    return names.distinct().toList();
   }
 
   /** Returns the usage of all model steps. */

@@ -98,12 +98,9 @@ public record ReplayOptions(
   }
 
   private static StandIn readStandIn(JsonFieldReader fields) {
-    StandIn standIn =
-        new StandIn(
-            fields.requiredText("tool"),
-            fields.object("arguments"),
-            fields.any("result"),
-            fields.text("error"));
+    String tool = fields.requiredText("tool");
+    var arguments = fields.object("arguments");
+    var standIn = new StandIn(tool, arguments, fields.any("result"), fields.text("error"));
     if (standIn.result().isPresent() == standIn.error().isPresent()) {
       fields.addError("result", "or error is required, but not both");
     }

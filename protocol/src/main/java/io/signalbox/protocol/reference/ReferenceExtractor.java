@@ -225,10 +225,8 @@ public final class ReferenceExtractor {
     // The names in localTools are the client's own, so they refer to no resource.
     approvalRule(rule);
     Place when = rule.at("when");
-    ROLE_TEST
-        .matcher(when.text())
-        .results()
-        .forEach(it -> found.add(ResourceId.ROLE, when.part(it.group(1)), Relation.MENTIONS));
+    var tests = ROLE_TEST.matcher(when.text()).results();
+    tests.forEach(it -> found.add(ResourceId.ROLE, when.part(it.group(1)), Relation.MENTIONS));
   }
 
   /** Reads the tasks of a workflow, and never the data in them. */
@@ -254,13 +252,11 @@ public final class ReferenceExtractor {
   private void task(Place task, int depth) {
     call(task.at("call").text(), task.at("with"), depth);
     found.workflow(task.at("run").at("workflow"));
+    var branches = task.at("fork").at("branches");
+    var loop = task.at("foreach").at("do");
+    var compensation = task.at("metadata").at("signalbox").at("compensate");
     Stream.of(
-            task.at("do"),
-            task.at("try"),
-            task.at("catch").at("do"),
-            task.at("fork").at("branches"),
-            task.at("foreach").at("do"),
-            task.at("metadata").at("signalbox").at("compensate"))
+            task.at("do"), task.at("try"), task.at("catch").at("do"), branches, loop, compensation)
         .forEach(it -> tasks(it, depth));
   }
 

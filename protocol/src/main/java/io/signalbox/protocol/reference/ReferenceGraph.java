@@ -59,6 +59,7 @@ public record ReferenceGraph(
         .filter(it -> it.reference().target().equals(target))
         .forEach(it -> deleted.add(it.user()));
     Map<ResourceId, Boolean> patterns = new HashMap<>();
+    var byKind = Comparator.<Use, String>comparing(it -> it.user().kind());
     return uses()
         .filter(it -> !deleted.contains(it.user()))
         .filter(
@@ -67,9 +68,7 @@ public record ReferenceGraph(
                     ? patterns.computeIfAbsent(
                         it.reference().target(), pattern -> matchesOnly(pattern, deleted))
                     : deleted.contains(resolve(it.reference().target())))
-        .sorted(
-            Comparator.<Use, String>comparing(it -> it.user().kind())
-                .thenComparing(it -> it.user().name()))
+        .sorted(byKind.thenComparing(it -> it.user().name()))
         .toList();
   }
 

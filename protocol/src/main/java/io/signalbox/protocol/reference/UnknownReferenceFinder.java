@@ -48,19 +48,15 @@ public final class UnknownReferenceFinder {
     this.graph = graph;
     this.existsElsewhere = existsElsewhere;
     this.isReadable = isReadable;
-    this.roleUses =
-        graph
-            .uses()
-            .filter(it -> it.reference().target().kind().equals(ResourceId.ROLE))
-            .collect(Collectors.groupingBy(it -> it.reference().target()));
+    var ofRoles = graph.uses().filter(it -> it.reference().target().kind().equals(ResourceId.ROLE));
+    this.roleUses = ofRoles.collect(Collectors.groupingBy(it -> it.reference().target()));
   }
 
   /** Returns the warnings of one resource of the graph. */
   public List<ValidationError> find(ResourceId user) {
+    var references = graph.resources().getOrDefault(user, List.of());
     List<ResourceReference> unknown =
-        graph.resources().getOrDefault(user, List.of()).stream()
-            .filter(it -> isUnknown(user, it))
-            .toList();
+        references.stream().filter(it -> isUnknown(user, it)).toList();
     Stream<ValidationError> listed =
         unknown.stream()
             .limit(MAX_WARNINGS)
@@ -132,14 +128,12 @@ public final class UnknownReferenceFinder {
                   : "which is not defined and which no key holds";
           default -> "which does not exist";
         };
+    boolean isPerson = target.kind().equals(ResourceId.PERSON);
     String remedy =
         suggestLocalField(user, target)
             .map(it -> "if you mean the tool of a coding agent, name it in " + it)
             .or(() -> suggest(reference).map(it -> "did you mean '" + it + "'?"))
-            .orElse(
-                target.kind().equals(ResourceId.PERSON)
-                    ? "check the spelling"
-                    : "create it or correct the name");
+            .orElse(isPerson ? "check the spelling" : "create it or correct the name");
     return "names the %s, %s; %s".formatted(target.describe(), fault, remedy);
   }
 

@@ -31,11 +31,8 @@ public final class A2aMethods {
 
   /** Returns the 0.3 name of a 1.0 method. */
   public static String legacyName(String method) {
-    return METHODS.entrySet().stream()
-        .filter(it -> it.getValue().equals(method))
-        .findAny()
-        .orElseThrow()
-        .getKey();
+    var entry = METHODS.entrySet().stream().filter(it -> it.getValue().equals(method)).findAny();
+    return entry.orElseThrow().getKey();
   }
 
   /** Returns whether a method, given by its 1.0 or 0.3 name, changes state. */

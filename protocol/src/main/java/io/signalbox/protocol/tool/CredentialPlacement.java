@@ -34,10 +34,8 @@ public record CredentialPlacement(String scheme, Optional<String> keyName) {
               ? "is required for the scheme " + scheme + ", such as X-API-Key"
               : "applies only to the schemes header and query");
     }
-    return fields
-        .any("scheme")
-        .filter(JsonNode::isTextual)
-        .map(_ -> new CredentialPlacement(scheme, keyName));
+    var declared = fields.any("scheme").filter(JsonNode::isTextual);
+    return declared.map(_ -> new CredentialPlacement(scheme, keyName));
   }
 
   /** Returns the value of a tool's {@code config.credential} that sends this secret. */

@@ -44,10 +44,8 @@ public record ToolTaint(
 
   /** Returns the names of the tools that list known recipients. */
   public List<String> directories() {
-    return knownRecipients.stream()
-        .filter(it -> it.startsWith(DIRECTORY_PREFIX))
-        .map(it -> it.substring(DIRECTORY_PREFIX.length()))
-        .toList();
+    var directories = knownRecipients.stream().filter(it -> it.startsWith(DIRECTORY_PREFIX));
+    return directories.map(it -> it.substring(DIRECTORY_PREFIX.length())).toList();
   }
 
   /** Creates a declaration without known recipients. */

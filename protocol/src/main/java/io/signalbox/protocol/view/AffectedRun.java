@@ -49,10 +49,7 @@ public record AffectedRun(
             .map(it -> it.target() + " (" + it.key() + ")")
             .collect(Collectors.joining(", "));
     int more = calls.size() - MAX_NAMED_CALLS;
-    return loss
-        + "These calls were sent and may be repeated: "
-        + named
-        + (more > 0 ? " and " + more + " more." : ".")
-        + unknown;
+    String ending = more > 0 ? " and " + more + " more." : ".";
+    return loss + "These calls were sent and may be repeated: " + named + ending + unknown;
   }
 }

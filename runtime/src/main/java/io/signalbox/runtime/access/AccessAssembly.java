@@ -52,12 +52,8 @@ public record AccessAssembly(
     LastKnownCredentials known = startKnownCredentials(system, outage);
     CredentialCache cache = startCache(system, name, known);
     SecureRandom random = new SecureRandom();
-    AccessLimiter lookups =
-        new AccessLimiter(
-            database,
-            timeout,
-            AccessLimiter.MAX_IN_FLIGHT,
-            "Too many keys are being looked up. Retry later.");
+    String busy = "Too many keys are being looked up. Retry later.";
+    var lookups = new AccessLimiter(database, timeout, AccessLimiter.MAX_IN_FLIGHT, busy);
     AccessLimiter replays =
         new AccessLimiter(
             database, REPLAY_TIMEOUT, 1, "Another policy replay is in progress. Retry later.");
@@ -97,11 +93,9 @@ public record AccessAssembly(
 
   private CredentialCache startCache(
       ActorSystem<?> system, String name, LastKnownCredentials known) {
+    var revocations = Topic.create(KeyRevoked.class, CredentialCache.REVOCATIONS);
     ActorRef<Topic.Command<KeyRevoked>> topic =
-        system.systemActorOf(
-            Topic.create(KeyRevoked.class, CredentialCache.REVOCATIONS),
-            name + "-revocations",
-            Props.empty());
+        system.systemActorOf(revocations, name + "-revocations", Props.empty());
     CredentialCache cache =
         new CredentialCache(
             committed -> {

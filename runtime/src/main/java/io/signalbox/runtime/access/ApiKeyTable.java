@@ -79,25 +79,19 @@ final class ApiKeyTable {
   }
 
   private static Holder readHolder(ResultSet row) throws SQLException {
-    Principal principal =
-        new Principal(
-            row.getString("tenant"),
-            row.getString("principal"),
-            row.getBoolean("mapped_roles")
-                ? PersonalKeys.rolesFrom(PersonTable.texts(row, "mapped"))
-                : heldRoles(row),
-            false,
-            parseScopes(row.getString("scopes")).map(it -> new Permissions(List.of(it))),
-            Optional.empty());
+    String id = row.getString("principal");
+    Set<String> roles =
+        row.getBoolean("mapped_roles")
+            ? PersonalKeys.rolesFrom(PersonTable.texts(row, "mapped"))
+            : heldRoles(row);
+    var granted = parseScopes(row.getString("scopes")).map(it -> new Permissions(List.of(it)));
+    var principal =
+        new Principal(row.getString("tenant"), id, roles, false, granted, Optional.empty());
+    var issuer = Sql.optionalText(row, "issued_by");
     Membership membership =
-        Membership.ofKey(
-            PersonTable.texts(row, "groups"),
-            Sql.optionalText(row, "team"),
-            Sql.optionalText(row, "issued_by"));
-    return new Holder(
-        principal.with(membership),
-        row.getBoolean("unrecorded"),
-        Sql.optionalInstant(row, "expires_at").orElse(Instant.MAX));
+        Membership.ofKey(PersonTable.texts(row, "groups"), Sql.optionalText(row, "team"), issuer);
+    Instant expiry = Sql.optionalInstant(row, "expires_at").orElse(Instant.MAX);
+    return new Holder(principal.with(membership), row.getBoolean("unrecorded"), expiry);
   }
 
   /**
@@ -197,15 +191,12 @@ final class ApiKeyTable {
         "update api_key set replaced_by = ?, expires_at = least(expires_at, ?)"
             + " where tenant = ? and id = ?";
     Sql.update(connection, update, successorId, expiresAt, tenant, id);
-    Sql.update(
-        connection,
+    String inherit =
         """
         update api_key k set parent = old.parent, mapped_roles = old.mapped_roles from api_key old
         where k.tenant = ? and k.id = ? and old.tenant = k.tenant and old.id = ?
-        """,
-        tenant,
-        successorId,
-        id);
+        """;
+    Sql.update(connection, inherit, tenant, successorId, id);
     String sql = "update api_key set parent = ? where tenant = ? and parent = ?";
     Sql.update(connection, sql, successorId, tenant, id);
   }
@@ -213,27 +204,23 @@ final class ApiKeyTable {
   /** Returns the roles of a principal's expired and revoked keys, unless it has a valid key. */
   static Set<String> formerRolesOf(Connection connection, String tenant, String principal)
       throws SQLException {
-    return queryRoles(
-        connection,
+    String sql =
         "with held as (select * from api_key where tenant = ? and principal = ? and not personal)"
             + " select distinct unnest(roles) as role from held where not exists (select 1 from held where "
             + VALID
-            + ")",
-        tenant,
-        principal);
+            + ")";
+    return queryRoles(connection, sql, tenant, principal);
   }
 
   /** Returns all roles that a principal has through the keys that it was given. */
   static Set<String> rolesOf(Connection connection, String tenant, String principal)
       throws SQLException {
-    return queryRoles(
-        connection,
+    String sql =
         "select distinct role from api_key, unnest(roles || case when roles && lapsed_roles then '{external}'::text[] end) role"
             + " where role <> all (lapsed_roles) and tenant = ? and principal = ?"
             + " and not personal and "
-            + VALID,
-        tenant,
-        principal);
+            + VALID;
+    return queryRoles(connection, sql, tenant, principal);
   }
 
   private static Set<String> queryRoles(
@@ -243,6 +230,7 @@ final class ApiKeyTable {
   }
 
   private static ApiKey readKey(ResultSet row) throws SQLException {
+    var issuer = Sql.optionalText(row, "issued_by");
     return new ApiKey(
         row.getString("id"),
         row.getString("principal"),
@@ -250,10 +238,7 @@ final class ApiKeyTable {
         Sql.instant(row, "created_at"),
         Sql.optionalInstant(row, "expires_at"),
         parseScopes(row.getString("scopes")),
-        new ApiKey.Label(
-            Sql.optionalText(row, "name"),
-            Sql.optionalText(row, "team"),
-            Sql.optionalText(row, "issued_by")),
+        new ApiKey.Label(Sql.optionalText(row, "name"), Sql.optionalText(row, "team"), issuer),
         row.getBoolean("personal"),
         Sql.optionalInstant(row, "last_used_at"));
   }

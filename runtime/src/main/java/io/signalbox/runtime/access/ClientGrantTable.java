@@ -96,10 +96,8 @@ final class ClientGrantTable {
                   ? Optional.of(ticket.decrypt(row.getBytes("successor")))
                       .filter(it -> Sha256.hex(it.text()).equals(currentHash))
                   : Optional.empty();
-          Optional<SecretValue> token =
-              Optional.ofNullable(row.getBytes("issuer_token"))
-                  .filter(_ -> isUnused)
-                  .map(ticket::decrypt);
+          var encrypted = Optional.ofNullable(row.getBytes("issuer_token")).filter(_ -> isUnused);
+          Optional<SecretValue> token = encrypted.map(ticket::decrypt);
           return new Ticketed(grant, isUnused, new IssuerTokens(grant.claims(), token), successor);
         },
         ticket.keyHash());
@@ -182,12 +180,9 @@ final class ClientGrantTable {
             + " and renewed_at is not null and ends_at > now() order by began_at desc",
         row -> {
           Row it = read(row);
+          Instant renewedAt = Sql.instant(row, "renewed_at");
           return new ClientGrants.Summary(
-              it.id(),
-              it.request().clientName(),
-              it.request().resource(),
-              it.since(),
-              Sql.instant(row, "renewed_at"));
+              it.id(), it.request().clientName(), it.request().resource(), it.since(), renewedAt);
         },
         person.tenant(),
         person.id());

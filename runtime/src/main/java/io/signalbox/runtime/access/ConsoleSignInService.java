@@ -64,10 +64,8 @@ record ConsoleSignInService(
     String state = newSecret();
     String nonce = newSecret();
     String codeVerifier = newSecret();
-    String encodedIssuer =
-        Base64.getUrlEncoder()
-            .withoutPadding()
-            .encodeToString(issuer.getBytes(StandardCharsets.UTF_8));
+    byte[] issuerBytes = issuer.getBytes(StandardCharsets.UTF_8);
+    String encodedIssuer = Base64.getUrlEncoder().withoutPadding().encodeToString(issuerBytes);
     SecretValue kept = new SecretValue(String.join(".", state, nonce, codeVerifier, encodedIssuer));
     return askIssuer(
         tokens ->

@@ -81,16 +81,12 @@ record JdbcCredentialStore(
           "%1$s is disabled. Enable the person with POST /v1/people/%1$s/enable first."
               .formatted(request.principal()));
     }
+    String holder = PersonTable.spellingOf(connection, tenant, request.principal());
+    var roles = request.roles();
+    var expiry = request.expires().map(ApiKeyTable::truncateToMicros);
+    var scopes = request.scopes();
     return new ApiKey(
-        id,
-        PersonTable.spellingOf(connection, tenant, request.principal()),
-        request.roles(),
-        now(),
-        request.expires().map(ApiKeyTable::truncateToMicros),
-        request.scopes(),
-        request.label(),
-        false,
-        Optional.empty());
+        id, holder, roles, now(), expiry, scopes, request.label(), false, Optional.empty());
   }
 
   private void validate(ApiKey.Request request) {

@@ -86,10 +86,8 @@ record JdbcIdempotencyStore(AccessLimiter limiter, ContentKeyStore keys, String 
   private ClaimResult claim(Connection connection, Claim claim) throws SQLException {
     // A key cannot contain a space, so no caller can name the row of another.
     String ownKey = claim.key() + " " + Sha256.hex(claim.caller());
-    Sql.execute(
-        connection,
-        "select 1 from pg_advisory_xact_lock(hashtextextended(?, 51))",
-        claim.tenant() + "|" + claim.key());
+    String lock = "select 1 from pg_advisory_xact_lock(hashtextextended(?, 51))";
+    Sql.execute(connection, lock, claim.tenant() + "|" + claim.key());
     Map<String, String> callers = findCallers(connection, claim.tenant(), claim.key(), ownKey);
     EarlierUser earlier = findEarlierUser(connection, claim);
     String plainCaller = callers.getOrDefault(claim.key(), claim.caller());
@@ -97,11 +95,9 @@ record JdbcIdempotencyStore(AccessLimiter limiter, ContentKeyStore keys, String 
     boolean usesPlainKey =
         !callers.containsKey(ownKey) && (isUnattributed || plainCaller.equals(claim.caller()));
     String key = usesPlainKey ? claim.key() : ownKey;
-    return claimKey(connection, key, claim)
-        .orElseGet(
-            () ->
-                new Claimed(
-                    key, earlier == EarlierUser.CALLER || (usesPlainKey && isUnattributed)));
+    var taken = claimKey(connection, key, claim);
+    return taken.orElseGet(
+        () -> new Claimed(key, earlier == EarlierUser.CALLER || (usesPlainKey && isUnattributed)));
   }
 
   /** Reads the journal, because the views may not have the run yet. */
@@ -188,10 +184,9 @@ record JdbcIdempotencyStore(AccessLimiter limiter, ContentKeyStore keys, String 
   private static StoredResponse readResponse(ResultSet row, Claim claim) throws SQLException {
     if (!row.getString("request_hash").equals(claim.requestHash())) {
       String message = "was used for another request; use a new key for each request";
+      var errors = List.of(new ValidationError("/headers/Idempotency-Key", message));
       throw new RefusalException(
-          new Refusal.Invalid(
-                  "The Idempotency-Key " + message + ".",
-                  List.of(new ValidationError("/headers/Idempotency-Key", message)))
+          new Refusal.Invalid("The Idempotency-Key " + message + ".", errors)
               .withCode(ErrorCode.IDEMPOTENCY_KEY_INVALID));
     }
     int status = row.getInt("status");

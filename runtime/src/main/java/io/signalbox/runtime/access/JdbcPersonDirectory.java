@@ -53,18 +53,13 @@ public final class JdbcPersonDirectory implements PersonDirectory {
       ActorSystem<?> system,
       Database database,
       Consumer<UserConnectionStore.Stored> revokeUpstream) {
-    this.schedules =
-        SettingsBinder.bind(
-            system.settings().config().getConfig("signalbox.runtime.schedules"),
-            ScheduleSettings.class);
+    var section = system.settings().config().getConfig("signalbox.runtime.schedules");
+    this.schedules = SettingsBinder.bind(section, ScheduleSettings.class);
     this.contentKeys = ContentKeyStore.of(system.classicSystem());
     this.revokeUpstream = revokeUpstream;
     this.database = database;
-    this.revocations =
-        system.systemActorOf(
-            Topic.create(KeyRevoked.class, CredentialCache.REVOCATIONS),
-            "offboardings",
-            Props.empty());
+    var topic = Topic.create(KeyRevoked.class, CredentialCache.REVOCATIONS);
+    this.revocations = system.systemActorOf(topic, "offboardings", Props.empty());
   }
 
   @Override
@@ -138,11 +133,9 @@ public final class JdbcPersonDirectory implements PersonDirectory {
     // An issuer that is down must not delay the offboarding.
     UserConnectionTable.delete(connection, contentKeys, tenant, id, Optional.empty())
         .forEach(it -> Thread.startVirtualThread(() -> revokeUpstream.accept(it)));
-    Sql.update(
-        connection,
-        "update decision_link set expires_at = now() where tenant = ? and principal = ? and expires_at > now()",
-        tenant,
-        id);
+    String expireLinks =
+        "update decision_link set expires_at = now() where tenant = ? and principal = ? and expires_at > now()";
+    Sql.update(connection, expireLinks, tenant, id);
     String sql =
         """
         update api_key set revoked_at = now()

@@ -109,10 +109,8 @@ public record JdbcTerminalLoginStore(Database database) implements TerminalLogin
 
   private static String encrypt(String text, String publicKey)
       throws JOSEException, ParseException {
-    JWEObject message =
-        new JWEObject(
-            new JWEHeader(JWEAlgorithm.ECDH_ES, EncryptionMethod.A256GCM),
-            new Payload(text.getBytes(UTF_8)));
+    var header = new JWEHeader(JWEAlgorithm.ECDH_ES, EncryptionMethod.A256GCM);
+    var message = new JWEObject(header, new Payload(text.getBytes(UTF_8)));
     message.encrypt(new ECDHEncrypter(ECKey.parse(publicKey)));
     return message.serialize();
   }

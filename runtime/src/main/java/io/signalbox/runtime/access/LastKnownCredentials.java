@@ -81,10 +81,8 @@ final class LastKnownCredentials {
    * at a node that has never seen it.
    */
   void refreshIfDue(CredentialVerifier verifier, Set<String> tenants, Instant now) {
-    boolean isDue =
-        last.at().plus(MAX_AGE).isBefore(now)
-            || hasRevocationSince(last.at())
-            || !last.tenants().equals(tenants);
+    boolean isOld = last.at().plus(MAX_AGE).isBefore(now);
+    boolean isDue = isOld || hasRevocationSince(last.at()) || !last.tenants().equals(tenants);
     if (!isDue || !isReading.compareAndSet(false, true)) {
       return;
     }

@@ -81,20 +81,16 @@ public final class PersonTable {
       Set<String> roles)
       throws SQLException {
     ensure(connection, tenant, id);
-    Sql.update(
-        connection,
+    String sql =
         """
         update person set display_name = coalesce(nullif(?, ''), display_name),
           email = coalesce(nullif(?, ''), email), groups = ?, roles = ?,
           last_sign_in_at = now(), updated_at = now()
         where tenant = ? and principal = ?
-        """,
-        profile.displayName().orElse(""),
-        profile.email().orElse(""),
-        array(groups),
-        array(roles),
-        tenant,
-        id);
+        """;
+    String name = profile.displayName().orElse("");
+    String email = profile.email().orElse("");
+    Sql.update(connection, sql, name, email, array(groups), array(roles), tenant, id);
   }
 
   /** Disables a person, and records who did so last. */

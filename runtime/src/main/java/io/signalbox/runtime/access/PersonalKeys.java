@@ -82,13 +82,11 @@ final class PersonalKeys {
             true,
             Optional.empty());
     ApiKeyTable.insert(connection, tenant, key, Sha256.hex(secret));
+    String setParent =
+        "update api_key set parent = nullif(?, ''), mapped_roles = ? where tenant = ? and id = ?";
+    boolean isMapped = parent.map(Parent::hasMappedRoles).orElse(!isAdminKey);
     Sql.update(
-        connection,
-        "update api_key set parent = nullif(?, ''), mapped_roles = ? where tenant = ? and id = ?",
-        parent.map(Parent::id).orElse(""),
-        parent.map(Parent::hasMappedRoles).orElse(!isAdminKey),
-        tenant,
-        key.id());
+        connection, setParent, parent.map(Parent::id).orElse(""), isMapped, tenant, key.id());
     return new ApiKey.Issued(key, secret);
   }
 

@@ -159,12 +159,9 @@ record PolicySimulator(
     Optional<Caller.Behalf> behalf =
         call.onBehalfOf()
             .map(it -> new Caller.Behalf(it, rules.accessRules().roles().rolesOf(it, Set.of())));
+    var teams = rules.accessRules().roles().teams();
     Membership membership =
-        rules
-            .accessRules()
-            .roles()
-            .teams()
-            .resolve(call.principal(), Membership.claimed(Set.of(), call.team()));
+        teams.resolve(call.principal(), Membership.claimed(Set.of(), call.team()));
     var workflow = new WorkflowRef(call.namespace(), call.workflow(), "simulation");
     var owner = new Owner(call.principal(), membership.payingTeam(), call.endUser());
     var starter = new Caller(call.principal(), Optional.of(call.roles()), behalf).withOwner(owner);
@@ -207,12 +204,9 @@ record PolicySimulator(
       PolicyRequest request, int number, String tool, JsonNode arguments) {
     String run = request.run().id();
     Owner owner = request.run().startedBy().owner();
-    ActionRow.Content content =
-        request
-            .rules()
-            .tool(tool)
-            .map(it -> factsOf(request.rules()).content(it, arguments, true))
-            .orElse(ActionRow.Content.NONE);
+    var declared =
+        request.rules().tool(tool).map(it -> factsOf(request.rules()).content(it, arguments, true));
+    ActionRow.Content content = declared.orElse(ActionRow.Content.NONE);
     return new ActionRow.Call(
         run, number, tool, "", owner, run, Optional.empty(), List.of(), content);
   }

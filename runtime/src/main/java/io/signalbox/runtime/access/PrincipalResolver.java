@@ -60,10 +60,8 @@ final class PrincipalResolver {
     Teams teams = tenantRoles.teams();
     Membership membership = teams.resolve(authenticated.id(), authenticated.membership());
     // Only a team decides who its members are, so a credential cannot name the team's role.
-    Set<String> explicit =
-        authenticated.roles().stream()
-            .filter(it -> teams.findByRole(it).isEmpty())
-            .collect(Collectors.toCollection(HashSet::new));
+    var withoutTeams = authenticated.roles().stream().filter(it -> teams.findByRole(it).isEmpty());
+    Set<String> explicit = withoutTeams.collect(Collectors.toCollection(HashSet::new));
     if (teams.limitsGroups(membership.groups())) {
       explicit.add(Role.RESTRICTED);
     }
@@ -89,14 +87,9 @@ final class PrincipalResolver {
       Principal by, String other, Set<String> credentialRoles, TenantRules rules) {
     TenantRoles tenantRoles = rules.accessRules().roles();
     Set<String> roles = tenantRoles.rolesOf(other, credentialRoles);
+    var granted = Optional.of(by.rights().intersect(tenantRoles.rights(roles)));
+    var behalf = Optional.of(new Caller.Behalf(other, roles));
     return new Principal(
-        by.tenant(),
-        by.id(),
-        by.roles(),
-        false,
-        Optional.of(by.rights().intersect(tenantRoles.rights(roles))),
-        Optional.of(new Caller.Behalf(other, roles)),
-        by.scopes(),
-        by.membership());
+        by.tenant(), by.id(), by.roles(), false, granted, behalf, by.scopes(), by.membership());
   }
 }

@@ -48,11 +48,8 @@ public record ScimPrincipals(String tenant, List<OidcIssuer> issuers) {
   public static String email(JsonNode user) {
     ToIntFunction<JsonNode> rank =
         it -> it.path("primary").asBoolean() ? 0 : it.path("type").asText().equals("work") ? 1 : 2;
-    return user.path("emails")
-        .valueStream()
-        .min(Comparator.comparingInt(rank))
-        .map(it -> it.path("value").asText())
-        .orElse("");
+    var preferred = user.path("emails").valueStream().min(Comparator.comparingInt(rank));
+    return preferred.map(it -> it.path("value").asText()).orElse("");
   }
 
   /** Returns the roles that the issuers map to a person's earlier groups and to no current one. */

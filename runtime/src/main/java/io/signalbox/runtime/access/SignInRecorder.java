@@ -49,10 +49,8 @@ final class SignInRecorder {
     }
     Instant issued = issuedAt(claims);
     Optional<Instant> last = stored.flatMap(Stored::claimedAt);
-    ScimPrincipals mapping =
-        new ScimPrincipals(
-            holder.tenant(),
-            issuers.stream().filter(it -> it.name().equals(claims.path("iss").asText())).toList());
+    var ofToken = issuers.stream().filter(it -> it.name().equals(claims.path("iss").asText()));
+    var mapping = new ScimPrincipals(holder.tenant(), ofToken.toList());
     boolean isOmitted = holder.membership().groupsOmitted();
     boolean needsScimRoles =
         isOmitted && mapping.issuers().stream().anyMatch(OidcIssuer::mapsGroupsToRoles);
@@ -66,10 +64,8 @@ final class SignInRecorder {
     Optional<Stored> newer = stored.filter(_ -> last.filter(issued::isBefore).isPresent());
     newer.ifPresent(it -> groups.retainAll(it.groups()));
     Set<String> lost = mapping.lostRoles(holder.membership().groups(), groups);
-    Set<String> kept =
-        newer
-            .<Set<String>>map(it -> Sets.intersection(holder.roles(), it.roles()))
-            .orElse(holder.roles());
+    var shared = newer.<Set<String>>map(it -> Sets.intersection(holder.roles(), it.roles()));
+    Set<String> kept = shared.orElse(holder.roles());
     Set<String> roles =
         needsScimRoles
             ? mapping.rolesOf(groups)
@@ -101,13 +97,8 @@ final class SignInRecorder {
         "update person set claims_at = ? where tenant = ? and principal = ? and (claims_at is null or claims_at <= ?)";
     if (Sql.update(connection, unlessNewer, issued, holder.tenant(), holder.id(), issued) == 1) {
       Person.Profile profile = new Person.Profile(text(claims, "name"), text(claims, "email"));
-      PersonTable.recordSignIn(
-          connection,
-          holder.tenant(),
-          holder.id(),
-          profile,
-          groups(connection, holder, issued),
-          roles);
+      var groups = groups(connection, holder, issued);
+      PersonTable.recordSignIn(connection, holder.tenant(), holder.id(), profile, groups, roles);
     }
     if (holder.membership().groupsOmitted()) {
       LoggerFactory.getLogger(SignInRecorder.class)

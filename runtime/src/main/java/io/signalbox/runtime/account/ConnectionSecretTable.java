@@ -20,10 +20,8 @@ record ConnectionSecretTable(
 
   /** Serializes the principal's changes, including its offboarding, until the transaction ends. */
   ConnectionSecretTable lock() throws SQLException {
-    Sql.execute(
-        connection,
-        "select pg_advisory_xact_lock(hashtextextended(?, 120))",
-        tenant + "|" + principal);
+    String lock = tenant + "|" + principal;
+    Sql.execute(connection, "select pg_advisory_xact_lock(hashtextextended(?, 120))", lock);
     return this;
   }
 

@@ -116,12 +116,9 @@ public record JdbcConnectionLoanStore(Database database) implements ConnectionLo
     String sql = "delete from connection_loan l where " + OF_CONNECTION + " and not " + IS_VALID;
     Sql.update(connection, sql, key);
     if (query(connection, OF_CONNECTION, key).size() >= MAX_LOANS) {
-      return Optional.of(
-          new Refusal.Conflict(
-                  "This connection has "
-                      + MAX_LOANS
-                      + " loans, which is the limit. End one of them first.")
-              .withCode(ErrorCode.LIMIT_EXCEEDED));
+      String detail =
+          "This connection has " + MAX_LOANS + " loans, which is the limit. End one of them first.";
+      return Optional.of(new Refusal.Conflict(detail).withCode(ErrorCode.LIMIT_EXCEEDED));
     }
     Sql.update(
         connection,

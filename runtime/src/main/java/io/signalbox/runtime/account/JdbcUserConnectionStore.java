@@ -61,12 +61,9 @@ public record JdbcUserConnectionStore(Database database, ContentKeyStore keys, S
 
   @Override
   public Optional<Stored> findForListing(String tenant, ConnectionTarget target, String preferred) {
-    return findActive(
-        "tenant = ? and server = ? and binding = ? and of_administrator and state <> 'EXPIRED' order by state = 'REJECTED', principal <> ?, connected_at desc limit 1",
-        tenant,
-        target.name(),
-        target.binding(),
-        preferred);
+    String condition =
+        "tenant = ? and server = ? and binding = ? and of_administrator and state <> 'EXPIRED' order by state = 'REJECTED', principal <> ?, connected_at desc limit 1";
+    return findActive(condition, tenant, target.name(), target.binding(), preferred);
   }
 
   @Override
@@ -238,12 +235,10 @@ public record JdbcUserConnectionStore(Database database, ContentKeyStore keys, S
 
   @Override
   public void recordUse(ConnectionKey key) {
-    update(
+    String sql =
         "update user_connection set last_used_at = now(), state = replace(state, 'REJECTED', 'ACTIVE') where "
-            + KEY,
-        key.tenant(),
-        key.principal(),
-        key.server());
+            + KEY;
+    update(sql, key.tenant(), key.principal(), key.server());
   }
 
   @Override
@@ -303,10 +298,8 @@ public record JdbcUserConnectionStore(Database database, ContentKeyStore keys, S
 
   private static void audit(Connection connection, String action, UserConnection it)
       throws SQLException {
-    AuditOutbox.store(
-        connection,
-        AuditNote.done(it.key().tenant(), it.key().principal(), action, it.key().server())
-            .with("account", it.account()));
+    var note = AuditNote.done(it.key().tenant(), it.key().principal(), action, it.key().server());
+    AuditOutbox.store(connection, note.with("account", it.account()));
   }
 
   /**

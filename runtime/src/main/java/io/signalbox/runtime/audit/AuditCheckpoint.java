@@ -49,14 +49,11 @@ public record AuditCheckpoint(
     String[] lines = statement.split("\n", -1);
     checkArgument(
         lines.length == 9 && lines[0].equals(KIND), "The text is not a checkpoint statement.");
+    long number = Long.parseLong(lines[1]);
+    long entities = Long.parseLong(lines[4]);
+    long ordering = Long.parseLong(lines[7]);
     return new AuditCheckpoint(
-        Long.parseLong(lines[1]),
-        Instant.parse(lines[2]),
-        lines[3],
-        Long.parseLong(lines[4]),
-        lines[5],
-        lines[6],
-        Long.parseLong(lines[7]));
+        number, Instant.parse(lines[2]), lines[3], entities, lines[5], lines[6], ordering);
   }
 
   /** A signed checkpoint in its exported form. */

@@ -284,10 +284,8 @@ final class AuditFeed {
     /** Returns the position of an entity's newest row. */
     static Optional<InJournal> findLastRow(Connection connection, String entity)
         throws SQLException {
-      return findRow(
-          connection,
-          ROWS + "j.persistence_id = ? order by j.sequence_number desc limit 1",
-          entity);
+      String sql = ROWS + "j.persistence_id = ? order by j.sequence_number desc limit 1";
+      return findRow(connection, sql, entity);
     }
 
     /**
@@ -300,11 +298,9 @@ final class AuditFeed {
       String xid = Long.toString(journal.xid());
       InJournal row =
           findRow(connection, sql, xid, journal.ordering(), before).orElse(InJournal.START);
+      var inCalls = new InCalls(Math.min(calls.xid(), row.xid()), "");
       return new AuditFeedCursor(
-          otherServer,
-          caughtUp.isBefore(row) ? caughtUp : row,
-          row,
-          new InCalls(Math.min(calls.xid(), row.xid()), ""));
+          otherServer, caughtUp.isBefore(row) ? caughtUp : row, row, inCalls);
     }
 
     private static Optional<InJournal> findRow(

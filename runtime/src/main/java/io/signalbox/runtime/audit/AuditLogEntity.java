@@ -177,11 +177,8 @@ public final class AuditLogEntity
       }
       return Effect().noReply();
     }
-    enqueue(
-        new PendingNote(
-            it.note(),
-            AuditLogEvent.Noted.of(it.id(), it.note(), 1, Optional.empty()),
-            it.replyTo()));
+    var event = AuditLogEvent.Noted.of(it.id(), it.note(), 1, Optional.empty());
+    enqueue(new PendingNote(it.note(), event, it.replyTo()));
     return Effect().noReply();
   }
 
@@ -204,10 +201,8 @@ public final class AuditLogEntity
     pending = new ArrayList<>(pending.subList(row.size(), pending.size()));
     row.forEach(note -> writing.put(note.event().id(), note));
     List<AuditLogEvent> events = row.stream().<AuditLogEvent>map(PendingNote::event).toList();
-    return Effect()
-        .persist(JournalRow.of(new AuditLogEventBatch(clock.instant(), state.digest(), events)))
-        .thenRun(_ -> onWritten())
-        .thenNoReply();
+    var batch = JournalRow.of(new AuditLogEventBatch(clock.instant(), state.digest(), events));
+    return Effect().persist(batch).thenRun(_ -> onWritten()).thenNoReply();
   }
 
   /** Passes on the entries that were queued before a restart found the last row unreadable. */

@@ -27,10 +27,7 @@ public record AuditLogState(String digest, Set<String> last) {
   }
 
   AuditLogState apply(JournalRow<AuditLogEventBatch> row) {
-    return new AuditLogState(
-        row.digest(),
-        row.batch().facts().stream()
-            .map(AuditLogState::id)
-            .collect(Collectors.toUnmodifiableSet()));
+    var ids = row.batch().facts().stream().map(AuditLogState::id);
+    return new AuditLogState(row.digest(), ids.collect(Collectors.toUnmodifiableSet()));
   }
 }

@@ -209,10 +209,8 @@ final class AuditSearch {
       Optional<LoggedCall> call = runs.findCall(new RunId(entry.tenant(), entry.run()));
       lastCall = Map.entry(entry.source(), call.map(LoggedCallHistory::of).orElse(List.of()));
     }
-    return lastCall.getValue().stream()
-        .skip(entry.seq() - 1)
-        .findFirst()
-        .map(it -> Json.tree(it.facts().get(entry.place())));
+    var batch = lastCall.getValue().stream().skip(entry.seq() - 1).findFirst();
+    return batch.map(it -> Json.tree(it.facts().get(entry.place())));
   }
 
   private JsonNode readEvent(AuditEntry entry, byte[] payload) throws SQLException {
@@ -232,10 +230,8 @@ final class AuditSearch {
       search.run().ifPresent(it -> where.and("e.persistence_id = ?", prefix + it));
       // These two conditions change no result, but spare a scan of all deletions.
       search.target().ifPresent(it -> where.and("e.persistence_id in (?, ?)", prefix + it, it));
-      search
-          .action()
-          .ifPresent(
-              it -> where.and("? ~ '^(run|session|conversation)([.](deleted|erased))?$'", it));
+      String condition = "? ~ '^(run|session|conversation)([.](deleted|erased))?$'";
+      search.action().ifPresent(it -> where.and(condition, it));
     } else if (source == AuditSource.STORED) {
       search
           .run()
@@ -261,11 +257,8 @@ final class AuditSearch {
     Optional<PageCursor> last = PageCursor.parse(cursor);
     Matcher id = ENTRY_ID.matcher(last.map(PageCursor::id).orElse(""));
     checkArgument(id.matches(), "not a cursor of this list");
-    where.and(
-        "(e.at, e.persistence_id, e.seq_nr, e.place) < (?, ?, ?, ?)",
-        last.orElseThrow().at(),
-        id.group(1),
-        Long.parseLong(id.group(2)),
-        Integer.parseInt(id.group(3)));
+    String before = "(e.at, e.persistence_id, e.seq_nr, e.place) < (?, ?, ?, ?)";
+    int place = Integer.parseInt(id.group(3));
+    where.and(before, last.orElseThrow().at(), id.group(1), Long.parseLong(id.group(2)), place);
   }
 }

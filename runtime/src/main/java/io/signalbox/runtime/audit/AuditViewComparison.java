@@ -126,11 +126,9 @@ final class AuditViewComparison {
   /** Adds the entries of logged calls, unless a journal of the same id has taken their place. */
   private void addLogged(List<AuditEntry> entries) throws SQLException {
     Map<String, Long> adopted = new HashMap<>();
+    var sources = entries.stream().map(AuditEntry::source).distinct().toList();
     Sql.forEach(
-        connection,
-        ADOPTED,
-        it -> adopted.put(it.getString("id"), it.getLong("seq_nr")),
-        entries.stream().map(AuditEntry::source).distinct().toList());
+        connection, ADOPTED, it -> adopted.put(it.getString("id"), it.getLong("seq_nr")), sources);
     entries.stream()
         .filter(it -> it.seq() > adopted.getOrDefault(it.source(), 0L))
         .forEach(it -> add(it.source(), Sum.of(it)));
@@ -177,10 +175,8 @@ final class AuditViewComparison {
             upTo,
             (row, head) -> second.addRow(row, head, ChainLink.of(row.payload())),
             _ -> {});
-    return second
-        .findUnequal()
-        .map(id -> new Violation(id, 0, "the search view does not show what the journal holds"))
-        .toList();
+    String problem = "the search view does not show what the journal holds";
+    return second.findUnequal().map(id -> new Violation(id, 0, problem)).toList();
   }
 
   /** Subtracts the view's entries, and returns the groups or entities that have a remainder. */
@@ -254,12 +250,9 @@ final class AuditViewComparison {
 
     /** A late entry replaces that of a lost call. It is verified itself, unless it has expired. */
     private boolean mayBeReplaced(CallStart lost) throws SQLException {
+      String sql = "select from logged_call where tenant = ? and id = ?";
       return expiredUpTo.values().stream().anyMatch(lost.at()::isBefore)
-          || Sql.exists(
-              connection,
-              "select from logged_call where tenant = ? and id = ?",
-              lost.run().tenant(),
-              lost.run().id());
+          || Sql.exists(connection, sql, lost.run().tenant(), lost.run().id());
     }
   }
 }

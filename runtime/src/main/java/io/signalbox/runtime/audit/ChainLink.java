@@ -21,10 +21,9 @@ public record ChainLink(String digest, Optional<String> previous, JsonNode batch
   public static ChainLink of(byte[] payload) {
     JsonNode batch = parse(payload);
     JsonNode claimed = batch.path("previous");
-    return new ChainLink(
-        Sha256.hex(payload),
-        claimed.isTextual() ? Optional.of(claimed.textValue()) : Optional.empty(),
-        batch);
+    Optional<String> previous =
+        claimed.isTextual() ? Optional.of(claimed.textValue()) : Optional.empty();
+    return new ChainLink(Sha256.hex(payload), previous, batch);
   }
 
   boolean follows(String previousDigest) {

@@ -116,11 +116,9 @@ final class CheckpointExport {
   }
 
   private static ChainHead parseHead(JsonNode json) {
-    return new ChainHead(
-        json.path("ordinal").asLong(),
-        json.path("head").asText(),
-        json.path("seq").asLong(),
-        json.path("digest").asText());
+    long ordinal = json.path("ordinal").asLong();
+    String digest = json.path("digest").asText();
+    return new ChainHead(ordinal, json.path("head").asText(), json.path("seq").asLong(), digest);
   }
 
   /**

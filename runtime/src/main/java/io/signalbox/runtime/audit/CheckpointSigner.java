@@ -66,11 +66,10 @@ public final class CheckpointSigner {
       throws SQLException {
     String root = new MerkleTreeTable(connection).update(changed, entities);
     Latest previous = latest(connection);
-    store(
-        connection,
+    var next =
         new AuditCheckpoint(
-            previous.number() + 1, clock.instant(), previous.hash(), entities, root, xid, ordering),
-        loadKey());
+            previous.number() + 1, clock.instant(), previous.hash(), entities, root, xid, ordering);
+    store(connection, next, loadKey());
   }
 
   /**
@@ -98,11 +97,9 @@ public final class CheckpointSigner {
   private static void store(
       Connection connection, AuditCheckpoint checkpoint, CheckpointSigningKey key)
       throws SQLException {
-    Sql.update(
-        connection,
-        "insert into audit_key (id, public_key) values (?, ?) on conflict do nothing",
-        key.id(),
-        key.publicKey());
+    String insertKey =
+        "insert into audit_key (id, public_key) values (?, ?) on conflict do nothing";
+    Sql.update(connection, insertKey, key.id(), key.publicKey());
     String sql =
         "insert into audit_checkpoint (number, at, statement, key_id, signature)"
             + " values (?, ?, ?, ?, ?)";
@@ -194,12 +191,9 @@ public final class CheckpointSigner {
           connection,
           LEAVES,
           row -> {
-            ChainHead head =
-                new ChainHead(
-                    row.getLong("ordinal"),
-                    row.getString("persistence_id"),
-                    row.getLong("seq_nr"),
-                    row.getString("digest"));
+            String id = row.getString("persistence_id");
+            String digest = row.getString("digest");
+            var head = new ChainHead(row.getLong("ordinal"), id, row.getLong("seq_nr"), digest);
             found
                 .computeIfAbsent(head.ordinal() / MerkleTree.WIDTH, _ -> new ArrayList<>())
                 .add(MerkleTree.leaf(head));

@@ -83,21 +83,16 @@ record CheckpointSigningKey(PrivateKey key, String publicKey) {
   static CheckpointSigningKey rotate(Path file) throws IOException {
     CheckpointSigningKey old = loadOrCreate(file);
     Path tempFile = writeTempFile(file, generate());
+    Path backup = file.resolveSibling(file.getFileName() + "." + old.id());
     Files.copy(
-        file,
-        file.resolveSibling(file.getFileName() + "." + old.id()),
-        StandardCopyOption.REPLACE_EXISTING,
-        StandardCopyOption.COPY_ATTRIBUTES);
+        file, backup, StandardCopyOption.REPLACE_EXISTING, StandardCopyOption.COPY_ATTRIBUTES);
     Files.move(tempFile, file, StandardCopyOption.ATOMIC_MOVE);
     return read(file);
   }
 
   private static CheckpointSigningKey read(Path file) throws IOException {
-    List<String> keys =
-        Files.readAllLines(file).stream()
-            .map(String::strip)
-            .filter(line -> !line.isEmpty() && !line.startsWith("-----"))
-            .toList();
+    var lines = Files.readAllLines(file).stream().map(String::strip);
+    List<String> keys = lines.filter(line -> !line.isEmpty() && !line.startsWith("-----")).toList();
     try {
       var spec = new PKCS8EncodedKeySpec(Base64.getDecoder().decode(keys.getFirst()));
       return new CheckpointSigningKey(
@@ -123,12 +118,9 @@ record CheckpointSigningKey(PrivateKey key, String publicKey) {
 
   private static Path writeTempFile(Path file, List<String> lines) throws IOException {
     Path folder = Objects.requireNonNull(file.toAbsolutePath().getParent());
-    Path tempFile =
-        Files.createTempFile(
-            folder,
-            ".audit",
-            ".key",
-            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+    var ownerOnly =
+        PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
+    Path tempFile = Files.createTempFile(folder, ".audit", ".key", ownerOnly);
     return Files.write(tempFile, lines);
   }
 }

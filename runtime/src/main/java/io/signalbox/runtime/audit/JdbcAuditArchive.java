@@ -232,12 +232,10 @@ public record JdbcAuditArchive(
       CheckpointSigningKey old = CheckpointSigningKey.loadOrCreate(settings.keyFile());
       CheckpointSigningKey successor = CheckpointSigningKey.rotate(settings.keyFile());
       String endorsement = old.sign("signalbox audit key 1\n" + successor.publicKey() + "\n");
-      Sql.update(
-          connection,
+      String insertOld =
           "insert into audit_key (id, public_key, created_at) values (?, ?,"
-              + " clock_timestamp()) on conflict do nothing",
-          old.id(),
-          old.publicKey());
+              + " clock_timestamp()) on conflict do nothing";
+      Sql.update(connection, insertOld, old.id(), old.publicKey());
       String sql =
           "insert into audit_key (id, public_key, created_at, endorsed_by, endorsement)"
               + " values (?, ?, clock_timestamp(), ?, ?)";

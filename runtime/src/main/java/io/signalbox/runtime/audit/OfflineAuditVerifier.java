@@ -111,12 +111,10 @@ public final class OfflineAuditVerifier {
         _ -> {});
     Optional.ofNullable(last.get()).ifPresent(tree::add);
     if (!tree.finish().equals(checkpoint.root())) {
-      verifier.report(
-          new Violation(
-              "checkpoint",
-              0,
-              "the rows up to the checkpoint do not produce its root; if runs were deleted"
-                  + " since then, export the checkpoint with its heads"));
+      String problem =
+          "the rows up to the checkpoint do not produce its root; if runs were deleted"
+              + " since then, export the checkpoint with its heads";
+      verifier.report(new Violation("checkpoint", 0, problem));
     }
   }
 

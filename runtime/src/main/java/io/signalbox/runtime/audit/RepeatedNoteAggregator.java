@@ -108,13 +108,8 @@ final class RepeatedNoteAggregator {
   }
 
   private static NoteKey keyOf(AuditNote note) {
-    return new NoteKey(
-        note.actor(),
-        note.action(),
-        note.target(),
-        note.result(),
-        note.rule(),
-        Optional.ofNullable(note.detail().get("via")));
+    var via = Optional.ofNullable(note.detail().get("via"));
+    return new NoteKey(note.actor(), note.action(), note.target(), note.result(), note.rule(), via);
   }
 
   /**

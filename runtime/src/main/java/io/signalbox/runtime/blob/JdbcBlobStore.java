@@ -168,11 +168,9 @@ public final class JdbcBlobStore implements BlobStore {
         throws SQLException {
       // Always insert in the same order, or two writers of the same values could deadlock.
       Set<String> existing = findExisting(connection, tenant, blobs);
+      var missing = blobs.stream().filter(blob -> !existing.contains(blob.claim().digest()));
       List<JsonBlob> ordered =
-          blobs.stream()
-              .filter(blob -> !existing.contains(blob.claim().digest()))
-              .sorted(Comparator.comparing(blob -> blob.claim().digest()))
-              .toList();
+          missing.sorted(Comparator.comparing(blob -> blob.claim().digest())).toList();
       for (JsonBlob blob : ordered) {
         Optional<ContentCipher> cipher =
             keys.isEnabled() ? Optional.of(ContentCipher.generate()) : Optional.empty();

@@ -57,12 +57,9 @@ public final class CallChainTable {
   record Head(long id, long writer, String entity, int row, String digest) {
     static Head read(ResultSet row) throws SQLException {
       long id = row.getLong("id");
+      String entity = persistenceId(row.getString("tenant"), id);
       return new Head(
-          id,
-          row.getLong("writer"),
-          persistenceId(row.getString("tenant"), id),
-          row.getInt("last_row"),
-          row.getString("digest"));
+          id, row.getLong("writer"), entity, row.getInt("last_row"), row.getString("digest"));
     }
   }
 
@@ -98,15 +95,10 @@ public final class CallChainTable {
 
   private static void append(Connection connection, Head head, JsonNode row) throws SQLException {
     byte[] payload = RawJson.serialize(row);
+    String digest = Sha256.hex(payload);
+    String writerId = Long.toString(head.writer());
     Sql.update(
-        connection,
-        APPEND,
-        Sha256.hex(payload),
-        head.id(),
-        head.entity(),
-        head.row() + 1,
-        Long.toString(head.writer()),
-        payload);
+        connection, APPEND, digest, head.id(), head.entity(), head.row() + 1, writerId, payload);
   }
 
   static void appendEvent(Connection connection, Head head, JsonNode event) throws SQLException {

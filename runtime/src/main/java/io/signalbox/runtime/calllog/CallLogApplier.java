@@ -125,11 +125,9 @@ record CallLogApplier(
     NavigableMap<Long, UnappliedEntries.Item> items = new TreeMap<>();
     entries.forEach(
         (number, entry) -> {
+          var unstored = entry.request().filter(_ -> !stored.contains(entry.run()));
           Optional<PendingRequest> request =
-              entry
-                  .request()
-                  .filter(_ -> !stored.contains(entry.run()))
-                  .map(it -> PendingRequest.restore(threads, entry.call().start(), it));
+              unstored.map(it -> PendingRequest.restore(threads, entry.call().start(), it));
           items.put(number, new UnappliedEntries.Item(entry, request, 0));
         });
     return items;
@@ -138,10 +136,8 @@ record CallLogApplier(
   /** Requests have commits of their own, so that no thread stays locked for a whole batch. */
   private static void storeRequests(Collection<UnappliedEntries.Item> items) {
     List<PendingRequest> requests = items.stream().flatMap(it -> it.request().stream()).toList();
-    CompletableFuture.allOf(
-            requests.stream()
-                .map(it -> it.store().toCompletableFuture())
-                .toArray(CompletableFuture<?>[]::new))
+    var writes = requests.stream().map(it -> it.store().toCompletableFuture());
+    CompletableFuture.allOf(writes.toArray(CompletableFuture<?>[]::new))
         .exceptionally(_ -> null)
         .join();
     // A request may have failed only because it continues an earlier one of this batch.
@@ -149,10 +145,8 @@ record CallLogApplier(
       try {
         Blocking.join(request.store());
       } catch (IllegalStateException | IllegalArgumentException e) {
-        log.warn(
-            "A call in thread {} is logged without its content: {}",
-            request.reference().thread(),
-            e.toString());
+        String thread = request.reference().thread();
+        log.warn("A call in thread {} is logged without its content: {}", thread, e.toString());
       }
     }
   }

@@ -49,11 +49,8 @@ final class CallSpool {
       return List.of();
     }
     try (Stream<Path> files = Files.list(folder)) {
-      return files
-          .map(it -> NAME.matcher(it.toFile().getName()))
-          .filter(Matcher::matches)
-          .map(it -> Long.parseLong(it.group(1)))
-          .toList();
+      var names = files.map(it -> NAME.matcher(it.toFile().getName()));
+      return names.filter(Matcher::matches).map(it -> Long.parseLong(it.group(1))).toList();
     }
   }
 

@@ -55,12 +55,10 @@ public final class LoggedCallIndex {
     if (audited.isEmpty()) {
       return;
     }
-    List<String> journals =
-        Sql.query(
-            connection,
-            "select id from unnest(?) id where (select true from event_journal_live where persistence_id = id limit 1)",
-            row -> row.getString("id"),
-            Sql.column(audited, LoggedCallIndex::journalOf));
+    String sql =
+        "select id from unnest(?) id where (select true from event_journal_live where persistence_id = id limit 1)";
+    var ids = Sql.column(audited, LoggedCallIndex::journalOf);
+    List<String> journals = Sql.query(connection, sql, row -> row.getString("id"), ids);
     AuditEntryWriter entries = new AuditEntryWriter();
     for (LoggedCall call : audited) {
       if (!journals.contains(journalOf(call))) {

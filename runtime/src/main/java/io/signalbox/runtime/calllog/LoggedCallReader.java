@@ -52,11 +52,9 @@ public final class LoggedCallReader {
       return Optional.of(StagedEntryCodec.decode(bytes, keys).call());
     }
     Optional<ContentCipher> chainKey = keys.of(connection, chain.get());
+    var secret = Optional.ofNullable(row.getObject("log_secret", UUID.class));
     return Sql.parseJson(new String(bytes, StandardCharsets.UTF_8), CallChainRow.class)
-        .find(
-            run,
-            Optional.ofNullable(row.getObject("log_secret", UUID.class))
-                .map(it -> CallChainRow.key(chainKey, it)));
+        .find(run, secret.map(it -> CallChainRow.key(chainKey, it)));
   }
 
   /** Returns a tenant's calls in flight, apart from those whose entries cannot be read. */

@@ -77,13 +77,9 @@ record OpenCallTable(Connection connection, long writer) {
   }
 
   void markLost(StagedEntry entry) throws SQLException {
-    Sql.update(
-        connection,
-        "insert into call_lost (writer, tenant, run, charges) values (?, ?, ?, ?)",
-        writer,
-        entry.run().tenant(),
-        entry.run().id(),
-        Json.tree(entry.charges()).toString());
+    String sql = "insert into call_lost (writer, tenant, run, charges) values (?, ?, ?, ?)";
+    String charges = Json.tree(entry.charges()).toString();
+    Sql.update(connection, sql, writer, entry.run().tenant(), entry.run().id(), charges);
   }
 
   void unmarkLost(RunId run) throws SQLException {

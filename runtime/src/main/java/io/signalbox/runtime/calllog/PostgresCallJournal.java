@@ -78,14 +78,11 @@ public final class PostgresCallJournal implements CallJournal, AutoCloseable {
   /** Starts a node's log, which is flushed after its last call. */
   public static PostgresCallJournal start(
       ActorSystem<?> system, Database database, PostgresThreadStore threads) {
-    PostgresCallJournal journal =
-        new PostgresCallJournal(
-            Cluster.get(system).selfMember().uniqueAddress().longUid(),
-            database,
-            ContentKeyStore.of(system.classicSystem()),
-            threads,
-            DatabaseOutage.of(system),
-            CallLogSettings.from(system.settings().config()));
+    long node = Cluster.get(system).selfMember().uniqueAddress().longUid();
+    var keys = ContentKeyStore.of(system.classicSystem());
+    var outage = DatabaseOutage.of(system);
+    var settings = CallLogSettings.from(system.settings().config());
+    var journal = new PostgresCallJournal(node, database, keys, threads, outage, settings);
     CoordinatedShutdown.get(system)
         .addTask(
             CoordinatedShutdown.PhaseClusterLeave(),
@@ -105,10 +102,8 @@ public final class PostgresCallJournal implements CallJournal, AutoCloseable {
       throw RefusalException.busy(
           "Too many model calls are waiting for the database. Retry later.");
     }
-    return new Recorder(
-        outage.retry(() -> threads.prepare(submission)),
-        submission.request().body().bytes().length,
-        mayContinue);
+    var request = outage.retry(() -> threads.prepare(submission));
+    return new Recorder(request, submission.request().body().bytes().length, mayContinue);
   }
 
   @Override
@@ -159,10 +154,8 @@ public final class PostgresCallJournal implements CallJournal, AutoCloseable {
       if (requestBytes > MAX_STAGED_REQUEST_BYTES && !mayContinue) {
         storeRequest();
       }
-      long version =
-          await(
-              append(new LoggedCall(start, Optional.empty()), ifLost, charges, Optional.empty()),
-              false);
+      var started = new LoggedCall(start, Optional.empty());
+      long version = await(append(started, ifLost, charges, Optional.empty()), false);
       hasStarted = true;
       return version;
     }
@@ -174,10 +167,8 @@ public final class PostgresCallJournal implements CallJournal, AutoCloseable {
         List<ModelCallRecord> attempts,
         Optional<ThreadStore.Response> response,
         List<ShareCharge> charges) {
-      var _ =
-          await(
-              append(new LoggedCall(start, Optional.of(end)), attempts, charges, response),
-              hasStarted);
+      var ended = new LoggedCall(start, Optional.of(end));
+      var _ = await(append(ended, attempts, charges, response), hasStarted);
     }
 
     private CallLogWriter.Ticket append(

@@ -56,12 +56,8 @@ record StagedEntry(
     Outcome lost =
         new Outcome.Failed("communication", 503, detail, Optional.empty())
             .withCode(ErrorCode.NODE_LOST);
-    return new StagedEntry(
-        new LoggedCall(call.start(), Optional.of(CallEnd.of(at, lost))),
-        attempts,
-        charges,
-        request,
-        response);
+    var ended = new LoggedCall(call.start(), Optional.of(CallEnd.of(at, lost)));
+    return new StagedEntry(ended, attempts, charges, request, response);
   }
 
   /** Leaves out or shortens every text that a client or a provider chose. */
@@ -74,12 +70,9 @@ record StagedEntry(
         it -> new CallEnd(it.at(), failure, List.of(), Optional.empty(), it.continuedAsRun());
     Optional<CallEnd> end = call.end().map(reduce);
     List<ModelCallRecord> counted = leavesAllToRun() ? attempts : listedAttempts();
+    var shortened = counted.stream().map(StagedEntry::shorten).toList();
     return new StagedEntry(
-        new LoggedCall(call.start(), end),
-        counted.stream().map(StagedEntry::shorten).toList(),
-        charges,
-        Optional.empty(),
-        Optional.empty());
+        new LoggedCall(call.start(), end), shortened, charges, Optional.empty(), Optional.empty());
   }
 
   private static ModelCallRecord shorten(ModelCallRecord it) {

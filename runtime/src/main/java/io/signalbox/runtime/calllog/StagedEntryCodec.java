@@ -51,10 +51,8 @@ final class StagedEntryCodec {
   static StagedEntry decode(byte[] bytes, ContentKeyStore keys) {
     try {
       Envelope envelope = READER.readValue(bytes, Envelope.class);
-      byte[] plain =
-          keys.unwrap(envelope.master(), envelope.key())
-              .map(it -> it.decrypt(envelope.entry()))
-              .orElse(envelope.entry());
+      var cipher = keys.unwrap(envelope.master(), envelope.key());
+      byte[] plain = cipher.map(it -> it.decrypt(envelope.entry())).orElse(envelope.entry());
       return READER.readValue(plain, StagedEntry.class);
     } catch (IOException e) {
       throw new UncheckedIOException(e);

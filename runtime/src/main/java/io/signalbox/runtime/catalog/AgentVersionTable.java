@@ -17,13 +17,9 @@ final class AgentVersionTable {
   static void recordAuthor(
       Connection connection, String tenant, CatalogResource agent, String author)
       throws SQLException {
-    Sql.update(
-        connection,
-        "update resource set author = ?::json where" + AGENT + " and version = ?",
-        Json.object().put("id", author).toString(),
-        tenant,
-        agent.name(),
-        agent.version());
+    String sql = "update resource set author = ?::json where" + AGENT + " and version = ?";
+    String json = Json.object().put("id", author).toString();
+    Sql.update(connection, sql, json, tenant, agent.name(), agent.version());
   }
 
   static List<AgentVersion> list(

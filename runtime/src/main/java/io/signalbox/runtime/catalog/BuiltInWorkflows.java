@@ -46,10 +46,8 @@ record BuiltInWorkflows(List<Entry> entries) {
   }
 
   Optional<WorkflowDefinition> byDigest(String digest) {
-    return entries.stream()
-        .map(Entry::definition)
-        .filter(it -> it.digest().equals(digest))
-        .findFirst();
+    var matching = entries.stream().map(Entry::definition).filter(it -> it.digest().equals(digest));
+    return matching.findFirst();
   }
 
   private static Entry entry(DefinitionReader reader, String file) {
@@ -68,14 +66,11 @@ record BuiltInWorkflows(List<Entry> entries) {
   }
 
   private static CatalogResource resource(WorkflowDefinition definition, String text) {
+    String name = definition.ref().name();
+    String version = definition.ref().version();
+    String digest = definition.digest();
+    var source = definition.source();
     return new CatalogResource(
-        "workflow",
-        NAMESPACE,
-        definition.ref().name(),
-        definition.ref().version(),
-        definition.digest(),
-        definition.source(),
-        text,
-        Instant.EPOCH);
+        "workflow", NAMESPACE, name, version, digest, source, text, Instant.EPOCH);
   }
 }

@@ -540,15 +540,13 @@ record CatalogClient(
     /** No administrator has created these grants, so none is expected to delete them. */
     private static void deleteExpiredRepeats(Connection connection, String tenant)
         throws SQLException {
-      Sql.update(
-          connection,
+      String sql =
           """
         update resource set deleted_at = now() where tenant = ? and kind = ? and namespace = '' and name like ?
           and deleted_at is null and (body::jsonb ->> 'until')::timestamptz < now()
-        """,
-          tenant,
-          StandingGrant.KIND,
-          RepeatGrants.NAME_PREFIX + "_".repeat(RepeatGrants.DIGEST_LENGTH));
+        """;
+      String pattern = RepeatGrants.NAME_PREFIX + "_".repeat(RepeatGrants.DIGEST_LENGTH);
+      Sql.update(connection, sql, tenant, StandingGrant.KIND, pattern);
     }
   }
 }

@@ -32,11 +32,8 @@ final class CatalogPager {
   private final List<CatalogResource> builtinTools;
 
   CatalogPager(List<ToolDefinition> builtins) {
-    this.builtinTools =
-        builtins.stream()
-            .sorted(Comparator.comparing(ToolDefinition::name))
-            .map(CatalogPager::resource)
-            .toList();
+    var sorted = builtins.stream().sorted(Comparator.comparing(ToolDefinition::name));
+    this.builtinTools = sorted.map(CatalogPager::resource).toList();
   }
 
   List<CatalogResource> builtinTools() {
@@ -162,10 +159,8 @@ final class CatalogPager {
   private static long parseCursor(Optional<String> cursor) {
     if (cursor.isPresent() && !cursor.get().matches("\\d{1,18}")) {
       var error = new ValidationError("/cursor", "unknown cursor '" + cursor.get() + "'");
-      throw new RefusalException(
-              new Refusal.Invalid(
-                  "The cursor is not valid. Use the nextCursor of the previous page.",
-                  List.of(error)))
+      String detail = "The cursor is not valid. Use the nextCursor of the previous page.";
+      throw new RefusalException(new Refusal.Invalid(detail, List.of(error)))
           .withCode(ErrorCode.INVALID_CURSOR);
     }
     return cursor.map(Long::valueOf).orElse(Long.MAX_VALUE);

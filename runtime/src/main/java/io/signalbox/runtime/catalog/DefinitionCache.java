@@ -76,10 +76,8 @@ public final class DefinitionCache {
       String tenant, String namespace, String name, String version) {
     boolean latest = version.equals("latest");
     if (namespace.equals(BuiltInWorkflows.NAMESPACE)) {
-      return CompletableFuture.completedStage(
-          builtIn
-              .find(name, Optional.of(version).filter(_ -> !latest))
-              .map(DefinitionCache::resolve));
+      var entry = builtIn.find(name, Optional.of(version).filter(_ -> !latest));
+      return CompletableFuture.completedStage(entry.map(DefinitionCache::resolve));
     }
     return database
         .call(
@@ -122,10 +120,8 @@ public final class DefinitionCache {
         found.resource().orElseThrow(() -> new NoSuchElementException(missing));
     return switch (reader.readStored(resource.body())) {
       case DefinitionReadResult.Valid(WorkflowDefinition definition) -> {
-        WorkflowDefinition limited =
-            definition
-                .withDelegated(found.author().flatMap(WorkflowAuthor::delegated))
-                .deployedBy(found.author());
+        var delegated = found.author().flatMap(WorkflowAuthor::delegated);
+        WorkflowDefinition limited = definition.withDelegated(delegated).deployedBy(found.author());
         cache(new Key(tenant, digest), limited);
         yield limited;
       }

@@ -11,9 +11,7 @@ import java.util.stream.Stream;
 final class DefinitionLinter {
   /** Returns the warnings that checking, deploying and reading the workflow report. */
   static List<ValidationError> findWarnings(WorkflowDefinition definition, TenantRules rules) {
-    return Stream.concat(
-            RejectionRule.findWarnings(definition).stream(),
-            RetriedWrites.findWarnings(definition, rules::tool).stream())
-        .toList();
+    var retried = RetriedWrites.findWarnings(definition, rules::tool).stream();
+    return Stream.concat(RejectionRule.findWarnings(definition).stream(), retried).toList();
   }
 }

@@ -76,11 +76,10 @@ final class McpListingCache {
   /** Returns the servers of all tenants. */
   List<McpServerStatus> allServers(Connection connection) throws SQLException {
     List<McpServerStatus> all = new ArrayList<>();
+    String sql = "select tenant, version - account_changes as version from catalog_version";
     for (var it :
         Sql.query(
-            connection,
-            "select tenant, version - account_changes as version from catalog_version",
-            row -> Map.entry(row.getString("tenant"), row.getLong("version")))) {
+            connection, sql, row -> Map.entry(row.getString("tenant"), row.getLong("version")))) {
       all.addAll(serversOf(connection, it.getKey(), it.getValue()));
     }
     return all;

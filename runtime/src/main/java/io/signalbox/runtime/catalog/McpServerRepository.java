@@ -66,14 +66,8 @@ final class McpServerRepository {
             + " body = excluded.body, health = case when mcp_server.digest = excluded.digest"
             + " then mcp_server.health else 'unknown' end";
     Optional<String> author = by.map(it -> Json.tree(WorkflowAuthor.of(it)).toString());
-    Sql.update(
-        connection,
-        sql,
-        tenant,
-        server.name(),
-        DefinitionDigests.of(body),
-        body.toString(),
-        author);
+    String digest = DefinitionDigests.of(body);
+    Sql.update(connection, sql, tenant, server.name(), digest, body.toString(), author);
     return syncTools(connection, tenant, server.name());
   }
 
@@ -112,11 +106,8 @@ final class McpServerRepository {
     JsonNode offer = existing.get().withAccountPins(offered.get());
     if (!Optional.of(offer).equals(existing.get().offered())) {
       // Trust on first use: the server's first offer is pinned.
-      JsonNode accepted =
-          existing
-              .get()
-              .accepted()
-              .orElseGet(() -> McpPins.accept(Json.object(), offer, List.of()));
+      var pinned = existing.get().accepted();
+      JsonNode accepted = pinned.orElseGet(() -> McpPins.accept(Json.object(), offer, List.of()));
       saveOffer(connection, tenant, server, offer, accepted);
       if (!McpPins.changes(accepted, offer).equals(existing.get().changes())) {
         // The accounts may have reported their forms before the server changed.
@@ -299,10 +290,8 @@ final class McpServerRepository {
       Set<String> stale = new HashSet<>(toolNames(connection, tenant, server));
       for (ToolDefinition tool :
           McpToolMapper.of(status.server(), status.accepted().get(), status.offered().get())) {
-        boolean nameTaken =
-            ResourceRepository.findLatest(connection, tenant, "tool", "", tool.name())
-                .filter(it -> !ownedBy(it, server))
-                .isPresent();
+        var latest = ResourceRepository.findLatest(connection, tenant, "tool", "", tool.name());
+        boolean nameTaken = latest.filter(it -> !ownedBy(it, server)).isPresent();
         if (!nameTaken) {
           ResourceRepository.put(connection, tenant, "tool", tool.name(), Json.tree(tool));
           stale.remove(tool.name());
@@ -330,17 +319,12 @@ final class McpServerRepository {
 
   private static List<String> toolNames(Connection connection, String tenant, String server)
       throws SQLException {
-    return ResourceRows.query(
-            connection,
-            ResourceRows.SELECT_WHERE
-                + "tenant = ? and kind = 'tool' and deleted_at is null"
-                + " and body ->> 'kind' = 'mcp' and body -> 'config' ->> 'server' = ?",
-            tenant,
-            server)
-        .stream()
-        .map(it -> it.resource().name())
-        .distinct()
-        .toList();
+    String sql =
+        ResourceRows.SELECT_WHERE
+            + "tenant = ? and kind = 'tool' and deleted_at is null"
+            + " and body ->> 'kind' = 'mcp' and body -> 'config' ->> 'server' = ?";
+    var rows = ResourceRows.query(connection, sql, tenant, server);
+    return rows.stream().map(it -> it.resource().name()).distinct().toList();
   }
 
   private static Optional<McpServerStatus> findStatus(
@@ -351,22 +335,17 @@ final class McpServerRepository {
   static List<McpServerStatus> select(
       Connection connection, Optional<String> tenant, Optional<String> server) throws SQLException {
     List<McpServerStatus> found = new ArrayList<>();
-    Sql.forEach(
-        connection,
+    String sql =
         "select "
             + COLUMNS
             + " from mcp_server where (?::text is null or tenant = ?)"
-            + " and (?::text is null or name = ?) order by tenant, name",
-        row ->
-            UnreadableRows.read(
-                    "mcp_server",
-                    row.getString("tenant") + "|" + row.getString("digest"),
-                    () -> readStatus(row))
-                .ifPresent(found::add),
-        tenant,
-        tenant,
-        server,
-        server);
+            + " and (?::text is null or name = ?) order by tenant, name";
+    Sql.RowHandler collect =
+        row -> {
+          String id = row.getString("tenant") + "|" + row.getString("digest");
+          UnreadableRows.read("mcp_server", id, () -> readStatus(row)).ifPresent(found::add);
+        };
+    Sql.forEach(connection, sql, collect, tenant, tenant, server, server);
     return found;
   }
 

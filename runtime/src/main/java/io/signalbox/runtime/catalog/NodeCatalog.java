@@ -206,10 +206,8 @@ public final class NodeCatalog {
 
   /** Returns the current owners of the tenant's definitions. */
   CompletionStage<DefinitionOwners> owners(String tenant) {
-    return lookup
-        .version(tenant)
-        .thenCompose(revision -> catalogs.load(tenant, revision))
-        .thenApply(it -> it.rules().accessRules().owners());
+    var catalog = lookup.version(tenant).thenCompose(revision -> catalogs.load(tenant, revision));
+    return catalog.thenApply(it -> it.rules().accessRules().owners());
   }
 
   /**
@@ -526,14 +524,11 @@ public final class NodeCatalog {
     Confirmed<T> awaitCurrent() {
       Optional<PolledQuery.Result> polled = changes.awaitNext(maxWait);
       long at = polled.map(PolledQuery.Result::askedAt).orElseGet(System::nanoTime);
-      Optional<String> state =
-          polled
-              .flatMap(PolledQuery.Result::value)
-              .map(it -> database.serverChanges().count() + "/" + it);
+      var polledValue = polled.flatMap(PolledQuery.Result::value);
+      Optional<String> state = polledValue.map(it -> database.serverChanges().count() + "/" + it);
+      var unchanged = last.filter(it -> state.isPresent() && it.state().equals(state));
       T value =
-          last.filter(it -> state.isPresent() && it.state().equals(state))
-              .map(Confirmed::value)
-              .orElseGet(() -> Blocking.join(database.read(query)));
+          unchanged.map(Confirmed::value).orElseGet(() -> Blocking.join(database.read(query)));
       Confirmed<T> current = new Confirmed<>(value, at, state);
       last = Optional.of(current);
       return current;

@@ -190,13 +190,12 @@ final class OpenApiServiceRepository {
         }
       }
       if (!changed.isEmpty()) {
-        Sql.batch(
-            connection,
+        String insert =
             "insert into resource (tenant, kind, namespace, name, version, digest, body, source,"
                 + " scheduled) select ?, 'tool', '', ?, (coalesce(max(version::bigint), 0) + 1)::text,"
                 + " ?, ?::json, '', false from resource"
-                + " where tenant = ? and kind = 'tool' and namespace = '' and name = ?",
-            changed);
+                + " where tenant = ? and kind = 'tool' and namespace = '' and name = ?";
+        Sql.batch(connection, insert, changed);
         ResourceRepository.incrementRevision(connection, tenant);
       }
     }

@@ -44,11 +44,8 @@ final class ResourceRepository {
                     .formatted(ref.version(), ref.namespace(), ref.name()))
             .withCode(ErrorCode.VERSION_CONFLICT);
       }
-      return new Saved(
-          existing.get(),
-          false,
-          findLatest(connection, tenant, "workflow", ref.namespace(), ref.name())
-              .map(CatalogResource::version));
+      var latest = findLatest(connection, tenant, "workflow", ref.namespace(), ref.name());
+      return new Saved(existing.get(), false, latest.map(CatalogResource::version));
     }
     var key = new ResourceKey("workflow", ref.namespace(), ref.name(), ref.version());
     boolean isScheduled = DefinitionReader.scheduledOn(definition).isPresent();
@@ -65,12 +62,11 @@ final class ResourceRepository {
   private static void updateSchedule(
       Connection connection, String tenant, String namespace, String name) throws SQLException {
     Optional<CatalogResource> latest = findLatest(connection, tenant, "workflow", namespace, name);
+    var workflow =
+        new WorkflowRef(namespace, name, latest.map(CatalogResource::version).orElse(""));
+    var schedule = latest.map(CatalogResource::body).flatMap(TimeSchedule::of);
     ScheduleTable.replace(
-        connection,
-        tenant,
-        new WorkflowRef(namespace, name, latest.map(CatalogResource::version).orElse("")),
-        latest.map(CatalogResource::digest).orElse(""),
-        latest.map(CatalogResource::body).flatMap(TimeSchedule::of));
+        connection, tenant, workflow, latest.map(CatalogResource::digest).orElse(""), schedule);
   }
 
   /** Stores a named resource as its next version, unless it equals the latest version. */

@@ -46,33 +46,25 @@ final class RoleHistoryReader {
           if (role.isEmpty()) {
             unreadable.add(name);
           }
-          history.add(
-              new TenantRoles.Version(
-                  role.orElseGet(() -> new Role(name, "", Set.of(), List.of())),
-                  rows.getBoolean("deleted")));
+          Role readable = role.orElseGet(() -> new Role(name, "", Set.of(), List.of()));
+          history.add(new TenantRoles.Version(readable, rows.getBoolean("deleted")));
         }
       }
     }
     TenantRoles roles = TenantRoles.of(history, settings.memberDefault());
     unreadable.addAll(roles.exclusive());
+    var allTeams = new Teams(teams, readGroups(connection, tenant, teams), settings.separated());
     return new TenantRoles(
-        roles.roles(),
-        unreadable,
-        roles.restricted(),
-        settings.memberDefault(),
-        new Teams(teams, readGroups(connection, tenant, teams), settings.separated()));
+        roles.roles(), unreadable, roles.restricted(), settings.memberDefault(), allTeams);
   }
 
   private static List<Teams.Groups> readGroups(
       Connection connection, String tenant, List<Teams.Version> teams) throws SQLException {
     Object groups =
         teams.stream().flatMap(it -> it.team().groups().stream()).distinct().toArray(String[]::new);
-    Object listed =
-        teams.stream()
-            .flatMap(it -> it.team().listed())
-            .map(it -> it.toLowerCase(Locale.ROOT))
-            .distinct()
-            .toArray(String[]::new);
+    var members =
+        teams.stream().flatMap(it -> it.team().listed()).map(it -> it.toLowerCase(Locale.ROOT));
+    Object listed = members.distinct().toArray(String[]::new);
     String sql =
         "select principal, groups, former_groups from person where tenant = ? and (former_groups && ?::text[] or lower(principal) = any (?))";
     Sql.RowMapper<Teams.Groups> mapper =
@@ -86,9 +78,7 @@ final class RoleHistoryReader {
 
   private static <T> Optional<T> parse(String tenant, ResultSet row, Class<T> type)
       throws SQLException {
-    return UnreadableRows.read(
-        "resource",
-        String.join("|", tenant, row.getString("kind"), row.getString("name")),
-        () -> Sql.json(row, "body", type));
+    String id = String.join("|", tenant, row.getString("kind"), row.getString("name"));
+    return UnreadableRows.read("resource", id, () -> Sql.json(row, "body", type));
   }
 }

@@ -210,10 +210,8 @@ final class SafeguardCheck {
       weakened.put("risk", next.risk().compareTo(previous.risk()) < 0);
       weakened.put("onUnknownOutcome", hasApprovers && !resends(previous) && resends(next));
       if (hasApprovers || previous.approval().isPresent()) {
-        compare(
-            previous.approval().orElse(ApprovalPolicy.PLAIN),
-            next.approval().orElse(ApprovalPolicy.PLAIN),
-            weakened);
+        var before = previous.approval().orElse(ApprovalPolicy.PLAIN);
+        compare(before, next.approval().orElse(ApprovalPolicy.PLAIN), weakened);
       }
       compare(previous.trust(), next.trust(), weakened);
       return weakened.keySet().stream().filter(weakened::get).toList();

@@ -212,10 +212,9 @@ final class TenantCatalogCache {
 
   static Map<String, Long> allVersions(Connection connection) throws SQLException {
     Map<String, Long> versions = new HashMap<>();
+    String sql = "select tenant, version from catalog_version";
     Sql.forEach(
-        connection,
-        "select tenant, version from catalog_version",
-        row -> versions.put(row.getString("tenant"), row.getLong("version")));
+        connection, sql, row -> versions.put(row.getString("tenant"), row.getLong("version")));
     return versions;
   }
 
@@ -269,11 +268,8 @@ final class TenantCatalogCache {
       return readAll(connection, tenant, revision.all(), server, revision.definitions());
     }
     var accounts = Optional.of(JdbcConnectionLoanStore.readAccounts(connection, tenant));
-    return new Snapshot(
-        last.rules().withAccounts(revision.all(), accounts),
-        last.scheduled(),
-        server,
-        last.definitions());
+    var rules = last.rules().withAccounts(revision.all(), accounts);
+    return new Snapshot(rules, last.scheduled(), server, last.definitions());
   }
 
   private Snapshot readAll(

@@ -30,13 +30,10 @@ final class UnreadableRules {
 
   /** Returns the freeze that holds all of the tenant's work in place of this resource. */
   static Freeze freezeFor(CatalogResource resource) {
-    return new Freeze(
-        "unreadable-" + resource.kind() + "-" + resource.name(),
-        Freeze.EVERYTHING,
-        "",
+    String name = "unreadable-" + resource.kind() + "-" + resource.name();
+    String reason =
         "The %s '%s' cannot be read. Replace or delete it."
-            .formatted(resource.kind(), resource.name()),
-        "system:catalog",
-        resource.createdAt());
+            .formatted(resource.kind(), resource.name());
+    return new Freeze(name, Freeze.EVERYTHING, "", reason, "system:catalog", resource.createdAt());
   }
 }

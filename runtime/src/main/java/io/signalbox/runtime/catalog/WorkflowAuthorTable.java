@@ -26,15 +26,13 @@ final class WorkflowAuthorTable {
 
   static void record(Connection connection, Principal by, CatalogResource saved)
       throws SQLException {
+    String sql =
+        "update resource set author = ?::json where tenant = ? and kind = ? and namespace = ? and name = ? and version = ? and deleted_at is null";
+    String author = Json.tree(WorkflowAuthor.of(by)).toString();
+    String namespace = saved.namespace();
+    String version = saved.version();
     Sql.update(
-        connection,
-        "update resource set author = ?::json where tenant = ? and kind = ? and namespace = ? and name = ? and version = ? and deleted_at is null",
-        Json.tree(WorkflowAuthor.of(by)).toString(),
-        by.tenant(),
-        saved.kind(),
-        saved.namespace(),
-        saved.name(),
-        saved.version());
+        connection, sql, author, by.tenant(), saved.kind(), namespace, saved.name(), version);
   }
 
   /** Returns the most recent deployment of a definition, even if it was deleted. */

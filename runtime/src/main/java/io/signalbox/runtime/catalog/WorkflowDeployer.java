@@ -117,10 +117,8 @@ final class WorkflowDeployer {
           .toList();
     }
     if (value.isArray()) {
-      return IntStream.range(0, value.size())
-          .boxed()
-          .flatMap(it -> findMasks(at.appendIndex(it), value.get(it)).stream())
-          .toList();
+      var indexes = IntStream.range(0, value.size()).boxed();
+      return indexes.flatMap(it -> findMasks(at.appendIndex(it), value.get(it)).stream()).toList();
     }
     return value.asText().contains(PlainCredentials.MASK)
         ? List.of(new ValidationError(at.toString(), MASKED))
@@ -168,14 +166,11 @@ final class WorkflowDeployer {
       WorkflowDefinition definition,
       Optional<Permissions> limit,
       TenantCatalogCache.Snapshot catalog) {
-    return limit
-        .map(
-            it ->
-                DefinitionDelegationCheck.findMissing(
-                    definition,
-                    catalog.rules().delegationCheck(it, definition.ref()),
-                    catalog.scheduled()))
-        .orElse(List.of());
+    if (limit.isEmpty()) {
+      return List.of();
+    }
+    var check = catalog.rules().delegationCheck(limit.get(), definition.ref());
+    return DefinitionDelegationCheck.findMissing(definition, check, catalog.scheduled());
   }
 
   /**
@@ -188,12 +183,8 @@ final class WorkflowDeployer {
       return List.of();
     }
     Set<String> roles = by.caller().roles().orElse(Set.of());
-    return findAllMissing(
-        definition,
-        by.rights(),
-        roles,
-        Blocking.join(node.catalogs.read(by.tenant())),
-        node.isConfiguredSecret);
+    var catalog = Blocking.join(node.catalogs.read(by.tenant()));
+    return findAllMissing(definition, by.rights(), roles, catalog, node.isConfiguredSecret);
   }
 
   private static Set<String> teamRoles(Visibility visibility) {
@@ -245,15 +236,14 @@ final class WorkflowDeployer {
         by.tenant(),
         id,
         connection -> {
+          var ref = definition.ref();
           Saved saved =
-              definition.ref().version().equals(AUTO_VERSION)
-                  ? storeNumbered(
-                      connection, operation.node(), by, text, definition.ref(), findings)
+              ref.version().equals(AUTO_VERSION)
+                  ? storeNumbered(connection, operation.node(), by, text, ref, findings)
                   : store(connection, by, text, definition, findings);
           if (saved.created() && reserved.isPresent()) {
-            throw new RefusalException(
-                new Refusal.NotAllowed(reserved.get().describe(), reserved.get().rule())
-                    .withCode(ErrorCode.PERMISSION_DENIED));
+            var refusal = new Refusal.NotAllowed(reserved.get().describe(), reserved.get().rule());
+            throw new RefusalException(refusal.withCode(ErrorCode.PERMISSION_DENIED));
           }
           return saved;
         });
@@ -391,28 +381,24 @@ final class WorkflowDeployer {
       return definition.steps().values().stream()
           .filter(it -> it.source().path("call").asText().equals("tool"))
           .flatMap(
-              step ->
-                  rules
-                      .tool(step.source().at("/with/tool").asText())
-                      .filter(it -> isVisible.test(it.name()))
-                      .stream()
-                      .flatMap(it -> check(step, it)))
+              step -> {
+                var tool = rules.tool(step.source().at("/with/tool").asText());
+                return tool.filter(it -> isVisible.test(it.name())).stream()
+                    .flatMap(it -> check(step, it));
+              })
           .sorted(Comparator.comparing(ValidationError::pointer))
           .toList();
     }
 
     private static Stream<ValidationError> check(WorkflowStep step, ToolDefinition tool) {
       JsonNode arguments = step.source().at("/with/arguments");
-      return ArgumentSchemaValidator.findCertainErrors(
-              tool.parameters(),
-              arguments.isMissingNode() ? Json.object() : arguments,
-              step.pointer() + "/with/arguments",
-              it -> it.contains(EXPRESSION))
-          .stream()
-          .map(
-              it ->
-                  new ValidationError(
-                      it.pointer(), "does not fit the tool " + tool.name() + ": " + it.message()));
+      JsonNode given = arguments.isMissingNode() ? Json.object() : arguments;
+      String pointer = step.pointer() + "/with/arguments";
+      String prefix = "does not fit the tool " + tool.name() + ": ";
+      var errors =
+          ArgumentSchemaValidator.findCertainErrors(
+              tool.parameters(), given, pointer, it -> it.contains(EXPRESSION));
+      return errors.stream().map(it -> new ValidationError(it.pointer(), prefix + it.message()));
     }
   }
 }

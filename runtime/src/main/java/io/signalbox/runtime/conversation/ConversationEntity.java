@@ -114,10 +114,8 @@ public final class ConversationEntity
   private ReplyEffect<JournalRow<ConversationEventBatch>, ConversationState> append(
       ConversationState state, Append it) {
     if (recovery.refusal().isPresent() && it.fact() instanceof ConversationEventBatch.Said) {
-      return Effect()
-          .reply(
-              it.replyTo(),
-              new Appended(Optional.empty(), recovery.refusal().map(Refusal::detail)));
+      var refused = new Appended(Optional.empty(), recovery.refusal().map(Refusal::detail));
+      return Effect().reply(it.replyTo(), refused);
     }
     String head = recovery.head().orElse(state.digest());
     boolean first = head.isEmpty();
@@ -136,12 +134,8 @@ public final class ConversationEntity
               : "A conversation holds " + MAX_REMARKS + " remarks at most.";
       return Effect().reply(it.replyTo(), new Appended(Optional.empty(), Optional.of(reason)));
     }
-    var batch =
-        new ConversationEventBatch(
-            NodeClock.now(),
-            head,
-            first ? it.share().orElseThrow() : state.share(),
-            List.of(it.fact()));
+    var share = first ? it.share().orElseThrow() : state.share();
+    var batch = new ConversationEventBatch(NodeClock.now(), head, share, List.of(it.fact()));
     return Effect()
         .persist(seal.encrypt(batch, first))
         .thenRun(

@@ -52,10 +52,8 @@ public record ConversationService(ClusterSharding sharding, Database database, C
     }
     var event = new ConversationEventBatch.Said(remark, digest(remark, evidence));
     Appended it = ask(id, event, Optional.empty());
-    Appended last =
-        it.placed().isEmpty() && it.refused().isEmpty()
-            ? ask(id, event, Optional.of(fetchShare(id)))
-            : it;
+    boolean needsShare = it.placed().isEmpty() && it.refused().isEmpty();
+    Appended last = needsShare ? ask(id, event, Optional.of(fetchShare(id))) : it;
     return last.placed().orElseThrow(() -> RefusalException.conflict(last.refused().orElseThrow()));
   }
 
@@ -116,12 +114,11 @@ public record ConversationService(ClusterSharding sharding, Database database, C
                     connection,
                     SELECT_LAST_ROW,
                     row -> {
+                      byte[] payload = row.getBytes("event_payload");
                       ConversationEventBatch batch =
                           new DecryptingRowReader(keys, connection)
                               .readMetadata(
-                                  id.persistenceId(),
-                                  row.getBytes("event_payload"),
-                                  ConversationEventBatch.class);
+                                  id.persistenceId(), payload, ConversationEventBatch.class);
                       return batch.facts().getFirst() instanceof ConversationEventBatch.Erased
                           ? new Extent(Share.NONE, 0)
                           : new Extent(
@@ -147,12 +144,9 @@ public record ConversationService(ClusterSharding sharding, Database database, C
     }
     List<Entry> entries = new ArrayList<>();
     if (position < shared) {
-      entries.addAll(
-          readAfter(
-              new ConversationId(
-                  new RunId(id.run().tenant(), extent.fetchShare().run()), id.name()),
-              position,
-              (int) Math.min(limit, shared - position)));
+      var source =
+          new ConversationId(new RunId(id.run().tenant(), extent.fetchShare().run()), id.name());
+      entries.addAll(readAfter(source, position, (int) Math.min(limit, shared - position)));
       if (entries.size() == limit
           || (!entries.isEmpty() && entries.getLast().position() < shared)) {
         return entries;

@@ -33,16 +33,12 @@ record ConversationState(
     }
     boolean isNew = !digests.contains(remarkDigest);
     boolean isRepeat = !isNew && !remark.privateExchange();
+    var position = batch.share().position() + placed.size() + 1;
     var result =
-        new ConversationStore.AppendResult(
-            batch.share().position() + placed.size() + 1,
-            isRepeat && repeating.contains(remarkDigest));
+        new ConversationStore.AppendResult(position, isRepeat && repeating.contains(remarkDigest));
+    var positions = placed.plus(remark.key(), result);
+    var repeats = isNew ? EMPTY.repeating : repeating.plus(remarkDigest);
     return new ConversationState(
-        head,
-        batch.share(),
-        placed.plus(remark.key(), result),
-        digests.plus(remarkDigest),
-        isNew ? EMPTY.repeating : repeating.plus(remarkDigest),
-        erased);
+        head, batch.share(), positions, digests.plus(remarkDigest), repeats, erased);
   }
 }

@@ -102,11 +102,9 @@ public final class DefinitionDelegationCheck {
     if (check.rights().allowsInAllNamespaces(PUBLISH)) {
       return Stream.empty();
     }
+    var started = triggered.stream().filter(it -> mayStart(type, it));
     return Stream.concat(
-        check.require(PUBLISH),
-        triggered.stream()
-            .filter(it -> mayStart(type, it))
-            .flatMap(it -> check.requireStart(it.ref().namespace())));
+        check.require(PUBLISH), started.flatMap(it -> check.requireStart(it.ref().namespace())));
   }
 
   /** Compares only the event's type, and assumes that an expression on either side matches. */

@@ -60,10 +60,8 @@ public final class ContentKeyStore implements Extension {
 
   /** Creates a store with the master keys that the configuration names. */
   public static ContentKeyStore of(Config config) {
-    String file =
-        config.hasPath(EntityKeyExchange.KEY_FILE)
-            ? config.getString(EntityKeyExchange.KEY_FILE)
-            : "";
+    boolean isSet = config.hasPath(EntityKeyExchange.KEY_FILE);
+    String file = isSet ? config.getString(EntityKeyExchange.KEY_FILE) : "";
     try {
       return new ContentKeyStore(
           file.isBlank() ? Optional.empty() : Optional.of(MasterKeys.read(Path.of(file))));
@@ -179,10 +177,8 @@ public final class ContentKeyStore implements Extension {
             .ifPresent(key -> updates.add(List.of(currentMasterId(), wrap(key), id)));
       }
     }
-    Sql.batch(
-        connection,
-        "update content_key set master = ?, wrapped = ? where persistence_id = ?",
-        updates);
+    String update = "update content_key set master = ?, wrapped = ? where persistence_id = ?";
+    Sql.batch(connection, update, updates);
     return updates.size();
   }
 

@@ -55,12 +55,10 @@ final class MasterKeys {
     if (Files.exists(file)) {
       return;
     }
-    Path tempFile =
-        Files.createTempFile(
-            Objects.requireNonNull(file.toAbsolutePath().getParent()),
-            ".content",
-            ".key",
-            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+    Path folder = Objects.requireNonNull(file.toAbsolutePath().getParent());
+    var ownerOnly =
+        PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
+    Path tempFile = Files.createTempFile(folder, ".content", ".key", ownerOnly);
     try {
       Files.write(tempFile, List.of(HexFormat.of().formatHex(ContentCipher.generate().key())));
       Files.createLink(file, tempFile);

@@ -139,31 +139,25 @@ public final class ContentEraser {
       String name = request.endUser().get().name();
       subjects.add(SubjectContent.find(connection, tenant, request.endUser().get()));
       if (!subjects.getLast().isKnown()) {
-        refuse(
-            result,
-            "endUser",
-            name,
+        String reason =
             "Nothing is stored on behalf of the end user %s. A model call that names a customer only in its field user has no end user, so erase it by value, run or thread."
-                .formatted(name));
+                .formatted(name);
+        refuse(result, "endUser", name, reason);
       }
     }
     if (request.person().isPresent()) {
       String name = request.person().get();
-      List<String> spellings =
-          SignInNames.find(connection, tenant, name).principals().stream()
-              .filter(it -> Owner.isSame(it, name))
-              .toList();
+      var known = SignInNames.find(connection, tenant, name).principals();
+      List<String> spellings = known.stream().filter(it -> Owner.isSame(it, name)).toList();
       subjects.add(SubjectContent.ofPerson(connection, tenant, spellings));
       List<String> own =
           Sql.query(
               connection, SELECT_THREADS, row -> row.getString("id"), tenant, spellings, max + 1);
       threadIds.addAll(first(max, own, result));
       if (spellings.isEmpty()) {
-        refuse(
-            result,
-            "person",
-            name,
-            "There is no person " + name + ". Check the spelling with `signalbox people`.");
+        String reason =
+            "There is no person " + name + ". Check the spelling with `signalbox people`.";
+        refuse(result, "person", name, reason);
       }
     }
     return new Selection(
@@ -218,10 +212,8 @@ public final class ContentEraser {
 
   private void eraseMemories(SubjectContent subject, ErasureRequest request, ObjectNode result) {
     if (extensions.hasMemory()) {
-      first(
-              MAX_MEMORIES,
-              database.callOrRefuse(it -> subject.memories(it, MAX_MEMORIES + 1)),
-              result)
+      var memories = database.callOrRefuse(it -> subject.memories(it, MAX_MEMORIES + 1));
+      first(MAX_MEMORIES, memories, result)
           .forEach(it -> eraseMemory(it, request.dryRun(), result));
     }
   }
@@ -239,11 +231,8 @@ public final class ContentEraser {
    * Finds the cases that no selected run leads to, such as those whose runs retention has deleted.
    */
   private void eraseCasesWithoutRuns(ErasureRequest request, ObjectNode result) {
-    SuiteErasure cases =
-        new SuiteErasure(
-            request.dryRun() ? database.withoutCommits() : database,
-            request.tenant(),
-            requester(request));
+    Database target = request.dryRun() ? database.withoutCommits() : database;
+    var cases = new SuiteErasure(target, request.tenant(), requester(request));
     if (!request.labels().isEmpty()) {
       cases.erase(it -> it.eraseByLabels(request.labels()), result);
     }
@@ -348,10 +337,8 @@ public final class ContentEraser {
 
     private record Item(String kind, String id) {
       static Optional<Item> of(JsonNode entry) {
-        return Stream.of("run", "session")
-            .filter(entry::has)
-            .findFirst()
-            .map(kind -> new Item(kind, entry.get(kind).asText()));
+        var kinds = Stream.of("run", "session").filter(entry::has);
+        return kinds.findFirst().map(kind -> new Item(kind, entry.get(kind).asText()));
       }
     }
 
@@ -388,10 +375,8 @@ public final class ContentEraser {
               .removeIf(it -> Item.of(it).filter(remaining::contains).isPresent());
         }
       }
-      result
-          .path("erased")
-          .findParents("complete")
-          .forEach(it -> ((ObjectNode) it).put("complete", false));
+      var entries = result.path("erased").findParents("complete");
+      entries.forEach(it -> ((ObjectNode) it).put("complete", false));
       result.put("more", true);
       for (Item item : remaining) {
         String reason =
@@ -575,12 +560,8 @@ public final class ContentEraser {
         return;
       }
       Optional<String> obstacle = RunContentEraser.findObstacle(connection, keys, run);
-      if (obstacle.isEmpty()
-          && Sql.exists(
-              connection,
-              "select 1 from run_view where tenant = ? and id = ? and ended_at is null",
-              run.tenant(),
-              run.id())) {
+      String isRunning = "select 1 from run_view where tenant = ? and id = ? and ended_at is null";
+      if (obstacle.isEmpty() && Sql.exists(connection, isRunning, run.tenant(), run.id())) {
         obstacle = Optional.of("The run has not ended. Cancel it first.");
       }
       if (obstacle.isPresent()) {
@@ -588,12 +569,9 @@ public final class ContentEraser {
         return;
       }
       ObjectNode entry = result.withArray("erased").addObject().put("run", run.id());
-      Sql.first(
-              connection,
-              "select coalesce(owner, 'administrators') as owner from any_run where tenant = ? and id = ?",
-              row -> row.getString("owner"),
-              run.tenant(),
-              run.id())
+      String ownerQuery =
+          "select coalesce(owner, 'administrators') as owner from any_run where tenant = ? and id = ?";
+      Sql.first(connection, ownerQuery, row -> row.getString("owner"), run.tenant(), run.id())
           .ifPresent(it -> entry.put("owner", it));
       RunFootprint footprint = RunFootprint.of(connection, keys, run);
       entry.set(

@@ -114,11 +114,9 @@ public record ExtensionEraser(
         }
       } catch (RuntimeException e) {
         LOG.warn("The erasure hook of the extension {} failed.", name, e);
-        ContentEraser.refuse(
-            result,
-            "extension",
-            name,
-            "The extension %s failed to erase its content. Repeat the request.".formatted(name));
+        String reason =
+            "The extension %s failed to erase its content. Repeat the request.".formatted(name);
+        ContentEraser.refuse(result, "extension", name, reason);
       }
     }
   }

@@ -73,10 +73,8 @@ public record IdleJournalCleaner(Database database, JournalRemover journals) {
         keep,
         id -> {
           String[] parts = id.split("\\|", 3);
-          journals.removeConversation(
-              new ConversationId(new RunId(parts[0], parts[1]), parts[2]),
-              requester,
-              Optional.of(JournalDeletion.FINAL));
+          var conversation = new ConversationId(new RunId(parts[0], parts[1]), parts[2]);
+          journals.removeConversation(conversation, requester, Optional.of(JournalDeletion.FINAL));
         });
   }
 

@@ -104,24 +104,23 @@ public final class JournalRemover {
       JournalMetadata.SessionUse use,
       Requester requester,
       Optional<JournalDeletion> deletion) {
-    return database
-        .callOrRefuse(it -> findHold(it, use.runs(), "session"))
-        .or(
-            () ->
-                Blocking.await(
-                        sharding
-                            .entityRefFor(SessionCommand.KEY, session.text())
-                            .<SessionCommand.Erased>ask(
-                                to ->
-                                    new SessionCommand.Erase(
-                                        requester.by(),
-                                        requester.reason(),
-                                        deletion,
-                                        deletion.map(_ -> use.lastRow()),
-                                        to),
-                                TIMEOUT))
-                    .refused()
-                    .map(Refusal.Conflict::new));
+    var hold = database.callOrRefuse(it -> findHold(it, use.runs(), "session"));
+    return hold.or(
+        () ->
+            Blocking.await(
+                    sharding
+                        .entityRefFor(SessionCommand.KEY, session.text())
+                        .<SessionCommand.Erased>ask(
+                            to ->
+                                new SessionCommand.Erase(
+                                    requester.by(),
+                                    requester.reason(),
+                                    deletion,
+                                    deletion.map(_ -> use.lastRow()),
+                                    to),
+                            TIMEOUT))
+                .refused()
+                .map(Refusal.Conflict::new));
   }
 
   /** Erases the conversation, or deletes it if a kind of deletion is given. */

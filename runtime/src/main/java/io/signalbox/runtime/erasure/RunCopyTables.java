@@ -59,19 +59,16 @@ record RunCopyTables(Connection connection, RunId run) {
 
     Sql.update(
         connection, "delete from a2a_push where tenant = ? and task = ?", run.tenant(), run.id());
-    Sql.update(
-        connection,
-        "update review_record set record = null, runs = '{}' where tenant = ? and runs @> array[?::text]",
-        run.tenant(),
-        run.id());
+    String clearReviews =
+        "update review_record set record = null, runs = '{}' where tenant = ? and runs @> array[?::text]";
+    Sql.update(connection, clearReviews, run.tenant(), run.id());
     // The id of a lifecycle event begins with the run's, and its source ends with the tenant.
-    Sql.update(
-        connection,
+    String deleteLetters =
         "delete from lifecycle_dead_letter where starts_with(id, ?)"
-            + " and strpos(event::text, ?) > 0 and strpos(event::text, ?) > 0",
-        run.id() + "-",
-        "\"subject\":\"" + run.id() + "\"",
-        "/" + run.tenant() + "\",\"type\":");
+            + " and strpos(event::text, ?) > 0 and strpos(event::text, ?) > 0";
+    String source = "/" + run.tenant() + "\",\"type\":";
+    Sql.update(
+        connection, deleteLetters, run.id() + "-", "\"subject\":\"" + run.id() + "\"", source);
   }
 
   /** Removes what only an erasure reaches, such as the run's events and cached model responses. */
@@ -80,12 +77,9 @@ record RunCopyTables(Connection connection, RunId run) {
     scrubResponses(LEGACY_RESPONSES, "\"" + run.id() + "\"");
     List<RunFootprint.EventId> events = List.copyOf(emitted);
     if (!events.isEmpty()) {
-      Sql.update(
-          connection,
-          DELETE_EVENTS,
-          run.tenant(),
-          Sql.column(events, RunFootprint.EventId::source),
-          Sql.column(events, RunFootprint.EventId::id));
+      var sources = Sql.column(events, RunFootprint.EventId::source);
+      var ids = Sql.column(events, RunFootprint.EventId::id);
+      Sql.update(connection, DELETE_EVENTS, run.tenant(), sources, ids);
     }
     Sql.update(connection, INVALIDATE_RESPONSE_CACHES, run.tenant(), ModelRoute.KIND);
     CallTagEraser.erase(connection, run);
@@ -108,13 +102,11 @@ record RunCopyTables(Connection connection, RunId run) {
               .orElseGet(Json::object);
       boolean isRunView =
           old.at("/body/id").asText().equals(run.id()) && old.path("body").has("workflow");
-      Sql.update(
-          connection,
+      String update =
           "update idempotency set status = ?, body = cast(? as json), runs = '{}'"
-              + " where ctid = cast(? as tid)",
-          isRunView ? stored.status() : 410,
-          (isRunView ? idAndStatus(old) : gone()).toString(),
-          stored.row());
+              + " where ctid = cast(? as tid)";
+      String body = (isRunView ? idAndStatus(old) : gone()).toString();
+      Sql.update(connection, update, isRunView ? stored.status() : 410, body, stored.row());
     }
   }
 

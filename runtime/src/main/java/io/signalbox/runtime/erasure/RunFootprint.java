@@ -97,17 +97,12 @@ record RunFootprint(
         .map(SessionId::parse)
         .filter(it -> ownName.matcher(it.session()).matches())
         .forEach(sessions::add);
+    Sql.RowMapper<ConversationId> mapper = it -> new ConversationId(run, it.getString("name"));
     return new RunFootprint(
         new LinkedHashSet<>(),
         sessions,
         new LinkedHashSet<>(),
-        new LinkedHashSet<>(
-            Sql.query(
-                connection,
-                CONVERSATIONS,
-                it -> new ConversationId(run, it.getString("name")),
-                run.tenant(),
-                run.id())),
+        new LinkedHashSet<>(Sql.query(connection, CONVERSATIONS, mapper, run.tenant(), run.id())),
         new LinkedHashSet<>());
   }
 

@@ -104,10 +104,9 @@ public final class RunRemainsCleaner {
     }
     boolean isComplete = true;
     for (SessionId session : footprint.ownSessions()) {
-      isComplete &=
-          journals
-              .removeSession(session, journals.use(session), entry.requester(), FINAL)
-              .isEmpty();
+      var refusal =
+          journals.removeSession(session, journals.use(session), entry.requester(), FINAL);
+      isComplete &= refusal.isEmpty();
     }
     for (ConversationId conversation : footprint.conversations()) {
       var refusal = journals.removeConversation(conversation, entry.requester(), FINAL);

@@ -82,11 +82,9 @@ public record SignInNames(String tenant, List<String> principals) {
       if (!principals.isEmpty()
           && Sql.exists(connection, VOTED, "run|" + new RunId(tenant, run).text(), principals)
           && !own(connection, run)) {
-        ContentEraser.refuse(
-            result,
-            "run",
-            run,
-            "The run holds the value, but it is the work of somebody else, on which this person decided. To erase it anyway, name it in the field runs.");
+        String reason =
+            "The run holds the value, but it is the work of somebody else, on which this person decided. To erase it anyway, name it in the field runs.";
+        ContentEraser.refuse(result, "run", run, reason);
       } else {
         rest.add(run);
       }

@@ -76,14 +76,12 @@ record SubjectContent(
         tenant,
         user.name());
     Map<String, String> teamsByScope = new HashMap<>();
-    findScopes(connection, tenant, user.name())
-        .forEach(
-            (scope, principal) ->
-                teamsByScope.put(
-                    scope,
-                    Owner.of(principal)
-                        .team()
-                        .orElse(teamsByPrincipal.getOrDefault(principal, ""))));
+    var ownersByScope = findScopes(connection, tenant, user.name());
+    ownersByScope.forEach(
+        (scope, principal) ->
+            teamsByScope.put(
+                scope,
+                Owner.of(principal).team().orElse(teamsByPrincipal.getOrDefault(principal, ""))));
     teams.addAll(teamsByScope.values());
     if (user.team().isEmpty() && teams.size() > 1) {
       throw RefusalException.invalid(
@@ -126,14 +124,12 @@ record SubjectContent(
             .filter(isOwn)
             .map(MemoryScope::name)
             .toList();
-    return new SubjectContent(
-        tenant,
-        new Condition(OF_PERSON, List.of(tenant, spellings, asPublisher)),
+    var ofRuns = new Condition(OF_PERSON, List.of(tenant, spellings, asPublisher));
+    var ofOwner =
         new Condition(
             "v.tenant = ? and v.owner = any (?) and strpos(v.id, '~') > 0 and v.id like '%' || v.owner",
-            List.of(tenant, spellings)),
-        !spellings.isEmpty(),
-        scopes);
+            List.of(tenant, spellings));
+    return new SubjectContent(tenant, ofRuns, ofOwner, !spellings.isEmpty(), scopes);
   }
 
   private static List<String> quote(Set<String> teams) {
@@ -164,8 +160,7 @@ record SubjectContent(
    * that they never hold up the others.
    */
   List<String> runs(Connection connection, int max) throws SQLException {
-    return Sql.query(
-        connection,
+    String sql =
         """
       select v.id from (select tenant, id, namespace, end_user, owner_team, ended_at, owner, caused_by, false as logged from run_view
           union all select tenant, id, namespace, end_user, owner_team, ended_at, owner, null, true from logged_run) v
@@ -174,9 +169,8 @@ record SubjectContent(
       order by v.ended_at is null or (k.wrapped is null and not logged) or exists (select 1 from legal_hold h
         where h.tenant = v.tenant and h.namespace in ('', v.namespace) and h.run in ('', v.id)), v.id limit %d
       """
-            .formatted(ofRuns.sql(), max),
-        row -> row.getString("id"),
-        ofRuns.parameters().toArray());
+            .formatted(ofRuns.sql(), max);
+    return Sql.query(connection, sql, row -> row.getString("id"), ofRuns.parameters().toArray());
   }
 
   List<SessionId> sessions(Connection connection, int max) throws SQLException {

@@ -61,30 +61,24 @@ public record SuiteCaseEraser(Connection connection, String tenant, String by, S
   /** Erases the cases that hold content of a source, such as {@code run:ID}. */
   List<ErasedCase> eraseSource(String source) throws SQLException {
     lock(connection, tenant);
-    Sql.update(
-        connection,
-        "delete from suite_erased_source where tenant = ? and erased_at < now() - interval '1 day'",
-        tenant);
+    String forgetSources =
+        "delete from suite_erased_source where tenant = ? and erased_at < now() - interval '1 day'";
+    Sql.update(connection, forgetSources, tenant);
     String sql =
         "insert into suite_erased_source values (?, ?, clock_timestamp())"
             + " on conflict (tenant, source) do update set erased_at = excluded.erased_at";
     Sql.update(connection, sql, tenant, source);
-    return erase(
-        findIds(
-            "select case_id as id from suite_case_source where tenant = ? and source = ?",
-            tenant,
-            source));
+    String ofSource = "select case_id as id from suite_case_source where tenant = ? and source = ?";
+    return erase(findIds(ofSource, tenant, source));
   }
 
   /** Erases the cases of the runs that had these labels and are no longer retained. */
   List<ErasedCase> eraseByLabels(Map<String, String> labels) throws SQLException {
     lock(connection, tenant);
-    return erase(
-        findIds(
-            "select distinct case_id as id from suite_case_source s where tenant = ? and labels @> cast(? as jsonb)"
-                + " and not exists (select from run_view v where v.tenant = s.tenant and v.id = substr(s.source, 5))",
-            tenant,
-            Json.tree(labels).toString()));
+    String sql =
+        "select distinct case_id as id from suite_case_source s where tenant = ? and labels @> cast(? as jsonb)"
+            + " and not exists (select from run_view v where v.tenant = s.tenant and v.id = substr(s.source, 5))";
+    return erase(findIds(sql, tenant, Json.tree(labels).toString()));
   }
 
   /** Decides whether the cases that were saved from a run must stay. */

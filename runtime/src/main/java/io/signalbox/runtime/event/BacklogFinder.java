@@ -194,19 +194,16 @@ record BacklogFinder(Database database, EventSettings settings) {
     if (keys.isEmpty()) {
       return;
     }
-    Sql.update(
-        connection,
+    String insertKeys =
         """
         insert into inbox_key (tenant, source, id, received_at, shape, key)
         select i.tenant, i.source, i.id, i.received_at, ?, t.key from unnest(?, ?, ?) as t (source, id, key), lateral (
           select * from inbox i where (i.tenant, i.source, i.id) = (?, t.source, t.id) for key share) i
         on conflict do nothing
-        """,
-        shape.hash,
-        Sql.column(keys.keySet(), EventKey::source),
-        Sql.column(keys.keySet(), EventKey::id),
-        keys.values(),
-        shape.tenant);
+        """;
+    var sources = Sql.column(keys.keySet(), EventKey::source);
+    var ids = Sql.column(keys.keySet(), EventKey::id);
+    Sql.update(connection, insertKeys, shape.hash, sources, ids, keys.values(), shape.tenant);
   }
 
   private static Map<Lane, Set<EventKey>> findKept(Connection connection, List<Lookup> lookups)

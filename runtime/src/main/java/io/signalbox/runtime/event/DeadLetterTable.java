@@ -33,12 +33,8 @@ final class DeadLetterTable {
 
   /** Moves deliveries that have used up their attempts to the dead letters. */
   static int moveToDeadLetters(Connection connection, EventSettings settings) throws SQLException {
-    return move(
-        connection,
-        "",
-        "next_try <= now() and attempts >= ? limit ?",
-        settings.attempts(),
-        settings.batch());
+    String exhausted = "next_try <= now() and attempts >= ? limit ?";
+    return move(connection, "", exhausted, settings.attempts(), settings.batch());
   }
 
   /** Moves one delivery that can never succeed to the dead letters. */
@@ -76,13 +72,11 @@ final class DeadLetterTable {
 
   /** Moves deliveries that have waited for too long to the dead letters. */
   static int moveExpired(Connection connection, Duration age, int max) throws SQLException {
-    return move(
-        connection,
+    String reason =
         "The run did not take the event within %s (signalbox.runtime.events.keep-correlated)."
-            .formatted(age),
-        "queued_at < now() - ? * interval '1 millisecond' limit ?",
-        age.toMillis(),
-        max);
+            .formatted(age);
+    String expired = "queued_at < now() - ? * interval '1 millisecond' limit ?";
+    return move(connection, reason, expired, age.toMillis(), max);
   }
 
   /** With an empty reason, each dead letter has that of its last attempt. */
@@ -97,10 +91,8 @@ final class DeadLetterTable {
           returning tenant, kind, attempts, coalesce(nullif(?, ''), reason) as reason, run, target, source, event_id, input)
         """
             .formatted(selection);
-    return Sql.update(
-        connection,
-        sql + INSERT_DEAD_LETTER + " order by i.ordinal",
-        Stream.concat(Stream.of(parameters), Stream.of(reason)).toArray());
+    Object[] values = Stream.concat(Stream.of(parameters), Stream.of(reason)).toArray();
+    return Sql.update(connection, sql + INSERT_DEAD_LETTER + " order by i.ordinal", values);
   }
 
   /** Adds an event that this run, or another one, might still have listened for. */

@@ -127,8 +127,7 @@ final class DeliveryTable {
     if (deliveries.isEmpty()) {
       return;
     }
-    Sql.update(
-        connection,
+    String sql =
         """
         with taken as (
           update delivery d set taken_at = coalesce(taken_at, now()), input = null
@@ -140,8 +139,8 @@ final class DeliveryTable {
           select i.ctid from inbox i, taken t
            where (i.tenant, i.source, i.id) = (t.tenant, t.source, t.event_id) and t.kind = 'deliver' and not i.taken
              for no key update of i skip locked))
-        """,
-        keyColumns(deliveries));
+        """;
+    Sql.update(connection, sql, keyColumns(deliveries));
   }
 
   /** Deletes deliveries that were not wanted. Their events stay in the inbox for later tasks. */
@@ -149,14 +148,13 @@ final class DeliveryTable {
     if (deliveries.isEmpty()) {
       return;
     }
-    Sql.update(
-        connection,
+    String sql =
         """
         delete from delivery d using unnest(?, ?, ?, ?, ?) as t (tenant, run, target, source, event_id)
          where (d.tenant, d.run, d.target, d.source, d.event_id)
              = (t.tenant, t.run, t.target, t.source, t.event_id) and d.taken_at is null
-        """,
-        keyColumns(deliveries));
+        """;
+    Sql.update(connection, sql, keyColumns(deliveries));
   }
 
   /**
@@ -175,33 +173,25 @@ final class DeliveryTable {
         List.of(lane),
         "update delivery set next_try = now() + interval '1 hour'",
         "d.attempts = 0 and d.next_try <= now()");
-    change(
-        connection,
-        List.of(lane),
-        "update delivery set attempts = " + half,
-        "d.attempts > " + half);
+    String update = "update delivery set attempts = " + half;
+    change(connection, List.of(lane), update, "d.attempts > " + half);
   }
 
   /** Makes the lanes due at once, because their runs have said that they listen. */
   static void resume(Connection connection, List<Lane> lanes, EventSettings settings)
       throws SQLException {
-    change(
-        connection,
-        lanes,
-        "update delivery set next_try = now()",
-        "d.next_try > now() and d.attempts < " + settings.attempts());
+    String waiting = "d.next_try > now() and d.attempts < " + settings.attempts();
+    change(connection, lanes, "update delivery set next_try = now()", waiting);
   }
 
   private static void change(
       Connection connection, List<Lane> lanes, String statement, String condition)
       throws SQLException {
     if (!lanes.isEmpty()) {
-      Sql.update(
-          connection,
-          statement + OF_LANES.replace("%s", condition),
-          Sql.column(lanes, it -> it.run().tenant()),
-          Sql.column(lanes, it -> it.run().id()),
-          Sql.column(lanes, Lane::target));
+      String sql = statement + OF_LANES.replace("%s", condition);
+      var tenants = Sql.column(lanes, it -> it.run().tenant());
+      var runs = Sql.column(lanes, it -> it.run().id());
+      Sql.update(connection, sql, tenants, runs, Sql.column(lanes, Lane::target));
     }
   }
 
@@ -232,14 +222,10 @@ final class DeliveryTable {
   /** Returns the next delivery of each lane, unless it is being attempted or waits for a retry. */
   static List<EventDelivery> claimNext(
       Connection connection, List<Lane> lanes, EventSettings settings) throws SQLException {
-    return claim(
-        connection,
-        settings,
-        FIRST_OF_LANES,
-        Sql.column(lanes, it -> it.run().tenant()),
-        Sql.column(lanes, it -> it.run().id()),
-        Sql.column(lanes, Lane::target),
-        settings.attempts());
+    var tenants = Sql.column(lanes, it -> it.run().tenant());
+    var runs = Sql.column(lanes, it -> it.run().id());
+    var targets = Sql.column(lanes, Lane::target);
+    return claim(connection, settings, FIRST_OF_LANES, tenants, runs, targets, settings.attempts());
   }
 
   private static List<EventDelivery> claim(

@@ -45,12 +45,8 @@ record EventDelivery(RunId run, String target, CloudEvent event, Optional<JsonNo
 
   /** Returns the people behind all events that start the run. */
   List<CausingPerson> causedBy() {
-    Stream<CausingPerson> ofParts =
-        input
-            .orElseThrow()
-            .valueStream()
-            .flatMap(it -> it.path(CAUSED_BY).valueStream())
-            .map(it -> Json.fromTree(it, CausingPerson.class));
+    var causes = input.orElseThrow().valueStream().flatMap(it -> it.path(CAUSED_BY).valueStream());
+    Stream<CausingPerson> ofParts = causes.map(it -> Json.fromTree(it, CausingPerson.class));
     return CausingPerson.distinct(Stream.concat(event.causedBy().stream(), ofParts));
   }
 

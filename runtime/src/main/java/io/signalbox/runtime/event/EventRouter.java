@@ -101,14 +101,12 @@ public final class EventRouter {
         new EventStore(database, definitions, settings, FormatLevel.of(context.getSystem()));
     this.dispatcher = new EventDispatcher(context, definitions, blobs, settings);
     // A result may be a second old when the timer fires, so the queries look that far ahead.
+    String deliveries =
+        "select min(tenant) from delivery where taken_at is null and next_try <= now() + interval '1 s'";
+    String reminders =
+        "select min(remind_at) from subscription where remind_at <= now() + interval '1 s'";
     this.due =
-        database
-            .poller()
-            .register(
-                "deliveries",
-                settings.pollInterval(),
-                "select min(tenant) from delivery where taken_at is null and next_try <= now() + interval '1 s'",
-                "select min(remind_at) from subscription where remind_at <= now() + interval '1 s'");
+        database.poller().register("deliveries", settings.pollInterval(), deliveries, reminders);
     this.trimming =
         database.poller().register("old events", settings.trimInterval(), PolledQuery.ALWAYS);
     this.publications =
@@ -191,11 +189,10 @@ public final class EventRouter {
         writeSubscriptions();
       }
       case EventCommand.Unsubscribe u -> {
+        var cleared = new Subscription(u.run(), u.subscription(), List.of());
         subscriptions.add(
             new PendingSubscription(
-                new BacklogFinder.Request(
-                    new Subscription(u.run(), u.subscription(), List.of()), EventBacklog.NONE),
-                Optional.empty()));
+                new BacklogFinder.Request(cleared, EventBacklog.NONE), Optional.empty()));
         scheduleFlush(subscriptions);
       }
       case EventCommand.ListDeadLetters l -> answer(l.replyTo(), tables.deadLetters(l));
@@ -208,12 +205,9 @@ public final class EventRouter {
   private void publish(EventCommand.Publish p) {
     if (publications.pendingSize() + p.events().size() > settings.publications()
         && publications.pendingSize() > 0) {
-      p.replyTo()
-          .tell(
-              new Reply.Refused(
-                  new Refusal.TooBusy(
-                          "Too many events are being published. Retry later.", RETRY_AFTER)
-                      .withCode(ErrorCode.OVERLOADED)));
+      var busy =
+          new Refusal.TooBusy("Too many events are being published. Retry later.", RETRY_AFTER);
+      p.replyTo().tell(new Reply.Refused(busy.withCode(ErrorCode.OVERLOADED)));
       return;
     }
     publications.add(p);
@@ -325,11 +319,9 @@ public final class EventRouter {
             "Could not store the reason for a failed delivery");
       }
       case DeliveryAttempt.PermanentFailure h -> {
-        LOG.warn(
-            "Event {} for run {} became a dead letter: {}",
-            h.delivery().event().id(),
-            h.delivery().run(),
-            h.reason());
+        String event = h.delivery().event().id();
+        RunId run = h.delivery().run();
+        LOG.warn("Event {} for run {} became a dead letter: {}", event, run, h.reason());
         warnOnFailure(
             tables.moveToDeadLetters(h.delivery(), h.reason()),
             "Could not move a delivery to the dead letters");

@@ -91,10 +91,8 @@ final class EventStore {
   }
 
   static String reason(Throwable failure) {
-    return String.valueOf(StageFailures.unwrap(failure).getMessage())
-        .lines()
-        .findFirst()
-        .orElse("");
+    var lines = String.valueOf(StageFailures.unwrap(failure).getMessage()).lines();
+    return lines.findFirst().orElse("");
   }
 
   CompletionStage<List<Outcome<Published>>> publish(List<EventCommand.Publish> batch) {

@@ -48,11 +48,9 @@ record EventTrigger(String digest, EventConsumption on, EventAudience audience) 
 
     private static Stream<EventTrigger> triggerOf(
         WorkflowDefinition definition, AccessRules rules) {
+      var authors = definition.author().stream();
       EventAudience audience =
-          EventAudience.of(
-              rules.owners().ownerOfTriggeredRuns(definition),
-              definition.author().stream(),
-              rules.roles());
+          EventAudience.of(rules.owners().ownerOfTriggeredRuns(definition), authors, rules.roles());
       try {
         Optional<EventConsumption> on =
             DefinitionReader.scheduledOn(definition)

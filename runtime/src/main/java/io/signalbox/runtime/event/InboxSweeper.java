@@ -14,6 +14,7 @@ import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.NoSuchElementException;
@@ -100,10 +101,8 @@ record InboxSweeper(Database database, DefinitionCache definitions, EventSetting
       tenant, Sql.column(events, EventKey::source), Sql.column(events, EventKey::id)
     };
     // The later statements see every delivery that a subscription has queued before this lock.
-    Sql.execute(
-        connection,
-        "select 1 from inbox i where " + SELECTED + " order by i.source, i.id for update",
-        keys);
+    String lock = "select 1 from inbox i where " + SELECTED + " order by i.source, i.id for update";
+    Sql.execute(connection, lock, keys);
     if (!candidates.isEmpty()) {
       try (ResultSet row = Sql.open(connection, CHUNK_SIZE, UNCLAIMED, keys)) {
         while (row.next()) {
@@ -113,11 +112,9 @@ record InboxSweeper(Database database, DefinitionCache definitions, EventSetting
                   .flatMap(
                       event -> candidates.stream().filter(it -> it.mayWant(event, at)).findFirst());
           if (candidate.isPresent()) {
+            Duration age = settings.deduplicationWindow();
             DeadLetterTable.addUnclaimed(
-                connection,
-                EventKey.read(row),
-                candidate.get().run.id,
-                settings.deduplicationWindow());
+                connection, EventKey.read(row), candidate.get().run.id, age);
           }
         }
       }

@@ -110,17 +110,16 @@ public final class SubscriptionTable {
 
   /** Returns the runs that have not completed a subscription, each at doubling intervals. */
   static List<RunId> claimIncomplete(Connection connection, int max) throws SQLException {
-    return Sql.query(
-        connection,
+    String sql =
         """
         update subscription set remind_at = now() + (now() - created_at)
          where (tenant, id, slot) in (
            select tenant, id, slot from subscription where remind_at <= now()
             order by remind_at limit ? for update skip locked)
         returning tenant, run
-        """,
-        row -> new RunId(row.getString("tenant"), row.getString("run")),
-        max);
+        """;
+    return Sql.query(
+        connection, sql, row -> new RunId(row.getString("tenant"), row.getString("run")), max);
   }
 
   private static List<Subscription> latestPerId(List<Subscription> subscriptions) {

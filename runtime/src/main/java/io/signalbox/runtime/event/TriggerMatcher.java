@@ -74,11 +74,9 @@ final class TriggerMatcher {
   }
 
   private static EventDelivery start(Arrival arrival, String digest, List<JsonNode> events) {
-    return new EventDelivery(
-        new RunId(arrival.tenant(), runIdFor(digest, arrival.event())),
-        digest,
-        arrival.event(),
-        Optional.of(JsonNodeFactory.instance.arrayNode().addAll(events)));
+    var run = new RunId(arrival.tenant(), runIdFor(digest, arrival.event()));
+    Optional<JsonNode> input = Optional.of(JsonNodeFactory.instance.arrayNode().addAll(events));
+    return new EventDelivery(run, digest, arrival.event(), input);
   }
 
   /** Derives the run id from the event, so that a repeated event starts the same run. */
@@ -125,11 +123,8 @@ final class TriggerMatcher {
   private static void store(Connection connection, Part part) throws SQLException {
     List<Integer> occupied =
         oldestPerSlot(connection, part).stream().map(BufferedEvent::slot).toList();
-    int slot =
-        part.slots().stream()
-            .filter(it -> !occupied.contains(it))
-            .findFirst()
-            .orElse(part.slots().getFirst());
+    var free = part.slots().stream().filter(it -> !occupied.contains(it));
+    int slot = free.findFirst().orElse(part.slots().getFirst());
     CloudEvent event = part.arrival().event();
     String sql =
         "insert into gathered (tenant, digest, key, slot, source, event_id, body)"
@@ -162,13 +157,10 @@ final class TriggerMatcher {
     if (buffered.size() < part.needed()) {
       return Optional.empty();
     }
-    Sql.update(
-        connection,
-        "delete from gathered where tenant = ? and digest = ? and key = ? and ordinal = any (?)",
-        part.arrival().tenant(),
-        part.digest(),
-        part.key(),
-        buffered.stream().mapToLong(BufferedEvent::ordinal).toArray());
+    String delete =
+        "delete from gathered where tenant = ? and digest = ? and key = ? and ordinal = any (?)";
+    long[] ordinals = buffered.stream().mapToLong(BufferedEvent::ordinal).toArray();
+    Sql.update(connection, delete, part.arrival().tenant(), part.digest(), part.key(), ordinals);
     List<JsonNode> events =
         buffered.stream()
             .map(it -> EventDelivery.toInputItem(Sql.parseJson(it.body(), CloudEvent.class)))

@@ -51,11 +51,8 @@ public record RunRowReader(Connection connection, ContentKeyStore keys) {
       // The call may have become a run since the first query.
       return EntityJournalReader.readFrom(connection, persistenceId, row, max);
     }
-    return LoggedCallHistory.of(call.get()).stream()
-        .skip(row - 1)
-        .limit(max)
-        .map(it -> JournalRow.of(it).bytes())
-        .toList();
+    var batches = LoggedCallHistory.of(call.get()).stream().skip(row - 1);
+    return batches.limit(max).map(it -> JournalRow.of(it).bytes()).toList();
   }
 
   /** Returns the logged call with this id, unless it has become a run. */
@@ -75,11 +72,8 @@ public record RunRowReader(Connection connection, ContentKeyStore keys) {
     if (call.end().filter(CallEnd::continuedAsRun).isEmpty()) {
       return call;
     }
-    return new LoggedCall(
-        call.start(),
-        call.end()
-            .map(CallEnd::at)
-            .filter(at -> at.plus(HANDOVER_TIME).isBefore(NodeClock.now()))
-            .map(at -> CallEnd.of(at, NOT_HANDED_OVER)));
+    var overdue =
+        call.end().map(CallEnd::at).filter(at -> at.plus(HANDOVER_TIME).isBefore(NodeClock.now()));
+    return new LoggedCall(call.start(), overdue.map(at -> CallEnd.of(at, NOT_HANDED_OVER)));
   }
 }

@@ -105,10 +105,9 @@ final class LifecycleEventMapper {
     ObjectNode data = workflowData().put(phase + "At", batch.at().toString());
     data.setAll(extra);
     emit(Long.toString(seq), "workflow." + phase, data);
-    emit(
-        seq + "-status",
-        "workflow.status-changed",
-        workflowData().put("status", status.text()).put("updatedAt", batch.at().toString()));
+    ObjectNode change =
+        workflowData().put("status", status.text()).put("updatedAt", batch.at().toString());
+    emit(seq + "-status", "workflow.status-changed", change);
   }
 
   private void addCorrelationEvent(long seq, String phase, String at) {
@@ -123,10 +122,8 @@ final class LifecycleEventMapper {
     ObjectNode data = of(task).put(phase + "At", batch.at().toString());
     data.setAll(extra);
     emit(Long.toString(seq), "task." + phase, data);
-    emit(
-        seq + "-status",
-        "task.status-changed",
-        of(task).put("status", status.text()).put("updatedAt", batch.at().toString()));
+    ObjectNode change = of(task).put("status", status.text());
+    emit(seq + "-status", "task.status-changed", change.put("updatedAt", batch.at().toString()));
   }
 
   private static ObjectNode field(String name, Object value) {

@@ -69,10 +69,8 @@ public final class LifecyclePublisher {
       LifecyclePublisher publisher = new LifecyclePublisher(database, keys, settings, sink);
       var _ = system.getWhenTerminated().thenRun(publisher.client::shutdownNow);
       String onFailure = "Delivery to " + sink + " failed and will be retried";
-      PolledQuery unsent =
-          database
-              .poller()
-              .register("sink", settings.interval(), LifecycleSinkTable.anyUnsent(sink.name()));
+      String sql = LifecycleSinkTable.anyUnsent(sink.name());
+      PolledQuery unsent = database.poller().register("sink", settings.interval(), sql);
       // The holder goes on after an election, because no other node could until the lease ends.
       BooleanSupplier isDue = () -> publisher.hasLease ? unsent.mayHaveRows() : unsent.isDue();
       loops.repeat(

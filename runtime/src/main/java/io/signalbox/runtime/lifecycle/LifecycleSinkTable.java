@@ -56,12 +56,11 @@ final class LifecycleSinkTable {
    */
   static boolean acquireLease(Connection connection, String sink, String holder, Duration lease)
       throws SQLException {
-    Sql.update(
-        connection,
+    String insert =
         "insert into lifecycle_sink (name, xid, ordering)"
             + " values (?, (select settled_xid()), 0)"
-            + " on conflict do nothing",
-        sink);
+            + " on conflict do nothing";
+    Sql.update(connection, insert, sink);
     String sql =
         "update lifecycle_sink set holder = ?, held_until = now() + ? * interval '1"
             + " millisecond' where name = ? and (holder = ? or held_until is null or held_until"
@@ -174,10 +173,8 @@ final class LifecycleSinkTable {
     if (LoggedCallHistory.isRenderedStart(eventBatch)) {
       return Optional.of(COPIED_CALL);
     }
-    return eventBatch.facts().stream()
-        .filter(RunEvent.RunStarted.class::isInstance)
-        .map(it -> ((RunEvent.RunStarted) it).workflow())
-        .findFirst();
+    var starts = eventBatch.facts().stream().filter(RunEvent.RunStarted.class::isInstance);
+    return starts.map(it -> ((RunEvent.RunStarted) it).workflow()).findFirst();
   }
 
   /** Saves the sink's position and renews the lease. Returns false if another node now holds it. */

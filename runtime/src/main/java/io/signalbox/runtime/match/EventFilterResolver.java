@@ -25,11 +25,9 @@ public final class EventFilterResolver {
    */
   public static EventConsumption resolve(
       EventConsumption consumption, JsonNode input, Map<String, JsonNode> variables) {
-    return new EventConsumption(
-        consumption.mode(),
-        consumption.filters().stream().map(it -> resolve(it, input, variables)).toList(),
-        consumption.untilHolds(),
-        consumption.untilHeard().map(it -> resolve(it, input, variables)));
+    var filters = consumption.filters().stream().map(it -> resolve(it, input, variables)).toList();
+    var until = consumption.untilHeard().map(it -> resolve(it, input, variables));
+    return new EventConsumption(consumption.mode(), filters, consumption.untilHolds(), until);
   }
 
   private static EventFilter resolve(

@@ -105,10 +105,8 @@ public final class EventMatcher {
       return true;
     }
     try {
-      return Expressions.isTrue(
-          expression,
-          input.isMissingNode() ? NullNode.getInstance() : input,
-          variables.orElse(Map.of()));
+      JsonNode value = input.isMissingNode() ? NullNode.getInstance() : input;
+      return Expressions.isTrue(expression, value, variables.orElse(Map.of()));
     } catch (ExpressionException e) {
       // An expression that fails on an event does not match it.
       return false;
@@ -127,12 +125,8 @@ public final class EventMatcher {
     for (var entry : filter.correlations().entrySet()) {
       String name = entry.getKey();
       Optional<String> value = extract(entry.getValue().from(), event);
-      Optional<String> expected =
-          entry
-              .getValue()
-              .expect()
-              .flatMap(EventFilterLiterals::canonical)
-              .or(() -> Optional.ofNullable(knownValues.get(name)));
+      var stated = entry.getValue().expect().flatMap(EventFilterLiterals::canonical);
+      Optional<String> expected = stated.or(() -> Optional.ofNullable(knownValues.get(name)));
       boolean unconstrained = entry.getValue().expect().isEmpty() && expected.isEmpty();
       if (value.isEmpty() || !(unconstrained || expected.equals(value))) {
         return Optional.empty();

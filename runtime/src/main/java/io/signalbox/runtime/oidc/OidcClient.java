@@ -149,10 +149,8 @@ final class OidcClient {
     }
     String body;
     try {
-      body =
-          discovery.send(
-              OutboundProxy.newRequest(discovery.endpoint(metadata, "userinfo_endpoint"))
-                  .header("Authorization", "Bearer " + accessToken));
+      var request = OutboundProxy.newRequest(discovery.endpoint(metadata, "userinfo_endpoint"));
+      body = discovery.send(request.header("Authorization", "Bearer " + accessToken));
     } catch (OidcDiscovery.StatusException e) {
       if (e.isTemporary()) {
         throw e;

@@ -53,31 +53,21 @@ public record OidcIssuer(
     algorithms = Set.copyOf(algorithms);
     require(
         isSecure(URI.create(name)), name, "issuer must be an https address, or http on loopback");
-    require(
-        keys.map(OidcIssuer::isSecure).orElse(true),
-        name,
-        "keys must be https, or http on loopback");
+    boolean hasSecureKeys = keys.map(OidcIssuer::isSecure).orElse(true);
+    require(hasSecureKeys, name, "keys must be https, or http on loopback");
     require(!audiences.isEmpty(), name, "audiences must name at least one accepted audience");
     require(
         !algorithms.isEmpty() && SUPPORTED_ALGORITHMS.containsAll(algorithms),
         name,
         "algorithms must be among RS, PS and ES with 256, 384 or 512, EdDSA and Ed25519");
-    require(
-        tenant.isPresent() != tenants.claim().isPresent(),
-        name,
-        "give either its tenant or a claim that names it (tenants)");
-    require(
-        tenants.claim().isEmpty() || !tenants.values().isEmpty(),
-        name,
-        "tenants.map must say which tenant each value of the claim means");
-    require(
-        client.isEmpty() || client.get().scopes().contains("openid"),
-        name,
-        "sign-in.scopes must include openid");
-    require(
-        Set.of("user", "service").contains(principalKind),
-        name,
-        "principal.kind must be user or service");
+    String tenantRule = "give either its tenant or a claim that names it (tenants)";
+    require(tenant.isPresent() != tenants.claim().isPresent(), name, tenantRule);
+    boolean mapsTenants = tenants.claim().isEmpty() || !tenants.values().isEmpty();
+    require(mapsTenants, name, "tenants.map must say which tenant each value of the claim means");
+    boolean asksForOpenId = client.isEmpty() || client.get().scopes().contains("openid");
+    require(asksForOpenId, name, "sign-in.scopes must include openid");
+    boolean isKnownKind = Set.of("user", "service").contains(principalKind);
+    require(isKnownKind, name, "principal.kind must be user or service");
     require(
         tenant.stream().allMatch(it -> it.matches(NAME))
             && List.of(tenants, roles).stream()

@@ -87,12 +87,10 @@ final class OidcTokenVerifier {
             .rateLimited(settings.refetchInterval().toMillis())
             .outageTolerant(settings.keyCacheTtl().plus(settings.outageGracePeriod()).toMillis())
             .build();
+    var mediaType = new JOSEObjectType("application/" + type);
     processor.setJWSTypeVerifier(
         new DefaultJOSEObjectTypeVerifier<>(
-            JOSEObjectType.JWT,
-            new JOSEObjectType(type),
-            new JOSEObjectType("application/" + type),
-            null));
+            JOSEObjectType.JWT, new JOSEObjectType(type), mediaType, null));
     processor.setJWSKeySelector(new IssuerKeySelector(issuer.algorithms(), onNodeClock(keys)));
     processor.setJWSVerifierFactory(new Ed25519JwsVerifier.Verifiers());
     processor.setJWTClaimsSetVerifier(claims(issuer, settings, clock));
@@ -114,12 +112,9 @@ final class OidcTokenVerifier {
 
   private static DefaultJWTClaimsVerifier<SecurityContext> claims(
       OidcIssuer issuer, TokenSettings settings, InstantSource clock) {
+    var expected = new JWTClaimsSet.Builder().issuer(issuer.name()).build();
     DefaultJWTClaimsVerifier<SecurityContext> verifier =
-        new DefaultJWTClaimsVerifier<>(
-            issuer.audiences(),
-            new JWTClaimsSet.Builder().issuer(issuer.name()).build(),
-            Set.of("exp"),
-            Set.of()) {
+        new DefaultJWTClaimsVerifier<>(issuer.audiences(), expected, Set.of("exp"), Set.of()) {
           @Override
           public void verify(JWTClaimsSet claims, SecurityContext context) throws BadJWTException {
             // The library uses one exception type for these two failures and most others.

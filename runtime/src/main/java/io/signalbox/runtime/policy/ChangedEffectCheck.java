@@ -21,11 +21,8 @@ public final class ChangedEffectCheck implements PolicyCheck {
 
   @Override
   public PolicyCheckResult evaluate(PolicyRequest request) {
-    return request
-        .definition()
-        .flatMap(tool -> requiredApproval(request, tool))
-        .<PolicyCheckResult>map(it -> it)
-        .orElse(PolicyCheckResult.NONE);
+    var approval = request.definition().flatMap(tool -> requiredApproval(request, tool));
+    return approval.<PolicyCheckResult>map(it -> it).orElse(PolicyCheckResult.NONE);
   }
 
   /** Decides on an agent or workflow that a job calls as a tool. */
@@ -58,18 +55,14 @@ public final class ChangedEffectCheck implements PolicyCheck {
 
   private static PolicyCheckResult.RequireApproval approvalRequest(
       PolicyRequest request, ToolDefinition tool) {
+    String caller = request.requester() instanceof PolicyRequest.Requester.Agent ? "agent" : "job";
+    String earlier = abbreviate(request.earlierCalls().getFirst());
     String reason =
         "the %s called %s with %s before this restart or retry; call it with %s too?"
-            .formatted(
-                request.requester() instanceof PolicyRequest.Requester.Agent ? "agent" : "job",
-                tool.name(),
-                abbreviate(request.earlierCalls().getFirst()),
-                abbreviate(request.arguments()));
-    return new PolicyCheckResult.RequireApproval(
-        RULE,
-        approvers(request, tool),
-        reason,
-        Optional.of(Json.object().set("earlier", Json.tree(request.earlierCalls()))));
+            .formatted(caller, tool.name(), earlier, abbreviate(request.arguments()));
+    Optional<JsonNode> evidence =
+        Optional.of(Json.object().set("earlier", Json.tree(request.earlierCalls())));
+    return new PolicyCheckResult.RequireApproval(RULE, approvers(request, tool), reason, evidence);
   }
 
   /** Returns who decides whether an effect may be repeated. */

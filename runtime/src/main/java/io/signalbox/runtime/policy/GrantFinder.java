@@ -59,10 +59,8 @@ public record GrantFinder(TenantRules rules, Instant now, String requester, List
 
   /** Returns the IDs of the grants that would cover the call if the tool had not changed. */
   public List<String> findOutdated(String agent, ToolDefinition tool, JsonNode arguments) {
-    return matching(agent, tool, arguments)
-        .filter(it -> isOutdated(it, tool))
-        .map(StandingGrant::id)
-        .toList();
+    var grants = matching(agent, tool, arguments);
+    return grants.filter(it -> isOutdated(it, tool)).map(StandingGrant::id).toList();
   }
 
   /**

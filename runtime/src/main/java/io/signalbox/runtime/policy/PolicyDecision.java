@@ -71,10 +71,8 @@ public sealed interface PolicyDecision {
 
     /** Returns everyone who may approve. */
     public List<String> approvers() {
-      return approvals.stream()
-          .flatMap(approval -> approval.approvers().stream())
-          .distinct()
-          .toList();
+      var approvers = approvals.stream().flatMap(approval -> approval.approvers().stream());
+      return approvers.distinct().toList();
     }
   }
 

@@ -236,11 +236,8 @@ public record PublicationGate(Connection connection, DefinitionKey key) {
   private Optional<Latest> findLatest(Guard guard, String digest, DefinitionMembers members)
       throws SQLException {
     ObjectNode settings = Json.object().put("model", "live").put("hasAllCases", true);
-    settings
-        .putObject("subject")
-        .put("kind", guard.key().kind())
-        .put("name", guard.key().name())
-        .put("digest", digest);
+    ObjectNode subject = settings.putObject("subject").put("kind", guard.key().kind());
+    subject.put("name", guard.key().name()).put("digest", digest);
     return Sql.first(
         connection,
         LATEST,
@@ -283,11 +280,10 @@ public record PublicationGate(Connection connection, DefinitionKey key) {
     int required = guard.required().minRepeats();
     Optional<String> shortfall = score.findShortfall(guard.required().minPassRate());
     if (shortfall.isEmpty() && repeats < required) {
-      shortfall =
-          Optional.of(
-              "The evaluation had %d %s, and %d are required. Run `%s`."
-                  .formatted(
-                      repeats, repeats == 1 ? "repeat" : "repeats", required, command(guard)));
+      String reason =
+          "The evaluation had %d %s, and %d are required. Run `%s`."
+              .formatted(repeats, repeats == 1 ? "repeat" : "repeats", required, command(guard));
+      shortfall = Optional.of(reason);
     }
     return shortfall.map(it -> "Its latest evaluation is %s. %s".formatted(latest.get().id(), it));
   }

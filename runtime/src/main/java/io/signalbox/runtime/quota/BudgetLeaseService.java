@@ -131,10 +131,8 @@ public final class BudgetLeaseService implements BudgetLeases {
 
   /** The call log settles the shares that a stopping node cannot give back in time. */
   private CompletionStage<Done> giveBackAll() {
-    return CompletableFuture.allOf(
-            reporters.values().stream()
-                .map(it -> it.flush(shares -> shares.giveBackAll("")))
-                .toArray(CompletableFuture<?>[]::new))
+    var flushes = reporters.values().stream().map(it -> it.flush(shares -> shares.giveBackAll("")));
+    return CompletableFuture.allOf(flushes.toArray(CompletableFuture<?>[]::new))
         .thenApply(_ -> Done.done())
         .completeOnTimeout(
             Done.done(), ShareHolders.RECALL_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
@@ -221,10 +219,8 @@ public final class BudgetLeaseService implements BudgetLeases {
       if (privateDecider().reserve(bill, until) instanceof QuotaReply.Refused refusal) {
         return CompletableFuture.completedFuture(refusal);
       }
-      var result =
-          reporters
-              .apply(bill.tenant())
-              .reserve(ChargedCounter.leased(budgets, bill, clock.instant()), bill, recalled);
+      var counters = ChargedCounter.leased(budgets, bill, clock.instant());
+      var result = reporters.apply(bill.tenant()).reserve(counters, bill, recalled);
       reservation = Optional.of(result);
       return result.thenApply(ShareReporter.Result::reply);
     }
@@ -239,11 +235,8 @@ public final class BudgetLeaseService implements BudgetLeases {
           };
       if (bill.unpricedModel().isPresent() && end != End.FAILED) {
         BudgetNoticeReporter.countUnpricedCall(bill.unpricedModel().get());
-        reporters
-            .apply(bill.tenant())
-            .noteUnpriced(
-                bill,
-                budgets.stream().filter(it -> it.limitsCostOf(bill)).map(Budget::name).toList());
+        var limiting = budgets.stream().filter(it -> it.limitsCostOf(bill)).map(Budget::name);
+        reporters.apply(bill.tenant()).noteUnpriced(bill, limiting.toList());
       }
       boolean isUnsent = end == End.FAILED && actual.isEmpty();
       release(
@@ -275,11 +268,8 @@ public final class BudgetLeaseService implements BudgetLeases {
     }
 
     private QuotaDecider privateDecider() {
-      return new QuotaDecider(
-          budgets.stream().filter(ChargedCounter::isPrivateToCall).toList(),
-          UNBOUNDED,
-          privateCounters,
-          clock.instant());
+      var own = budgets.stream().filter(ChargedCounter::isPrivateToCall).toList();
+      return new QuotaDecider(own, UNBOUNDED, privateCounters, clock.instant());
     }
   }
 }

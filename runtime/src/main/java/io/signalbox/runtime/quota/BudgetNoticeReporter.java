@@ -156,23 +156,17 @@ final class BudgetNoticeReporter {
     static List<BudgetNoticeTracker.Entry> insert(
         Connection connection, String tenant, List<BudgetNoticeTracker.Entry> entries)
         throws SQLException {
-      Sql.update(
-          connection,
-          "delete from budget_notice where tenant = ? and ends_at < now() - interval '1 day'",
-          tenant);
+      String expire =
+          "delete from budget_notice where tenant = ? and ends_at < now() - interval '1 day'";
+      Sql.update(connection, expire, tenant);
       List<BudgetNoticeTracker.Entry> inserted = new ArrayList<>();
       for (BudgetNoticeTracker.Entry entry : entries) {
         if (insertIfNew(connection, tenant, entry)) {
           inserted.add(entry);
-          Sql.update(
-              connection,
-              NOTIFY,
-              entry.channels(),
-              entry.people(),
-              tenant,
-              tenant,
-              UUID.randomUUID().toString(),
-              Json.tree(entry.notice()).toString());
+          var channels = entry.channels();
+          String id = UUID.randomUUID().toString();
+          String notice = Json.tree(entry.notice()).toString();
+          Sql.update(connection, NOTIFY, channels, entry.people(), tenant, tenant, id, notice);
         }
       }
       return inserted;

@@ -155,12 +155,8 @@ final class BudgetNoticeTracker {
         TeamBudgets.isOfTeam(budget)
             && Budget.isExhausted(reached.get().limit(), reached.get().used());
     // The limits are part of the key, so that a raised limit has a warning of its own.
-    String subject =
-        id.value()
-            + " "
-            + (isExhausted ? 100 : percent)
-            + "% of "
-            + totals.stream().map(Total::limit).toList();
+    var limits = totals.stream().map(Total::limit).toList();
+    String subject = id.value() + " " + (isExhausted ? 100 : percent) + "% of " + limits;
     Key key = new Key(budget.name(), BudgetNotice.Kind.THRESHOLD, id.since(), subject);
     if (isNew(key)) {
       Optional<String> value = Optional.of(id.value()).filter(it -> !it.isEmpty());
@@ -214,14 +210,12 @@ final class BudgetNoticeTracker {
     String period = QuotaCounterId.periodOf(budget, now) + (bill.defersNotices() ? SILENT : "");
     Key key = new Key(budget.name(), BudgetNotice.Kind.UNPRICED, period, model);
     if (isNew(key)) {
+      String counted = bill.hasEstimatedPrice() ? "at an estimated price" : "as free";
       String message =
           ("The model %s has no price, so budget %s counts its calls %s. Import a price list, add its price to"
                   + " the provider or to signalbox.agents.models.prices,"
                   + " or set the budget's field unpriced to refuse.")
-              .formatted(
-                  model,
-                  budget.name(),
-                  bill.hasEstimatedPrice() ? "at an estimated price" : "as free");
+              .formatted(model, budget.name(), counted);
       add(key, budget, Optional.empty(), Optional.of(model), message, now);
     }
   }

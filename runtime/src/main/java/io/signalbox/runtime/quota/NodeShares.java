@@ -90,11 +90,8 @@ final class NodeShares {
     List<String> ids = counters.stream().map(it -> it.id().text()).toList();
     for (String id : ids) {
       Slot slot = Objects.requireNonNull(slots.get(id));
-      QuotaCapacity spare =
-          slot.share
-              .spare()
-              .orElseThrow()
-              .without(slot.share.terms().call(QuotaCounterId.countedIn(id, bill.most())));
+      var needed = slot.share.terms().call(QuotaCounterId.countedIn(id, bill.most()));
+      QuotaCapacity spare = slot.share.spare().orElseThrow().without(needed);
       slot.share = slot.share.withSpare(Optional.of(spare));
       runningLow |= !spare.covers(slot.refillBelow);
     }

@@ -86,8 +86,7 @@ final class QuotaCleaner {
             connection -> {
               Instant before =
                   retention.find(connection, tenant).map(now::minus).orElse(Instant.EPOCH);
-              return Sql.update(
-                  connection,
+              String sql =
                   """
         delete from event_journal_live where persistence_id = ? and sequence_number <= (
           select max(sequence_number) from (
@@ -96,12 +95,10 @@ final class QuotaCleaner {
             where j.persistence_id = ? and j.sequence_number < least(?, h.seq_nr)
             order by j.sequence_number limit ?) oldest
           where write_timestamp < ?)
-        """,
-                  entity,
-                  entity,
-                  carriedAt,
-                  MAX_DELETED_ROWS,
-                  before.toEpochMilli());
+        """;
+              long cutoff = before.toEpochMilli();
+              return Sql.update(
+                  connection, sql, entity, entity, carriedAt, MAX_DELETED_ROWS, cutoff);
             });
   }
 
@@ -158,14 +155,12 @@ final class QuotaCleaner {
       Set<String> kept =
           new HashSet<>(
               Sql.query(connection, sql, mapper, ids, tenant, tenant, endedBefore, keepFaulted));
-      Sql.forEach(
-          connection,
+      String ofLiveRuns =
           """
           select id from run_view where tenant = ? and labels ->> 'parent' is not null
             and status in ('pending', 'running', 'waiting', 'suspended')
-          """,
-          row -> addAncestors(row.getString("id"), kept),
-          tenant);
+          """;
+      Sql.forEach(connection, ofLiveRuns, row -> addAncestors(row.getString("id"), kept), tenant);
       runs.values().removeIf(it -> it.stream().anyMatch(kept::contains));
       return List.copyOf(runs.keySet());
     }

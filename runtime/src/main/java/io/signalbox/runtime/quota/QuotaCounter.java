@@ -38,26 +38,20 @@ public record QuotaCounter(
   QuotaCounter reserve(
       String key, QuotaAmounts max, Optional<Instant> rate, Optional<Instant> permitUntil) {
     PMap<String, Instant> map = QuotaState.persistent(places);
+    var permits = permitUntil.map(until -> map.plus(key, until)).orElse(map);
     return new QuotaCounter(
-        used,
-        reserved.plus(max),
-        rate.or(() -> recovered),
-        permitUntil.map(until -> map.plus(key, until)).orElse(map),
-        open + 1,
-        deferred);
+        used, reserved.plus(max), rate.or(() -> recovered), permits, open + 1, deferred);
   }
 
   /** Ends a reservation and adds {@code consumed} to the usage. */
   QuotaCounter settle(String key, QuotaAmounts max, QuotaAmounts consumed, boolean defersNotices) {
-    return new QuotaCounter(
-        used.plus(consumed),
-        reserved.minus(max),
-        recovered,
-        QuotaState.persistent(places).minus(key),
-        open - 1,
+    var permits = QuotaState.persistent(places).minus(key);
+    Optional<QuotaAmounts> pending =
         defersNotices
             ? Optional.of(deferred.orElse(QuotaAmounts.NONE).plus(consumed))
-            : Optional.empty());
+            : Optional.empty();
+    return new QuotaCounter(
+        used.plus(consumed), reserved.minus(max), recovered, permits, open - 1, pending);
   }
 
   /** Returns the usage that may cause a warning. */
@@ -73,13 +67,9 @@ public record QuotaCounter(
 
   /** Adds the usage of a share. */
   QuotaCounter add(QuotaAmounts consumed, Optional<Instant> rate) {
-    return new QuotaCounter(
-        used.plus(consumed).atLeastZero(),
-        reserved,
-        rate.or(() -> recovered),
-        places,
-        open,
-        deferred.filter(_ -> consumed.calls() == 0));
+    var total = used.plus(consumed).atLeastZero();
+    var pending = deferred.filter(_ -> consumed.calls() == 0);
+    return new QuotaCounter(total, reserved, rate.or(() -> recovered), places, open, pending);
   }
 
   QuotaCounter withUsed(QuotaAmounts corrected) {

@@ -18,10 +18,9 @@ record QuotaCounterId(String budget, String value, String since) {
 
   /** Returns the counter that a call with this path is charged to at the given time. */
   static QuotaCounterId of(Budget budget, Map<String, String> path, Instant now) {
-    String value =
-        budget.separateDimensions().stream()
-            .map(it -> Budget.valueIn(path, it).orElse(""))
-            .collect(Collectors.joining(","));
+    var values =
+        budget.separateDimensions().stream().map(it -> Budget.valueIn(path, it).orElse(""));
+    String value = values.collect(Collectors.joining(","));
     return new QuotaCounterId(budget.name(), value, periodOf(budget, now));
   }
 

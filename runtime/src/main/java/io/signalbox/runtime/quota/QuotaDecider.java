@@ -127,16 +127,11 @@ final class QuotaDecider {
       counter.budget().concurrency().ifPresent(_ -> permits.add(id));
     }
     if (!counters.isEmpty()) {
+      boolean defers = bill.defersNotices();
+      var estimate = bill.estimate().map(it -> new QuotaEvent.Estimate(it, node));
       record(
           new QuotaEvent.Reserved(
-              bill.key(),
-              bill.most(),
-              counters,
-              rates,
-              permits,
-              until,
-              bill.defersNotices(),
-              bill.estimate().map(it -> new QuotaEvent.Estimate(it, node))));
+              bill.key(), bill.most(), counters, rates, permits, until, defers, estimate));
     }
     return new QuotaReply.Granted(bill.key(), Optional.of(balance));
   }
@@ -162,10 +157,8 @@ final class QuotaDecider {
               BudgetLimitChecker.check(
                   it.budget(), it.id(), base.counter(id), leased, it.counted(amounts), now);
       QuotaCapacity inFlight = base.leases().reserved(id);
-      Optional<Violation> violation =
-          checkBeside
-              .apply(recalled ? inFlight : QuotaCapacity.NONE, needed)
-              .or(() -> checkCounterLimit(it.budget(), id));
+      var exceeded = checkBeside.apply(recalled ? inFlight : QuotaCapacity.NONE, needed);
+      Optional<Violation> violation = exceeded.or(() -> checkCounterLimit(it.budget(), id));
       if (violation.isPresent()) {
         return Optional.of(refusal(it.budget(), it.budget().onLimit(), violation.get()));
       }
@@ -208,11 +201,8 @@ final class QuotaDecider {
    * counter.
    */
   static List<QuotaCounterId> countersFor(Budget budget, Bill bill, Instant at) {
-    return bill.paths()
-        .filter(budget::covers)
-        .map(path -> QuotaCounterId.of(budget, path, at))
-        .distinct()
-        .toList();
+    var covered = bill.paths().filter(budget::covers);
+    return covered.map(path -> QuotaCounterId.of(budget, path, at)).distinct().toList();
   }
 
   /**
@@ -233,10 +223,8 @@ final class QuotaDecider {
   void settle(String key, End end, Optional<QuotaAmounts> actual) {
     if (key.endsWith(QuotaCommand.Settle.ANY_SUFFIX)) {
       String prefix = key.substring(0, key.length() - 1);
-      state.calls().keySet().stream()
-          .filter(it -> it.startsWith(prefix))
-          .sorted()
-          .forEach(it -> settleOne(it, end, actual));
+      var keys = state.calls().keySet().stream().filter(it -> it.startsWith(prefix));
+      keys.sorted().forEach(it -> settleOne(it, end, actual));
     } else {
       settleOne(key, end, actual);
     }
@@ -328,11 +316,9 @@ final class QuotaDecider {
     for (Map.Entry<String, QuotaCounter> it : state.counters().entrySet()) {
       QuotaCounterId id = QuotaCounterId.of(it.getKey());
       Optional<Budget> budget = findBudget(id.budget());
+      var periodEnd = id.periodStart().flatMap(began -> budget.flatMap(b -> b.periodEnd(began)));
       boolean periodOver =
-          id.periodStart()
-              .flatMap(began -> budget.flatMap(b -> b.periodEnd(began)))
-              .map(ended -> ended.plus(bounds.remember()).isBefore(now))
-              .orElse(false);
+          periodEnd.map(ended -> ended.plus(bounds.remember()).isBefore(now)).orElse(false);
       if ((periodOver || EvaluationRuns.isExpired(id.budget(), now)) && it.getValue().open() == 0) {
         expired.add(it.getKey());
       }

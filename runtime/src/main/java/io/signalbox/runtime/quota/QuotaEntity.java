@@ -129,12 +129,8 @@ public final class QuotaEntity
     this.tenant = tenant;
     this.rulebooks = rulebooks;
     this.reporter = new BudgetNoticeReporter(tenant, database, notices);
-    this.requests =
-        new QuotaRequestHandler(
-            new ShareHolders(tenant, context.getSystem(), database),
-            notices,
-            reporter,
-            context.getSelf());
+    var holders = new ShareHolders(tenant, context.getSystem(), database);
+    this.requests = new QuotaRequestHandler(holders, notices, reporter, context.getSelf());
     this.cleaner = new QuotaCleaner(tenant, database, settings, retention);
     this.metrics = new BudgetMetrics(tenant);
     this.timers = timers;
@@ -332,10 +328,8 @@ public final class QuotaEntity
       afterWrite.run();
       return Effect().noReply();
     }
-    return Effect()
-        .persist(JournalRow.of(new QuotaEventBatch(now, stored.head(), decider.events())))
-        .thenRun((Kept _) -> afterWrite.run())
-        .thenNoReply();
+    var journalRow = JournalRow.of(new QuotaEventBatch(now, stored.head(), decider.events()));
+    return Effect().persist(journalRow).thenRun((Kept _) -> afterWrite.run()).thenNoReply();
   }
 
   private void writeNotices() {

@@ -135,11 +135,8 @@ final class QuotaRequestHandler {
 
   private boolean recall(QuotaCommand.Request request, QuotaState state, List<String> counters) {
     scarce.addAll(counters);
-    return refresh(
-        request,
-        counters.stream().flatMap(state.leases()::of).toList(),
-        counters,
-        Optional.empty());
+    var leases = counters.stream().flatMap(state.leases()::of).toList();
+    return refresh(request, leases, counters, Optional.empty());
   }
 
   private boolean refresh(
@@ -223,11 +220,9 @@ final class QuotaRequestHandler {
 
     /** Returns one page of counters, without the unpriced models. */
     static QuotaReply.Gauges of(QuotaState state, QuotaCommand.Show request) {
+      var wanted = state.countersOf(request.budget()).filter(it -> isWanted(request, it));
       List<String> counters =
-          state
-              .countersOf(request.budget())
-              .filter(it -> isWanted(request, it))
-              .collect(Comparators.least(MAX_GAUGES + 1, Comparator.<String>naturalOrder()));
+          wanted.collect(Comparators.least(MAX_GAUGES + 1, Comparator.<String>naturalOrder()));
       List<QuotaReply.Gauge> page = new ArrayList<>();
       int bytes = 0;
       while (page.size() < counters.size() && bytes < MAX_PAGE_BYTES) {
@@ -242,12 +237,9 @@ final class QuotaRequestHandler {
       QuotaCounterId id = QuotaCounterId.of(text);
       QuotaCounter counter = state.counter(text);
       QuotaCapacity leased = state.leases().reserved(text);
-      return new QuotaReply.Gauge(
-          id.value(),
-          id.periodStart(),
-          counter.used(),
-          counter.reserved().plus(leased.amounts()),
-          counter.open() + (int) leased.permits());
+      var reserved = counter.reserved().plus(leased.amounts());
+      int open = counter.open() + (int) leased.permits();
+      return new QuotaReply.Gauge(id.value(), id.periodStart(), counter.used(), reserved, open);
     }
 
     private static boolean isWanted(QuotaCommand.Show request, String counter) {
@@ -304,11 +296,8 @@ final class QuotaRequestHandler {
 
     private void accept(ShareReport report, ShareLease lease) {
       BudgetShare known = lease.share();
-      Optional<BudgetShare> reported =
-          report
-              .shares()
-              .getOrDefault(lease.counter(), Optional.empty())
-              .filter(it -> it.id() == known.id());
+      var ofCounter = report.shares().getOrDefault(lease.counter(), Optional.empty());
+      Optional<BudgetShare> reported = ofCounter.filter(it -> it.id() == known.id());
       if (reported.isEmpty()) {
         end(lease); // The reply that began the lease was lost.
       } else if (!reported.get().equals(known)) {
@@ -362,11 +351,9 @@ final class QuotaRequestHandler {
       QuotaCapacity left = unleased.without(leases().reserved(counter));
       QuotaCapacity spare = share.spare().orElse(QuotaCapacity.NONE);
       // Half of what is left stays with the entity, for calls in runs and for large calls.
+      var fairPart = left.dividedBy(2 * nodes).without(spare);
       Optional<QuotaCapacity> more =
-          Optional.of(
-                  left.dividedBy(2 * nodes)
-                      .without(spare)
-                      .min(unleased.without(leases().held(counter))))
+          Optional.of(fairPart.min(unleased.without(leases().held(counter))))
               .filter(_ -> (wasPromised || share.spare().isPresent()) && mayRefill(counter));
       more.map(share::plusSpare)
           .filter(it -> !it.equals(share))
@@ -438,10 +425,8 @@ final class QuotaRequestHandler {
       BudgetShare.Terms terms = lease.share().terms();
       Instant stored = quota.state().counter(lease.counter()).recovered().orElse(Instant.EPOCH);
       Instant known = Comparators.min(stored, terms.occupiedUntil(stored, quota.now()));
-      return Optional.of(
-              Comparators.max(
-                  known.plusNanos(starts * terms.intervalNanos()),
-                  Comparators.min(alone, terms.occupiedUntil(alone, quota.now()))))
+      Instant earliest = Comparators.min(alone, terms.occupiedUntil(alone, quota.now()));
+      return Optional.of(Comparators.max(known.plusNanos(starts * terms.intervalNanos()), earliest))
           .filter(_ -> starts > 0);
     }
 
@@ -449,10 +434,8 @@ final class QuotaRequestHandler {
         ShareReport report, String counter, BudgetShare share, Optional<Instant> recovered) {
       long sequence =
           Math.max(report.sequence(), find(report, counter).map(ShareLease::sequence).orElse(0L));
-      quota.record(
-          new QuotaEvent.Leased(
-              new ShareLease(counter, report.node(), sequence, share, Optional.empty()),
-              recovered));
+      var lease = new ShareLease(counter, report.node(), sequence, share, Optional.empty());
+      quota.record(new QuotaEvent.Leased(lease, recovered));
     }
 
     private void end(ShareLease lease) {

@@ -114,14 +114,9 @@ public record QuotaState(
 
   private QuotaState lease(ShareLease lease, Optional<Instant> recovered) {
     String id = lease.counter();
+    var shares = leases.of(id).map(ShareLease::share).filter(it -> it.id() == lease.share().id());
     QuotaAmounts counted =
-        leases
-            .of(id)
-            .map(ShareLease::share)
-            .filter(it -> it.id() == lease.share().id())
-            .map(it -> it.used().amounts())
-            .findFirst()
-            .orElse(QuotaAmounts.NONE);
+        shares.map(it -> it.used().amounts()).findFirst().orElse(QuotaAmounts.NONE);
     QuotaCounter next = counter(id).add(lease.share().used().amounts().minus(counted), recovered);
     return new QuotaState(persistent(counters).plus(id, next), calls, made, leases.with(lease));
   }
@@ -222,11 +217,8 @@ public record QuotaState(
         remembered = remembered.minus(it.getKey());
       }
     }
-    return new QuotaState(
-        remaining,
-        remembered,
-        made.map(it -> it.since(event.before())),
-        leases.withoutCounters(event.counters()));
+    var recent = made.map(it -> it.since(event.before()));
+    return new QuotaState(remaining, remembered, recent, leases.withoutCounters(event.counters()));
   }
 
   /** Whether a call was granted already. */

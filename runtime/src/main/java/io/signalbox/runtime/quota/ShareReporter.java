@@ -163,11 +163,9 @@ final class ShareReporter {
         waiter.counters().forEach(it -> needed.add(it.id().text()));
       }
     }
+    var bills = unpriced.values().stream().limit(MAX_BILLS_PER_REPORT);
     ShareReport report =
-        shares.report(
-            needed,
-            asking.stream().map(Waiter::request).toList(),
-            unpriced.values().stream().limit(MAX_BILLS_PER_REPORT).toList());
+        shares.report(needed, asking.stream().map(Waiter::request).toList(), bills.toList());
     Optional<CompletableFuture<Boolean>> flushed = flush.filter(_ -> !shares.hasUnreported());
     flush = flush.filter(_ -> flushed.isEmpty());
     CompletionStage<QuotaReply> reply =

@@ -162,12 +162,10 @@ public final class PostgresReplayStore implements ReplayStore {
       if (e.refusal() instanceof Refusal.TooBusy) {
         throw e;
       }
-      return Optional.of(
-          new ReplayAnswer(
-              Optional.empty(),
-              RecordedToolMatcher.notRecorded(e.refusal().detail())
-                  .withCode(ErrorCode.CONTENT_ERASED),
-              new ReplayNote(ReplayMatch.MISSING, Optional.empty(), Optional.empty())));
+      var failure =
+          RecordedToolMatcher.notRecorded(e.refusal().detail()).withCode(ErrorCode.CONTENT_ERASED);
+      var note = new ReplayNote(ReplayMatch.MISSING, Optional.empty(), Optional.empty());
+      return Optional.of(new ReplayAnswer(Optional.empty(), failure, note));
     }
   }
 

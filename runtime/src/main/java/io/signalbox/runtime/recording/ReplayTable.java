@@ -51,17 +51,14 @@ public record ReplayTable(Connection connection) {
     Optional<ContentCipher> cipher =
         keys.isEnabled() ? Optional.of(ContentCipher.generate()) : Optional.empty();
     byte[] plain = RawJson.serialize(Json.tree(replay));
+    String sql =
+        "insert into replay (tenant, id, runs, sources, content, encrypted)"
+            + " values (?, ?, ?, ?, ?, ?) on conflict do nothing";
+    byte[] content = cipher.map(it -> it.encrypt(plain)).orElse(plain);
+    boolean isSealed = cipher.isPresent();
     int inserted =
         Sql.update(
-            connection,
-            "insert into replay (tenant, id, runs, sources, content, encrypted)"
-                + " values (?, ?, ?, ?, ?, ?) on conflict do nothing",
-            id.tenant(),
-            id.id(),
-            replay.runs(),
-            sources,
-            cipher.map(it -> it.encrypt(plain)).orElse(plain),
-            cipher.isPresent());
+            connection, sql, id.tenant(), id.id(), replay.runs(), sources, content, isSealed);
     if (inserted == 1 && cipher.isPresent()) {
       keys.store(connection, keyId(id), cipher.get());
     }
@@ -139,12 +136,9 @@ public record ReplayTable(Connection connection) {
 
   /** Removes every recording of a run or session, and returns the runs that replayed them. */
   public List<RunId> eraseCopiesOf(String tenant, String source) throws SQLException {
+    String sql = ERASE.formatted("sources @> array[cast(? as text)]");
     return Sql.query(
-        connection,
-        ERASE.formatted("sources @> array[cast(? as text)]"),
-        row -> new RunId(tenant, row.getString("run")),
-        tenant,
-        source);
+        connection, sql, row -> new RunId(tenant, row.getString("run")), tenant, source);
   }
 
   void delete(RunId id) throws SQLException {

@@ -198,10 +198,8 @@ final class PastCallReader {
 
   /** The policies asked about a call that a grant covered, as they do for a gateway tool. */
   private Call localCall(LocalEvent event, PolicyRequest.Run run, Instant at) {
-    Caller caller =
-        Optional.ofNullable(state.live().get(event.facts().modelCall()))
-            .flatMap(JobCallCaller::of)
-            .orElse(run.startedBy());
+    var modelCall = Optional.ofNullable(state.live().get(event.facts().modelCall()));
+    Caller caller = modelCall.flatMap(JobCallCaller::of).orElse(run.startedBy());
     return new Call(
         new PolicyRequest.Run(run.id(), run.workflow(), caller, run.labels(), run.usage()),
         event.task(),

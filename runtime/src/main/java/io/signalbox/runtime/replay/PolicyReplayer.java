@@ -111,11 +111,8 @@ public final class PolicyReplayer {
     request.namespace().ifPresent(parameters::add);
     request.workflow().ifPresent(parameters::add);
     Sql.forceCustomPlans(connection);
-    return Sql.query(
-        connection,
-        sql,
-        row -> row.getString("id"),
-        TABLES.stream().flatMap(_ -> parameters.stream()).toArray());
+    var values = TABLES.stream().flatMap(_ -> parameters.stream());
+    return Sql.query(connection, sql, row -> row.getString("id"), values.toArray());
   }
 
   /** Reads a run's event batches and returns whether all of them were read. */
@@ -204,12 +201,11 @@ public final class PolicyReplayer {
 
     private static LocalTarget target(
         PastCallReader.Call call, LocalCallFacts facts, TenantRules rules) {
-      return LocalTarget.of(
+      var local =
           LocalToolCall.of(facts.callId(), call.tool(), call.arguments())
               .withWorkingDirectory(facts.workingDirectory())
-              .withNamespace(facts.toolNamespace()),
-          rules,
-          call.run().workflow().name().equals(JobRequest.JOB));
+              .withNamespace(facts.toolNamespace());
+      return LocalTarget.of(local, rules, call.run().workflow().name().equals(JobRequest.JOB));
     }
 
     private static boolean hasNonPolicyRule(PastCallReader.Call call, boolean isTaintKnown) {

@@ -126,15 +126,10 @@ public record ExpiredCallCleaner(
         new LoggedCallRemover(connection, keys, rule.tenant())
             .remove(calls.stream().map(CallRetentionRule.ExpiredCall::target).toList());
     Sql.update(connection, DELETE_COPIES, rule.tenant(), runs);
-    Instant lastEnd =
-        calls.stream()
-            .map(CallRetentionRule.ExpiredCall::endedAt)
-            .max(Instant::compareTo)
-            .orElseThrow();
-    CallExpiryJournal.append(
-        connection,
-        rule.tenant(),
-        new CallExpiryJournal.Expiry(rule.status(), lastEnd, runs.size(), rule.reason()));
+    var ends = calls.stream().map(CallRetentionRule.ExpiredCall::endedAt);
+    Instant lastEnd = ends.max(Instant::compareTo).orElseThrow();
+    var expiry = new CallExpiryJournal.Expiry(rule.status(), lastEnd, runs.size(), rule.reason());
+    CallExpiryJournal.append(connection, rule.tenant(), expiry);
   }
 
   private void dropEmptyChains(CallRetentionRule rule) throws SQLException {

@@ -15,10 +15,8 @@ public record QuotaRowRetention(RetentionSettings settings) implements QuotaJour
 
   @Override
   public Optional<Duration> find(Connection connection, String tenant) throws SQLException {
-    if (Sql.exists(
-        connection,
-        "select 1 from legal_hold where tenant = ? and namespace = '' and run = ''",
-        tenant)) {
+    String anyHold = "select 1 from legal_hold where tenant = ? and namespace = '' and run = ''";
+    if (Sql.exists(connection, anyHold, tenant)) {
       return Optional.empty();
     }
     return CallRetentionRule.find(connection, settings, tenant).stream()

@@ -156,11 +156,9 @@ public final class RetentionService {
 
   /** A wrong time would remove data too early, so no round runs after the clock has jumped. */
   private void expire(Duration interval, PacedRound round) {
-    loops.repeat(
-        interval,
-        interval,
-        FAILED,
-        election.whenDue(() -> NodeClock.SOURCE.hasJumped() ? settings.checkEvery() : round.run()));
+    var task =
+        election.whenDue(() -> NodeClock.SOURCE.hasJumped() ? settings.checkEvery() : round.run());
+    loops.repeat(interval, interval, FAILED, task);
   }
 
   /** Starts the steps that do not depend on the time. */
@@ -168,29 +166,20 @@ public final class RetentionService {
     int batch = settings.batch();
     var remains = new RunRemainsCleaner(system, database, keys);
 
+    String dueRuns = "select min(due) from run_cleanup where due <= now()";
+    String dueCases = "select min(due) from suite_case_copy where due <= now()";
     purge(
-        "remains",
-        () -> remains.cleanBatch() ? Duration.ZERO : PURGE_INTERVAL,
-        "select min(due) from run_cleanup where due <= now()",
-        "select min(due) from suite_case_copy where due <= now()");
+        "remains", () -> remains.cleanBatch() ? Duration.ZERO : PURGE_INTERVAL, dueRuns, dueCases);
+    String dueTombstones = "select min(deleted_at) from tombstone where not purged";
     purge(
-        "tombstones",
-        batches(PURGE_INTERVAL, it -> purgeBatch(it, batch) >= batch),
-        "select min(deleted_at) from tombstone where not purged");
-    purge(
-        "threads",
-        batches(PURGE_INTERVAL, this::cleanThreads),
-        new ThreadCleaner(keys, settings.keepCompleted()).dueQuery());
-    purge(
-        "purged tombstones",
-        batches(PURGE_INTERVAL, this::compactTombstones),
-        TombstoneCompactor.HAS_WORK);
+        "tombstones", batches(PURGE_INTERVAL, it -> purgeBatch(it, batch) >= batch), dueTombstones);
+    var threads = new ThreadCleaner(keys, settings.keepCompleted());
+    purge("threads", batches(PURGE_INTERVAL, this::cleanThreads), threads.dueQuery());
+    var compaction = batches(PURGE_INTERVAL, this::compactTombstones);
+    purge("purged tombstones", compaction, TombstoneCompactor.HAS_WORK);
     // The master key changes only with a restart.
-    loops.repeat(
-        PURGE_INTERVAL,
-        PRUNE_INTERVAL,
-        FAILED,
-        batches(BackgroundLoops.NEVER, it -> keys.rewrap(it, batch) > 0));
+    var rewrapping = batches(BackgroundLoops.NEVER, it -> keys.rewrap(it, batch) > 0);
+    loops.repeat(PURGE_INTERVAL, PRUNE_INTERVAL, FAILED, rewrapping);
     loops.repeat(Duration.ZERO, MEASURE_INTERVAL, FAILED, this::measureBacklog);
   }
 

@@ -97,10 +97,8 @@ public record RetentionSettings(
 
   /** Returns the namespaces that have their own rule for this status. */
   List<String> namespacesWithRule(String status) {
-    return rules.stream()
-        .filter(rule -> rule.status().equals(status))
-        .flatMap(rule -> rule.namespace().stream())
-        .toList();
+    var ofStatus = rules.stream().filter(rule -> rule.status().equals(status));
+    return ofStatus.flatMap(rule -> rule.namespace().stream()).toList();
   }
 
   /**

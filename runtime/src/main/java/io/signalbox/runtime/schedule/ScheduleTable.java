@@ -98,15 +98,11 @@ public final class ScheduleTable {
       String digest,
       Optional<TimeSchedule> timetable)
       throws SQLException {
-    Sql.update(
-        connection,
+    String delete =
         "delete from schedule where tenant = ? and namespace = ? and name = ?"
-            + " and (? or digest <> ?)",
-        tenant,
-        workflow.namespace(),
-        workflow.name(),
-        timetable.isEmpty(),
-        digest);
+            + " and (? or digest <> ?)";
+    String namespace = workflow.namespace();
+    Sql.update(connection, delete, tenant, namespace, workflow.name(), timetable.isEmpty(), digest);
     if (timetable.isPresent()) {
       insert(connection, tenant, workflow, digest, timetable.get());
     }

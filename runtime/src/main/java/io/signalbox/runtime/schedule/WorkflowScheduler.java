@@ -25,10 +25,8 @@ public record WorkflowScheduler(
 
   /** Starts a node's scheduler. Sharding for runs must already be initialized. */
   public void start(BackgroundLoops loops) {
-    database
-        .poller()
-        .register("schedules", settings.interval(), ScheduleTable.ANY_DUE)
-        .repeat(loops, "Could not read the due schedules", this::poll);
+    var due = database.poller().register("schedules", settings.interval(), ScheduleTable.ANY_DUE);
+    due.repeat(loops, "Could not read the due schedules", this::poll);
   }
 
   private void poll() throws SQLException {

@@ -31,10 +31,8 @@ public final class BulkRows {
     if (rows.isEmpty()) {
       return;
     }
-    String arrays =
-        IntStream.range(0, width)
-            .mapToObj(_ -> "cast(? as text[])")
-            .collect(Collectors.joining(", ", "unnest(", ")"));
+    var casts = IntStream.range(0, width).mapToObj(_ -> "cast(? as text[])");
+    String arrays = casts.collect(Collectors.joining(", ", "unnest(", ")"));
     Object[] columns =
         IntStream.range(0, width)
             .mapToObj(column -> Sql.column(rows, row -> storable(row[column])))

@@ -126,15 +126,9 @@ public record OwnerTable(Connection connection, String tenant) {
 
   /** Stores an owner. Nodes see it once the tenant's revision has been incremented. */
   public void put(ResourceId id, Ownership it) throws SQLException {
-    Sql.update(
-        connection,
-        PUT,
-        tenant,
-        id.kind(),
-        id.name(),
-        it.owner().principal(),
-        it.owner().team().orElse(""),
-        it.shared());
+    String principal = it.owner().principal();
+    String team = it.owner().team().orElse("");
+    Sql.update(connection, PUT, tenant, id.kind(), id.name(), principal, team, it.shared());
   }
 
   private List<Map.Entry<ResourceId, Ownership>> query(String condition, Object... values)

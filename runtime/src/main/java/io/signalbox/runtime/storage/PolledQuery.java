@@ -181,10 +181,8 @@ public final class PolledQuery {
   }
 
   private boolean isReported() {
-    return latest
-        .filter(it -> isWithin(TAKE_OVER_AFTER, it.askedAt()))
-        .flatMap(Result::reporter)
-        .isPresent();
+    var recent = latest.filter(it -> isWithin(TAKE_OVER_AFTER, it.askedAt()));
+    return recent.flatMap(Result::reporter).isPresent();
   }
 
   private boolean isWithin(Duration age, long since) {

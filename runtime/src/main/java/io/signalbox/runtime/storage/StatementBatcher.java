@@ -7,6 +7,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -79,14 +80,10 @@ public final class StatementBatcher<Q, A> {
    * run waits here.
    */
   public static Executor threads(String name, int lanes) {
-    ThreadPoolExecutor threads =
-        new ThreadPoolExecutor(
-            lanes,
-            lanes,
-            THREAD_KEEP_ALIVE.toSeconds(),
-            TimeUnit.SECONDS,
-            new LinkedBlockingQueue<>(lanes),
-            Thread.ofPlatform().daemon().name("signalbox-" + name + "-", 1).factory());
+    long keepAlive = THREAD_KEEP_ALIVE.toSeconds();
+    BlockingQueue<Runnable> queue = new LinkedBlockingQueue<>(lanes);
+    var factory = Thread.ofPlatform().daemon().name("signalbox-" + name + "-", 1).factory();
+    var threads = new ThreadPoolExecutor(lanes, lanes, keepAlive, TimeUnit.SECONDS, queue, factory);
     threads.allowCoreThreadTimeOut(true);
     return threads;
   }

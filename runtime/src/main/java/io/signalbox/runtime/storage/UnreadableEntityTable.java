@@ -45,23 +45,17 @@ public final class UnreadableEntityTable implements UnreadableEntityReporter.Lis
   public static void start(ActorSystem<?> system, Database database) {
     UnreadableEntityTable table = new UnreadableEntityTable(database);
     UnreadableEntityReporter.of(system.classicSystem()).setListener(table);
-    PolledQuery any =
-        database
-            .poller()
-            .register(
-                "unreadable entities", REFRESH_INTERVAL, "select 1 from unreadable_entity limit 1");
+    String sql = "select 1 from unreadable_entity limit 1";
+    PolledQuery any = database.poller().register("unreadable entities", REFRESH_INTERVAL, sql);
     COUNT.withoutTags().update(0);
     PacedRound refresh =
         () -> {
           database.callBlocking(table::refresh);
           return REFRESH_INTERVAL;
         };
-    new BackgroundLoops(system)
-        .repeat(
-            Duration.ZERO,
-            REFRESH_INTERVAL,
-            "The list of unreadable entities is not updated",
-            any.when(() -> any.mayHaveRows() || !table.listed.isEmpty(), refresh));
+    String onFailure = "The list of unreadable entities is not updated";
+    var round = any.when(() -> any.mayHaveRows() || !table.listed.isEmpty(), refresh);
+    new BackgroundLoops(system).repeat(Duration.ZERO, REFRESH_INTERVAL, onFailure, round);
   }
 
   @Override
@@ -71,10 +65,8 @@ public final class UnreadableEntityTable implements UnreadableEntityReporter.Lis
     } else if (listed.contains(persistenceId)) {
       execute(
           connection -> {
-            Sql.update(
-                connection,
-                "delete from unreadable_entity where persistence_id = ?",
-                persistenceId);
+            String sql = "delete from unreadable_entity where persistence_id = ?";
+            Sql.update(connection, sql, persistenceId);
             return refresh(connection);
           });
     }

@@ -92,11 +92,8 @@ public record VisibilitySql(String principal, String team, String endUser) {
   }
 
   private Condition paidBy(Set<String> teams) {
-    return teams.stream()
-        .sorted()
-        .map(it -> Condition.of(team + " = ?", it))
-        .reduce(Condition::or)
-        .orElse(Condition.FALSE);
+    var conditions = teams.stream().sorted().map(it -> Condition.of(team + " = ?", it));
+    return conditions.reduce(Condition::or).orElse(Condition.FALSE);
   }
 
   private Condition servicesOf(Set<String> teams) {
@@ -111,9 +108,7 @@ public record VisibilitySql(String principal, String team, String endUser) {
     Owner caller = visibility.caller();
     Condition sameTeam =
         caller.team().map(it -> paidBy(Set.of(it))).orElse(Condition.of(team + " is null"));
-    return caller
-        .endUser()
-        .map(it -> Condition.of(endUser + " = ?", it).and(sameTeam))
-        .orElse(Condition.TRUE);
+    var ofEndUser = caller.endUser().map(it -> Condition.of(endUser + " = ?", it).and(sameTeam));
+    return ofEndUser.orElse(Condition.TRUE);
   }
 }

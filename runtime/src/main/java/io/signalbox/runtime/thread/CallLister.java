@@ -116,15 +116,11 @@ record CallLister(Connection connection, CallLog.Visibility reader, CallLog.Page
         .andIf("status = ?", filter.status())
         .andIf("started_at >= ?", filter.from())
         .andIf("started_at < ?", filter.to());
+    String hasId = "(id = ? or run = ? or thread = any (cast(? as uuid[])))";
     filter
         .id()
         .ifPresent(
-            it ->
-                where.and(
-                    "(id = ? or run = ? or thread = any (cast(? as uuid[])))",
-                    it,
-                    it,
-                    ColumnArrays.literal(ThreadDigests.parse(it).stream())));
+            it -> where.and(hasId, it, it, ColumnArrays.literal(ThreadDigests.parse(it).stream())));
     if (filter.failedOnly()) {
       where.and("status <> 200");
     }
@@ -186,10 +182,8 @@ record CallLister(Connection connection, CallLog.Visibility reader, CallLog.Page
 
     /** Adds the estimate to the description of a lost call for which a budget counted money. */
     void annotate(ModelCallRecord call, ObjectNode item) {
-      runIfLost(call)
-          .map(microsByRun::get)
-          .filter(it -> it > 0)
-          .ifPresent(it -> item.put("estimated", true).put("budgetedMicros", it));
+      var budgeted = runIfLost(call).map(microsByRun::get).filter(it -> it > 0);
+      budgeted.ifPresent(it -> item.put("estimated", true).put("budgetedMicros", it));
     }
 
     private static Optional<String> runIfLost(ModelCallRecord call) {

@@ -70,11 +70,9 @@ public final class CallLogBarrier {
 
   /** Returns whether all committed calls of a writer have been counted, as ended or as lost. */
   public static boolean isFinished(Connection connection, long writer) throws SQLException {
-    return !Sql.exists(
-        connection,
+    String sql =
         STAGED
-            + "where w.id = ? union all select writer, 0 from call_open where writer = ? limit 1",
-        writer,
-        writer);
+            + "where w.id = ? union all select writer, 0 from call_open where writer = ? limit 1";
+    return !Sql.exists(connection, sql, writer, writer);
   }
 }

@@ -34,10 +34,8 @@ public final class CallOwnerColumns {
   /** Reads the owner from a row that has the three columns. */
   public static Owner read(ResultSet row) throws SQLException {
     String caller = row.getString("caller");
-    return new Owner(
-        caller,
-        Sql.optionalText(row, "team").or(() -> TeamNames.of(caller)),
-        Sql.optionalText(row, "end_user"));
+    var team = Sql.optionalText(row, "team").or(() -> TeamNames.of(caller));
+    return new Owner(caller, team, Sql.optionalText(row, "end_user"));
   }
 
   /** Returns the value of the column {@code team}. */

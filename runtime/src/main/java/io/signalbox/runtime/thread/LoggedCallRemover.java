@@ -37,11 +37,8 @@ public record LoggedCallRemover(Connection connection, ContentKeyStore keys, Str
         calls.stream().flatMap(it -> it.thread().stream()).collect(Collectors.toSet());
     Set<String> locked = findThreads(THREADS + " for update skip locked", threads);
     Set<String> busy = findThreads(THREADS, Sets.difference(threads, locked));
-    List<String> runs =
-        calls.stream()
-            .filter(it -> it.thread().filter(busy::contains).isEmpty())
-            .map(Target::run)
-            .toList();
+    var idle = calls.stream().filter(it -> it.thread().filter(busy::contains).isEmpty());
+    List<String> runs = idle.map(Target::run).toList();
     Sql.update(connection, DELETE_CALLS, runs, tenant);
     new ThreadPruner(connection, keys).removeRequests(tenant, runs, locked);
     return runs;

@@ -110,11 +110,8 @@ public record LoggedCallRows(PostgresThreadStore threads, ContentKeyStore keys) 
   /** Returns those of the calls whose requests are stored. */
   public static Set<RunId> findStored(Connection connection, List<RunId> runs) throws SQLException {
     Sql.forceCustomPlans(connection);
-    return Set.copyOf(
-        Sql.query(
-            connection,
-            "select run from model_request where run = any (?)",
-            row -> RunId.parse(row.getString("run")),
-            Sql.column(runs, RunId::text)));
+    String sql = "select run from model_request where run = any (?)";
+    var ids = Sql.column(runs, RunId::text);
+    return Set.copyOf(Sql.query(connection, sql, row -> RunId.parse(row.getString("run")), ids));
   }
 }

@@ -94,10 +94,8 @@ public final class LostCallLog {
       return;
     }
     CallInsert insert = new CallInsert();
-    insert.add(
-        0,
-        new ThreadWrite.CallRows(List.of(call), Optional.empty(), Optional.empty()),
-        Optional.empty());
+    var rows = new ThreadWrite.CallRows(List.of(call), Optional.empty(), Optional.empty());
+    insert.add(0, rows, Optional.empty());
     Sql.execute(connection, INSERT, insert.parameters().toArray());
   }
 

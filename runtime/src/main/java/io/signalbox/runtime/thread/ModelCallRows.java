@@ -72,10 +72,8 @@ final class ModelCallRows {
 
   private static List<ModelCallRecord> select(
       Connection connection, SqlConditions where, String order) throws SQLException {
-    return where.query(
-        connection,
-        "select " + COLUMNS + " from model_call where %s order by " + order,
-        ModelCallRows::read);
+    String sql = "select " + COLUMNS + " from model_call where %s order by " + order;
+    return where.query(connection, sql, ModelCallRows::read);
   }
 
   private static ModelCallRecord read(ResultSet row) throws SQLException {

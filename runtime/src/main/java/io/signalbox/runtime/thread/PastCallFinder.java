@@ -111,12 +111,9 @@ record PastCallFinder(Database database, ContentKeyStore keys) {
 
   private List<String> findUnlisted(String tenant, Owner owner, List<String> clientIds) {
     Function<String, UUID> key = id -> CallInsert.clientKey(tenant, owner, id);
-    SqlConditions where =
-        new SqlConditions(tenant)
-            .and(NOT_ERASED)
-            .and(
-                "client_keys && cast(? as uuid[])",
-                ColumnArrays.literal(clientIds.stream().map(key)));
+    var wanted = ColumnArrays.literal(clientIds.stream().map(key));
+    var where =
+        new SqlConditions(tenant).and(NOT_ERASED).and("client_keys && cast(? as uuid[])", wanted);
     String sql = "select unnest(client_keys) as key from model_call where %s";
     Set<UUID> known =
         database.callOrRefuse(

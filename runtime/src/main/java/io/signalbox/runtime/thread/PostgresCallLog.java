@@ -232,12 +232,8 @@ public record PostgresCallLog(Database database, ContentKeyStore keys, CallLog.P
       List<RequestBlock> blocks =
           SegmentCodec.decode(segment.content(), Optional.ofNullable(ciphers.get(segment.keyId())))
               .orElse(List.of());
-      return blocks.stream()
-          .skip(segment.skipped())
-          .limit(segment.blocks())
-          .toList()
-          .reversed()
-          .stream()
+      var own = blocks.stream().skip(segment.skipped()).limit(segment.blocks());
+      return own.toList().reversed().stream()
           .filter(it -> it.role().equals("user"))
           .flatMap(it -> lastText(it.parse()).stream())
           .findFirst();

@@ -49,15 +49,12 @@ record PostgresHeldReplyStore(Database database) implements HeldReplyStore {
     database.callOrRefuse(
         connection -> {
           Sql.update(connection, EXPIRE);
+          String tenant = call.run().tenant();
+          String run = call.run().id();
+          String request = waiter.requestKey().orElse("");
+          String response = waiter.responseId().orElse("");
           return Sql.update(
-              connection,
-              HOLD,
-              call.run().tenant(),
-              call.run().id(),
-              call.number(),
-              waiter.requestKey().orElse(""),
-              waiter.responseId().orElse(""),
-              waiter.id());
+              connection, HOLD, tenant, run, call.number(), request, response, waiter.id());
         });
   }
 

@@ -26,10 +26,8 @@ public record ReportedResult(String id, String name, boolean isError, JsonNode c
       return List.of(
           of(message, message.has("call_id") ? "call_id" : "id", failed, message.path("output")));
     }
-    return Stream.of("content", "parts")
-        .flatMap(it -> message.path(it).valueStream())
-        .flatMap(it -> inBlock(it).stream())
-        .toList();
+    var blocks = Stream.of("content", "parts").flatMap(it -> message.path(it).valueStream());
+    return blocks.flatMap(it -> inBlock(it).stream()).toList();
   }
 
   /** Returns the results that follow the model's last message. */
@@ -61,10 +59,8 @@ public record ReportedResult(String id, String name, boolean isError, JsonNode c
 
   private static ReportedResult of(
       JsonNode holder, String idField, boolean isError, JsonNode content) {
+    JsonNode value = content.isMissingNode() ? NullNode.getInstance() : content;
     return new ReportedResult(
-        holder.path(idField).asText(""),
-        holder.path("name").asText(""),
-        isError,
-        content.isMissingNode() ? NullNode.getInstance() : content);
+        holder.path(idField).asText(""), holder.path("name").asText(""), isError, value);
   }
 }

@@ -37,11 +37,8 @@ record RequestHeads(
         blocks.addAll(request.storedBlocks(part, 0));
       }
     }
-    return new RequestHeads(
-        request.digest(),
-        request.kept(),
-        heads,
-        Optional.of(SegmentCodec.encodeCompact(blocks, cipher)));
+    var inline = Optional.of(SegmentCodec.encodeCompact(blocks, cipher));
+    return new RequestHeads(request.digest(), request.kept(), heads, inline);
   }
 
   private static UUID inlineSegment(UUID digest, RequestPart part) {

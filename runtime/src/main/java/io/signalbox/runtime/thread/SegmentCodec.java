@@ -64,10 +64,8 @@ final class SegmentCodec {
 
   private static byte[] seal(int flags, byte[] compressed, Optional<ContentCipher> cipher) {
     byte[] payload = cipher.map(it -> it.encrypt(compressed)).orElse(compressed);
-    return ByteBuffer.allocate(1 + payload.length)
-        .put((byte) (cipher.isPresent() ? flags | ENCRYPTED : flags))
-        .put(payload)
-        .array();
+    byte header = (byte) (cipher.isPresent() ? flags | ENCRYPTED : flags);
+    return ByteBuffer.allocate(1 + payload.length).put(header).put(payload).array();
   }
 
   private static byte[] compress(byte[] bytes) {
@@ -95,9 +93,8 @@ final class SegmentCodec {
   /** Returns the blocks, or nothing if their key has been destroyed. */
   static Optional<List<RequestBlock>> decode(byte[] stored, Optional<ContentCipher> cipher) {
     byte[] payload = Arrays.copyOfRange(stored, 1, stored.length);
-    return ((stored[0] & ENCRYPTED) == 0
-            ? Optional.of(payload)
-            : cipher.map(it -> it.decrypt(payload)))
+    boolean isPlain = (stored[0] & ENCRYPTED) == 0;
+    return (isPlain ? Optional.of(payload) : cipher.map(it -> it.decrypt(payload)))
         .map(
             it ->
                 (stored[0] & DEFLATED) == 0 ? decompress(it) : DictionaryCompressor.decompress(it))

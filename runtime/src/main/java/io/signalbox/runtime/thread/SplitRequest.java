@@ -135,12 +135,10 @@ record SplitRequest(Map<RequestPart, List<RequestBlock>> parts) {
     JsonNode header = new RequestBlock(bytes, envelope.start(), lineFeed).parse();
     Map<String, String> headers = new HashMap<>();
     header.path(3).forEachEntry((name, value) -> headers.put(name, value.asText()));
+    ModelApi api = ModelApi.parse(header.path(0).asText()).orElseThrow();
+    RawJson json = RawJson.scan(body.toByteArray());
     return new ClientRequest(
-        ModelApi.parse(header.path(0).asText()).orElseThrow(),
-        header.path(1).asText(),
-        header.path(2).asBoolean(),
-        RawJson.scan(body.toByteArray()),
-        headers);
+        api, header.path(1).asText(), header.path(2).asBoolean(), json, headers);
   }
 
   /** The parts of a request, each of which is stored as a chain of its own. */

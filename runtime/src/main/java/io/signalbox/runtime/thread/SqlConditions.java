@@ -80,10 +80,7 @@ final class SqlConditions {
   /** Executes a query whose {@code %s} stands for the conditions, after the leading parameters. */
   <T> List<T> query(Connection connection, String sql, Sql.RowMapper<T> mapper, Object... leading)
       throws SQLException {
-    return Sql.query(
-        connection,
-        insertInto(sql),
-        mapper,
-        Stream.concat(Stream.of(leading), parameters.stream()).toArray());
+    Object[] values = Stream.concat(Stream.of(leading), parameters.stream()).toArray();
+    return Sql.query(connection, insertInto(sql), mapper, values);
   }
 }

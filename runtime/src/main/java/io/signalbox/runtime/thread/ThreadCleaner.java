@@ -125,10 +125,8 @@ public record ThreadCleaner(ContentKeyStore keys, Optional<Duration> keepWithout
   /** Does a bounded amount of work, and returns whether more runs are probably due. */
   public boolean cleanBatch(Connection connection) throws SQLException {
     Sql.forceCustomPlans(connection);
-    if (!Sql.single(
-        connection,
-        "select pg_try_advisory_xact_lock(" + LOCK + ") as locked",
-        row -> row.getBoolean("locked"))) {
+    String tryLock = "select pg_try_advisory_xact_lock(" + LOCK + ") as locked";
+    if (!Sql.single(connection, tryLock, row -> row.getBoolean("locked"))) {
       return false;
     }
     Sql.update(connection, SWEEP);

@@ -137,13 +137,11 @@ record ThreadContentReader(Connection connection, ThreadVersion thread) {
 
   private Optional<RequestBlock> loadResponse(ModelCallRecord call, boolean includeHeld)
       throws SQLException {
-    return decodeFirst(
-            "select response as content from model_call"
-                + " where id = ? and tenant = ? and response is not null"
-                + (includeHeld ? "" : " and response_held is null"),
-            call.id(),
-            call.origin().tenant())
-        .map(List::getFirst);
+    String sql =
+        "select response as content from model_call"
+            + " where id = ? and tenant = ? and response is not null"
+            + (includeHeld ? "" : " and response_held is null");
+    return decodeFirst(sql, call.id(), call.origin().tenant()).map(List::getFirst);
   }
 
   private Optional<List<RequestBlock>> decodeFirst(String query, Object... parameters)

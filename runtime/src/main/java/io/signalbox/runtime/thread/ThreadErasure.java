@@ -47,12 +47,8 @@ public record ThreadErasure(ContentKeyStore keys, Connection connection) {
   /** Finds a thread by its id, or by a name that only one caller uses. */
   public Optional<FoundThread> find(String tenant, String idOrName, int maxRuns)
       throws SQLException {
-    Optional<ThreadRow> thread =
-        ThreadRow.find(
-            connection,
-            new CallLog.Visibility(tenant, Optional.empty()),
-            idOrName,
-            Optional.empty());
+    var visibility = new CallLog.Visibility(tenant, Optional.empty());
+    Optional<ThreadRow> thread = ThreadRow.find(connection, visibility, idOrName, Optional.empty());
     if (thread.isEmpty()) {
       return Optional.empty();
     }

@@ -26,13 +26,11 @@ record ThreadIdentity(
     String caller = scopeOf(owner);
     Optional<UUID> given =
         ThreadDigests.parse(name).filter(it -> it.equals(scoped(tenant, caller, it)));
-    return new ThreadIdentity(
+    UUID id =
         given.orElseGet(
-            () -> scoped(tenant, caller, ThreadDigests.of("named", tenant, caller, name))),
-        tenant,
-        owner,
-        Optional.of(name).filter(_ -> given.isEmpty()),
-        false);
+            () -> scoped(tenant, caller, ThreadDigests.of("named", tenant, caller, name)));
+    return new ThreadIdentity(
+        id, tenant, owner, Optional.of(name).filter(_ -> given.isEmpty()), false);
   }
 
   /**
@@ -67,12 +65,8 @@ record ThreadIdentity(
       userSpoke = role.equals("user");
       hash.update(ThreadDigests.concatenate(List.of(BlockFingerprint.of(message))));
     }
-    return new ThreadIdentity(
-        scoped(tenant, caller, ThreadDigests.finish(hash)),
-        tenant,
-        owner,
-        Optional.empty(),
-        isOpening);
+    UUID id = scoped(tenant, caller, ThreadDigests.finish(hash));
+    return new ThreadIdentity(id, tenant, owner, Optional.empty(), isOpening);
   }
 
   /**

@@ -70,13 +70,9 @@ public record ThreadPseudonyms(ContentKeyStore keys, Connection connection) {
     List<SensitiveValue> missing =
         values.stream().filter(it -> !stored.containsKey(it.kind() + digests.get(it))).toList();
     if (!missing.isEmpty()) {
-      stored.putAll(
-          query(
-              INSERT,
-              id.get(),
-              Sql.column(missing, SensitiveValue::kind),
-              Sql.column(missing, digests::get),
-              Sql.column(missing, SensitiveValue::newPseudonym)));
+      var kinds = Sql.column(missing, SensitiveValue::kind);
+      var fresh = Sql.column(missing, SensitiveValue::newPseudonym);
+      stored.putAll(query(INSERT, id.get(), kinds, Sql.column(missing, digests::get), fresh));
     }
     return values.stream()
         .collect(
@@ -100,11 +96,8 @@ public record ThreadPseudonyms(ContentKeyStore keys, Connection connection) {
     try (ResultSet row = Sql.open(connection, 100, KEYED_THREADS, tenant)) {
       while (runs.size() < max && row.next()) {
         UUID id = row.getObject("id", UUID.class);
-        String digest =
-            digest(
-                id,
-                keys.unwrap(row.getString("master"), Optional.of(row.getBytes("wrapped"))),
-                value);
+        var wrapped = Optional.of(row.getBytes("wrapped"));
+        String digest = digest(id, keys.unwrap(row.getString("master"), wrapped), value);
         if (Sql.texts(row, "digests").contains(digest)) {
           runs.addAll(Sql.query(connection, RUNS, it -> it.getString("run"), id, id, max));
         }

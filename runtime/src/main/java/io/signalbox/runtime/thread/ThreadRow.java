@@ -53,10 +53,8 @@ record ThreadRow(UUID id, Optional<String> name, Owner owner, Instant createdAt)
     List<SqlConditions> searches = new ArrayList<>();
     ThreadDigests.parse(idOrName).ifPresent(it -> searches.add(readable.copy().and("id = ?", it)));
     readable.and("name = ?", idOrName);
-    preferredCaller.ifPresent(
-        it ->
-            searches.add(
-                readable.copy().and("caller = ? and coalesce(end_user, '') = ?", it, endUser)));
+    String ofCaller = "caller = ? and coalesce(end_user, '') = ?";
+    preferredCaller.ifPresent(it -> searches.add(readable.copy().and(ofCaller, it, endUser)));
     searches.add(readable);
     for (SqlConditions search : searches) {
       List<ThreadRow> found = search.query(connection, SELECT + " limit 2", ThreadRow::read);

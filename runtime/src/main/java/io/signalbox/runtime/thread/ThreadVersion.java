@@ -23,10 +23,9 @@ record ThreadVersion(UUID id, long generation, Optional<ContentCipher> cipher) {
   }
 
   static ThreadVersion create(UUID id, ContentKeyStore keys) {
-    return new ThreadVersion(
-        id,
-        ThreadLocalRandom.current().nextLong(),
-        keys.isEnabled() ? Optional.of(ContentCipher.generate()) : Optional.empty());
+    Optional<ContentCipher> cipher =
+        keys.isEnabled() ? Optional.of(ContentCipher.generate()) : Optional.empty();
+    return new ThreadVersion(id, ThreadLocalRandom.current().nextLong(), cipher);
   }
 
   /**

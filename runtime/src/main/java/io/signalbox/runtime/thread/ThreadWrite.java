@@ -75,13 +75,9 @@ sealed interface ThreadWrite {
         head.ifPresent(it -> heads.put(part, new RequestHeads.Head(it, chain.size())));
       }
       request.compressed().clear(); // A stream keeps its request for minutes.
-      return new RequestRows(
-          identity,
-          thread,
-          isNew,
-          arrival,
-          new RequestHeads(request.digest(), request.kept(), heads, Optional.empty()),
-          segments);
+      var requestHeads =
+          new RequestHeads(request.digest(), request.kept(), heads, Optional.empty());
+      return new RequestRows(identity, thread, isNew, arrival, requestHeads, segments);
     }
 
     /**

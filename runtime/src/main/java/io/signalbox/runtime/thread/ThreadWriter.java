@@ -51,12 +51,9 @@ final class ThreadWriter {
   ThreadWriter(Database database, ContentKeyStore keys) {
     this.database = database;
     this.keys = keys;
+    var threads = StatementBatcher.threads("threads", LIMITS.lanes());
     this.batcher =
-        new StatementBatcher<>(
-            database.pool()::getConnection,
-            StatementBatcher.threads("threads", LIMITS.lanes()),
-            LIMITS,
-            this::execute);
+        new StatementBatcher<>(database.pool()::getConnection, threads, LIMITS, this::execute);
   }
 
   /** Returns true after the commit, or false if the write was based on an outdated view. */

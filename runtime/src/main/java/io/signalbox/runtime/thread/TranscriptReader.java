@@ -62,10 +62,8 @@ final class TranscriptReader {
     if (page.cursor().isPresent()) {
       PageCursor after = CallLogPages.parseCursor(page.cursor().get());
       where.and("(started_at, id) > (?, ?)", after.at(), after.id());
-      SqlConditions before =
-          new SqlConditions(tenant)
-              .and("thread = ?", thread)
-              .and("(started_at, id) <= (?, ?)", after.at(), after.id());
+      var inThread = new SqlConditions(tenant).and("thread = ?", thread);
+      SqlConditions before = inThread.and("(started_at, id) <= (?, ?)", after.at(), after.id());
       for (ModelCallRecord call :
           ModelCallRows.newest(connection, before, RECENT_CALLS).reversed()) {
         findRequest(call).ifPresent(it -> remember(call, it));
@@ -389,10 +387,8 @@ final class TranscriptReader {
     }
 
     private static SegmentLink readLink(ResultSet row) throws SQLException {
-      return new SegmentLink(
-          row.getObject("id", UUID.class),
-          Optional.ofNullable(row.getObject("parent", UUID.class)),
-          row.getInt("position"));
+      var parent = Optional.ofNullable(row.getObject("parent", UUID.class));
+      return new SegmentLink(row.getObject("id", UUID.class), parent, row.getInt("position"));
     }
 
     private static List<UUID> fingerprintsOf(Optional<List<RequestBlock>> blocks, boolean kept) {

@@ -147,10 +147,8 @@ final class UsageTotals {
       parameters.add(query.firstDay().atStartOfDay().atOffset(ZoneOffset.UTC));
       parameters.add(query.lastDay().plusDays(1).atStartOfDay().atOffset(ZoneOffset.UTC));
     }
-    String positions =
-        IntStream.rangeClosed(1, query.by().size())
-            .mapToObj(Integer::toString)
-            .collect(Collectors.joining(", "));
+    var numbers = IntStream.rangeClosed(1, query.by().size()).mapToObj(Integer::toString);
+    String positions = numbers.collect(Collectors.joining(", "));
     String sql =
         "select "
             + groups

@@ -108,10 +108,8 @@ record CodingCall(List<WorkspaceStep> steps, boolean outbound) {
           new ArrayList<>(
               paths(files, it -> effect == CommandEffect.CONSEQUENTIAL && isChanged(it)));
       if (actions.stream().anyMatch(it -> !it.equals("download"))) {
-        words.stream()
-            .filter(it -> !it.startsWith("-"))
-            .skip(isSubcommand(command) ? 1 : 0)
-            .forEach(operands::add);
+        var positional = words.stream().filter(it -> !it.startsWith("-"));
+        positional.skip(isSubcommand(command) ? 1 : 0).forEach(operands::add);
       }
       WorkspaceStep step =
           step(argument, text, effect, operands, texts(command.path("contacts")), files);
@@ -144,10 +142,8 @@ record CodingCall(List<WorkspaceStep> steps, boolean outbound) {
 
   /** The first word after such a program is a verb, which says nothing about the target. */
   private static boolean isSubcommand(JsonNode command) {
-    return command
-        .path("program")
-        .asText()
-        .matches("git|gh|npm|pnpm|yarn|pip|uv|cargo|go|docker|kubectl");
+    String program = command.path("program").asText();
+    return program.matches("git|gh|npm|pnpm|yarn|pip|uv|cargo|go|docker|kubectl");
   }
 
   private static WorkspaceStep step(

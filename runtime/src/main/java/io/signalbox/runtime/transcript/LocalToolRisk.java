@@ -143,10 +143,7 @@ public final class LocalToolRisk {
   }
 
   private static List<String> words(String name) {
-    return WORD_BOUNDARY
-        .splitAsStream(name)
-        .filter(it -> !it.isEmpty())
-        .map(it -> it.toLowerCase(Locale.ROOT))
-        .toList();
+    var words = WORD_BOUNDARY.splitAsStream(name);
+    return words.filter(it -> !it.isEmpty()).map(it -> it.toLowerCase(Locale.ROOT)).toList();
   }
 }

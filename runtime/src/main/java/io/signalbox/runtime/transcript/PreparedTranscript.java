@@ -84,11 +84,10 @@ final class PreparedTranscript {
   static PreparedTranscript of(Subject subject, TenantRules rules, AnalysisCache cache) {
     TranscriptReader.Transcript transcript = new TranscriptReader(subject, cache).read();
     TranscriptTools tools = new TranscriptTools(transcript.tools(), rules, subject.job());
-    PreparedContext context =
-        new PreparedContext(
-            TranscriptContextBuilder.build(
-                transcript.messages(), tools, subject.job().flatMap(JobFacts::task)),
-            cache);
+    var content =
+        TranscriptContextBuilder.build(
+            transcript.messages(), tools, subject.job().flatMap(JobFacts::task));
+    var context = new PreparedContext(content, cache);
     tools.likely().limit(MAX_EXPECTED_TOOLS).forEach(context::expect);
     return new PreparedTranscript(
         tools, context, it -> new TranscriptPlans(subject, rules.taint(), it));
@@ -96,11 +95,9 @@ final class PreparedTranscript {
 
   /** Returns the transcript after the provider's own tools have added content to the reply. */
   PreparedTranscript with(List<JsonNode> providerContent) {
+    var parts = providerContent.stream().map(TranscriptMessageReader::other);
     List<ObservedContent> more =
-        providerContent.stream()
-            .map(TranscriptMessageReader::other)
-            .map(it -> TranscriptContextBuilder.untrusted(it.source(), it.text()))
-            .toList();
+        parts.map(it -> TranscriptContextBuilder.untrusted(it.source(), it.text())).toList();
     return more.isEmpty() ? this : new PreparedTranscript(tools, context.with(more), plansIn);
   }
 
@@ -116,14 +113,11 @@ final class PreparedTranscript {
     ToolDefinition tool = tools.definition(call.name());
     ProposedCall proposed = new ProposedCall(tool, call.arguments());
     boolean hasEffect = tool.risk() != ToolRisk.READ;
+    boolean mayBeCoding = hasEffect && tools.isUndeclared(tool);
     Optional<CodingCall> coding =
-        hasEffect && tools.isUndeclared(tool)
-            ? CodingCall.of(call, tools.routineCommands(tool))
-            : Optional.empty();
-    TaintFinding finding =
-        coding
-            .map(it -> context.analyze(tool.name(), it.steps()))
-            .orElseGet(() -> context.analyze(proposed));
+        mayBeCoding ? CodingCall.of(call, tools.routineCommands(tool)) : Optional.empty();
+    var ofSteps = coding.map(it -> context.analyze(tool.name(), it.steps()));
+    TaintFinding finding = ofSteps.orElseGet(() -> context.analyze(proposed));
     boolean outbound = coding.map(CodingCall::outbound).orElse(hasEffect) || tool.trust().outside();
     PlanReview review = plans.review(proposed, finding);
     return evidence(tool, outbound, review.finding()).withPlans(review.reports());

@@ -61,10 +61,8 @@ final class TranscriptMessageReader {
 
   /** Reads the value of the request's field for the system prompt. */
   static List<TranscriptPart> readSystem(JsonNode system) {
-    return readMessage(
-        Json.object()
-            .put("role", "system")
-            .set("content", system.has("parts") ? system.get("parts") : system));
+    JsonNode content = system.has("parts") ? system.get("parts") : system;
+    return readMessage(Json.object().put("role", "system").set("content", content));
   }
 
   private void read(JsonNode message) {
@@ -196,11 +194,8 @@ final class TranscriptMessageReader {
 
   /** Returns the first of the fields that has a value, or a missing node. */
   static JsonNode first(JsonNode object, String... fields) {
-    return Stream.of(fields)
-        .filter(object::hasNonNull)
-        .findFirst()
-        .map(object::get)
-        .orElse(MissingNode.getInstance());
+    var present = Stream.of(fields).filter(object::hasNonNull).findFirst();
+    return present.map(object::get).orElse(MissingNode.getInstance());
   }
 
   /**

@@ -34,14 +34,11 @@ final class AgentUsageProjection {
   void store(Connection connection) throws SQLException {
     BulkRows rows = new BulkRows(7);
     for (Day it : days.values()) {
-      rows.add(
-          it.tenant,
-          it.day.toString(),
-          it.agent,
-          Long.toString(it.usage.calls()),
-          Long.toString(it.usage.inputTokens()),
-          Long.toString(it.usage.outputTokens()),
-          Long.toString(it.usage.costMicros()));
+      String calls = Long.toString(it.usage.calls());
+      String input = Long.toString(it.usage.inputTokens());
+      String output = Long.toString(it.usage.outputTokens());
+      String cost = Long.toString(it.usage.costMicros());
+      rows.add(it.tenant, it.day.toString(), it.agent, calls, input, output, cost);
     }
     rows.execute(
         connection,

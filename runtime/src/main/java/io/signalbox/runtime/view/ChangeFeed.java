@@ -113,16 +113,13 @@ final class ChangeFeed {
       return sessions.stream().map(SessionId::agent).distinct().toList();
     }
     VisibilitySql.Condition listed = OwnerColumns.SQL.listed(visibility);
+    var agents = Sql.column(sessions, SessionId::agent);
     return Sql.query(
         connection,
         "select distinct agent from session_view join unnest(cast(? as text[]), cast(? as text[])) changed (agent, id) using (agent, id) where tenant = ? and "
             + listed.sql(),
         row -> row.getString("agent"),
-        OwnerColumns.parameters(
-            listed,
-            Sql.column(sessions, SessionId::agent),
-            Sql.column(sessions, SessionId::session),
-            tenant));
+        OwnerColumns.parameters(listed, agents, Sql.column(sessions, SessionId::session), tenant));
   }
 
   private static List<Change> read(

@@ -39,10 +39,8 @@ public final class ForeignTenantFinder {
   public static List<String> find(Connection connection, Predicate<String> isHomedElsewhere)
       throws SQLException {
     List<String> foreignTenants = new ArrayList<>();
-    for (String tenant :
-        Sql.query(connection, TENANTS, row -> row.getString("tenant")).stream()
-            .filter(isHomedElsewhere)
-            .toList()) {
+    List<String> tenants = Sql.query(connection, TENANTS, row -> row.getString("tenant"));
+    for (String tenant : tenants.stream().filter(isHomedElsewhere).toList()) {
       if (Sql.single(
           connection, HAS_ACTIVE_WORK, row -> row.getBoolean("active"), tenant, tenant)) {
         foreignTenants.add(tenant);

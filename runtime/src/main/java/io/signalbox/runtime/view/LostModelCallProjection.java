@@ -102,11 +102,8 @@ final class LostModelCallProjection {
         continue;
       }
       String id = loss.row().persistenceId();
-      History history =
-          new History(
-              connection,
-              loss,
-              Optional.ofNullable(keys.lookUp(connection, List.of(id)).ciphers().get(id)));
+      var cipher = keys.lookUp(connection, List.of(id)).ciphers().get(id);
+      var history = new History(connection, loss, Optional.ofNullable(cipher));
       boolean isRun = loss.row().manifest().equals(ViewSlice.RUN);
       Optional<LostCall> lost =
           UnreadableRows.read(
@@ -138,23 +135,19 @@ final class LostModelCallProjection {
     RunId run = RunId.parse(loss.row().entityId());
     String key = ModelCallIds.executionKey(loss.key(), sent.get().event().attempt());
     var tags = reference.map(ModelCallReference::tags).orElse(Map.of());
+    var runId = Optional.of(run.id());
+    String namespace = start.namespace();
+    String model = sent.get().event().target();
     var origin =
         new ModelCallRecord.Origin(
-            run.tenant(),
-            Optional.of(run.id()),
-            start.owner(),
-            start.namespace(),
-            Optional.empty(),
-            sent.get().event().target(),
-            tags);
+            run.tenant(), runId, start.owner(), namespace, Optional.empty(), model, tags);
     return Optional.of(toRecord(loss, key, origin, reference, sent.get().batch().at()));
   }
 
   private static Optional<Dispatch> dispatch(RunEventBatch batch, String key) {
-    return events(batch.facts(), RunEvent.CallDispatched.class)
-        .filter(it -> it.key().equals(key))
-        .findFirst()
-        .map(it -> new Dispatch(batch, it));
+    var dispatches =
+        events(batch.facts(), RunEvent.CallDispatched.class).filter(it -> it.key().equals(key));
+    return dispatches.findFirst().map(it -> new Dispatch(batch, it));
   }
 
   private static Optional<Start> start(RunEventBatch batch) {
@@ -205,6 +198,8 @@ final class LostModelCallProjection {
     String attempt = loss.row().persistenceId() + "\n" + loss.key() + "\n" + startedAt;
     String id = UUID.nameUUIDFromBytes(attempt.getBytes(StandardCharsets.UTF_8)).toString();
     long latencyMs = Math.max(1, Duration.between(startedAt, loss.at()).toMillis());
+    var code = ErrorCode.NODE_LOST.asField();
+    Duration latency = loss.isCancelled() ? Duration.ofMillis(latencyMs) : Duration.ZERO;
     var call =
         new ModelCallRecord(
             loss.isCancelled() ? ModelCallIds.mark(id, executionKey) : id,
@@ -213,12 +208,7 @@ final class LostModelCallProjection {
             reference.map(ModelCallReference::api).orElse(ModelApi.CHAT),
             origin.requestedModel(),
             new ModelCallRecord.Result(
-                ModelCallRecord.LOST_STATUS,
-                ErrorCode.NODE_LOST.asField(),
-                startedAt,
-                loss.isCancelled() ? Duration.ofMillis(latencyMs) : Duration.ZERO,
-                Optional.empty(),
-                false),
+                ModelCallRecord.LOST_STATUS, code, startedAt, latency, Optional.empty(), false),
             TokenUsage.NONE,
             Optional.empty());
     return new LostCall(call, executionKey);

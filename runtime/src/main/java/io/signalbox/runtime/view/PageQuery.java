@@ -100,9 +100,8 @@ public final class PageQuery {
       String id = cursors.get(i).id();
       rows.get(i).ifPresentOrElse(items::add, () -> unreadable.add(id));
     }
-    return reply.build(
-        items,
-        rows.size() <= size ? Optional.empty() : Optional.of(cursors.get(size - 1).encode()),
-        unreadable);
+    Optional<String> next =
+        rows.size() <= size ? Optional.empty() : Optional.of(cursors.get(size - 1).encode());
+    return reply.build(items, next, unreadable);
   }
 }

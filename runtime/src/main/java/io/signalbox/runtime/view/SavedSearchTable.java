@@ -30,15 +30,13 @@ record SavedSearchTable(Connection connection, Principal by) {
               "You can save at most " + MAX_PER_PRINCIPAL + " searches. Delete one first.")
           .withCode(ErrorCode.LIMIT_EXCEEDED);
     }
-    return query(
+    String sql =
         """
         insert into saved_search (tenant, principal, id, title, query) values (?, ?, ?, ?, cast(? as jsonb))
         on conflict (tenant, principal, id) do update set title = excluded.title, query = excluded.query
         returning *
-        """,
-        search.id(),
-        search.title(),
-        ViewRows.toJson(search.query()));
+        """;
+    return query(sql, search.id(), search.title(), ViewRows.toJson(search.query()));
   }
 
   List<Search> delete(String id) throws SQLException {

@@ -33,12 +33,8 @@ final class SessionListProjection {
       }
       SessionOwners.of(session, event).ifPresent(it -> owners.putIfAbsent(session, it));
       if (event instanceof SessionEvent.MessageReceived it) {
-        replays.put(
-            session,
-            it.origin()
-                .flatMap(MessageOrigin::replay)
-                .map(ReplayMode.ModelTarget::replay)
-                .orElse(""));
+        var replay = it.origin().flatMap(MessageOrigin::replay);
+        replays.put(session, replay.map(ReplayMode.ModelTarget::replay).orElse(""));
       }
     }
     latestBatches.put(session, batch);

@@ -77,10 +77,8 @@ final class WakeProjection {
     List<String> ids =
         runs.stream().filter(RunViewRow::awaitsConsent).map(it -> it.run().text()).toList();
     if (!ids.isEmpty()) {
-      Sql.update(
-          connection,
-          "update wake set next_check = now() where kind = 'run' and entity_id = any (?)",
-          ids);
+      String sql = "update wake set next_check = now() where kind = 'run' and entity_id = any (?)";
+      Sql.update(connection, sql, ids);
     }
   }
 }

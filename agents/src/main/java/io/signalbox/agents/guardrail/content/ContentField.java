@@ -25,11 +25,8 @@ record ContentField(
   }
 
   static ContentField labelled(ContentPosition position) {
-    return new ContentField(
-        position,
-        ContentEncoding.PLAIN,
-        Json.object().set(position.name(), position.value()),
-        true);
+    JsonNode field = Json.object().set(position.name(), position.value());
+    return new ContentField(position, ContentEncoding.PLAIN, field, true);
   }
 
   /** Returns a notice in the form of the content. A field that no API defines is left out. */

@@ -178,19 +178,15 @@ final class MessageWalker {
   }
 
   private ContentOrigin localResult(ContentPosition result) {
-    Optional<String> tool =
-        text(result.value(), "tool_call_id", "tool_use_id", "call_id")
-            .map(toolNames::get)
-            .or(() -> text(result.value(), "name"));
+    Optional<String> callId = text(result.value(), "tool_call_id", "tool_use_id", "call_id");
+    Optional<String> tool = callId.map(toolNames::get).or(() -> text(result.value(), "name"));
     return new ContentOrigin(ContentOrigin.Kind.LOCAL_RESULT, tool, result.pointer());
   }
 
   /** Returns the first of these fields that holds a text. */
   private static Optional<String> text(JsonNode object, String... names) {
-    return Stream.of(names)
-        .map(it -> object.path(it).asText(""))
-        .filter(it -> !it.isEmpty())
-        .findFirst();
+    var values = Stream.of(names).map(it -> object.path(it).asText(""));
+    return values.filter(it -> !it.isEmpty()).findFirst();
   }
 
   private void readField(ContentPosition object, ContentPosition field, ContentOrigin source) {
@@ -353,15 +349,10 @@ final class MessageWalker {
 
     /** Returns the start of the file as UTF-8, without the last character, which may be cut off. */
     private static String decodeSample(String text, int start) {
-      String digits =
-          text.substring(start, Math.min(text.length(), start + SAMPLE_LENGTH))
-              .replaceAll("[\\s=]", "")
-              .replace('-', '+')
-              .replace('_', '/');
-      String sample =
-          new String(
-              Base64.getDecoder().decode(digits.substring(0, digits.length() / 4 * 4)),
-              StandardCharsets.UTF_8);
+      String head = text.substring(start, Math.min(text.length(), start + SAMPLE_LENGTH));
+      String digits = head.replaceAll("[\\s=]", "").replace('-', '+').replace('_', '/');
+      byte[] decoded = Base64.getDecoder().decode(digits.substring(0, digits.length() / 4 * 4));
+      var sample = new String(decoded, StandardCharsets.UTF_8);
       return sample.substring(0, Math.max(0, sample.length() - 1));
     }
 

@@ -72,13 +72,11 @@ public final class GuardrailEnforcer {
       List<DetectorDescriptor> detectors,
       PseudonymStore pseudonyms,
       DatabaseOutage outage) {
-    return new GuardrailEnforcer(
+    var evaluator =
         new GuardrailEvaluator(
-            DetectorRegistry.of(detectors), settings.maxCharacters(), settings.scanTimeout()),
-        pseudonyms,
-        outage,
-        settings.requestTimeout(),
-        settings.skippedMediaTypes());
+            DetectorRegistry.of(detectors), settings.maxCharacters(), settings.scanTimeout());
+    return new GuardrailEnforcer(
+        evaluator, pseudonyms, outage, settings.requestTimeout(), settings.skippedMediaTypes());
   }
 
   /** Returns the detectors that checks can name. */
@@ -176,10 +174,8 @@ public final class GuardrailEnforcer {
     }
     long elapsedMicros = microsSince(startNanos);
     GuardrailMetrics.recordEvaluation(stage, evaluation.verdict(), elapsedMicros);
-    return new Inspection(
-        redacted,
-        evaluation.toReport(guardrails.rules(), elapsedMicros),
-        evaluation.describeFindings());
+    var report = evaluation.toReport(guardrails.rules(), elapsedMicros);
+    return new Inspection(redacted, report, evaluation.describeFindings());
   }
 
   boolean skipsFilesOf(String mediaType) {
@@ -293,10 +289,8 @@ public final class GuardrailEnforcer {
 
     /** Only a hosted agent treats these values as files, and never the arguments of its calls. */
     static InspectedFiles of(GuardrailStage stage, AppliedGuardrails guardrails, JsonNode value) {
-      List<EmbeddedFile> files =
-          stage == GuardrailStage.ARGUMENTS || guardrails.where().agent().isEmpty()
-              ? List.of()
-              : EmbeddedFile.findIn(value);
+      var skipsFiles = stage == GuardrailStage.ARGUMENTS || guardrails.where().agent().isEmpty();
+      List<EmbeddedFile> files = skipsFiles ? List.of() : EmbeddedFile.findIn(value);
       Map<EmbeddedFile, String> texts = new HashMap<>();
       files.forEach(file -> file.attachment().text().ifPresent(it -> texts.put(file, it)));
       Function<EmbeddedFile, String> textOf =

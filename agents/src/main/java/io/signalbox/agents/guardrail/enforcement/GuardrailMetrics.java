@@ -17,10 +17,9 @@ final class GuardrailMetrics {
           "Time taken by the guardrails to reach a verdict on one piece of content");
 
   static void recordEvaluation(GuardrailStage stage, Verdict verdict, long micros) {
-    DURATION
-        .withTags(
-            TagSet.of("stage", stage.text())
-                .withTag("verdict", verdict.name().toLowerCase(Locale.ROOT)))
-        .record(Duration.of(micros, ChronoUnit.MICROS));
+    var tags =
+        TagSet.of("stage", stage.text())
+            .withTag("verdict", verdict.name().toLowerCase(Locale.ROOT));
+    DURATION.withTags(tags).record(Duration.of(micros, ChronoUnit.MICROS));
   }
 }

@@ -42,11 +42,8 @@ public final class GuardrailRefusals {
 
   /** Returns the name of the rule that refuses, which is that of the most severe finding. */
   public static String rule(Optional<GuardrailReport> report) {
-    return report.stream()
-        .flatMap(it -> it.findings().stream())
-        .findFirst()
-        .map(it -> "guardrail:" + it.guardrail())
-        .orElse("guardrail");
+    var first = report.stream().flatMap(it -> it.findings().stream()).findFirst();
+    return first.map(it -> "guardrail:" + it.guardrail()).orElse("guardrail");
   }
 
   private static boolean isCausedByOutage(GuardrailReport report) {

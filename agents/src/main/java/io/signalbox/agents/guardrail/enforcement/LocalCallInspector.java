@@ -77,18 +77,14 @@ public record LocalCallInspector(GuardrailEnforcer enforcer) {
             needsPseudonym
                 ? ". Leave the value out, or ask an administrator to list this tool in the guardrail's reveal"
                 : "";
-        denials.put(
-            entry.getKey(),
-            LocalCallDecision.deny(
-                call.id(),
-                GuardrailRefusals.rule(decided.toReport(guards.rules(), 0)),
-                decided.describeFindings() + remedy));
+        String rule = GuardrailRefusals.rule(decided.toReport(guards.rules(), 0));
+        String reason = decided.describeFindings() + remedy;
+        denials.put(entry.getKey(), LocalCallDecision.deny(call.id(), rule, reason));
       } else if (judged.verdict() != Verdict.PASSED) {
         Optional<GuardrailReport> report = judged.toReport(guards.rules(), 0);
+        String rule = GuardrailRefusals.rule(report);
         denials.put(
-            entry.getKey(),
-            LocalCallDecision.deny(
-                call.id(), GuardrailRefusals.rule(report), judged.describeFindings()));
+            entry.getKey(), LocalCallDecision.deny(call.id(), rule, judged.describeFindings()));
         if (judged.verdict() == Verdict.HELD) {
           approvers.put(entry.getKey(), report.orElseThrow().approvers());
         }
@@ -100,10 +96,8 @@ public record LocalCallInspector(GuardrailEnforcer enforcer) {
     GuardrailMetrics.recordEvaluation(
         GuardrailStage.ARGUMENTS, denials.isEmpty() ? verdict : stopped, micros);
     findings.sort(Comparator.comparing(GuardrailFinding::action).reversed());
-    return new CallVerdicts(
-        denials,
-        approvers,
-        new Evaluation(verdict, findings, Map.of(), true).toReport(guards.rules(), micros));
+    var merged = new Evaluation(verdict, findings, Map.of(), true);
+    return new CallVerdicts(denials, approvers, merged.toReport(guards.rules(), micros));
   }
 
   /** Returns a piece for the arguments, and one for the judges of commands. */
@@ -133,14 +127,10 @@ public record LocalCallInspector(GuardrailEnforcer enforcer) {
       return Optional.empty();
     }
     // The agent's description of its command is left out, because it could persuade the judge.
-    List<JsonNode> parts =
-        Stream.of("command", "cmd", "commands", "args", "env", "action")
-            .flatMap(it -> arguments.optional(it).stream())
-            .toList();
-    return Optional.of(
-        parts.size() == 1 && parts.getFirst().isTextual()
-            ? parts.getFirst()
-            : TextNode.valueOf(arguments.toString()));
+    var keys = Stream.of("command", "cmd", "commands", "args", "env", "action");
+    List<JsonNode> parts = keys.flatMap(it -> arguments.optional(it).stream()).toList();
+    boolean isOneText = parts.size() == 1 && parts.getFirst().isTextual();
+    return Optional.of(isOneText ? parts.getFirst() : TextNode.valueOf(arguments.toString()));
   }
 
   private static boolean needsPseudonym(

@@ -144,14 +144,9 @@ public final class MessageInspector {
     }
     Evaluation found = merge(mostSevere(reported), reported).afterReview(guards);
     Verdict verdict = found.verdict();
+    List<Change> changes = verdict == Verdict.PASSED ? changes(call, request, flagged) : List.of();
     MessageVerdict result =
-        conclude(
-            call,
-            GuardrailStage.INPUT,
-            guards,
-            found,
-            verdict == Verdict.PASSED ? changes(call, request, flagged) : List.of(),
-            startNanos);
+        conclude(call, GuardrailStage.INPUT, guards, found, changes, startNanos);
     if (result.verdict() == Verdict.PASSED && call.scope().isPresent()) {
       reported.forEach(it -> remember(it, call.scope().get().inJob()));
     }
@@ -173,13 +168,10 @@ public final class MessageInspector {
             .toList();
     Verdict verdict = mostSevere(flagged);
     // A held response is delivered as it is stored, so it is redacted before the approval.
+    List<Change> changes =
+        verdict == Verdict.BLOCKED ? List.of() : flagged.stream().map(Change::of).toList();
     return conclude(
-        call,
-        GuardrailStage.OUTPUT,
-        guards,
-        merge(verdict, flagged),
-        verdict == Verdict.BLOCKED ? List.of() : flagged.stream().map(Change::of).toList(),
-        startNanos);
+        call, GuardrailStage.OUTPUT, guards, merge(verdict, flagged), changes, startNanos);
   }
 
   private List<Flagged> evaluateRequest(
@@ -246,12 +238,8 @@ public final class MessageInspector {
     for (MessageContent it : values.isEmpty() ? List.<MessageContent>of() : request.messages()) {
       if (it.origin().kind() == ContentOrigin.Kind.CALL && it.unreadableType().isEmpty()) {
         Change own = changes.getOrDefault(it, new Change(it, Map.of(), Map.of()));
-        changes.put(
-            it,
-            new Change(
-                it,
-                Redactor.withOccurrences(it.content(), own.redactions(), values),
-                own.notices()));
+        var redactions = Redactor.withOccurrences(it.content(), own.redactions(), values);
+        changes.put(it, new Change(it, redactions, own.notices()));
       }
     }
     return List.copyOf(changes.values());
@@ -273,12 +261,8 @@ public final class MessageInspector {
   private static Piece piece(
       MessageContent message, List<AppliedCheck> checks, boolean needsAllMatches) {
     boolean isUnreadable = message.unreadableType().isPresent();
-    return new Piece(
-        isUnreadable ? Json.object() : message.content(),
-        checks,
-        isUnreadable,
-        message.origin().isResult(),
-        needsAllMatches);
+    JsonNode content = isUnreadable ? Json.object() : message.content();
+    return new Piece(content, checks, isUnreadable, message.origin().isResult(), needsAllMatches);
   }
 
   /** A held message has passed only because a person approved the request. */
@@ -291,32 +275,23 @@ public final class MessageInspector {
 
   private static Verdict mostSevere(List<Flagged> messages) {
     List<Verdict> verdicts = messages.stream().map(it -> it.evaluation().verdict()).toList();
-    return Stream.of(Verdict.BLOCKED, Verdict.HELD)
-        .filter(verdicts::contains)
-        .findFirst()
-        .orElse(Verdict.PASSED);
+    var strictest = Stream.of(Verdict.BLOCKED, Verdict.HELD).filter(verdicts::contains).findFirst();
+    return strictest.orElse(Verdict.PASSED);
   }
 
   private static Evaluation merge(Verdict verdict, List<Flagged> messages) {
-    return new Evaluation(
-        verdict,
+    var findings =
         messages.stream()
             .flatMap(it -> it.evaluation().findings().stream().map(f -> locate(it.message(), f)))
             .sorted(Comparator.comparing(GuardrailFinding::action).reversed())
-            .toList(),
-        Map.of(),
-        true);
+            .toList();
+    return new Evaluation(verdict, findings, Map.of(), true);
   }
 
   private static GuardrailFinding locate(MessageContent message, GuardrailFinding it) {
+    String place = message.locate(it.place());
     return new GuardrailFinding(
-        it.guardrail(),
-        it.detector(),
-        it.rule(),
-        it.stage(),
-        message.locate(it.place()),
-        it.action(),
-        it.score());
+        it.guardrail(), it.detector(), it.rule(), it.stage(), place, it.action(), it.score());
   }
 
   /** Redacts the messages with the pseudonyms from one request to the store. */
@@ -398,10 +373,9 @@ public final class MessageInspector {
       boolean isHeld =
           withAction(found, GuardrailAction.ASK).stream()
               .anyMatch(it -> !notices.keySet().containsAll(message.partsAt(it.place())));
+      Verdict verdict = isHeld ? Verdict.HELD : Verdict.PASSED;
       return new BlockNotices(
-          notices,
-          new Evaluation(
-              isHeld ? Verdict.HELD : Verdict.PASSED, found.findings(), found.redactions(), true));
+          notices, new Evaluation(verdict, found.findings(), found.redactions(), true));
     }
 
     private static List<GuardrailFinding> withAction(Evaluation found, GuardrailAction action) {

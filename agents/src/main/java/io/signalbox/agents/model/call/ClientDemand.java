@@ -55,9 +55,8 @@ record ClientDemand(
 
   /** Returns the route's output limit, if the client has none or a higher one. */
   Optional<Integer> routeLimit(ModelRoute.Target target) {
-    return Stream.concat(
-            target.maxOutputTokens().stream(),
-            target.presetOutputTokens().filter(_ -> requestedLimit().isEmpty()).stream())
+    var preset = target.presetOutputTokens().filter(_ -> requestedLimit().isEmpty()).stream();
+    return Stream.concat(target.maxOutputTokens().stream(), preset)
         .min(Integer::compare)
         .filter(it -> it < requestedLimit().orElse(Integer.MAX_VALUE));
   }
@@ -96,12 +95,10 @@ record ClientDemand(
     PassThroughUsage usage = new PassThroughUsage(endpoint, withParameters(target).body());
     long tokens = services.estimate().estimate(usage.textBytes(), 0, 0).inputTokens();
     TokenUsage units = TokenUsage.NONE.withDetails(usage.units(MissingNode.getInstance()));
+    var byUnits = prices.charge(target.model(), units);
+    var byTokens = prices.charge(target.model(), TokenUsage.of(tokens, 0));
     Optional<Long> cost =
-        Stream.of(
-                prices.charge(target.model(), units),
-                prices.charge(target.model(), TokenUsage.of(tokens, 0)))
-            .flatMap(it -> it.costMicros().stream())
-            .max(Long::compare);
+        Stream.of(byUnits, byTokens).flatMap(it -> it.costMicros().stream()).max(Long::compare);
     return new AttemptDemand(tokens, 0, services.reservedTime(), cost);
   }
 
@@ -110,17 +107,16 @@ record ClientDemand(
     if (passed.isPresent() && request.api() != ModelApi.COMPLETIONS) {
       return inUnits(target, passed.get());
     }
-    int output =
-        limit
-            .or(() -> routeLimit(target))
-            .or(this::requestedLimit)
-            .orElseGet(() -> largestOutput(target));
+    var stated = limit.or(() -> routeLimit(target)).or(this::requestedLimit);
+    int output = stated.orElseGet(() -> largestOutput(target));
     ClientRequest sent = withParameters(target);
     RawJson body = request.body();
     int messages = body.elements(request.api().messagesField()).size();
     int tools = body.elements(ModelApi.TOOLS_FIELD).size();
     long outputTokens = new OutputDemand(sent).totalTokens(output);
     Usage most = services.estimate().estimate(size.bytes(), messages + tools, outputTokens);
+    boolean isLimited = routeLimit(target).or(this::requestedLimit).isPresent();
+    var measure = Suppliers.memoize(() -> measure(sent.body()));
     return new AttemptDemand(
         most.inputTokens()
             + heldInputTokens.get()
@@ -128,11 +124,7 @@ record ClientDemand(
         most.outputTokens(),
         services.reservedTime(),
         Optional.empty(),
-        Optional.of(
-            new AttemptDemand.Request(
-                priceOptions(target),
-                routeLimit(target).or(this::requestedLimit).isPresent(),
-                Suppliers.memoize(() -> measure(sent.body())))));
+        Optional.of(new AttemptDemand.Request(priceOptions(target), isLimited, measure)));
   }
 
   /** Returns the request with the fields that the route adds, which can make it dearer. */

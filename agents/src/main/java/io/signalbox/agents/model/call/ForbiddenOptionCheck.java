@@ -43,17 +43,16 @@ final class ForbiddenOptionCheck {
 
   /** Returns why the payer may not use a route whose parameters choose such an option. */
   static Optional<String> findRouteRefusal(Teams teams, Owner payer, ModelRoute route) {
-    return findTeam(teams, payer)
-        .filter(team -> !team.forbiddenOptions().isEmpty())
-        .flatMap(
-            team ->
-                route.models().stream()
-                    .flatMap(it -> findForbidden(team, it.parametersAsRequest()).stream())
-                    .findFirst()
-                    .map(
-                        it ->
-                            "The team %s forbids the option %s, which the route %s sets. Use another route, or ask an administrator to change the team's forbiddenOptions."
-                                .formatted(team.name(), it.id(), route.name())));
+    var restricted = findTeam(teams, payer).filter(team -> !team.forbiddenOptions().isEmpty());
+    return restricted.flatMap(
+        team ->
+            route.models().stream()
+                .flatMap(it -> findForbidden(team, it.parametersAsRequest()).stream())
+                .findFirst()
+                .map(
+                    it ->
+                        "The team %s forbids the option %s, which the route %s sets. Use another route, or ask an administrator to change the team's forbiddenOptions."
+                            .formatted(team.name(), it.id(), route.name())));
   }
 
   private static Optional<Team> findTeam(Teams teams, Owner payer) {

@@ -140,12 +140,10 @@ record LocalCallGuardrails(
   private ProviderResult.Answered<ObjectNode> restoreAll(
       ProviderResult.Answered<ObjectNode> response) {
     ModelApi api = context.request().api();
+    var streamed = response.remainder().filter(_ -> context.request().stream());
     return response.withBody(
         LocalCallFormats.edit(api, response.body(), this::restore),
-        response
-            .remainder()
-            .filter(_ -> context.request().stream())
-            .map(it -> LocalCallFormats.editEvents(api, it, this::restore)));
+        streamed.map(it -> LocalCallFormats.editEvents(api, it, this::restore)));
   }
 
   /**

@@ -55,15 +55,12 @@ record ModelCallContext(
   }
 
   ModelCaller caller() {
+    var run = Optional.of(call.run().id());
+    String namespace = origin.namespaces().getFirst();
+    var tags = reference.map(ModelCallReference::tags).orElse(Map.of());
     return new ModelCaller(
         new ModelCallRecord.Origin(
-            tenant(),
-            Optional.of(call.run().id()),
-            origin.owner(),
-            origin.namespaces().getFirst(),
-            Optional.empty(),
-            request.model(),
-            reference.map(ModelCallReference::tags).orElse(Map.of())),
+            tenant(), run, origin.owner(), namespace, Optional.empty(), request.model(), tags),
         request.api(),
         reference.map(ModelCallReference::stored),
         ModelCaller.BudgetScopes.of(origin, Optional.empty()),

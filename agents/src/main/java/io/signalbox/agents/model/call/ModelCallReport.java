@@ -159,10 +159,8 @@ final class ModelCallReport implements ModelCallRecorder, AutoCloseable {
     if (request.api() == ModelApi.RESPONSES) {
       return RawJson.serialize(ClientCodecs.of(request.api()).withoutEcho(result.body()));
     }
-    return result
-        .remainder()
-        .filter(_ -> !request.stream())
-        .orElseGet(() -> RawJson.serialize(result.body()));
+    var whole = result.remainder().filter(_ -> !request.stream());
+    return whole.orElseGet(() -> RawJson.serialize(result.body()));
   }
 
   private byte[] remainder(

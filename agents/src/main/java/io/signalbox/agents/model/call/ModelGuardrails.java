@@ -134,13 +134,9 @@ final class ModelGuardrails {
   }
 
   private Optional<LocalClient> localClient(ModelCallContext context) {
-    return context
-        .reference()
-        .filter(_ -> context.request().api().isConversation())
-        .map(
-            _ ->
-                new LocalClient(
-                    it -> isInJob(context) && isGatewayTool.test(context.tenant(), it)));
+    var conversation = context.reference().filter(_ -> context.request().api().isConversation());
+    return conversation.map(
+        _ -> new LocalClient(it -> isInJob(context) && isGatewayTool.test(context.tenant(), it)));
   }
 
   /** Returns the guardrails for the reply's local calls, if any can change or stop one. */
@@ -173,11 +169,9 @@ final class ModelGuardrails {
     }
     ObjectNode inspected = api == ModelApi.GEMINI ? withoutHiddenReasoning(response) : response;
     ModelDocument document = ModelDocument.ofResponse(api, inspected);
+    var guards = context.call().guards().orElseThrow();
     MessageInspector.MessageVerdict result =
-        inspector.inspectResponse(
-            inspectedCall(context),
-            forRequest(context.call().guards().orElseThrow(), context),
-            document);
+        inspector.inspectResponse(inspectedCall(context), forRequest(guards, context), document);
     return new Checked<>(
         result.report().isEmpty() ? inspected : document.redactResponse(result.redacted()),
         result.report(),
@@ -198,10 +192,8 @@ final class ModelGuardrails {
       return response;
     }
     ObjectNode copy = response.deepCopy();
-    copy.at("/candidates/0/content/parts")
-        .valueStream()
-        .filter(isWrapped)
-        .forEach(it -> ((ObjectNode) it).remove("thoughtSignature"));
+    var wrapped = copy.at("/candidates/0/content/parts").valueStream().filter(isWrapped);
+    wrapped.forEach(it -> ((ObjectNode) it).remove("thoughtSignature"));
     return copy;
   }
 

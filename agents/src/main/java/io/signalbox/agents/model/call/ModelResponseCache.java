@@ -80,12 +80,8 @@ final class ModelResponseCache {
     if (request.hints().forbidsCaching() || !isComplete(request, answer.reply())) {
       return;
     }
-    RawJson response =
-        answer
-            .remainder()
-            .filter(_ -> !request.stream())
-            .map(RawJson::scan)
-            .orElseGet(() -> RawJson.of(answer.body()));
+    var whole = answer.remainder().filter(_ -> !request.stream()).map(RawJson::scan);
+    RawJson response = whole.orElseGet(() -> RawJson.of(answer.body()));
     entries.put(
         key,
         new Entry(response, NodeClock.now().plus(key.route().cache().orElseThrow()), key.route()));

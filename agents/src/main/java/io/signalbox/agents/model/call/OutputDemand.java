@@ -66,13 +66,12 @@ record OutputDemand(ClientRequest request) {
 
   /** Returns the tokens of all replies that the provider generates if each has this limit. */
   long totalTokens(int limit) {
+    var configs = fields(GEMINI_CONFIGS).map(request.body()::field);
     double replies =
         Stream.concat(
                 fields(REPLY_COUNTS).map(request.body()::field),
-                fields(GEMINI_CONFIGS)
-                    .map(request.body()::field)
-                    .flatMap(
-                        it -> Stream.of(it.path("candidateCount"), it.path("candidate_count"))))
+                configs.flatMap(
+                    it -> Stream.of(it.path("candidateCount"), it.path("candidate_count"))))
             .mapToDouble(it -> (int) Math.ceil(it.asDouble()))
             .reduce(1, Math::max);
     double added = fields(ADDITIONS).mapToInt(this::number).reduce(0, Math::max);

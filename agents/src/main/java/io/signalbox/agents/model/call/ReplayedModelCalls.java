@@ -107,12 +107,11 @@ record ReplayedModelCalls(ReplayStore replays) {
     }
     Optional<RecordedReply> found = replays.findReply(replayId, context.call().key(), request);
     if (found.isEmpty() || found.get().step().response().isEmpty()) {
-      return Optional.of(
-          failed.apply(
-              found.flatMap(it -> it.step().outcome()).orElse(null)
-                      instanceof Outcome.Failed recorded
-                  ? recorded
-                  : RecordedToolMatcher.notRecorded(MISSING)));
+      Outcome.Failed failure =
+          found.flatMap(it -> it.step().outcome()).orElse(null) instanceof Outcome.Failed recorded
+              ? recorded
+              : RecordedToolMatcher.notRecorded(MISSING);
+      return Optional.of(failed.apply(failure));
     }
     return found.map(replied);
   }

@@ -111,11 +111,9 @@ final class ReplyTaintReporter {
 
   /** Finds a job's tool call among the calls to analyse, and adds it if it is not there. */
   private static int positionOf(JsonNode jobCall, List<LocalToolCall> calls) {
-    LocalToolCall call =
-        LocalToolCall.parse(
-            jobCall.path("id").asText(),
-            jobCall.at("/function/name").asText(),
-            jobCall.at("/function/arguments").asText());
+    String name = jobCall.at("/function/name").asText();
+    String arguments = jobCall.at("/function/arguments").asText();
+    LocalToolCall call = LocalToolCall.parse(jobCall.path("id").asText(), name, arguments);
     for (int i = 0; i < calls.size(); i++) {
       if (calls.get(i).name().equals(call.name())
           && calls.get(i).arguments().equals(call.arguments())) {

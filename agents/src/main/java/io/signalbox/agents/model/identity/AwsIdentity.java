@@ -178,10 +178,8 @@ public final class AwsIdentity {
   private static String text(CloudEnvironment environment, String variable, String name)
       throws IdentityException {
     String written = environment.variable(variable).orElse("~/.aws/" + name);
-    Path file =
-        written.startsWith("~/")
-            ? environment.home().resolve(written.substring(2))
-            : Path.of(written);
+    boolean isInHome = written.startsWith("~/");
+    Path file = isInHome ? environment.home().resolve(written.substring(2)) : Path.of(written);
     return Files.exists(file) ? environment.read(file, variable) : "";
   }
 
@@ -255,11 +253,9 @@ public final class AwsIdentity {
     private URI sts() throws IdentityException {
       String standard =
           "https://sts." + region + ".amazonaws.com" + (region.startsWith("cn-") ? ".cn" : "");
+      var ownEndpoint = environment.variable("AWS_ENDPOINT_URL_STS");
       return CloudEnvironment.address(
-          environment
-              .variable("AWS_ENDPOINT_URL_STS")
-              .or(() -> environment.variable("AWS_ENDPOINT_URL"))
-              .orElse(standard),
+          ownEndpoint.or(() -> environment.variable("AWS_ENDPOINT_URL")).orElse(standard),
           "/",
           "AWS_ENDPOINT_URL_STS");
     }
@@ -277,10 +273,8 @@ public final class AwsIdentity {
     }
 
     boolean hasContainerEndpoint() {
-      return environment
-          .variable(RELATIVE_URI)
-          .or(() -> environment.variable(FULL_URI))
-          .isPresent();
+      var address = environment.variable(RELATIVE_URI).or(() -> environment.variable(FULL_URI));
+      return address.isPresent();
     }
 
     /** Asks the agent of ECS or of EKS Pod Identity. */
@@ -316,10 +310,9 @@ public final class AwsIdentity {
       }
       boolean usesIpv6 =
           environment.variable(METADATA_ENDPOINT + "_MODE").orElse("").equalsIgnoreCase("IPv6");
+      var configured = environment.variable(METADATA_ENDPOINT);
       String base =
-          environment
-              .variable(METADATA_ENDPOINT)
-              .orElse(usesIpv6 ? "http://[fd00:ec2::254]" : "http://169.254.169.254");
+          configured.orElse(usesIpv6 ? "http://[fd00:ec2::254]" : "http://169.254.169.254");
       String issuer = "The EC2 instance metadata service";
       var address = CloudEnvironment.address(base, "/latest/api/token", METADATA_ENDPOINT);
       var lifetime = Map.of("X-aws-ec2-metadata-token-ttl-seconds", "60");
@@ -329,12 +322,8 @@ public final class AwsIdentity {
       URI roles =
           CloudEnvironment.address(
               base, "/latest/meta-data/iam/security-credentials/", METADATA_ENDPOINT);
-      String role =
-          environment
-              .fetch(issuer, IdentityRequest.get(roles, headers, token))
-              .lines()
-              .findFirst()
-              .orElse("");
+      var listed = environment.fetch(issuer, IdentityRequest.get(roles, headers, token)).lines();
+      String role = listed.findFirst().orElse("");
       if (!role.matches("[\\w+=,.@-]+")) {
         throw IdentityException.refused(
             "The EC2 instance has no role. Attach an instance profile.");

@@ -27,12 +27,9 @@ public record AzureIdentity(String authority, String tenant, String clientId, St
    * Returns the identity's access tokens. Azure's variables supply an empty tenant or client id.
    */
   public CloudCredentialCache<AccessGrant> tokens(CloudEnvironment environment) {
-    AzureIdentity completed =
-        new AzureIdentity(
-            authority,
-            tenant.isBlank() ? environment.variable("AZURE_TENANT_ID").orElse("") : tenant,
-            clientId.isBlank() ? environment.variable("AZURE_CLIENT_ID").orElse("") : clientId,
-            scope);
+    var tenantId = tenant.isBlank() ? environment.variable("AZURE_TENANT_ID").orElse("") : tenant;
+    var client = clientId.isBlank() ? environment.variable("AZURE_CLIENT_ID").orElse("") : clientId;
+    var completed = new AzureIdentity(authority, tenantId, client, scope);
     return new CloudCredentialCache<>(() -> completed.fetch(environment), environment.clock());
   }
 
@@ -55,11 +52,9 @@ public record AzureIdentity(String authority, String tenant, String clientId, St
           "The managed identity endpoint",
           IdentityRequest.get(target, Map.of("X-IDENTITY-HEADER", secret.get()), secret.get()));
     }
-    URI target =
-        CloudEnvironment.address(
-            environment.variable(METADATA_HOST).orElse("http://169.254.169.254"),
-            "/metadata/identity/oauth2/token" + query("2018-02-01"),
-            METADATA_HOST);
+    String host = environment.variable(METADATA_HOST).orElse("http://169.254.169.254");
+    String path = "/metadata/identity/oauth2/token" + query("2018-02-01");
+    URI target = CloudEnvironment.address(host, path, METADATA_HOST);
     return environment.fetchToken(
         "The Azure instance metadata service",
         IdentityRequest.get(target, Map.of("Metadata", "true")));
@@ -76,11 +71,8 @@ public record AzureIdentity(String authority, String tenant, String clientId, St
             .withOptional("scope", scope)
             .withClientAssertion(clientId, assertion);
     String path = "/" + URLEncoder.encode(tenant, StandardCharsets.UTF_8) + "/oauth2/v2.0/token";
-    return IdentityRequest.post(
-        CloudEnvironment.address(authority, path, "entra.authority"),
-        form.body(),
-        Map.of(),
-        assertion);
+    URI target = CloudEnvironment.address(authority, path, "entra.authority");
+    return IdentityRequest.post(target, form.body(), Map.of(), assertion);
   }
 
   private String query(String version) {

@@ -97,10 +97,9 @@ public final class CloudCredentialCache<T> {
     if (isDue && !now.isBefore(nextAttemptAt)) {
       attempt = Optional.of(startAttempt());
     }
-    return valid
-        .map(it -> CompletableFuture.completedFuture(it.value()))
-        .or(() -> attempt)
-        .orElseThrow();
+    var available =
+        valid.map(it -> CompletableFuture.completedFuture(it.value())).or(() -> attempt);
+    return available.orElseThrow();
   }
 
   private CompletableFuture<T> startAttempt() {
@@ -119,10 +118,9 @@ public final class CloudCredentialCache<T> {
       fail(Objects.requireNonNullElse(e.getCause(), e), result);
     } catch (TimeoutException | InterruptedException _) {
       task.cancel(true);
-      fail(
-          IdentityException.unavailable(
-              "The cloud identity did not yield credentials within " + timeout.toSeconds() + " s."),
-          result);
+      String detail =
+          "The cloud identity did not yield credentials within " + timeout.toSeconds() + " s.";
+      fail(IdentityException.unavailable(detail), result);
     }
   }
 
@@ -135,12 +133,9 @@ public final class CloudCredentialCache<T> {
       fail(IdentityException.unavailable(detail), result);
       return;
     }
-    entry =
-        Optional.of(
-            new Entry<>(
-                fetched.value(),
-                expiresAt.minus(Comparators.min(RENEW_BEFORE, lifetime.dividedBy(2))),
-                expiresAt.minus(Comparators.min(RETIRE_BEFORE, lifetime.dividedBy(10)))));
+    Instant renewAt = expiresAt.minus(Comparators.min(RENEW_BEFORE, lifetime.dividedBy(2)));
+    Instant retireAt = expiresAt.minus(Comparators.min(RETIRE_BEFORE, lifetime.dividedBy(10)));
+    entry = Optional.of(new Entry<>(fetched.value(), renewAt, retireAt));
     nextAttemptAt = Instant.MIN;
     result.complete(fetched.value());
   }

@@ -48,11 +48,8 @@ public record CloudEnvironment(
   /** Returns the environment of this process. */
   public static CloudEnvironment ofProcess() {
     Map<String, String> variables = System.getenv();
-    return new CloudEnvironment(
-        variables,
-        Path.of(variables.getOrDefault("HOME", System.getProperty("user.home", ""))),
-        new IdentityHttpClient(),
-        NodeClock.SOURCE);
+    Path home = Path.of(variables.getOrDefault("HOME", System.getProperty("user.home", "")));
+    return new CloudEnvironment(variables, home, new IdentityHttpClient(), NodeClock.SOURCE);
   }
 
   Optional<String> variable(String name) {

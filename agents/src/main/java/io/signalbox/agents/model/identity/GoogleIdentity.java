@@ -39,28 +39,21 @@ public final class GoogleIdentity {
 
   private static Expiring<AccessGrant> fetch(CloudEnvironment environment)
       throws IdentityException {
+    var folder = environment.variable("CLOUDSDK_CONFIG").map(Path::of);
     Path ofGcloud =
-        environment
-            .variable("CLOUDSDK_CONFIG")
-            .map(Path::of)
+        folder
             .orElse(environment.home().resolve(".config/gcloud"))
             .resolve("application_default_credentials.json");
-    Optional<Path> file =
-        environment
-            .variable(FILE)
-            .map(Path::of)
-            .or(() -> Optional.of(ofGcloud).filter(Files::exists));
+    Optional<Path> named = environment.variable(FILE).map(Path::of);
+    Optional<Path> file = named.or(() -> Optional.of(ofGcloud).filter(Files::exists));
     Expiring<AccessGrant> fetched =
         file.isPresent()
             ? GoogleCredentialFile.exchange(
                 file.get(), environment.read(file.get(), FILE), environment)
             : fromMetadataServer(environment);
     AccessGrant grant = fetched.value();
-    return new Expiring<>(
-        new AccessGrant(
-            grant.token(),
-            environment.variable("GOOGLE_CLOUD_QUOTA_PROJECT").or(grant::quotaProject)),
-        fetched.expiresAt());
+    var project = environment.variable("GOOGLE_CLOUD_QUOTA_PROJECT").or(grant::quotaProject);
+    return new Expiring<>(new AccessGrant(grant.token(), project), fetched.expiresAt());
   }
 
   private static Expiring<AccessGrant> fromMetadataServer(CloudEnvironment environment)
@@ -92,18 +85,16 @@ public final class GoogleIdentity {
       Transport transport = new Transport(environment);
       GoogleCredentials credentials;
       try {
+        var in = new ByteArrayInputStream(content.getBytes(StandardCharsets.UTF_8));
         credentials =
-            GoogleCredentials.fromStream(
-                    new ByteArrayInputStream(content.getBytes(StandardCharsets.UTF_8)),
-                    () -> transport)
+            GoogleCredentials.fromStream(in, () -> transport)
                 .createScoped(SCOPE)
                 .createWithCustomRetryStrategy(false);
       } catch (IOException | RuntimeException _) {
         // The library's message may quote the file.
-        throw IdentityException.refused(
-            "The file "
-                + file
-                + " holds no valid Google credentials. Create it again with gcloud.");
+        String detail =
+            "The file " + file + " holds no valid Google credentials. Create it again with gcloud.";
+        throw IdentityException.refused(detail);
       }
       try {
         AccessToken token = credentials.refreshAccessToken();
@@ -158,10 +149,8 @@ public final class GoogleIdentity {
           throws IdentityException {
         try {
           URI target = CloudEnvironment.address(url, "", "An address in the credential file");
-          return new Success(
-              environment.fetch(
-                  "Google's token service",
-                  new IdentityRequest(method, target, headers, body, secrets(body))));
+          var request = new IdentityRequest(method, target, headers, body, secrets(body));
+          return new Success(environment.fetch("Google's token service", request));
         } catch (IdentityException e) {
           failure = Optional.of(e);
           throw e;

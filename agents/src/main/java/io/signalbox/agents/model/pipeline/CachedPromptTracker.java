@@ -26,10 +26,8 @@ public final class CachedPromptTracker {
   private record LastPrompt(long bytes, long tokens, long cachedTokens) {}
 
   long expectedTokens(ModelCaller caller, String model) {
-    return find(caller, model)
-        .filter(_ -> caller.request().isPresent())
-        .map(LastPrompt::cachedTokens)
-        .orElse(0L);
+    var last = find(caller, model).filter(_ -> caller.request().isPresent());
+    return last.map(LastPrompt::cachedTokens).orElse(0L);
   }
 
   /** Notes the input that the provider reported, or improves the estimate of a failed attempt. */
@@ -58,10 +56,8 @@ public final class CachedPromptTracker {
             : last.tokens() + PromptProfile.tokens(bytes) - PromptProfile.tokens(last.bytes());
     input = input > 0 ? input : usage.input();
     ModelPriceTable table = prices.forTenant(call.caller().origin().tenant());
-    return failed.withConsumption(
-        table
-            .charge(model, usage.assumingInput(input, Math.min(input, last.cachedTokens())))
-            .asEstimate());
+    var assumed = usage.assumingInput(input, Math.min(input, last.cachedTokens()));
+    return failed.withConsumption(table.charge(model, assumed).asEstimate());
   }
 
   private Optional<LastPrompt> find(ModelCaller caller, String model) {
@@ -71,9 +67,8 @@ public final class CachedPromptTracker {
   /** A hosted agent has no thread, so its calls within one run count as one. */
   private static Optional<List<String>> keyOf(ModelCaller caller, String model) {
     ModelCallRecord.Origin origin = caller.origin();
-    return caller
-        .request()
-        .map(StoredRequest::thread)
+    var thread = caller.request().map(StoredRequest::thread);
+    return thread
         .or(() -> origin.run().flatMap(run -> origin.agent().map(it -> run + "/" + it)))
         .map(it -> List.of(origin.tenant(), it, model));
   }

@@ -51,12 +51,9 @@ public record ModelCaller(
 
     /** Returns the scopes of a call that a run or one of its agents makes. */
     public static BudgetScopes of(MessageOrigin origin, Optional<String> agent) {
+      boolean isReplay = origin.replay().isPresent();
       return new BudgetScopes(
-          origin.startedBy(),
-          agent,
-          origin.namespaces(),
-          origin.root(),
-          origin.replay().isPresent());
+          origin.startedBy(), agent, origin.namespaces(), origin.root(), isReplay);
     }
   }
 
@@ -67,35 +64,21 @@ public record ModelCaller(
       ModelApi api,
       Guardrail.Location where,
       Instant now) {
-    BudgetScopes scopes =
-        new BudgetScopes(
-            principal,
-            Optional.of(where.agent()).filter(it -> !it.isEmpty()),
-            where.namespaces(),
-            Optional.empty(),
-            where.replay());
-    return new ModelCaller(
-        origin,
-        api,
-        Optional.empty(),
-        scopes,
-        UUID.randomUUID().toString(),
-        now.plus(SYSTEM_LEASE));
+    var agent = Optional.of(where.agent()).filter(it -> !it.isEmpty());
+    var scopes =
+        new BudgetScopes(principal, agent, where.namespaces(), Optional.empty(), where.replay());
+    String key = UUID.randomUUID().toString();
+    return new ModelCaller(origin, api, Optional.empty(), scopes, key, now.plus(SYSTEM_LEASE));
   }
 
   /** Returns a new entry of the call log. */
   public ModelCallRecord entry(
       String model, ModelCallRecord.Result result, ProviderResult.Consumption consumed) {
+    String id = ModelCallIds.mark(TimeOrderedIds.generate(result.startedAt().toEpochMilli()), key);
+    var cost = consumed.costMicros();
+    boolean isEstimate = consumed.estimated();
     return new ModelCallRecord(
-        ModelCallIds.mark(TimeOrderedIds.generate(result.startedAt().toEpochMilli()), key),
-        origin,
-        request,
-        api,
-        model,
-        result,
-        consumed.tokens(),
-        consumed.costMicros(),
-        consumed.estimated());
+        id, origin, request, api, model, result, consumed.tokens(), cost, isEstimate);
   }
 
   Bill bill(int attempt, String model, QuotaAmounts most) {

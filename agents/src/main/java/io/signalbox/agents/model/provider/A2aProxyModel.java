@@ -45,11 +45,10 @@ final class A2aProxyModel implements ModelClient {
           : send(request, false);
     }
     if (!result.isObject()) {
+      String reason = request.scriptInputs().path("failure").asText(result.asText());
       return new ModelAnswer.Failed(
           422,
-          "The call to the remote agent %s has no result. %s"
-              .formatted(
-                  request.model(), request.scriptInputs().path("failure").asText(result.asText())));
+          "The call to the remote agent %s has no result. %s".formatted(request.model(), reason));
     }
     String state = result.path("state").asText();
     if (state.equals(COMPLETED) || ModelAnswer.isRemoteQuestion(result)) {
@@ -64,12 +63,10 @@ final class A2aProxyModel implements ModelClient {
     String reason =
         (result.path("message").asText() + " " + (hasData(result) ? result.get("data") : ""))
             .strip();
+    String ending = reason.isEmpty() ? ", and the agent gave no reason." : ": " + reason;
     return "Task '%s' of the remote agent %s has the state %s%s"
         .formatted(
-            result.path(TASK).asText(),
-            request.model(),
-            result.path("state").asText(),
-            reason.isEmpty() ? ", and the agent gave no reason." : ": " + reason);
+            result.path(TASK).asText(), request.model(), result.path("state").asText(), ending);
   }
 
   private static boolean hasData(JsonNode result) {
@@ -145,11 +142,8 @@ final class A2aProxyModel implements ModelClient {
   }
 
   private static ModelAnswer call(ModelRequest request, ObjectNode arguments) {
-    return new ModelAnswer.ToolCalls(
-        "",
-        List.of(new ModelAnswer.Call("", request.model(), arguments)),
-        metadata(request),
-        NO_TOKENS);
+    var call = new ModelAnswer.Call("", request.model(), arguments);
+    return new ModelAnswer.ToolCalls("", List.of(call), metadata(request), NO_TOKENS);
   }
 
   private static ModelAnswer reply(ModelRequest request, JsonNode result, boolean isNewTask) {

@@ -37,10 +37,8 @@ final class AgentAttachments {
 
   /** Returns what the response holds besides its text and its tool calls. */
   static Optional<JsonNode> extract(ReceivedResponse response) {
-    JsonNode completion =
-        response.api() == ModelApi.CHAT
-            ? response.body()
-            : ChatCompletions.of(UNUSED, response.reply());
+    boolean isChat = response.api() == ModelApi.CHAT;
+    JsonNode completion = isChat ? response.body() : ChatCompletions.of(UNUSED, response.reply());
     JsonNode message = completion.at(ChatFormat.MESSAGE_POINTER);
     ObjectNode fields = copy(message).remove(NOT_SENT_BACK);
     if (!fields.path("content").isArray()) {

@@ -79,12 +79,10 @@ record AgentPromptFeatures(
 
     /** Returns the next choice that sends other files than every choice so far. */
     Optional<FileKinds> next(List<List<Attachment>> byMessage) {
+      var selections =
+          Stream.of(values()).filter(it -> it.compareTo(this) <= 0).map(it -> it.select(byMessage));
       List<Set<Attachment>> tried =
-          Stream.of(values())
-              .filter(it -> it.compareTo(this) <= 0)
-              .map(it -> it.select(byMessage))
-              .filter(it -> !it.isEmpty() || it.equals(select(byMessage)))
-              .toList();
+          selections.filter(it -> !it.isEmpty() || it.equals(select(byMessage))).toList();
       return Stream.of(values())
           .filter(it -> it.compareTo(this) > 0 && !tried.contains(it.select(byMessage)))
           .filter(it -> it == NONE || !it.select(byMessage).isEmpty())
@@ -92,10 +90,8 @@ record AgentPromptFeatures(
     }
 
     private static Stream<Attachment> newest(List<List<Attachment>> byMessage) {
-      return byMessage.reversed().stream()
-          .filter(it -> !it.isEmpty())
-          .limit(1)
-          .flatMap(List::stream);
+      var withFiles = byMessage.reversed().stream().filter(it -> !it.isEmpty());
+      return withFiles.limit(1).flatMap(List::stream);
     }
 
     private static boolean isImage(Attachment file) {
@@ -114,10 +110,8 @@ record AgentPromptFeatures(
 
   Set<Attachment> leftOut(ModelRequest request) {
     Set<Attachment> sent = sentFiles(request);
-    return request
-        .attachments()
-        .filter(it -> !sent.contains(it))
-        .collect(Collectors.toUnmodifiableSet());
+    var omitted = request.attachments().filter(it -> !sent.contains(it));
+    return omitted.collect(Collectors.toUnmodifiableSet());
   }
 
   private List<List<Attachment>> candidates(ModelRequest request) {

@@ -258,12 +258,8 @@ final class AgentRequester implements ProviderRequester {
 
     /** An overflow may arrive with a status that invites a retry, but repeating it cannot help. */
     static ModelAnswer.Failed overflow(int status, String detail, Optional<Usage> billed) {
-      return new ModelAnswer.Failed(
-              status >= 500 || status == 429 ? 400 : status,
-              detail,
-              Optional.empty(),
-              Optional.empty(),
-              billed)
+      int reported = status >= 500 || status == 429 ? 400 : status;
+      return new ModelAnswer.Failed(reported, detail, Optional.empty(), Optional.empty(), billed)
           .withCode(ErrorCode.CONTEXT_LENGTH_EXCEEDED);
     }
 
@@ -273,11 +269,8 @@ final class AgentRequester implements ProviderRequester {
       ProviderResult.Consumption consumed = provider.price(request.model(), reply.usage());
       Usage usage = consumed.toUsage();
       ObjectNode metadata = metadata(reply, consumed);
-      String refusal =
-          reply
-              .blocksOf(ContentBlock.Refusal.class)
-              .map(ContentBlock.Refusal::text)
-              .collect(Collectors.joining());
+      var refusals = reply.blocksOf(ContentBlock.Refusal.class).map(ContentBlock.Refusal::text);
+      String refusal = refusals.collect(Collectors.joining());
       if (!refusal.isBlank() || reply.finish().reason() == ModelReply.FinishReason.REFUSAL) {
         return new ModelAnswer.Text(
             refusal.isBlank() ? reply.text() : refusal, metadata.put("declined", true), usage);
@@ -295,31 +288,24 @@ final class AgentRequester implements ProviderRequester {
               .filter(
                   it -> request.separatesReasoning() && !(it.text().isEmpty() && calls.isEmpty()));
       String text = block.map(ThinkBlock::text).orElse(reply.text());
-      block
-          .map(ThinkBlock::reasoning)
-          .filter(it -> !it.isEmpty())
-          .ifPresent(it -> metadata.put("thoughts", it));
+      var thoughts = block.map(ThinkBlock::reasoning).filter(it -> !it.isEmpty());
+      thoughts.ifPresent(it -> metadata.put("thoughts", it));
       if (!calls.isEmpty()) {
         block.ifPresent(_ -> metadata.put(ThinkBlock.MARKER, true));
         return new ModelAnswer.ToolCalls(
             text, calls, metadata, usage, AgentAttachments.extract(response));
       }
-      List<Attachment> files =
-          reply
-              .blocksOf(ContentBlock.Media.class)
-              .flatMap(it -> AttachmentMedia.of(it).stream())
-              .toList();
+      var media = reply.blocksOf(ContentBlock.Media.class);
+      List<Attachment> files = media.flatMap(it -> AttachmentMedia.of(it).stream()).toList();
       if (reply.text().isBlank() && files.isEmpty()) {
         return new ModelAnswer.Failed(
             502, provider.name() + " responded with neither text nor tool calls", usage);
       }
       // A final reply is sent back to the model only if it must be repaired to match the schema.
-      return new ModelAnswer.Text(
-          text,
-          metadata,
-          usage,
-          request.agent().outputSchema().flatMap(_ -> AgentAttachments.extract(response)),
-          Optional.<JsonNode>of(Attachment.toJson(files)).filter(it -> !it.isEmpty()));
+      var attached =
+          request.agent().outputSchema().flatMap(_ -> AgentAttachments.extract(response));
+      var produced = Optional.<JsonNode>of(Attachment.toJson(files)).filter(it -> !it.isEmpty());
+      return new ModelAnswer.Text(text, metadata, usage, attached, produced);
     }
 
     private ModelAnswer.Call toCall(ContentBlock.ToolCall call) {
@@ -330,11 +316,8 @@ final class AgentRequester implements ProviderRequester {
     private Optional<ModelAnswer.Failed> incomplete(ModelReply.Finish finish, Usage usage) {
       String name = provider.name();
       if (finish.providerReason().equals("model_context_window_exceeded")) {
-        return Optional.of(
-            overflow(
-                422,
-                name + " ran out of context before the end of its answer.",
-                Optional.of(usage)));
+        var detail = name + " ran out of context before the end of its answer.";
+        return Optional.of(overflow(422, detail, Optional.of(usage)));
       }
       return switch (finish.reason()) {
         case STOP, TOOL_CALLS, REFUSAL -> Optional.empty();
@@ -365,11 +348,8 @@ final class AgentRequester implements ProviderRequester {
               .put("provider", provider.name())
               .put("scripted", false)
               .put("model", reply.model().isEmpty() ? request.model() : reply.model());
-      request
-          .live()
-          .map(StreamedOutput::reasoning)
-          .filter(it -> !it.isEmpty())
-          .ifPresent(it -> metadata.put("thoughts", it));
+      var reasoning = request.live().map(StreamedOutput::reasoning);
+      reasoning.filter(it -> !it.isEmpty()).ifPresent(it -> metadata.put("thoughts", it));
       ModelReply.FinishReason reason = reply.finish().reason();
       // Stored answers and their readers know the reason for tool calls by this name.
       metadata.put(
@@ -433,9 +413,8 @@ final class AgentRequester implements ProviderRequester {
     private Optional<GenerationOptions.OutputFormat> format() {
       boolean needsTools =
           request.toolUse() == ModelRequest.ToolUse.ALLOWED && !request.tools().isEmpty();
-      return request
-          .agent()
-          .outputSchema()
+      var schema = request.agent().outputSchema();
+      return schema
           .filter(_ -> features.schema() && (schemaAllowsTools || !needsTools))
           .flatMap(it -> AgentOutputFormat.of(it, api));
     }
@@ -452,21 +431,17 @@ final class AgentRequester implements ProviderRequester {
               : forbidden && api == ModelApi.CHAT && !request.model().contains("claude");
       List<PromptTool> offered =
           omits ? List.of() : request.tools().stream().map(this::tool).toList();
+      boolean forbidsAll = forbidden && !offered.isEmpty();
       return new Prompt.Tools(
           offered,
-          forbidden && !offered.isEmpty()
-              ? Optional.of(new Prompt.ToolChoice.None())
-              : Optional.empty(),
+          forbidsAll ? Optional.of(new Prompt.ToolChoice.None()) : Optional.empty(),
           Optional.empty());
     }
 
     private PromptTool tool(ToolDefinition tool) {
+      var schema = ProviderToolSchema.of(tool.parameters());
       return new PromptTool.Function(
-          names.wireName(tool.name()),
-          tool.description(),
-          ProviderToolSchema.of(tool.parameters()),
-          false,
-          Optional.empty());
+          names.wireName(tool.name()), tool.description(), schema, false, Optional.empty());
     }
 
     private Prompt.Turn turn(PromptMessage message, Set<Attachment> files) {
@@ -508,11 +483,8 @@ final class AgentRequester implements ProviderRequester {
 
     private static List<ContentBlock> content(
         String text, List<Attachment> attachments, Set<Attachment> files) {
-      List<ContentBlock> media =
-          attachments.stream()
-              .filter(files::contains)
-              .<ContentBlock>map(AttachmentMedia::toMedia)
-              .toList();
+      var sent = attachments.stream().filter(files::contains);
+      List<ContentBlock> media = sent.<ContentBlock>map(AttachmentMedia::toMedia).toList();
       List<Attachment> refused = attachments.stream().filter(it -> !files.contains(it)).toList();
       String leftOut =
           refused.stream().map(AgentPrompts::safeName).collect(Collectors.joining(", "));

@@ -19,15 +19,12 @@ public final class AgentResults {
     }
     Usage usage = answer.usage();
     TokenUsage tokens = TokenUsage.of(usage.inputTokens(), usage.outputTokens());
+    boolean callsTools = answer instanceof ModelAnswer.ToolCalls;
     ModelReply.FinishReason reason =
-        answer instanceof ModelAnswer.ToolCalls
-            ? ModelReply.FinishReason.TOOL_CALLS
-            : ModelReply.FinishReason.STOP;
-    return of(
-        answer,
-        new ModelReply("", "", List.of(), new ModelReply.Finish(reason, ""), tokens),
-        new ProviderResult.Consumption(tokens, Optional.of(usage.costMicros())),
-        contact);
+        callsTools ? ModelReply.FinishReason.TOOL_CALLS : ModelReply.FinishReason.STOP;
+    var reply = new ModelReply("", "", List.of(), new ModelReply.Finish(reason, ""), tokens);
+    var consumed = new ProviderResult.Consumption(tokens, Optional.of(usage.costMicros()));
+    return of(answer, reply, consumed, contact);
   }
 
   static ProviderResult<ModelAnswer> of(

@@ -73,16 +73,14 @@ public final class ContextOverflow {
         || error.providerCode().filter(OTHER_CAUSES::contains).isPresent()) {
       return failure;
     }
-    return new ModelAnswer.Failed(
-        failure.status(),
+    String detail =
         isAboutOutput
             ? failure.detail() + " (Check the agent's limits.maxOutputTokens.)"
             : "%s (The prompt had about %d tokens. If the model takes fewer, set the agent's window.tokens below the model's limit.)"
-                .formatted(failure.detail(), tokens),
-        failure.retryAfter(),
-        failure.limited(),
-        failure.drew(),
-        failure.code());
+                .formatted(failure.detail(), tokens);
+    var wait = failure.retryAfter();
+    return new ModelAnswer.Failed(
+        failure.status(), detail, wait, failure.limited(), failure.drew(), failure.code());
   }
 
   /** Returns the model's limit in tokens, if the error's message states it. */

@@ -63,11 +63,8 @@ final class EmbeddingsCall {
   }
 
   private byte[] receive() throws IOException, ProviderCallException {
-    Optional<EmbeddingsFormat> format =
-        provider
-            .config()
-            .adapter()
-            .embeddingsFormat(provider.config().settings().modelBehind(operation.model()));
+    String model = provider.config().settings().modelBehind(operation.model());
+    Optional<EmbeddingsFormat> format = provider.config().adapter().embeddingsFormat(model);
     if (format.isPresent()) {
       return new CloudEmbeddingsClient(format.get(), connection, operation).embed(request);
     }
@@ -274,11 +271,8 @@ final class EmbeddingsCall {
         hasObject |= name.equals("object");
         parser.skipChildren();
       }
-      return new Item(
-          start,
-          (int) parser.currentTokenLocation().getByteOffset() + 1,
-          vector,
-          hasIndex && hasObject);
+      int end = (int) parser.currentTokenLocation().getByteOffset() + 1;
+      return new Item(start, end, vector, hasIndex && hasObject);
     }
 
     /** Returns a copy of all fields except {@code data}. */

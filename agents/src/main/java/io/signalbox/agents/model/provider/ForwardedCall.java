@@ -85,10 +85,8 @@ final class ForwardedCall implements ProviderRequester {
         refusalCache.find(
             call.tenant(), deployment, provider, Optional.of(request.api()), hasTools);
     this.connection = new ProviderConnection(provider, call.timeouts());
-    this.live =
-        call.live()
-            .filter(_ -> request.stream())
-            .map(it -> new LiveOutput(it, () -> contact().headers()));
+    var receiver = call.live().filter(_ -> request.stream());
+    this.live = receiver.map(it -> new LiveOutput(it, () -> contact().headers()));
   }
 
   ProviderResult<ObjectNode> execute() {
@@ -195,11 +193,8 @@ final class ForwardedCall implements ProviderRequester {
   }
 
   private RawJson withinOutputLimit(RawJson body) {
-    return provider
-        .prices()
-        .maxOutputTokens(call.model())
-        .map(it -> OutputLimits.lower(request.api(), body, it, losses))
-        .orElse(body);
+    var limit = provider.prices().maxOutputTokens(call.model());
+    return limit.map(it -> OutputLimits.lower(request.api(), body, it, losses)).orElse(body);
   }
 
   private RawJson translate(ProviderOperation operation) {
@@ -208,10 +203,8 @@ final class ForwardedCall implements ProviderRequester {
       throw RefusalException.invalid(
           "'previous_response_id' names a response that only a provider of the Responses API can continue. Send the whole conversation in 'input'.");
     }
-    translation =
-        Optional.of(
-            ClientCodecs.of(request.api())
-                .translate(withinOutputLimit(request.body()).tree(), losses));
+    RawJson limited = withinOutputLimit(request.body());
+    translation = Optional.of(ClientCodecs.of(request.api()).translate(limited.tree(), losses));
     Prompt prompt = deployment.parameters().addTo(translation.get().prompt());
     boolean marks =
         deployment.route().cacheMarkers().orElse(true)

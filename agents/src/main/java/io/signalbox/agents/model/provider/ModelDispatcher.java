@@ -126,10 +126,8 @@ public final class ModelDispatcher {
     for (String listed : route) {
       String name = providerName(listed);
       try {
-        if (providers
-            .find(tenant, name)
-            .filter(it -> CallerKeyAuthenticator.isUsedBy(it.config()))
-            .isPresent()) {
+        var provider = providers.find(tenant, name);
+        if (provider.filter(it -> CallerKeyAuthenticator.isUsedBy(it.config())).isPresent()) {
           return name.equals(providerName(model));
         }
       } catch (ProviderCallException e) {
@@ -217,11 +215,10 @@ public final class ModelDispatcher {
   }
 
   private ProviderResult<ObjectNode> notFound(ProviderCall call) {
-    return ProviderResult.unsent(
-        new ModelAnswer.Failed(
-            404,
-            "The model \"%s\" was not found. Write provider/model, where the provider is one of %s."
-                .formatted(call.model(), new TreeSet<>(providers.names(call.tenant())))));
+    String detail =
+        "The model \"%s\" was not found. Write provider/model, where the provider is one of %s."
+            .formatted(call.model(), new TreeSet<>(providers.names(call.tenant())));
+    return ProviderResult.unsent(new ModelAnswer.Failed(404, detail));
   }
 
   private ProviderResult<ModelAnswer> generateBuiltIn(ModelRequest request) {
@@ -237,10 +234,9 @@ public final class ModelDispatcher {
       return ProviderResult.unsent(
           new ModelAnswer.Failed(422, detail).withCode(ErrorCode.MODEL_NOT_FOUND));
     }
+    var contact = ProviderContact.of(kind, Optional.empty());
     return withPermit(
-        request.tenant(),
-        ProviderContact.of(kind, Optional.empty()),
-        () -> AgentResults.ofBuiltIn(kind, client.generate(request)));
+        request.tenant(), contact, () -> AgentResults.ofBuiltIn(kind, client.generate(request)));
   }
 
   /** Returns the provider in {@code provider/model}, or an empty string if a part is missing. */
@@ -293,13 +289,10 @@ public final class ModelDispatcher {
   private static ProviderResult<ObjectNode> estimate(ClientRequest request) {
     ObjectNode body =
         Json.object().put(countField(request), PromptProfile.of(request.body()).tokens());
+    var bytes = Optional.of(RawJson.serialize(body));
+    var contact = ProviderContact.NONE.withHeader("Signalbox-Estimated", "true");
     return new ProviderResult.Answered<>(
-        body,
-        NO_REPLY,
-        Optional.of(RawJson.serialize(body)),
-        false,
-        ProviderResult.Consumption.NONE,
-        ProviderContact.NONE.withHeader("Signalbox-Estimated", "true"));
+        body, NO_REPLY, bytes, false, ProviderResult.Consumption.NONE, contact);
   }
 
   private static String countField(ClientRequest request) {
@@ -333,12 +326,10 @@ public final class ModelDispatcher {
      */
     <T> T run(String tenant, Supplier<T> call, Function<ModelAnswer.Failed, T> refused) {
       if (!acquire(tenant)) {
-        return refused.apply(
-            new ModelAnswer.Failed(
-                    429,
-                    "This node has too many model calls in flight: the limit is %d. Retry later or raise signalbox.agents.models.max-in-flight."
-                        .formatted(maxInFlight))
-                .withCode(ErrorCode.OVERLOADED));
+        String detail =
+            "This node has too many model calls in flight: the limit is %d. Retry later or raise signalbox.agents.models.max-in-flight."
+                .formatted(maxInFlight);
+        return refused.apply(new ModelAnswer.Failed(429, detail).withCode(ErrorCode.OVERLOADED));
       }
       try {
         return call.get();

@@ -120,11 +120,9 @@ public final class ModelPriceTable implements TenantPrices {
     ProviderBilling provider = billing(providerOf(model));
     List<ModelPrice> known = candidates(model).toList();
     boolean isEstimate = known.isEmpty() && provider.isHosted();
+    var prices = isEstimate ? List.of(estimate(realName(model))) : known;
     return new ModelTariff(
-        isEstimate ? List.of(estimate(realName(model))) : known,
-        isEstimate,
-        own(model).findAny().isPresent(),
-        provider.region().isPresent());
+        prices, isEstimate, own(model).findAny().isPresent(), provider.region().isPresent());
   }
 
   /**
@@ -242,10 +240,8 @@ public final class ModelPriceTable implements TenantPrices {
     String provider = providerOf(model);
     ProviderBilling billing = billing(provider);
     List<String> names = ShippedModelPrices.namesOf(billing.kind(), realName(model));
-    List<String> regionalFirst =
-        Stream.concat(
-                billing.region().stream().map(it -> it + "/" + names.getFirst()), names.stream())
-            .toList();
+    var regional = billing.region().stream().map(it -> it + "/" + names.getFirst());
+    List<String> regionalFirst = Stream.concat(regional, names.stream()).toList();
     Stream<ModelPrice> listed =
         Stream.of(provider, billing.vendor(), billing.kind())
             .distinct()

@@ -78,11 +78,8 @@ public record ModelRequest(
   }
 
   boolean separatesReasoning() {
-    return agent
-        .abilities()
-        .modelOptions()
-        .flatMap(AgentModelOptions::separateReasoning)
-        .orElse(true);
+    var options = agent.abilities().modelOptions();
+    return options.flatMap(AgentModelOptions::separateReasoning).orElse(true);
   }
 
   /** Returns this request for one model of a route. */

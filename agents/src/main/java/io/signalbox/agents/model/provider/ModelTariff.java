@@ -92,11 +92,10 @@ public record ModelTariff(
     boolean lacksMultiplier =
         options.stream()
             .anyMatch(it -> CAUTIOUS_MULTIPLIERS.containsKey(it) && findMultiplier(it).isEmpty());
-    return new Charge(
-        micros,
+    boolean isUncertain =
         (tokenMicros > 0 && lacksMultiplier)
-            || charged.stream().anyMatch(it -> it.unpriced() || (it.assumed() && micros > 0)),
-        charged);
+            || charged.stream().anyMatch(it -> it.unpriced() || (it.assumed() && micros > 0));
+    return new Charge(micros, isUncertain, charged);
   }
 
   /**

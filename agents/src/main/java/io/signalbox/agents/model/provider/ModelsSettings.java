@@ -132,10 +132,9 @@ public record ModelsSettings(
 
   private static Config settingsOf(
       ProviderDescriptor descriptor, Config config, Map<String, String> environment) {
+    Config inherited = ProviderDefaults.fromEnvironment(descriptor.kind(), environment);
     return config
-        .withFallback(
-            ProviderDefaults.fromEnvironment(descriptor.kind(), environment)
-                .atKey(descriptor.kind()))
+        .withFallback(inherited.atKey(descriptor.kind()))
         .withFallback(descriptor.defaults().atKey(descriptor.kind()))
         .getConfig(descriptor.kind());
   }

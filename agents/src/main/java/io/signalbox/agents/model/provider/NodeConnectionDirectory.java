@@ -70,10 +70,8 @@ public record NodeConnectionDirectory(
   /** A name that does not resolve is accepted, because each call checks the address again. */
   @Override
   public Optional<String> findEgressRefusal(ProviderDefinition provider) {
-    return settings
-        .stored()
-        .preview(provider)
-        .flatMap(it -> egress.findRefusal(it.settings().baseUrl()));
+    var preview = settings.stored().preview(provider);
+    return preview.flatMap(it -> egress.findRefusal(it.settings().baseUrl()));
   }
 
   @Override

@@ -74,22 +74,17 @@ public record PassThroughUsage(PassThroughEndpoint endpoint, RawJson request) {
     JsonNode usage = response.path("usage");
     long output =
         Math.max(usage.path("completion_tokens").asLong(), usage.path("output_tokens").asLong());
-    long input =
-        Math.max(
-            usage.path("total_tokens").asLong() - output,
-            Math.max(usage.path("prompt_tokens").asLong(), usage.path("input_tokens").asLong()));
+    long stated =
+        Math.max(usage.path("prompt_tokens").asLong(), usage.path("input_tokens").asLong());
+    long input = Math.max(usage.path("total_tokens").asLong() - output, stated);
     List<Quantity> units = units(response);
     if (input + output > 0 || units.stream().anyMatch(it -> it.count() > 0)) {
       long cached = usage.at("/prompt_tokens_details/cached_tokens").asLong();
       return QuantityReader.read(
           new TokenUsage(input, cached, 0, 0, output, 0).withDetails(units), request, response);
     }
-    long written =
-        response
-            .path("choices")
-            .valueStream()
-            .mapToLong(it -> it.path("text").asText().length())
-            .sum();
+    JsonNode choices = response.path("choices");
+    long written = choices.valueStream().mapToLong(it -> it.path("text").asText().length()).sum();
     return TokenUsage.NONE
         .assumingInput(PromptProfile.tokens(textBytes()), 0)
         .assumingOutput(PromptProfile.tokens(written));

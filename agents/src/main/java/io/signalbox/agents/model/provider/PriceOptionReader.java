@@ -48,10 +48,8 @@ public final class PriceOptionReader {
     } else {
       JsonNode tier = request.field("serviceTier");
       for (JsonNode name : List.of(request.field("service_tier"), tier, tier.path("type"))) {
-        firstText(name)
-            .flatMap(PriceOptionReader::parseTier)
-            .filter(it -> it != PriceOption.FLEX)
-            .ifPresent(options::add);
+        var named = firstText(name).flatMap(PriceOptionReader::parseTier);
+        named.filter(it -> it != PriceOption.FLEX).ifPresent(options::add);
       }
     }
     firstText(usage.path("speed"), request.field("speed"))

@@ -172,10 +172,9 @@ final class ProviderConnection {
       throw new CancellationException("The model call was cancelled.");
     }
     if (timer.isPastDeadline()) {
-      throw new ProviderCallException(
-          new ModelAnswer.Failed(
-              504,
-              provider.name() + " was not called, because the deadline of the call has passed."));
+      var detail =
+          provider.name() + " was not called, because the deadline of the call has passed.";
+      throw new ProviderCallException(new ModelAnswer.Failed(504, detail));
     }
     failures = new ProviderFailures(provider.name(), headers, provider.headers().secrets());
     timer.start(operation.streams());

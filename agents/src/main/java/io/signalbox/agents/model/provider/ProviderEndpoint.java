@@ -53,16 +53,10 @@ record ProviderEndpoint(
 
   /** Returns the provider for one call with the caller's own key, which teaches others nothing. */
   ProviderEndpoint withCallerKey(Optional<CallerKey> key) {
+    var withKey = CallerKeyAuthenticator.applyTo(config, key);
+    var betas = new BetaNegotiator();
     return new ProviderEndpoint(
-        name,
-        kind,
-        CallerKeyAuthenticator.applyTo(config, key),
-        transport,
-        prices,
-        maxAnswerBytes,
-        new BetaNegotiator(),
-        isLlamaCpp,
-        headers);
+        name, kind, withKey, transport, prices, maxAnswerBytes, betas, isLlamaCpp, headers);
   }
 
   ProviderCodec codec(ModelApi api, String model) {
@@ -97,10 +91,8 @@ record ProviderEndpoint(
       Optional<ProviderResult.Consumption> consumption,
       ProviderContact contact) {
     Optional<Usage> usage = consumption.map(ProviderResult.Consumption::toUsage);
+    var charged = consumption.map(it -> e.isUnfinished() ? it.asEstimate() : it);
     return new ProviderResult.Failed<>(
-        ProviderCallException.billed(e.failure(), usage),
-        e.details(),
-        consumption.map(it -> e.isUnfinished() ? it.asEstimate() : it),
-        contact);
+        ProviderCallException.billed(e.failure(), usage), e.details(), charged, contact);
   }
 }

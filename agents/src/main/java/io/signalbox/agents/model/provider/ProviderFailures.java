@@ -48,12 +48,8 @@ record ProviderFailures(String provider, Map<String, String> requestHeaders, Set
         Maps.filterKeys(headers, Set.of("retry-after", "retry-after-ms")::contains);
     HttpHeaders given = HttpHeaders.of(Maps.transformValues(delays, List::of), (_, _) -> true);
     Optional<Duration> retryAfter = RetryAfterHeader.of(given, NodeClock.now());
-    return failure(
-        new ModelAnswer.Failed(
-            status, "%s answered %d: %s".formatted(provider, status, message), retryAfter),
-        api,
-        text,
-        Optional.empty());
+    String detail = "%s answered %d: %s".formatted(provider, status, message);
+    return failure(new ModelAnswer.Failed(status, detail, retryAfter), api, text, Optional.empty());
   }
 
   /**
@@ -81,11 +77,8 @@ record ProviderFailures(String provider, Map<String, String> requestHeaders, Set
     JsonNode body = parsed.isArray() ? parsed.path(0) : parsed;
     JsonNode error = body.path("error").isObject() ? body.get("error") : body;
     Optional<String> code = ProviderErrorCodes.of(general.status(), error, general.detail());
-    ModelAnswer.Failed failure =
-        new ModelAnswer.Failed(
-            general.status(),
-            general.detail(),
-            general.retryAfter().or(() -> ProviderErrorCodes.retryDelay(error)));
+    var retryAfter = general.retryAfter().or(() -> ProviderErrorCodes.retryDelay(error));
+    var failure = new ModelAnswer.Failed(general.status(), general.detail(), retryAfter);
     var param =
         Optional.ofNullable(error.path("param").textValue()).filter(it -> it.length() < 200);
     Optional<JsonNode> kept =

@@ -147,12 +147,11 @@ final class ProviderInvocation {
         if (refused.providerCode().isPresent()) {
           throw refused;
         }
-        throw new ProviderCallException(
-            new ModelAnswer.Failed(
-                400,
-                "%s. The request cannot be translated to its %s API: %s"
-                    .formatted(
-                        refused.failure().detail(), next.api().id(), untranslatable.getMessage())));
+        String detail =
+            "%s. The request cannot be translated to its %s API: %s"
+                .formatted(
+                    refused.failure().detail(), next.api().id(), untranslatable.getMessage());
+        throw new ProviderCallException(new ModelAnswer.Failed(400, detail));
       } catch (ProviderCallException second) {
         // If neither endpoint knows the model, the first error is in the API that was asked for.
         throw ApiFallbacks.lacksEndpoint(second) && refused.providerCode().isPresent()

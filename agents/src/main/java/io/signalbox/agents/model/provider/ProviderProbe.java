@@ -49,11 +49,8 @@ record ProviderProbe(
 
   ConnectionDirectory.TestResult run(Optional<String> model) {
     if (CallerKeyAuthenticator.isUsedBy(provider.config())) {
-      return new ConnectionDirectory.TestResult(
-          true,
-          "The provider uses each caller's own key, so the gateway has not called it.",
-          List.of(),
-          0);
+      String detail = "The provider uses each caller's own key, so the gateway has not called it.";
+      return new ConnectionDirectory.TestResult(true, detail, List.of(), 0);
     }
     long startedAt = System.nanoTime();
     Finding finding = model.map(this::callModel).orElseGet(this::listModels);

@@ -252,12 +252,8 @@ public final class ProviderResolver {
         }
       }
     } catch (CallException e) {
-      throw failure(
-          422,
-          ErrorCode.SECRET_INVALID,
-          stored.name()
-              + " has no key. "
-              + (e.outcome() instanceof Outcome.Failed it ? it.detail() : ""));
+      String reason = e.outcome() instanceof Outcome.Failed it ? it.detail() : "";
+      throw failure(422, ErrorCode.SECRET_INVALID, stored.name() + " has no key. " + reason);
     }
   }
 
@@ -268,11 +264,10 @@ public final class ProviderResolver {
     try {
       for (var secret : StoredProviderConfigurer.secretReferences(stored).entrySet()) {
         // A private key has line breaks, and is never sent.
+        boolean isPrivateKey = secret.getKey().endsWith("private-key");
         values.put(
             secret.getKey(),
-            secret.getKey().endsWith("private-key")
-                ? store.value(secret.getValue())
-                : store.headerValue(secret.getValue()));
+            isPrivateKey ? store.value(secret.getValue()) : store.headerValue(secret.getValue()));
       }
       return values;
     } catch (CallException e) {

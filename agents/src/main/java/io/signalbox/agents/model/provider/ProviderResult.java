@@ -39,11 +39,9 @@ public sealed interface ProviderResult<T> {
 
   /** Returns the same attempt with another ending. What it consumed is still charged. */
   default Failed<T> failedWith(ModelAnswer.Failed failure) {
-    return new Failed<>(
-        failure,
-        this instanceof Failed<T> it ? it.details() : Optional.empty(),
-        consumption(),
-        contact());
+    Optional<ProviderFailure> details =
+        this instanceof Failed<T> it ? it.details() : Optional.empty();
+    return new Failed<>(failure, details, consumption(), contact());
   }
 
   /** Returns the result of an attempt that reached no provider. */

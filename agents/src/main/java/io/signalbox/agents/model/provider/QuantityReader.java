@@ -96,10 +96,9 @@ public final class QuantityReader {
             .or(() -> amount(cost.path("total_cost")))
             .or(() -> amount(usage.path("cost_in_usd_ticks")).map(it -> it / TICKS_PER_DOLLAR));
     // With the customer's own key, OpenRouter reports its fee, and the vendor bills the rest.
+    boolean usesOwnKey = usage.path("is_byok").asBoolean();
     Optional<Double> upstream =
-        usage.path("is_byok").asBoolean()
-            ? amount(usage.at("/cost_details/upstream_inference_cost"))
-            : Optional.of(0.0);
+        usesOwnKey ? amount(usage.at("/cost_details/upstream_inference_cost")) : Optional.of(0.0);
     return dollars.flatMap(
         it -> upstream.map(more -> Quantity.of(Quantity.REPORTED_COST, it + more)));
   }
@@ -115,11 +114,8 @@ public final class QuantityReader {
     }
     if (usage.has("search_context_size") || response.path("model").asText().contains("-search-")) {
       String size = request.field("web_search_options").path("search_context_size").asText();
-      add(
-          Quantity.of(
-              WEB_SEARCH,
-              usage.path("search_context_size").asText(size),
-              Math.max(1, usage.path("num_search_queries").asDouble())));
+      double queries = Math.max(1, usage.path("num_search_queries").asDouble());
+      add(Quantity.of(WEB_SEARCH, usage.path("search_context_size").asText(size), queries));
     }
     // Google's compatible API does not say which part of its output is the image.
     if (!response.at("/choices/0/message/images").isEmpty()
@@ -198,20 +194,13 @@ public final class QuantityReader {
               + tokens(metadata.path("toolUsePromptTokensDetails"), modality);
       add(Quantity.of(Quantity.INPUT, modality, input - cached));
       add(Quantity.of(Quantity.CACHED_INPUT, modality, cached));
-      add(
-          Quantity.of(
-              Quantity.OUTPUT,
-              modality,
-              tokens(metadata.path("candidatesTokensDetails"), modality)));
+      var count = tokens(metadata.path("candidatesTokensDetails"), modality);
+      add(Quantity.of(Quantity.OUTPUT, modality, count));
     }
     for (JsonNode candidate : response.path("candidates")) {
       JsonNode grounding = candidate.path("groundingMetadata");
-      long queries =
-          grounding
-              .path("webSearchQueries")
-              .valueStream()
-              .filter(it -> !it.asText().isEmpty())
-              .count();
+      JsonNode searches = grounding.path("webSearchQueries");
+      long queries = searches.valueStream().filter(it -> !it.asText().isEmpty()).count();
       if (grounding.path("groundingChunks").valueStream().anyMatch(it -> it.has("maps"))) {
         add(Quantity.of("maps-grounding", 1));
       } else if (queries > 0) {

@@ -1,5 +1,6 @@
 package io.signalbox.agents.model.provider;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import io.signalbox.protocol.Sha256;
@@ -25,10 +26,8 @@ final class RefusedFileCache {
 
   private record Key(String tenant, String session, String model) {
     static Key of(ModelRequest request) {
-      return new Key(
-          request.tenant(),
-          request.scriptInputs().path(ModelRequest.SESSION).asText(),
-          request.agent().model());
+      JsonNode session = request.scriptInputs().path(ModelRequest.SESSION);
+      return new Key(request.tenant(), session.asText(), request.agent().model());
     }
   }
 

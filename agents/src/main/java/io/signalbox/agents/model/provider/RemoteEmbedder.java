@@ -20,6 +20,7 @@ import io.signalbox.protocol.llm.ModelApi;
 import io.signalbox.protocol.llm.TokenUsage;
 import io.signalbox.protocol.memory.TextEmbeddingModel;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.Comparator;
 import java.util.List;
@@ -46,10 +47,8 @@ public final class RemoteEmbedder implements TextEmbeddingModel {
         OpenAiAdapter.forHost(provider.baseUrl().getHost())
             .headers(
                 ProviderOperation.generate(ModelApi.EMBEDDINGS, model, false), provider.apiKey());
-    this.transport =
-        new ProviderHttpClient(
-            new EgressGuard(
-                egressSettings.trusting(Set.of(EgressSettings.hostAndPort(provider.baseUrl())))));
+    var egress = egressSettings.trusting(Set.of(EgressSettings.hostAndPort(provider.baseUrl())));
+    this.transport = new ProviderHttpClient(new EgressGuard(egress));
   }
 
   @Override
@@ -87,13 +86,9 @@ public final class RemoteEmbedder implements TextEmbeddingModel {
   /** Sends one request with at most {@link #BATCH_SIZE} texts. */
   public ProviderResult<List<float[]>> send(List<String> texts, ModelPriceTable prices) {
     try {
-      var response =
-          transport.send(
-              "POST",
-              provider.resolve("/embeddings"),
-              headers,
-              Json.object().put("model", model).set("input", Json.tree(texts)).toString(),
-              provider.timeout());
+      URI target = provider.resolve("/embeddings");
+      String request = Json.object().put("model", model).set("input", Json.tree(texts)).toString();
+      var response = transport.send("POST", target, headers, request, provider.timeout());
       return response.status() == 200
           ? read(response.body(), texts, prices)
           : new ProviderResult.Failed<>(
@@ -114,25 +109,19 @@ public final class RemoteEmbedder implements TextEmbeddingModel {
   private ProviderResult<List<float[]>> read(
       String response, List<String> texts, ModelPriceTable prices) {
     JsonNode body = ProviderJson.parse(response);
-    ProviderResult.Consumption consumed =
-        price(
-            body.at("/usage/prompt_tokens").asLong(body.at("/usage/total_tokens").asLong()),
-            texts,
-            prices);
+    long tokens = body.at("/usage/prompt_tokens").asLong(body.at("/usage/total_tokens").asLong());
+    ProviderResult.Consumption consumed = price(tokens, texts, prices);
     JsonNode data = body.path("data");
     if (data.size() != texts.size()
         || !data.valueStream().allMatch(it -> it.at("/embedding/0").isNumber())) {
+      var failure = new ModelAnswer.Failed(422, explain(200, response));
       return new ProviderResult.Failed<>(
-          new ModelAnswer.Failed(422, explain(200, response)),
-          Optional.empty(),
-          Optional.of(consumed),
-          contact());
+          failure, Optional.empty(), Optional.of(consumed), contact());
     }
+    var ordered =
+        data.valueStream().sorted(Comparator.comparingInt(it -> it.path("index").asInt()));
     List<float[]> vectors =
-        data.valueStream()
-            .sorted(Comparator.comparingInt(it -> it.path("index").asInt()))
-            .map(it -> Json.MAPPER.convertValue(it.get("embedding"), float[].class))
-            .toList();
+        ordered.map(it -> Json.MAPPER.convertValue(it.get("embedding"), float[].class)).toList();
     ModelReply reply = ModelReply.withoutContent(body.path("model").asText(), consumed.tokens());
     return new ProviderResult.Answered<>(
         vectors, reply, Optional.empty(), true, consumed, contact());
@@ -151,10 +140,8 @@ public final class RemoteEmbedder implements TextEmbeddingModel {
   }
 
   private String explain(int status, String response) {
-    return "The embedding server answered %d: %s"
-        .formatted(
-            status,
-            ProviderError.extractMessage(new ProviderFailures(model, headers).mask(response)));
+    var message = ProviderError.extractMessage(new ProviderFailures(model, headers).mask(response));
+    return "The embedding server answered %d: %s".formatted(status, message);
   }
 
   private ProviderContact contact() {

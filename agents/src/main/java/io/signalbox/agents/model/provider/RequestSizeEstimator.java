@@ -108,16 +108,12 @@ final class RequestSizeEstimator {
       return new Size(BYTES_PER_IMAGE + textBesideImage("", value), true, containsReference(value));
     }
     if (value.isObject()) {
-      return value
-          .propertyStream()
-          .map(it -> size(it.getKey(), it.getValue()))
-          .reduce(new Size(name.length(), false, isReference(value)), Size::plus);
+      var sizes = value.propertyStream().map(it -> size(it.getKey(), it.getValue()));
+      return sizes.reduce(new Size(name.length(), false, isReference(value)), Size::plus);
     }
     if (value.isArray()) {
-      return value
-          .valueStream()
-          .map(it -> size("", it))
-          .reduce(new Size(name.length(), false, false), Size::plus);
+      var ofName = new Size(name.length(), false, false);
+      return value.valueStream().map(it -> size("", it)).reduce(ofName, Size::plus);
     }
     String text = value.asText();
     long bytes =

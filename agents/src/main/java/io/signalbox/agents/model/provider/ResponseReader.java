@@ -214,22 +214,19 @@ final class ResponseReader {
             ? ChatCompletions.hasAnswer(response.body())
             : !reply.blocks().isEmpty() || !reply.finish().providerReason().isEmpty();
     if (!hasAnswer) {
-      throw new ProviderCallException(
-          new ModelAnswer.Failed(
-              502, connection.provider().name() + " responded without a message"),
-          reply.usage());
+      String detail = connection.provider().name() + " responded without a message";
+      throw new ProviderCallException(new ModelAnswer.Failed(502, detail), reply.usage());
     }
     return response;
   }
 
   /** Reports a body that is no response. Only one that began as JSON may have been billed. */
   private ProviderCallException unparsable(String text, boolean billed) {
-    ModelAnswer.Failed failure =
-        new ModelAnswer.Failed(
-            502,
-            connection.provider().name()
-                + " returned a response that cannot be parsed: "
-                + ProviderError.extractMessage(connection.failures().mask(text)));
+    String detail =
+        connection.provider().name()
+            + " returned a response that cannot be parsed: "
+            + ProviderError.extractMessage(connection.failures().mask(text));
+    var failure = new ModelAnswer.Failed(502, detail);
     return ProviderCallException.brokenOff(
         failure,
         billed

@@ -89,10 +89,8 @@ public record ScriptPlaceholders(JsonNode values, ExpansionBudget budget) {
   private JsonNode find(String path) {
     JsonNode value = values;
     for (String part : path.split("\\.", -1)) {
-      value =
-          value.isArray() && part.matches("\\d{1,9}")
-              ? value.path(Integer.parseInt(part))
-              : value.path(part);
+      boolean isIndex = value.isArray() && part.matches("\\d{1,9}");
+      value = isIndex ? value.path(Integer.parseInt(part)) : value.path(part);
     }
     return budget.charged(value);
   }

@@ -87,9 +87,7 @@ final class ShippedModelPrices {
     String anyRegion = isBedrock ? REGION.matcher(name).replaceFirst("") : name;
     String anyVersion =
         isBedrock ? VERSION.matcher(anyRegion).replaceFirst("") : anyRegion.replace("-v2@", "@");
-    return Stream.of(
-            model, name, anyRegion, anyVersion, SNAPSHOT.matcher(anyVersion).replaceFirst(""))
-        .distinct()
-        .toList();
+    String anySnapshot = SNAPSHOT.matcher(anyVersion).replaceFirst("");
+    return Stream.of(model, name, anyRegion, anyVersion, anySnapshot).distinct().toList();
   }
 }

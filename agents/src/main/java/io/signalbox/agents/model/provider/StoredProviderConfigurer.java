@@ -155,11 +155,9 @@ public record StoredProviderConfigurer(
   }
 
   private Optional<ValidationError> findMissing(ProviderDefinition provider, Config defaults) {
+    var secrets = secretFields(provider).map(Field::pointer).distinct();
     List<String> credentials =
-        Stream.concat(
-                secretFields(provider).map(Field::pointer).distinct(),
-                provider.cloud().identity().map(_ -> "/identity").stream())
-            .toList();
+        Stream.concat(secrets, provider.cloud().identity().map(_ -> "/identity").stream()).toList();
     if (credentials.size() > 1) {
       return error(
           credentials.getLast(),

@@ -81,10 +81,8 @@ public final class StoredProviderPrices implements TenantPrices {
 
   private Optional<ProviderBilling> findBilling(ProviderDefinition provider) {
     try {
-      return settings
-          .stored()
-          .preview(provider)
-          .map(it -> ProviderBilling.of(provider.name(), provider.kind(), it.settings()));
+      var preview = settings.stored().preview(provider);
+      return preview.map(it -> ProviderBilling.of(provider.name(), provider.kind(), it.settings()));
     } catch (IllegalArgumentException | RefusalException _) {
       return Optional.empty(); // Such a provider cannot be called, and its calls report why.
     }

@@ -82,13 +82,9 @@ public final class ModelFallbackRouter {
 
     /** Returns the request for one attempt with one model, to which no conditions apply. */
     public static RoutingRequest direct(String tenant, String model, Instant deadline) {
+      var profile = new PromptProfile(0, false, false, false);
       return new RoutingRequest(
-          tenant,
-          "",
-          ModelRoute.direct(model),
-          new PromptProfile(0, false, false, false),
-          RouteAffinity.NONE,
-          deadline);
+          tenant, "", ModelRoute.direct(model), profile, RouteAffinity.NONE, deadline);
     }
   }
 
@@ -124,12 +120,9 @@ public final class ModelFallbackRouter {
       Function<Attempt, ProviderResult<T>> modelCall,
       BooleanSupplier isFinal) {
     ModelRoute route = routingRequest.route();
+    var routedThread = routingRequest.affinity().thread().filter(_ -> route.models().size() > 1);
     Optional<ThreadKey> thread =
-        routingRequest
-            .affinity()
-            .thread()
-            .filter(_ -> route.models().size() > 1)
-            .map(it -> new ThreadKey(routingRequest.tenant(), route.name(), it));
+        routedThread.map(it -> new ThreadKey(routingRequest.tenant(), route.name(), it));
     ThreadFailures before = thread.map(threads::getIfPresent).orElse(ThreadFailures.NONE);
     List<ModelRoute.Target> targets =
         selectTargets(routingRequest, before, ThreadLocalRandom.current());
@@ -175,10 +168,8 @@ public final class ModelFallbackRouter {
                 targets.stream().skip(i + 1L).findFirst(),
                 ModelTimeouts.of(route, i + 1 < targets.size(), routingRequest.deadline()));
         ProviderResult<T> result = callThroughBreaker(routingRequest, attempt, modelCall);
-        result
-            .contact()
-            .findDropped()
-            .ifPresent(it -> attempts.add(RoutedResult.Tried.of(target.model(), it)));
+        var dropped = result.contact().findDropped();
+        dropped.ifPresent(it -> attempts.add(RoutedResult.Tried.of(target.model(), it)));
         attempts.add(RoutedResult.Tried.of(target.model(), result));
         latest.put(target, result);
         ModelAnswer.Failed failed = result.findFailure().orElse(null);
@@ -198,10 +189,8 @@ public final class ModelFallbackRouter {
               .map(BACKOFF.after(round)::plus)
               .filter(it -> clock.instant().plus(it).isBefore(routingRequest.deadline()));
       if (round > route.retries() || wait.isEmpty()) {
-        return new RoutedResult<>(
-            selectFailure(
-                latest.values().stream().map(it -> (ProviderResult.Failed<T>) it).toList()),
-            attempts);
+        var failures = latest.values().stream().map(it -> (ProviderResult.Failed<T>) it).toList();
+        return new RoutedResult<>(selectFailure(failures), attempts);
       }
       Blocking.pause(wait.get());
       targets = List.copyOf(retryable.keySet());
@@ -244,9 +233,8 @@ public final class ModelFallbackRouter {
             .min(Comparator.comparing(it -> expectedWait(it.failure())));
     Predicate<ProviderResult.Failed<T>> isBriefLimit =
         it -> it.status() == 429 && expectedWait(it.failure()).compareTo(UNSTATED_OUTAGE) <= 0;
-    return failures.stream()
-        .filter(it -> it.contact().hasProvider())
-        .findFirst()
+    var firstSent = failures.stream().filter(it -> it.contact().hasProvider()).findFirst();
+    return firstSent
         .filter(ModelFallbackRouter::refusesRequest)
         .or(() -> soonest.filter(isBriefLimit))
         .or(() -> failures.stream().filter(ProviderResult.Failed::overflowed).findFirst())
@@ -289,32 +277,25 @@ public final class ModelFallbackRouter {
       if (affinity.admits(target.model())
           && target.when().stream()
               .allMatch(it -> matches(it, request.profile(), request.caller()))) {
-        double delay =
-            affinity
-                .thread()
-                .map(it -> hashedDelay(it, target.model(), occurrence))
-                .orElseGet(random::nextExponential);
+        var ofThread = affinity.thread().map(it -> hashedDelay(it, target.model(), occurrence));
+        double delay = ofThread.orElseGet(random::nextExponential);
         ranked.add(new RankedTarget(target, delay / target.weight()));
       }
     }
-    return ranked.stream()
-        .sorted(
-            Comparator.<RankedTarget, Boolean>comparing(
-                    it -> !affinity.holder().equals(Optional.of(it.target().model())))
-                .thenComparing(it -> failures.brokeOff(it.target()))
-                .thenComparingInt(it -> it.target().order())
-                .thenComparing(it -> failures.hasLeft(it.target()))
-                .thenComparingDouble(RankedTarget::time))
-        .map(RankedTarget::target)
-        .toList();
+    var preference =
+        Comparator.<RankedTarget, Boolean>comparing(
+                it -> !affinity.holder().equals(Optional.of(it.target().model())))
+            .thenComparing(it -> failures.brokeOff(it.target()))
+            .thenComparingInt(it -> it.target().order())
+            .thenComparing(it -> failures.hasLeft(it.target()))
+            .thenComparingDouble(RankedTarget::time);
+    return ranked.stream().sorted(preference).map(RankedTarget::target).toList();
   }
 
   /** Changing this function would move every thread during a rolling upgrade. */
   private static double hashedDelay(String thread, String model, int occurrence) {
-    long hash =
-        Hashing.murmur3_128()
-            .hashString(thread + "\n" + model + "\n" + occurrence, StandardCharsets.UTF_8)
-            .asLong();
+    String seed = thread + "\n" + model + "\n" + occurrence;
+    long hash = Hashing.murmur3_128().hashString(seed, StandardCharsets.UTF_8).asLong();
     return -StrictMath.log(((hash >>> 11) + 1) * 0x1.0p-53);
   }
 

@@ -38,10 +38,8 @@ public record RoutedResult<T>(ProviderResult<T> last, List<Tried> tried) {
 
   /** Returns the usage of the attempts that failed. */
   public Usage failedUsage() {
-    return tried.stream()
-        .filter(it -> it.failure().isPresent())
-        .map(Tried::usage)
-        .reduce(Usage.NONE, Usage::plus);
+    var failed = tried.stream().filter(it -> it.failure().isPresent()).map(Tried::usage);
+    return failed.reduce(Usage.NONE, Usage::plus);
   }
 
   /** Returns one failure that describes all attempts of a call that no model answered. */
@@ -50,13 +48,11 @@ public record RoutedResult<T>(ProviderResult<T> last, List<Tried> tried) {
     if (tried.isEmpty()) {
       return failure;
     }
+    String detail = describeFailures();
+    var wait = failure.retryAfter();
+    var usage = Optional.of(failedUsage());
     return new ModelAnswer.Failed(
-        failure.status(),
-        describeFailures(),
-        failure.retryAfter(),
-        failure.limited(),
-        Optional.of(failedUsage()),
-        failure.code());
+        failure.status(), detail, wait, failure.limited(), usage, failure.code());
   }
 
   /** Names each failure once, with all models that had it. */

@@ -95,10 +95,8 @@ public record AuthorizationResolver(OAuthTokenCache tokens) {
   private static String requiredText(JsonNode options, String name) throws CallException {
     var value = options.path(name);
     if (!value.isValueNode() || value.isNull() || value.asText().isEmpty()) {
-      throw CallException.failed(
-          "configuration",
-          400,
-          "The authentication needs '" + name + "', which is missing or empty.");
+      String detail = "The authentication needs '" + name + "', which is missing or empty.";
+      throw CallException.failed("configuration", 400, detail);
     }
     return value.asText();
   }
@@ -204,12 +202,11 @@ public record AuthorizationResolver(OAuthTokenCache tokens) {
       var challenges = AuthChallenge.parseAll(response.headers().allValues("www-authenticate"));
       var challenge = selectChallenge(challenges);
       if (challenge.isEmpty()) {
-        throw CallException.failed(
-            "authentication",
-            401,
+        String detail =
             "The server asks for "
                 + String.join(", ", challenges.stream().map(AuthChallenge::scheme).toList())
-                + " and not for a supported digest (MD5, SHA-256 or SHA-512-256).");
+                + " and not for a supported digest (MD5, SHA-256 or SHA-512-256).";
+        throw CallException.failed("authentication", 401, detail);
       }
       boolean stale =
           challenge.get().parameter("stale").filter("true"::equalsIgnoreCase).isPresent();
@@ -219,10 +216,9 @@ public record AuthorizationResolver(OAuthTokenCache tokens) {
       challengeAnswered = true;
       var bytes = new byte[16];
       RANDOM.nextBytes(bytes);
+      String nonce = HexFormat.of().formatHex(bytes);
       var value =
-          new DigestAuthResponse(
-                  challenge.get(), username, password, HexFormat.of().formatHex(bytes))
-              .header(rejected);
+          new DigestAuthResponse(challenge.get(), username, password, nonce).header(rejected);
       return Optional.of(rejected.withHeader("Authorization", value));
     }
 

@@ -109,24 +109,22 @@ record ConnectionRenewer(
     UpstreamOAuthClient provider =
         clients.configured(providerSettings, discovery.find(providerSettings));
     if (settings.method() == UserAuthentication.Method.EXCHANGE) {
+      String parameter = settings.audience().isPresent() ? "audience" : "resource";
       return request(
           provider,
           TokenForm.exchange(subject.token(), TOKEN_TYPE + "access_token")
-              .with(
-                  settings.audience().isPresent() ? "audience" : "resource",
-                  settings.audience().orElse(target.url()))
+              .with(parameter, settings.audience().orElse(target.url()))
               .withOptional("scope", String.join(" ", settings.server().scopes())));
     }
     IssuerMetadata issuer = discovery.find(target);
     UpstreamOAuthClient client = clients.configured(settings.server(), issuer);
-    OAuthToken grant =
-        request(
-            provider,
-            TokenForm.exchange(subject.idToken().orElse(subject.token()), TOKEN_TYPE + "id_token")
-                .with("requested_token_type", TOKEN_TYPE + "id-jag")
-                .with("audience", issuer.issuer())
-                .with("resource", issuer.resource().orElse(target.url()))
-                .withOptional("scope", String.join(" ", issuer.scopes())));
+    var exchange =
+        TokenForm.exchange(subject.idToken().orElse(subject.token()), TOKEN_TYPE + "id_token")
+            .with("requested_token_type", TOKEN_TYPE + "id-jag")
+            .with("audience", issuer.issuer())
+            .with("resource", issuer.resource().orElse(target.url()))
+            .withOptional("scope", String.join(" ", issuer.scopes()));
+    OAuthToken grant = request(provider, exchange);
     return request(client, TokenForm.assertion(grant.token()));
   }
 

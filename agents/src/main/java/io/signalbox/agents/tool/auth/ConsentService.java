@@ -85,15 +85,12 @@ public record ConsentService(
           UpstreamOAuthClient client = chooseClient(http, caller, target, publicUrl);
           String state = new State().getValue();
           var verifier = new CodeVerifier();
+          var secret = new SecretValue(verifier.getValue());
+          String redirect = publicUrl + RETURN_PATH + target.name();
+          var scopes = chooseScopes(caller, target, client.issuer());
+          Instant expiry = http.now().plus(CONSENT_TIME);
           var pending =
-              new Pending(
-                  Sha256.hex(state),
-                  new SecretValue(verifier.getValue()),
-                  publicUrl + RETURN_PATH + target.name(),
-                  client,
-                  target,
-                  chooseScopes(caller, target, client.issuer()),
-                  http.now().plus(CONSENT_TIME));
+              new Pending(Sha256.hex(state), secret, redirect, client, target, scopes, expiry);
           var challenge = CodeChallenge.compute(CodeChallengeMethod.S256, verifier);
           ObjectNode query =
               Json.object()
@@ -171,12 +168,9 @@ public record ConsentService(
     }
     String code = response.get("code");
     if (code == null) {
-      throw refuse(
-          "The issuer did not grant access (%s)."
-              .formatted(
-                  ErrorExcerpt.of(
-                      response.getOrDefault(
-                          "error_description", response.getOrDefault("error", "no code")))));
+      String reason =
+          response.getOrDefault("error_description", response.getOrDefault("error", "no code"));
+      throw refuse("The issuer did not grant access (%s).".formatted(ErrorExcerpt.of(reason)));
     }
     var grant = TokenForm.authorizationCode(code, pending.redirectUri(), pending.verifier().text());
     return execute(
@@ -251,10 +245,8 @@ public record ConsentService(
     var tokens =
         new ConnectionTokens(
             granted, consent.map(Pending::client), Optional.of(access), http.now(), requested);
-    store.save(
-        connection,
-        SecretValue.ofJson(tokens),
-        caller.rights().allowsInAllNamespaces("admin:mcp-server:write"));
+    boolean isAdministrator = caller.rights().allowsInAllNamespaces("admin:mcp-server:write");
+    store.save(connection, SecretValue.ofJson(tokens), isAdministrator);
     return connection;
   }
 
@@ -266,10 +258,8 @@ public record ConsentService(
       return;
     }
     try (OutboundHttpTransport transport = transports.get()) {
-      tokens
-          .client()
-          .get()
-          .revoke(transport.scope(Duration.ofSeconds(5)), masker(key.tenant()), tokens.granted());
+      var http = transport.scope(Duration.ofSeconds(5));
+      tokens.client().get().revoke(http, masker(key.tenant()), tokens.granted());
     } catch (CallException e) {
       LOG.warn(
           "The tokens of {} for '{}' were destroyed, but not revoked at their issuer: {}",

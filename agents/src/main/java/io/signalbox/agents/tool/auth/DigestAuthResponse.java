@@ -87,12 +87,11 @@ record DigestAuthResponse(
     if (offered.contains("auth-int")) {
       return "auth-int";
     }
-    throw CallException.failed(
-        "authentication",
-        401,
+    String detail =
         "The server's digest challenge requires qop "
             + offered
-            + ", but only auth and auth-int are supported.");
+            + ", but only auth and auth-int are supported.";
+    throw CallException.failed("authentication", 401, detail);
   }
 
   private String bodyHash(OutboundRequest request) {

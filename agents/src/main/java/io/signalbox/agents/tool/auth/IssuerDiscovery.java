@@ -66,10 +66,8 @@ record IssuerDiscovery(HttpCallScope http) {
               .filter(it -> OAuthIssuerClient.isSameIssuer(it.path("issuer").asText(), issuer));
     }
     boolean hasDefaults = named.isEmpty() && target.isMcpServer();
-    JsonNode document =
-        found
-            .or(() -> Optional.of(defaultEndpoints(issuer)).filter(_ -> hasDefaults))
-            .orElseThrow(() -> noMetadata(issuer));
+    var available = found.or(() -> Optional.of(defaultEndpoints(issuer)).filter(_ -> hasDefaults));
+    JsonNode document = available.orElseThrow(() -> noMetadata(issuer));
     var chosen = chooseResource(target, document, resource);
     List<String> scopes = settings.scopes().isEmpty() ? challenge.scopes() : settings.scopes();
     if (scopes.isEmpty()) {
@@ -84,10 +82,8 @@ record IssuerDiscovery(HttpCallScope http) {
     boolean isRefused =
         IssuerDialect.of(issuer) == IssuerDialect.ENTRA
             && !issuer.path("issuer").asText().startsWith("https://sts.");
-    return target
-        .authentication()
-        .server()
-        .resource()
+    var configured = target.authentication().server().resource();
+    return configured
         .or(() -> Optional.of("none").filter(_ -> isRefused))
         .or(() -> Optional.ofNullable(resource.path("resource").textValue()))
         .or(() -> Optional.of(target.url()).filter(_ -> target.isMcpServer()))
@@ -139,12 +135,10 @@ record IssuerDiscovery(HttpCallScope http) {
                   .map(it -> ConnectionTarget.originOf(document.path(it).asText(stated)))
                   .allMatch(ConnectionTarget.originOf(stated)::equals);
       if (!OAuthIssuerClient.isSameIssuer(stated, issuer) && !isAccepted) {
+        String settings = configured.isEmpty() ? "issuer" : "issuer, authorizationUrl and tokenUrl";
         throw OAuthTokenRequest.invalid(
             "The metadata of %s belongs to another issuer, %s. If you trust that issuer, set %s in authentication.user."
-                .formatted(
-                    issuer,
-                    stated,
-                    configured.isEmpty() ? "issuer" : "issuer, authorizationUrl and tokenUrl"));
+                .formatted(issuer, stated, settings));
       }
       for (String name : List.of("authorization", "token", "registration", "revocation")) {
         requireSecure(uri, found.get().path(name + "_endpoint").asText(issuer));

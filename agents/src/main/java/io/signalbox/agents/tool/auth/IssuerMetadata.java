@@ -40,10 +40,8 @@ record IssuerMetadata(JsonNode document, Optional<String> resource, List<String>
   }
 
   boolean supports(String list, String value) {
-    return document
-        .path(list + "_supported")
-        .valueStream()
-        .anyMatch(it -> it.asText().equals(value));
+    JsonNode supported = document.path(list + "_supported");
+    return supported.valueStream().anyMatch(it -> it.asText().equals(value));
   }
 
   /** Returns the first of these ways to authenticate a client that the issuer names. */

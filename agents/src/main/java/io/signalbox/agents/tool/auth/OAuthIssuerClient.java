@@ -31,10 +31,9 @@ final class OAuthIssuerClient {
   /** Returns the token endpoint from the issuer's metadata. */
   static String discoverTokenEndpoint(HttpCallScope http, OAuthTokenRequest request)
       throws CallException {
+    var accept = Map.of("Accept", List.of("application/json"));
     var metadataRequest =
-        OutboundRequest.get(
-            HttpRequestEncoder.uri(request.metadataUrl(), Json.object()),
-            Map.of("Accept", List.of("application/json")));
+        OutboundRequest.get(HttpRequestEncoder.uri(request.metadataUrl(), Json.object()), accept);
     var response = http.send(metadataRequest);
     if (!response.isSuccess()) {
       throw errorResponse(

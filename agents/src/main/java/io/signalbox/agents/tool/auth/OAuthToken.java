@@ -19,12 +19,8 @@ record OAuthToken(
 
   /** Returns a copy that keeps the parts which an issuer need not repeat in a refresh. */
   OAuthToken succeeding(OAuthToken earlier) {
-    return new OAuthToken(
-        token,
-        expires,
-        refreshToken.or(earlier::refreshToken),
-        idToken.or(earlier::idToken),
-        scope);
+    var identity = idToken.or(earlier::idToken);
+    return new OAuthToken(token, expires, refreshToken.or(earlier::refreshToken), identity, scope);
   }
 
   @Override

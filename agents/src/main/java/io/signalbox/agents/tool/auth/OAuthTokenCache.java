@@ -40,11 +40,8 @@ public final class OAuthTokenCache {
     TokenCache.Issuer<OAuthToken> issuer =
         previous -> {
           OAuthToken token = requestToken(http, request, endpoint(http, key, request), previous);
-          Instant validUntil =
-              token
-                  .expires()
-                  .map(it -> it.minus(settings.refreshMargin()))
-                  .orElseGet(() -> http.now().plus(settings.defaultLifetime()));
+          var stated = token.expires().map(it -> it.minus(settings.refreshMargin()));
+          Instant validUntil = stated.orElseGet(() -> http.now().plus(settings.defaultLifetime()));
           return new TokenCache.Cached<>(token, validUntil);
         };
     return tokens.get(key, http::now, http::lock, issuer).token();

@@ -13,6 +13,7 @@ import io.signalbox.protocol.account.ConnectionTarget;
 import io.signalbox.protocol.account.IssuerSettings;
 import io.signalbox.protocol.account.UserConnectionStore;
 import io.signalbox.protocol.connection.SecretValue;
+import java.net.URI;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -32,10 +33,8 @@ record UpstreamClientRegistry(UserConnectionStore store, String tenant, Connecti
     if (settings.issuer().isEmpty()) {
       SecretValue current = new SecretValue(issuer.issuer());
       String name = "issuer|" + settings.client().orElseThrow() + "|" + target.binding();
-      SecretValue first =
-          store
-              .getAndUpdate(tenant, "", name, it -> Optional.of(it.orElse(current)))
-              .orElse(current);
+      var previous = store.getAndUpdate(tenant, "", name, it -> Optional.of(it.orElse(current)));
+      SecretValue first = previous.orElse(current);
       if (!first.equals(current)) {
         throw OAuthTokenRequest.invalid(
             "The server names the issuer %s, but its client belongs to %s. Set issuer and client in authentication.user."
@@ -60,10 +59,8 @@ record UpstreamClientRegistry(UserConnectionStore store, String tenant, Connecti
     if (settings.client().isPresent()) {
       return configured(settings, issuer);
     }
-    String document =
-        settings
-            .metadataDocument()
-            .orElse(publicUrl + ConnectionService.CLIENT_PATH + target.name());
+    var configured = settings.metadataDocument();
+    String document = configured.orElse(publicUrl + ConnectionService.CLIENT_PATH + target.name());
     if (document.startsWith("https:") && issuer.supports("client_id_metadata_document")) {
       return new UpstreamOAuthClient(
           issuer, Optional.empty(), Map.of("id", document), Optional.empty());
@@ -114,10 +111,8 @@ record UpstreamClientRegistry(UserConnectionStore store, String tenant, Connecti
     ObjectNode request =
         ConnectionService.describeClient(publicUrl, target.name())
             .put("token_endpoint_auth_method", method);
-    var response =
-        http.send(
-            OutboundRequest.postJson(
-                HttpRequestEncoder.uri(endpoint, Json.object()), "application/json", request));
+    URI target = HttpRequestEncoder.uri(endpoint, Json.object());
+    var response = http.send(OutboundRequest.postJson(target, "application/json", request));
     JsonNode body = OAuthIssuerClient.bodyOf(response);
     if (!response.isSuccess() || !body.path("client_id").isTextual()) {
       throw OAuthIssuerClient.errorResponse(

@@ -140,11 +140,8 @@ public final class UserCredential implements RequestAuthorization {
         used = account.target().needsConnection() ? renew(http, isUsable) : sign(http);
         current = Optional.of(used);
       }
-      recentTokens =
-          Stream.concat(Stream.of(used.token().text()), recentTokens.stream())
-              .distinct()
-              .limit(MASKED_TOKENS)
-              .toList();
+      var tokens = Stream.concat(Stream.of(used.token().text()), recentTokens.stream()).distinct();
+      recentTokens = tokens.limit(MASKED_TOKENS).toList();
       return used.token().text();
     } finally {
       renewalLock.unlock();

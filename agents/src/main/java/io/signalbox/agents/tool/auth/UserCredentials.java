@@ -61,11 +61,9 @@ public final class UserCredentials {
     // The run selected the account from cached rules, and an approval may have named it.
     var key = new ConnectionKey(call.run().tenant(), acting.get().principal(), target.get().name());
     Stored stored = load(key, target.get());
-    if (acting
-        .get()
-        .consent()
-        .filter(it -> it.connection().equals(stored.connection().id()))
-        .isEmpty()) {
+    var consent =
+        acting.get().consent().filter(it -> it.connection().equals(stored.connection().id()));
+    if (consent.isEmpty()) {
       throw consentRequired(key, "has changed");
     }
     return Optional.of(use(stored, target.get()));
@@ -200,11 +198,10 @@ public final class UserCredentials {
   }
 
   static CallException consentRequired(ConnectionKey key, String reason) {
-    return CallException.failed(
-            "authentication",
-            401,
-            "The account of %s at '%s' %s. Open %s on the gateway, or store a token with PUT /v1/me/connections/%s."
-                .formatted(key.principal(), key.server(), reason, key.consentPath(), key.server()))
+    String detail =
+        "The account of %s at '%s' %s. Open %s on the gateway, or store a token with PUT /v1/me/connections/%s."
+            .formatted(key.principal(), key.server(), reason, key.consentPath(), key.server());
+    return CallException.failed("authentication", 401, detail)
         .withCode(ErrorCode.CONNECTION_REQUIRED);
   }
 

@@ -63,11 +63,10 @@ public final class ConnectorExecutor implements ToolExecutor {
 
   private Outcome deliver(Perform request) throws CallException {
     CompletableFuture<Outcome> outcome = new CompletableFuture<>();
+    String name = "signalbox-handover-" + calls.incrementAndGet();
     ActorRef<ConnectorCallDelivery.Message> delivery =
         system.systemActorOf(
-            ConnectorCallDelivery.create(request, blobs, outcome),
-            "signalbox-handover-" + calls.incrementAndGet(),
-            Props.empty());
+            ConnectorCallDelivery.create(request, blobs, outcome), name, Props.empty());
     try {
       return outcome.get();
     } catch (InterruptedException _) {
@@ -147,15 +146,11 @@ public final class ConnectorExecutor implements ToolExecutor {
       this.lastFailure = "no connector " + connectorName + " is connected";
       this.replyAdapter = context.messageAdapter(ConnectorReply.class, ReplyReceived::new);
       var key = ConnectorCommand.of(new ConnectorId(request.run().tenant(), connectorName));
-      context
-          .getSystem()
-          .receptionist()
-          .tell(
-              Receptionist.subscribe(
-                  key,
-                  context.messageAdapter(
-                      Receptionist.Listing.class,
-                      it -> new ConnectionsChanged(it.getServiceInstances(key)))));
+      var listener =
+          context.messageAdapter(
+              Receptionist.Listing.class,
+              it -> new ConnectionsChanged(it.getServiceInstances(key)));
+      context.getSystem().receptionist().tell(Receptionist.subscribe(key, listener));
       long remaining =
           Math.max(0, Duration.between(NodeClock.now(), request.leaseUntil()).toMillis());
       timers.startSingleTimer(
@@ -262,15 +257,12 @@ public final class ConnectorExecutor implements ToolExecutor {
     }
 
     private Behavior<Message> onConnectTimeout() {
-      return currentConnection.isPresent()
-          ? this
-          : complete(
-              new Outcome.Failed(
-                      "communication",
-                      503,
-                      "The connector is unavailable, so nothing was sent: " + lastFailure + ".",
-                      Optional.of(RETRY_AFTER))
-                  .withCode(ErrorCode.CONNECTOR_UNAVAILABLE));
+      if (currentConnection.isPresent()) {
+        return this;
+      }
+      String detail = "The connector is unavailable, so nothing was sent: " + lastFailure + ".";
+      var failure = new Outcome.Failed("communication", 503, detail, Optional.of(RETRY_AFTER));
+      return complete(failure.withCode(ErrorCode.CONNECTOR_UNAVAILABLE));
     }
 
     /**
@@ -278,11 +270,10 @@ public final class ConnectorExecutor implements ToolExecutor {
      * outcome is delayed. There is no delay if repeating the call is harmless.
      */
     private Behavior<Message> onConnectionLost(String reason) {
-      var unknown =
-          new Ended(
-              new Outcome.Unknown(
-                  "The connection to connector %s was lost with the call in flight: %s"
-                      .formatted(connectorName, reason)));
+      String detail =
+          "The connection to connector %s was lost with the call in flight: %s"
+              .formatted(connectorName, reason);
+      var unknown = new Ended(new Outcome.Unknown(detail));
       currentConnection.ifPresent(getContext()::unwatch);
       boolean safeToRepeat =
           request.mode() == Perform.Mode.PROBE
@@ -361,12 +352,10 @@ public final class ConnectorExecutor implements ToolExecutor {
     }
 
     private static Outcome.Failed sanitize(Outcome.Failed no) {
-      Outcome.Failed failure =
-          new Outcome.Failed(
-              no.kind() != null && ERROR_KINDS.contains(no.kind()) ? no.kind() : "runtime",
-              no.status() >= 300 && no.status() < 600 ? no.status() : 502,
-              truncate(no.detail()),
-              no.retryAfter().flatMap(ConnectorOutcomeSanitizer::clampRetryAfter));
+      String kind = no.kind() != null && ERROR_KINDS.contains(no.kind()) ? no.kind() : "runtime";
+      int status = no.status() >= 300 && no.status() < 600 ? no.status() : 502;
+      var retryAfter = no.retryAfter().flatMap(ConnectorOutcomeSanitizer::clampRetryAfter);
+      var failure = new Outcome.Failed(kind, status, truncate(no.detail()), retryAfter);
       return acceptedCode(no.code(), no.status(), no.detail())
           .map(failure::withCode)
           .orElse(failure);

@@ -103,15 +103,10 @@ public record EgressGuard(EgressSettings settings) {
 
   private static String remedy(String host, InetAddress address) {
     String number = address.getHostAddress();
-    String cause =
-        (host.equals(number) ? host : host + " (" + number + ")")
-            + " is "
-            + AddressClassifier.nonPublicCategory(address).orElse("not public");
-    return remedy(
-        cause,
-        AddressClassifier.isLoopback(address)
-            ? "loopback = allowed"
-            : "networks += \"" + number + "\"");
+    String category = AddressClassifier.nonPublicCategory(address).orElse("not public");
+    String cause = (host.equals(number) ? host : host + " (" + number + ")") + " is " + category;
+    boolean isLoopback = AddressClassifier.isLoopback(address);
+    return remedy(cause, isLoopback ? "loopback = allowed" : "networks += \"" + number + "\"");
   }
 
   private static String remedy(String cause, String setting) {

@@ -42,13 +42,9 @@ public record EgressSettings(
               throw new IllegalArgumentException(
                   "egress.loopback must be allowed, refused or when-local, not " + loopback);
         };
-    return new EgressSettings(
-        config.getStringList("hosts"),
-        config.getStringList("networks").stream()
-            .map(it -> CidrRange.parse(it, "egress.networks"))
-            .toList(),
-        allowed,
-        trusted);
+    var networks =
+        config.getStringList("networks").stream().map(it -> CidrRange.parse(it, "egress.networks"));
+    return new EgressSettings(config.getStringList("hosts"), networks.toList(), allowed, trusted);
   }
 
   /** Returns {@code host:port}, the form in which trusted destinations are listed. */

@@ -35,11 +35,9 @@ public final class ClientDocumentFetcher implements ClientDocumentSource {
       throw RefusalException.busy("Too many client documents are being fetched. Retry later.");
     }
     try (var transport = new OutboundHttpTransport(http, egress, NodeClock.SOURCE)) {
+      var http = transport.scope(TIMEOUT).withMaxBytes(MAX_BYTES);
       OutboundResponse response =
-          transport
-              .scope(TIMEOUT)
-              .withMaxBytes(MAX_BYTES)
-              .send(OutboundRequest.get(address, Map.of("Accept", List.of("application/json"))));
+          http.send(OutboundRequest.get(address, Map.of("Accept", List.of("application/json"))));
       if (response.status() != 200) {
         throw unreadable(address, "status " + response.status());
       }

@@ -139,10 +139,8 @@ public record HttpToolExecutor(
     }
     var uri = HttpRequestEncoder.uri(address, query.isObject() ? query : Json.object());
     uri = addCredential(tool, uri, headers, masker);
-    var secretHeaders =
-        findCredential(tool)
-            .map(it -> Set.of(it.header()))
-            .orElse(SecretCredential.headerNames(config.path("credential")));
+    var configured = findCredential(tool).map(it -> Set.of(it.header()));
+    var secretHeaders = configured.orElse(SecretCredential.headerNames(config.path("credential")));
     return new PreparedHttpCall(
         method,
         uri,

@@ -53,10 +53,8 @@ public final class RedirectFollower {
         }
         request = next.get();
       }
-      throw CallException.failed(
-          "communication",
-          508,
-          "The request was redirected more than " + http.maxRedirects() + " times.");
+      String detail = "The request was redirected more than " + http.maxRedirects() + " times.";
+      throw CallException.failed("communication", 508, detail);
     } catch (CallException e) {
       throw writeApplied
           ? new CallException(
@@ -132,12 +130,11 @@ public final class RedirectFollower {
       return Optional.of(OutboundRequest.get(target, headers));
     }
     if (crossOrigin && call.secretBody()) {
-      throw CallException.failed(
-          "communication",
-          response.status(),
+      String detail =
           "The request was redirected to another origin, "
               + target.getHost()
-              + ", that must not have the secret in its body.");
+              + ", that must not have the secret in its body.";
+      throw CallException.failed("communication", response.status(), detail);
     }
     return Optional.of(
         new OutboundRequest(

@@ -15,11 +15,8 @@ public final class RpcRedirects {
   /** Returns the address that a response redirects to, if it is a redirect with a valid one. */
   public static Optional<URI> location(URI from, int status, HttpHeaders headers) {
     try {
-      return headers
-          .firstValue("Location")
-          .filter(_ -> status / 100 == 3)
-          .map(from::resolve)
-          .filter(it -> it.getHost() != null);
+      var location = headers.firstValue("Location").filter(_ -> status / 100 == 3);
+      return location.map(from::resolve).filter(it -> it.getHost() != null);
     } catch (IllegalArgumentException _) {
       return Optional.empty();
     }
@@ -50,12 +47,9 @@ public final class RpcRedirects {
    * may contain secrets.
    */
   public static String describe(URI location) {
+    String port = location.getPort() < 0 ? "" : ":" + location.getPort();
     return ("it redirects to %s://%s%s%s. Only a few redirects within the same origin are followed,"
             + " and for a POST only 307 and 308. If that address is right, configure it.")
-        .formatted(
-            location.getScheme(),
-            location.getHost(),
-            location.getPort() < 0 ? "" : ":" + location.getPort(),
-            location.getRawPath());
+        .formatted(location.getScheme(), location.getHost(), port, location.getRawPath());
   }
 }

@@ -209,10 +209,9 @@ public final class McpConnectionPool implements AutoCloseable {
     } catch (RuntimeException e) {
       boolean outputIncluded =
           McpErrorMapper.findCause(e, McpConnectionLostException.class).isPresent();
-      throw McpErrorMapper.connectFailure(
-          connectionKey,
-          e,
-          !outputIncluded && transport instanceof McpStdioTransport it ? it.recentOutput() : "");
+      String output =
+          !outputIncluded && transport instanceof McpStdioTransport it ? it.recentOutput() : "";
+      throw McpErrorMapper.connectFailure(connectionKey, e, output);
     }
   }
 
@@ -335,11 +334,8 @@ public final class McpConnectionPool implements AutoCloseable {
     Slot removed = slots.remove(replaced.orElse(added));
     Optional.ofNullable(removed).flatMap(it -> it.connection).ifPresent(evicted::add);
     if (replaced.isEmpty()) {
-      throw CallException.failed(
-              "communication",
-              503,
-              "This node has too many connections to MCP servers. Retry in 2 s.",
-              Optional.of(Duration.ofSeconds(2)))
+      String detail = "This node has too many connections to MCP servers. Retry in 2 s.";
+      throw CallException.failed("communication", 503, detail, Optional.of(Duration.ofSeconds(2)))
           .withCode(ErrorCode.OVERLOADED);
     }
   }

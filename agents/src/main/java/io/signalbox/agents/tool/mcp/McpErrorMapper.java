@@ -90,12 +90,9 @@ final class McpErrorMapper {
     }
     if (refusal.isPresent()) {
       McpHttpException rejection = refusal.get();
+      var failure = toFailure(connectionKey, rejection);
       return HttpStatusClassifier.classify(
-          "POST",
-          rejection.status(),
-          rejection.serverMessage(),
-          toFailure(connectionKey, rejection),
-          NullNode.getInstance());
+          "POST", rejection.status(), rejection.serverMessage(), failure, NullNode.getInstance());
     }
     if (isUnsent(e)) {
       return new CallEnding.NotSent(
@@ -239,10 +236,7 @@ final class McpErrorMapper {
    * becomes "closed channel".
    */
   private static String describeType(Throwable e) {
-    return e.getClass()
-        .getSimpleName()
-        .replaceAll("(Exception|Error)$", "")
-        .replaceAll("(?<=[a-z])(?=[A-Z])", " ")
-        .toLowerCase(Locale.ROOT);
+    String name = e.getClass().getSimpleName().replaceAll("(Exception|Error)$", "");
+    return name.replaceAll("(?<=[a-z])(?=[A-Z])", " ").toLowerCase(Locale.ROOT);
   }
 }

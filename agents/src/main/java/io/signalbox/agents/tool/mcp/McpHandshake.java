@@ -86,16 +86,11 @@ record McpHandshake(McpRpcChannel channel, String version, JsonNode description)
     ObjectNode params = Json.object().put("protocolVersion", SESSION_VERSION);
     params.set("capabilities", capabilities);
     params.set("clientInfo", clientInfo());
-    JsonNode result =
-        channel.request(
-            McpServerRequest.of("initialize", params, timeout),
-            Map.of(McpRequestHeaders.VERSION, SESSION_VERSION));
+    var request = McpServerRequest.of("initialize", params, timeout);
+    JsonNode result = channel.request(request, Map.of(McpRequestHeaders.VERSION, SESSION_VERSION));
     String version = result.path("protocolVersion").asText(SESSION_VERSION);
-    channel.notify(
-        "notifications/initialized",
-        Json.object(),
-        Map.of(McpRequestHeaders.VERSION, version),
-        timeout);
+    var headers = Map.of(McpRequestHeaders.VERSION, version);
+    channel.notify("notifications/initialized", Json.object(), headers, timeout);
     return new McpHandshake(channel, version, result);
   }
 
@@ -133,10 +128,8 @@ record McpHandshake(McpRpcChannel channel, String version, JsonNode description)
     meta.set(META_PREFIX + "clientCapabilities", capabilities);
     meta.set(META_PREFIX + "clientInfo", clientInfo());
     // A client's session applies the client's own level.
-    request
-        .run()
-        .flatMap(McpSessionClient::sessionOf)
-        .ifPresent(_ -> meta.put(META_PREFIX + "logLevel", "debug"));
+    var session = request.run().flatMap(McpSessionClient::sessionOf);
+    session.ifPresent(_ -> meta.put(META_PREFIX + "logLevel", "debug"));
     var headers = new HashMap<>(McpRequestHeaders.of(request.method(), params, request.schema()));
     headers.put(McpRequestHeaders.VERSION, STATELESS_VERSION);
     return channel.request(request.withParams(params), headers);

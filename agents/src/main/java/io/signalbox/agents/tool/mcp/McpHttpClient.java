@@ -44,12 +44,8 @@ record McpHttpClient(HttpClient delegate, RequestSigner signer, ChallengeRespond
   }
 
   static boolean isEventStream(HttpResponse<?> response) {
-    return response
-        .headers()
-        .firstValue("Content-Type")
-        .orElse("")
-        .toLowerCase(Locale.ROOT)
-        .startsWith(EVENT_STREAM);
+    String type = response.headers().firstValue("Content-Type").orElse("").toLowerCase(Locale.ROOT);
+    return type.startsWith(EVENT_STREAM);
   }
 
   /**
@@ -96,11 +92,9 @@ record McpHttpClient(HttpClient delegate, RequestSigner signer, ChallengeRespond
     try (InputStream body = response.body()) {
       String text = new String(body.readNBytes(MAX_ERROR_BODY_BYTES), StandardCharsets.UTF_8);
       boolean authorized = response.request().headers().firstValue("Authorization").isPresent();
-      return new McpHttpException(
-          response.statusCode(),
-          new McpHttpException.SentMessage(inSession, authorized),
-          response.headers(),
-          location.map(RpcRedirects::describe).orElse(text));
+      var sent = new McpHttpException.SentMessage(inSession, authorized);
+      String message = location.map(RpcRedirects::describe).orElse(text);
+      return new McpHttpException(response.statusCode(), sent, response.headers(), message);
     }
   }
 }

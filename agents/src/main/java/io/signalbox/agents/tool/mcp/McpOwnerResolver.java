@@ -43,10 +43,8 @@ record McpOwnerResolver(McpConnectionPool pool, McpSessionClient sessions) {
     } else {
       owner = new McpSessionOwner.OfCaller(user, Json.object());
     }
-    return new Origin(
-        owner,
-        client.flatMap(McpSessionCommand.Reply.There::meta).orElseGet(Json::object),
-        session.isPresent() && client.isEmpty());
+    JsonNode meta = client.flatMap(McpSessionCommand.Reply.There::meta).orElseGet(Json::object);
+    return new Origin(owner, meta, session.isPresent() && client.isEmpty());
   }
 
   /** Resolves a request without a run. It blocks. A subscription always belongs to its client. */
@@ -112,10 +110,8 @@ record McpOwnerResolver(McpConnectionPool pool, McpSessionClient sessions) {
 
   /** Closes the sessions of offboarded principals and of ended connections. It blocks. */
   void closeRevoked() throws CallException {
-    var byTenant =
-        pool.keysByLastUse().stream()
-            .filter(it -> it.principal().isPresent())
-            .collect(Collectors.groupingBy(McpConnectionKey::tenant));
+    var personal = pool.keysByLastUse().stream().filter(it -> it.principal().isPresent());
+    var byTenant = personal.collect(Collectors.groupingBy(McpConnectionKey::tenant));
     for (var tenant : byTenant.entrySet()) {
       List<McpConnectionKey> keys = tenant.getValue();
       List<String> principals = keys.stream().flatMap(it -> it.principal().stream()).toList();

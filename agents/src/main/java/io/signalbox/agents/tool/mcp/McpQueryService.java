@@ -67,10 +67,8 @@ public final class McpQueryService implements McpDirectRequest.Sender {
       McpConnectionKey connectionKey =
           new McpConnectionKey(request.tenant(), server.name(), server.reach(), owner)
               .withCredential(servers.users().find(request));
-      McpConnection connection =
-          servers.get(
-              connectionKey,
-              Optional.of(request.owner().principal()).filter(_ -> !request.isListing()));
+      var user = Optional.of(request.owner().principal()).filter(_ -> !request.isListing());
+      McpConnection connection = servers.get(connectionKey, user);
       connection.relay().relayUpdates(new McpResourceUris(request.server()));
       JsonNode params =
           McpServerRequest.withClientMeta(request.params(), request.params().path("_meta"));

@@ -175,13 +175,8 @@ public final class McpServerMonitor {
     boolean failed = result.trouble().isPresent();
     NextCheck last = nextChecks.get(name);
     int failures = failed ? 1 + (last == null ? 0 : last.failures()) : 0;
-    nextChecks.put(
-        name,
-        new NextCheck(
-            it.digest(),
-            NodeClock.now().plus(failed ? retryDelay(failures) : settings.healthCheckInterval()),
-            failures,
-            result.trouble()));
+    var due = NodeClock.now().plus(failed ? retryDelay(failures) : settings.healthCheckInterval());
+    nextChecks.put(name, new NextCheck(it.digest(), due, failures, result.trouble()));
     boolean changed =
         last == null
             || (!failed
@@ -210,11 +205,8 @@ public final class McpServerMonitor {
   private Message.CheckCompleted check(McpServerStatus it, boolean mayReconnect) {
     try {
       // Another account would be offered other forms, which would look like changes.
-      String lister =
-          it.offered()
-              .filter(_ -> !it.health().equals("unknown"))
-              .map(offer -> offer.path(McpToolMetadata.LISTED_BY).asText())
-              .orElse("");
+      var known = it.offered().filter(_ -> !it.health().equals("unknown"));
+      String lister = known.map(offer -> offer.path(McpToolMetadata.LISTED_BY).asText()).orElse("");
       McpConnectionKey connectionKey =
           McpConnectionKey.ofGateway(it.tenant(), it.server().name(), it.server().reach())
               .withCredential(servers.users().findForListing(it.tenant(), it.server(), lister));
@@ -231,16 +223,12 @@ public final class McpServerMonitor {
       }
       try {
         JsonNode offer = connectionKey.mask(connection.listCatalog());
-        connectionKey
-            .credential()
-            .filter(account -> account.connectionId().isPresent())
-            .ifPresent(
-                account ->
-                    ((ObjectNode) offer).put(McpToolMetadata.LISTED_BY, account.principal()));
-        return new Message.CheckCompleted(
-            it,
-            Optional.of(isShared ? offer : withVariants(connectionKey, offer, it.offered())),
-            Optional.empty());
+        var personal =
+            connectionKey.credential().filter(account -> account.connectionId().isPresent());
+        personal.ifPresent(
+            account -> ((ObjectNode) offer).put(McpToolMetadata.LISTED_BY, account.principal()));
+        JsonNode complete = isShared ? offer : withVariants(connectionKey, offer, it.offered());
+        return new Message.CheckCompleted(it, Optional.of(complete), Optional.empty());
       } catch (RuntimeException e) {
         if (isUp
             && McpErrorMapper.findCause(e, TimeoutException.class).isPresent()

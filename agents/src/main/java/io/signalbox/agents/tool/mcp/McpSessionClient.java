@@ -62,11 +62,10 @@ public interface McpSessionClient {
       @Override
       public CompletionStage<ClientReply> ask(
           String entityId, Optional<String> run, String method, JsonNode params, Duration timeout) {
-        return sharding
-            .entityRefFor(McpSessionCommand.KEY, entityId)
-            .<ClientReply>ask(
-                to -> new McpSessionCommand.Ask(run, method, params, timeout, to),
-                timeout.plusSeconds(5));
+        var entity = sharding.entityRefFor(McpSessionCommand.KEY, entityId);
+        return entity.<ClientReply>ask(
+            to -> new McpSessionCommand.Ask(run, method, params, timeout, to),
+            timeout.plusSeconds(5));
       }
 
       @Override

@@ -126,10 +126,8 @@ final class McpTransports implements AutoCloseable {
               sign(request, authorization, masker, method, target);
             },
             (response, mayRetry) -> answerChallenge(connectionKey, http, response, mayRetry));
-    return new McpStreamableTransport(
-        signing,
-        uri.getRawPath().isEmpty() && uri.getRawQuery() == null ? uri.resolve("/") : uri,
-        settings);
+    boolean lacksPath = uri.getRawPath().isEmpty() && uri.getRawQuery() == null;
+    return new McpStreamableTransport(signing, lacksPath ? uri.resolve("/") : uri, settings);
   }
 
   private RequestAuthorization authorization(
@@ -214,18 +212,16 @@ final class McpTransports implements AutoCloseable {
   private McpTransport stdio(String tenant, McpTransportConfig.Stdio stdio) throws CallException {
     McpSettings.Stdio limits = settings.stdio();
     if (!limits.enabled()) {
-      throw CallException.failed(
-          "configuration",
-          403,
+      String detail =
           "MCP servers over stdio are switched off. Set signalbox.agents.tools.mcp.stdio.enabled to"
-              + " allow them.");
+              + " allow them.";
+      throw CallException.failed("configuration", 403, detail);
     }
     if (!limits.commands().isEmpty() && !limits.commands().contains(stdio.command())) {
-      throw CallException.failed(
-          "configuration",
-          403,
+      String detail =
           "The command '%s' is not one of signalbox.agents.tools.mcp.stdio.commands."
-              .formatted(stdio.command()));
+              .formatted(stdio.command());
+      throw CallException.failed("configuration", 403, detail);
     }
     List<String> line =
         StdioCommandLine.wrap(Platform.current(), limits, stdio.command(), stdio.args());
@@ -253,12 +249,10 @@ final class McpTransports implements AutoCloseable {
     Map<String, String> fields = secrets.fields(dot < 0 ? reference : reference.substring(0, dot));
     String value = fields.get(dot < 0 ? "" : reference.substring(dot + 1));
     if (value == null) {
-      throw CallException.failed(
-              "configuration",
-              400,
-              "The server's configuration refers to the secret '%s', which has no such value."
-                  .formatted(reference))
-          .withCode(ErrorCode.SECRET_INVALID);
+      String detail =
+          "The server's configuration refers to the secret '%s', which has no such value."
+              .formatted(reference);
+      throw CallException.failed("configuration", 400, detail).withCode(ErrorCode.SECRET_INVALID);
     }
     return isHeader ? secrets.headerValue(reference) : value;
   }

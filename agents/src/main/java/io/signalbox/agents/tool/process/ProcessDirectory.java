@@ -20,11 +20,9 @@ record ProcessDirectory(Path folder) implements AutoCloseable {
 
   static ProcessDirectory create(Path parent, Map<String, String> files, Optional<String> user)
       throws IOException {
-    Path folder =
-        Files.createTempDirectory(
-            parent,
-            "signalbox-run-",
-            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+    var ownerOnly =
+        PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"));
+    Path folder = Files.createTempDirectory(parent, "signalbox-run-", ownerOnly);
     for (Map.Entry<String, String> file : files.entrySet()) {
       setOwner(Files.writeString(folder.resolve(file.getKey()), file.getValue()), user);
     }

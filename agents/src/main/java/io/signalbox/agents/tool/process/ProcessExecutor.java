@@ -67,12 +67,10 @@ public final class ProcessExecutor implements ToolExecutor {
   public Outcome send(Perform call) throws CallException {
     ProcessSpec spec = ProcessSpecParser.parse(settings, call.key(), call.arguments());
     if (!permits.tryAcquire()) {
-      throw CallException.failed(
-              "communication",
-              503,
-              "This node is running too many processes. Retry later or raise"
-                  + " signalbox.agents.tools.processes.limits.max-concurrent.",
-              Optional.of(RETRY_AFTER))
+      String detail =
+          "This node is running too many processes. Retry later or raise"
+              + " signalbox.agents.tools.processes.limits.max-concurrent.";
+      throw CallException.failed("communication", 503, detail, Optional.of(RETRY_AFTER))
           .withCode(ErrorCode.OVERLOADED);
     }
     try (ProcessDirectory directory =
@@ -246,14 +244,11 @@ public final class ProcessExecutor implements ToolExecutor {
       if (arguments.isArray()) {
         command.addAll(arguments(arguments));
       }
+      String json = arguments.isObject() ? arguments.toString() : "{}";
       return new ProcessSpec(
           command,
           environment(settings, with),
-          Map.of(
-              file,
-              with.path("code").asText(),
-              "arguments.json",
-              arguments.isObject() ? arguments.toString() : "{}"),
+          Map.of(file, with.path("code").asText(), "arguments.json", json),
           stdin(with),
           language.equals("js")
               ? ProcessSpec.LimitScope.ALL_BUT_MEMORY
@@ -352,13 +347,9 @@ public final class ProcessExecutor implements ToolExecutor {
         addCommand(options, line);
         List<String> kill = new ArrayList<>(engine.command());
         kill.addAll(List.of("kill", name));
+        var input = ProcessSpecParser.stdin(options);
         return new ProcessSpec(
-            line,
-            engine.environment(),
-            Map.of(),
-            ProcessSpecParser.stdin(options),
-            ProcessSpec.LimitScope.NONE,
-            kill);
+            line, engine.environment(), Map.of(), input, ProcessSpec.LimitScope.NONE, kill);
       }
 
       private static void addCommand(JsonNode options, List<String> line) {

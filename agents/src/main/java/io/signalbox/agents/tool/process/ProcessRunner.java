@@ -181,14 +181,12 @@ final class ProcessRunner {
         if (limitScope == ProcessSpec.LimitScope.NONE) {
           return command;
         }
-        throw CallException.failed(
-                "configuration",
-                403,
-                ("Shell commands and scripts cannot run on %s, because only Linux can enforce their"
-                        + " memory, privilege and network limits. Use `run: container`, or run this"
-                        + " node on Linux.")
-                    .formatted(platform.id()))
-            .withCode(ErrorCode.PROCESS_FAILED);
+        String detail =
+            ("Shell commands and scripts cannot run on %s, because only Linux can enforce their"
+                    + " memory, privilege and network limits. Use `run: container`, or run this"
+                    + " node on Linux.")
+                .formatted(platform.id());
+        throw CallException.failed("configuration", 403, detail).withCode(ErrorCode.PROCESS_FAILED);
       }
       List<String> line = new ArrayList<>(List.of("setsid"));
       if (limitScope == ProcessSpec.LimitScope.NONE) {

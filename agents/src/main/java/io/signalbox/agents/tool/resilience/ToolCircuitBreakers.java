@@ -134,11 +134,10 @@ public final class ToolCircuitBreakers implements ToolHealth.Source {
     Outcome execute(Supplier<Outcome> call) {
       try {
         if (!permits.tryAcquire(settings.queueTimeout().toMillis(), TimeUnit.MILLISECONDS)) {
-          return reject(
-              "bulkhead",
+          String detail =
               "%d calls of %s are in flight on this node, which is its limit"
-                  .formatted(settings.maxConcurrentCalls(), tool),
-              Duration.ofSeconds(1));
+                  .formatted(settings.maxConcurrentCalls(), tool);
+          return reject("bulkhead", detail, Duration.ofSeconds(1));
         }
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
@@ -173,20 +172,16 @@ public final class ToolCircuitBreakers implements ToolHealth.Source {
 
     private Outcome rejectAsOpen(Duration remaining) {
       Duration left = Collections.max(List.of(MIN_RETRY_AFTER, remaining));
-      return reject(
-          "circuit",
+      String detail =
           "the circuit of %s is open after %d failures in a row, and a trial call is allowed in %d ms"
-              .formatted(tool, settings.failures(), left.toMillis()),
-          left);
+              .formatted(tool, settings.failures(), left.toMillis());
+      return reject("circuit", detail, left);
     }
 
     private Outcome reject(String reason, String detail, Duration retryAfter) {
       REJECTED_CALLS.withTags(tags.withTag("why", reason)).increment();
-      return new Outcome.Failed(
-              "communication",
-              503,
-              "The call was rejected and nothing was sent: " + detail + ".",
-              Optional.of(retryAfter))
+      String message = "The call was rejected and nothing was sent: " + detail + ".";
+      return new Outcome.Failed("communication", 503, message, Optional.of(retryAfter))
           .withCode(reason.equals("circuit") ? ErrorCode.CIRCUIT_OPEN : ErrorCode.OVERLOADED);
     }
 

@@ -96,10 +96,8 @@ public final class SecretMasker {
 
   /** Returns whether the call's arguments contain the marker of the authorization parameter. */
   public boolean referencesAuthorization(JsonNode arguments) {
-    return arguments
-        .at("/secrets/names")
-        .valueStream()
-        .anyMatch(name -> name.asText().equals(SecretMarker.AUTHORIZATION));
+    JsonNode names = arguments.at("/secrets/names");
+    return names.valueStream().anyMatch(name -> name.asText().equals(SecretMarker.AUTHORIZATION));
   }
 
   /** Sets the value that replaces the marker of the authorization parameter. */

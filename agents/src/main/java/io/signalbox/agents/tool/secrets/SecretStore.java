@@ -160,10 +160,8 @@ public final class SecretStore {
   /** Returns all values of a secret by name. A secret that is one string has the empty name. */
   public Map<String, String> fields(String name) throws CallException {
     var all = node.all();
-    var configured =
-        all.containsKey(name) || all.isEmpty()
-            ? all.get(name)
-            : all.get(StoredSecret.environmentName(name));
+    boolean usesExactName = all.containsKey(name) || all.isEmpty();
+    var configured = usesExactName ? all.get(name) : all.get(StoredSecret.environmentName(name));
     var found = configured == null ? storedFields(name) : configured;
     for (var value : found.entrySet()) {
       if (value.getValue().length() < MIN_LENGTH) {
@@ -206,15 +204,12 @@ public final class SecretStore {
   private Map<String, String> storedFields(String name) throws CallException {
     StoredSecret secret = stored.get(name);
     if (secret == null) {
-      throw CallException.forbidden(
-              "The call cannot be made because the secret '%s' is not configured: store it with PUT /v1/secrets/%s, set the environment variable %s%s, put it under"
-                      .formatted(name, name, settings.prefix(), StoredSecret.environmentName(name))
-                  + " signalbox.agents.tools.secrets.values"
-                  + settings
-                      .folder()
-                      .map(it -> ", or create the file " + it.resolve(name))
-                      .orElse(""))
-          .withCode(ErrorCode.SECRET_MISSING);
+      String detail =
+          "The call cannot be made because the secret '%s' is not configured: store it with PUT /v1/secrets/%s, set the environment variable %s%s, put it under"
+                  .formatted(name, name, settings.prefix(), StoredSecret.environmentName(name))
+              + " signalbox.agents.tools.secrets.values"
+              + settings.folder().map(it -> ", or create the file " + it.resolve(name)).orElse("");
+      throw CallException.forbidden(detail).withCode(ErrorCode.SECRET_MISSING);
     }
     if (!isPermitted.test(name)) {
       throw CallException.forbidden(
@@ -222,14 +217,12 @@ public final class SecretStore {
                   .formatted(name, StoredSecret.permission(name)))
           .withCode(ErrorCode.PERMISSION_DENIED);
     }
-    return secret
-        .value()
-        .map(it -> NodeSecrets.parse(it.text()))
-        .orElseThrow(
-            () ->
-                NodeSecrets.configurationError(
-                    "The secret '%s' cannot be decrypted with this node's master keys. Add its master key, or store the secret again."
-                        .formatted(name)));
+    var fields = secret.value().map(it -> NodeSecrets.parse(it.text()));
+    return fields.orElseThrow(
+        () ->
+            NodeSecrets.configurationError(
+                "The secret '%s' cannot be decrypted with this node's master keys. Add its master key, or store the secret again."
+                    .formatted(name)));
   }
 
   /**

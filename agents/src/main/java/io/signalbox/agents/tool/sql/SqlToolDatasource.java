@@ -46,11 +46,8 @@ final class SqlToolDatasource implements AutoCloseable {
     }
 
     Optional<String> schema() {
-      return SCHEMA
-          .matcher(url)
-          .results()
-          .reduce((_, later) -> later)
-          .map(it -> URLDecoder.decode(it.group(1), StandardCharsets.UTF_8));
+      var last = SCHEMA.matcher(url).results().reduce((_, later) -> later);
+      return last.map(it -> URLDecoder.decode(it.group(1), StandardCharsets.UTF_8));
     }
   }
 
@@ -68,10 +65,9 @@ final class SqlToolDatasource implements AutoCloseable {
 
   /** The driver prefers a login in the URL, which would replace the datasource's own. */
   private static String withoutGatewayLogin(DatasourceSettings settings, Login owner) {
+    String login = "(?<=[?&])(user|password|authenticationPluginClassName)=[^&]*&?";
     return settings.url().equals(DatasourceSettings.GATEWAY)
-        ? owner
-            .url()
-            .replaceAll("(?<=[?&])(user|password|authenticationPluginClassName)=[^&]*&?", "")
+        ? owner.url().replaceAll(login, "")
         : owner.url();
   }
 
@@ -88,10 +84,8 @@ final class SqlToolDatasource implements AutoCloseable {
     var config = new HikariConfig();
     config.setPoolName("sql-tools-" + name);
     // The driver takes a read-only session for a standby, so it would never find a primary.
-    config.setJdbcUrl(
-        reader
-            .urlWithoutSchema()
-            .replaceAll("(?<=[?&]targetServerType=)(primary|master)\\b", "any"));
+    String url = reader.urlWithoutSchema();
+    config.setJdbcUrl(url.replaceAll("(?<=[?&]targetServerType=)(primary|master)\\b", "any"));
     if (!reader.user().isEmpty()) {
       config.setUsername(reader.user());
       reader.password().toOptional().ifPresent(config::setPassword);

@@ -60,10 +60,9 @@ public record SqlToolExecutor(SqlDatasourceRegistry datasources, InstantSource c
     } catch (SQLException e) {
       throw toException(datasource.name(), e);
     } catch (IOException e) {
-      throw CallException.failed(
-              "communication",
-              503,
-              "The init script of " + datasource.name() + " cannot be read: " + e.getMessage())
+      String detail =
+          "The init script of " + datasource.name() + " cannot be read: " + e.getMessage();
+      throw CallException.failed("communication", 503, detail)
           .withCode(ErrorCode.DATASOURCE_UNAVAILABLE);
     }
   }

@@ -33,10 +33,8 @@ public record IdempotencyMarker(String text) {
    */
   public String asLabel() {
     var safe = text.replaceAll("[^A-Za-z0-9._-]", "-");
-    return "signalbox-"
-        + safe.substring(0, Math.min(safe.length(), LABEL_LENGTH))
-        + "-"
-        + Sha256.hex(text).substring(0, 12);
+    String label = safe.substring(0, Math.min(safe.length(), LABEL_LENGTH));
+    return "signalbox-" + label + "-" + Sha256.hex(text).substring(0, 12);
   }
 
   /** Percent-encodes every character that could end a comment or be escaped in transit. */

@@ -114,10 +114,8 @@ final class RemoteExchangeChannel implements ExchangeChannel {
   private void transfer(ByteString bytes, ExchangeRelayCommand.Step last) {
     ByteString rest = bytes;
     while (rest.size() > ExchangeRelayCommand.MAX_PIECE_BYTES) {
-      var _ =
-          ask(
-              new ExchangeRelayCommand.Step.Collect(),
-              rest.take(ExchangeRelayCommand.MAX_PIECE_BYTES));
+      var piece = rest.take(ExchangeRelayCommand.MAX_PIECE_BYTES);
+      var _ = ask(new ExchangeRelayCommand.Step.Collect(), piece);
       rest = rest.drop(ExchangeRelayCommand.MAX_PIECE_BYTES);
     }
     var _ = ask(last, rest);

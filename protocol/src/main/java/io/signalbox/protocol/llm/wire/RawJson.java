@@ -105,11 +105,9 @@ public final class RawJson {
       return new RawJson(json, fields);
     } catch (JsonProcessingException e) {
       JsonLocation at = e.getLocation();
+      var place = at == null ? "" : " at line " + at.getLineNr() + ", column " + at.getColumnNr();
       throw RefusalException.invalid(
-          "The body is malformed JSON%s: %s"
-              .formatted(
-                  at == null ? "" : " at line " + at.getLineNr() + ", column " + at.getColumnNr(),
-                  UntrustedJson.describe(e)));
+          "The body is malformed JSON%s: %s".formatted(place, UntrustedJson.describe(e)));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -250,12 +248,9 @@ public final class RawJson {
     }
     Map<String, Field> all = new LinkedHashMap<>(fields);
     int valueEnd = end + added.size();
+    int nameStart = fields.isEmpty() ? end : end + 1;
     all.put(
-        name,
-        new Field(
-            fields.isEmpty() ? end : end + 1,
-            new Span(valueEnd - serialized.length, valueEnd),
-            List.of()));
+        name, new Field(nameStart, new Span(valueEnd - serialized.length, valueEnd), List.of()));
     return new RawJson(extended, all);
   }
 
@@ -296,10 +291,8 @@ public final class RawJson {
 
   private static Field move(Field field, int shift) {
     UnaryOperator<Span> move = it -> new Span(it.start() + shift, it.end() + shift);
-    return new Field(
-        field.nameStart() + shift,
-        move.apply(field.value()),
-        field.elements().stream().map(move).toList());
+    var elements = field.elements().stream().map(move).toList();
+    return new Field(field.nameStart() + shift, move.apply(field.value()), elements);
   }
 
   private byte[] replace(Span range, byte[] replacement) {

@@ -47,11 +47,10 @@ public final class CpuScheduler implements Extension {
 
   private record Lane(FairConcurrencyLimiter permits, ExecutorService threads) {
     static Lane of(String name, int threadCount) {
+      var factory = Thread.ofPlatform().daemon().name("signalbox-" + name + "-", 0).factory();
       return new Lane(
           new FairConcurrencyLimiter(threadCount, Integer.MAX_VALUE),
-          Executors.newFixedThreadPool(
-              threadCount,
-              Thread.ofPlatform().daemon().name("signalbox-" + name + "-", 0).factory()));
+          Executors.newFixedThreadPool(threadCount, factory));
     }
   }
 
@@ -100,10 +99,8 @@ public final class CpuScheduler implements Extension {
       work.run();
     } finally {
       long cpuTime = CPU.getCurrentThreadCpuTime() - cpuTimeAtStart;
-      long pause =
-          System.nanoTime() - lastQuickWorkAt < QUICK_WORK_WINDOW_NANOS
-              ? Math.min(cpuTime * PAUSE_FACTOR, MAX_PAUSE_NANOS)
-              : 0;
+      boolean isContended = System.nanoTime() - lastQuickWorkAt < QUICK_WORK_WINDOW_NANOS;
+      long pause = isContended ? Math.min(cpuTime * PAUSE_FACTOR, MAX_PAUSE_NANOS) : 0;
       CompletableFuture.delayedExecutor(pause, TimeUnit.NANOSECONDS, lane.threads())
           .execute(() -> lane.permits().release().ifPresent(Runnable::run));
     }

@@ -99,10 +99,8 @@ public final class SettingsBinder {
   /** Reads a section of texts whose names the operator chooses. */
   public static Map<String, String> strings(Config section) {
     Map<String, String> values = new TreeMap<>();
-    section
-        .root()
-        .keySet()
-        .forEach(it -> values.put(it, section.getString(ConfigUtil.joinPath(it))));
+    Set<String> names = section.root().keySet();
+    names.forEach(it -> values.put(it, section.getString(ConfigUtil.joinPath(it))));
     return values;
   }
 

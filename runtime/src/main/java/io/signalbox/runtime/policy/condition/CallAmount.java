@@ -28,11 +28,9 @@ public record CallAmount(
   }
 
   public static CallAmount of(Optional<ActionDeclaration> declared, JsonNode arguments) {
-    return new CallAmount(
-        arguments,
-        declared.flatMap(ActionDeclaration::amount),
-        declared.flatMap(it -> it.amountOf(arguments)),
-        declared.map(it -> it.unitOf(arguments)).orElse(""));
+    var amount = declared.flatMap(it -> it.amountOf(arguments));
+    String unit = declared.map(it -> it.unitOf(arguments)).orElse("");
+    return new CallAmount(arguments, declared.flatMap(ActionDeclaration::amount), amount, unit);
   }
 
   /**

@@ -78,10 +78,8 @@ public final class CompiledPolicy {
   /** Evaluates each rule that matches the tool. */
   List<RuleEvaluation> evaluate(
       Predicate<Policy.Rule> namesTool, Supplier<Map<String, Object>> variables) {
-    return rules.stream()
-        .filter(compiled -> namesTool.test(compiled.rule()))
-        .map(compiled -> evaluate(compiled, variables))
-        .toList();
+    var applicable = rules.stream().filter(compiled -> namesTool.test(compiled.rule()));
+    return applicable.map(compiled -> evaluate(compiled, variables)).toList();
   }
 
   /** Returns the windows of the history that the rules for a tool read. */

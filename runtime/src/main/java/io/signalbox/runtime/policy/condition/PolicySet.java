@@ -58,10 +58,8 @@ public record PolicySet(List<CompiledPolicy> all) {
 
   /** Returns whether the rule with this qualified name reads the history. */
   public boolean readsHistory(String rule) {
-    return findRule(rule)
-        .flatMap(Policy.Rule::when)
-        .filter(it -> CelCondition.reads(it, Set.of(CelHistory.NAME)))
-        .isPresent();
+    var condition = findRule(rule).flatMap(Policy.Rule::when);
+    return condition.filter(it -> CelCondition.reads(it, Set.of(CelHistory.NAME))).isPresent();
   }
 
   /** Returns whether a rule for any tool names this one in its history. */
@@ -76,10 +74,8 @@ public record PolicySet(List<CompiledPolicy> all) {
 
   /** Returns all rules of the policies that are enforced, or of those in shadow mode. */
   public Stream<Policy.Rule> rules(boolean enforced) {
-    return all.stream()
-        .map(CompiledPolicy::policy)
-        .filter(it -> it.enforced() == enforced)
-        .flatMap(it -> it.rules().stream());
+    var policies = all.stream().map(CompiledPolicy::policy).filter(it -> it.enforced() == enforced);
+    return policies.flatMap(it -> it.rules().stream());
   }
 
   /** Returns the rule with this qualified name. */

@@ -173,12 +173,10 @@ final class RunResponder {
 
   /** Refuses the forks and migrations that a stopping entity cannot finish. None was journalled. */
   void abandonReads() {
-    RunReply refusal =
-        new RunReply.Refused(
-            new Refusal.TooBusy(
-                "Run %s is being moved or unloaded, so the request had no effect. Retry shortly."
-                    .formatted(run.id()),
-                Duration.ofSeconds(1)));
+    String detail =
+        "Run %s is being moved or unloaded, so the request had no effect. Retry shortly."
+            .formatted(run.id());
+    RunReply refusal = new RunReply.Refused(new Refusal.TooBusy(detail, Duration.ofSeconds(1)));
     awaitingRead.forEach(caller -> caller.tell(refusal));
     awaitingRead.clear();
   }

@@ -33,22 +33,15 @@ record AzureDescriptor(Supplier<CloudEnvironment> cloud) implements ProviderDesc
         given.startsWith(root + "/anthropic") && settings.getStringList("apis").isEmpty()
             ? settings.withValue("apis", ConfigValueFactory.fromIterable(List.of("anthropic")))
             : settings;
-    String baseUrl =
-        root
-            + (dated
-                ? "/openai?api-version=" + ProviderSettings.encodeSegment(version)
-                : "/openai/v1");
-    ProviderSettings endpoint =
-        ProviderSettings.from(
-            withApis.withValue("base-url", ConfigValueFactory.fromAnyRef(baseUrl)),
-            "AZURE_OPENAI_API_KEY");
+    String path =
+        dated ? "/openai?api-version=" + ProviderSettings.encodeSegment(version) : "/openai/v1";
+    String baseUrl = root + path;
+    Config located = withApis.withValue("base-url", ConfigValueFactory.fromAnyRef(baseUrl));
+    ProviderSettings endpoint = ProviderSettings.from(located, "AZURE_OPENAI_API_KEY");
     Optional<ProviderAuthenticator> authenticator = authenticator(settings, endpoint);
+    var adapter = new OpenAiAdapter(ChatDialect.AZURE, dated);
     return Optional.of(
-        new ProviderConfig(
-            endpoint,
-            new OpenAiAdapter(ChatDialect.AZURE, dated),
-            authenticator.isEmpty(),
-            authenticator));
+        new ProviderConfig(endpoint, adapter, authenticator.isEmpty(), authenticator));
   }
 
   private Optional<ProviderAuthenticator> authenticator(

@@ -30,10 +30,8 @@ record BedrockDescriptor(Supplier<CloudEnvironment> cloud) implements ProviderDe
         settings.getString("base-url").isBlank()
             ? "https://bedrock-runtime." + region + ".amazonaws.com"
             : settings.getString("base-url");
-    ProviderSettings endpoint =
-        ProviderSettings.from(
-            settings.withValue("base-url", ConfigValueFactory.fromAnyRef(baseUrl)),
-            "AWS_BEARER_TOKEN_BEDROCK");
+    Config located = settings.withValue("base-url", ConfigValueFactory.fromAnyRef(baseUrl));
+    ProviderSettings endpoint = ProviderSettings.from(located, "AWS_BEARER_TOKEN_BEDROCK");
     ProviderAdapter adapter = BedrockAdapter.of(endpoint);
     if (CloudAuthenticators.isConfigured(settings)) {
       CloudEnvironment environment = cloud.get();
@@ -45,13 +43,10 @@ record BedrockDescriptor(Supplier<CloudEnvironment> cloud) implements ProviderDe
     if (endpoint.apiKey().isPresent() || settings.getString("access-key-id").isBlank()) {
       return Optional.of(new ProviderConfig(endpoint, adapter, true, Optional.empty()));
     }
-    AwsSignature signer =
-        new AwsSignature(
-            region,
-            settings.getString("access-key-id"),
-            new ConfiguredSecret(settings.getString("secret-access-key")),
-            new ConfiguredSecret(settings.getString("session-token")),
-            NodeClock.SOURCE);
+    String keyId = settings.getString("access-key-id");
+    var secret = new ConfiguredSecret(settings.getString("secret-access-key"));
+    var sessionToken = new ConfiguredSecret(settings.getString("session-token"));
+    var signer = new AwsSignature(region, keyId, secret, sessionToken, NodeClock.SOURCE);
     return Optional.of(new ProviderConfig(endpoint, adapter, false, Optional.of(signer)));
   }
 

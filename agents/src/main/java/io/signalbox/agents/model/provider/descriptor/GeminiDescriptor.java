@@ -20,12 +20,8 @@ record GeminiDescriptor() implements ProviderDescriptor {
   @Override
   public Optional<ProviderConfig> configure(Config settings) {
     ProviderSettings endpoint = ProviderSettings.from(settings, "GEMINI_API_KEY");
-    return Optional.of(
-        new ProviderConfig(
-            endpoint,
-            new GeminiAdapter(endpoint.basePath().endsWith(COMPATIBLE_SUFFIX)),
-            true,
-            Optional.empty()));
+    var adapter = new GeminiAdapter(endpoint.basePath().endsWith(COMPATIBLE_SUFFIX));
+    return Optional.of(new ProviderConfig(endpoint, adapter, true, Optional.empty()));
   }
 
   /**
@@ -52,10 +48,9 @@ record GeminiDescriptor() implements ProviderDescriptor {
     @Override
     public URI address(ProviderSettings settings, ProviderOperation operation) {
       String base = settings.basePath();
+      boolean isNative = hasNativeApi && operation.api() == ModelApi.GEMINI;
       return settings.resolve(
-          hasNativeApi && operation.api() == ModelApi.GEMINI
-              ? base.substring(0, base.length() - COMPATIBLE_SUFFIX.length())
-              : base,
+          isNative ? base.substring(0, base.length() - COMPATIBLE_SUFFIX.length()) : base,
           operation.standardPath());
     }
 

@@ -47,10 +47,9 @@ public record OpenAiAdapter(ChatDialect dialect, boolean hasDeployments)
       String base = settings.displayAddress().replaceFirst("/openai(/v1)?$", "/anthropic/v1");
       return URI.create(base + operation.standardPath());
     }
+    boolean namesDeployment = hasDeployments && operation.api() != ModelApi.RESPONSES;
     String deployment =
-        hasDeployments && operation.api() != ModelApi.RESPONSES
-            ? "/deployments/" + ProviderSettings.encodeSegment(operation.model())
-            : "";
+        namesDeployment ? "/deployments/" + ProviderSettings.encodeSegment(operation.model()) : "";
     return settings.resolve(deployment + operation.standardPath());
   }
 

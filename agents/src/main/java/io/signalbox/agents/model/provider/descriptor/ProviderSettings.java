@@ -96,19 +96,14 @@ public record ProviderSettings(
   }
 
   private String origin() {
-    return baseUrl.getScheme()
-        + "://"
-        + baseUrl.getHost()
-        + (baseUrl.getPort() < 0 ? "" : ":" + baseUrl.getPort());
+    String port = baseUrl.getPort() < 0 ? "" : ":" + baseUrl.getPort();
+    return baseUrl.getScheme() + "://" + baseUrl.getHost() + port;
   }
 
   @Override
   public String toString() {
-    return "ProviderSettings["
-        + displayAddress()
-        + ", key "
-        + (apiKey.isPresent() ? "set" : "unset")
-        + "]";
+    String key = apiKey.isPresent() ? "set" : "unset";
+    return "ProviderSettings[" + displayAddress() + ", key " + key + "]";
   }
 
   /** Encodes a name as a single path segment, whatever characters it contains. */

@@ -95,12 +95,11 @@ final class TokenAuthenticator implements ProviderAuthenticator {
       var response = transport.send("POST", endpoint, form.headers(), form.body(), TIMEOUT);
       JsonNode tokenResponse = ProviderJson.parse(response.body());
       if (response.status() != 200 || !tokenResponse.path("access_token").isTextual()) {
+        String reason = ProviderError.extractMessage(response.body().replace(secret, "***"));
         throw CallException.failed(
             "authentication",
             response.status() == 429 || response.status() >= 500 ? 503 : 401,
-            issuer
-                + " did not return a token: "
-                + ProviderError.extractMessage(response.body().replace(secret, "***")));
+            issuer + " did not return a token: " + reason);
       }
       return new TokenCache.Cached<>(
           Map.of("Authorization", "Bearer " + tokenResponse.get("access_token").textValue()),

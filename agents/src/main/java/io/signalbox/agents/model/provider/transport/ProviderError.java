@@ -53,11 +53,8 @@ public record ProviderError(int status, String message) {
     if (type.contains("serviceUnavailable")) {
       return 503;
     }
-    return Stream.of("code", "status", "status_code")
-        .map(name -> error.path(name).asInt())
-        .filter(code -> code >= 400 && code < 600)
-        .findFirst()
-        .orElse(BAD_GATEWAY);
+    var codes = Stream.of("code", "status", "status_code").map(name -> error.path(name).asInt());
+    return codes.filter(code -> code >= 400 && code < 600).findFirst().orElse(BAD_GATEWAY);
   }
 
   /** Extracts the message from the body of an error response. */
