@@ -2,6 +2,7 @@ package io.signalbox.agents.session;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.agent.AgentCapabilities;
 import io.signalbox.protocol.agent.AgentDefinition;
 import io.signalbox.protocol.agent.ContextCompaction;
 import io.signalbox.protocol.agent.EarlierCall;
@@ -355,7 +356,7 @@ record AgentExchange(
   }
 
   /**
-   * Returns the pending calls that may start now. Messages that may reach the same agent are sent
+   * Returns the pending calls that may start now. Messages that may reach the same session are sent
    * one at a time. A handoff starts last, so that its receiver sees the results of the others.
    */
   List<ModelAnswer.Call> readyCalls() {
@@ -367,8 +368,19 @@ record AgentExchange(
             call ->
                 all.stream()
                     .takeWhile(it -> !it.equals(call))
-                    .noneMatch(it -> mayShareRecipient(it, call)))
+                    .noneMatch(
+                        it ->
+                            mayShareRecipient(it, call)
+                                && !(isIndependent(it) && isIndependent(call))))
         .toList();
+  }
+
+  /** The run gives parallel questions their own sessions, unless the sender has named one. */
+  private boolean isIndependent(ModelAnswer.Call call) {
+    String to = MessageArguments.read(call.arguments()).recipient();
+    String session = received.agent().abilities().messageSessions().get(to);
+    return call.tool().equals(InternalTools.ASK)
+        && (session == null || session.equals(AgentCapabilities.FRESH_SESSION));
   }
 
   static boolean sendsMessage(ModelAnswer.Call call) {

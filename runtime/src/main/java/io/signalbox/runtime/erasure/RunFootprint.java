@@ -17,7 +17,6 @@ import java.sql.SQLException;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.regex.Pattern;
 
 /**
  * The entities and events outside a run's journal that hold its content. Only the named sessions
@@ -83,7 +82,7 @@ record RunFootprint(
   }
 
   private static RunFootprint fromViews(Connection connection, RunId run) throws SQLException {
-    Pattern ownName = Pattern.compile(Pattern.quote(run.id()) + "(-\\d+)?");
+
     Set<SessionId> sessions = new LinkedHashSet<>();
     // The full stop is the character after the hyphen.
     Sql.query(
@@ -95,7 +94,7 @@ record RunFootprint(
             run.id() + ".")
         .stream()
         .map(SessionId::parse)
-        .filter(it -> ownName.matcher(it.session()).matches())
+        .filter(it -> SessionOwners.isNamedAfter(run, it.session()))
         .forEach(sessions::add);
     Sql.RowMapper<ConversationId> mapper = it -> new ConversationId(run, it.getString("name"));
     return new RunFootprint(
