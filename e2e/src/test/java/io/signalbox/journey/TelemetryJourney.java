@@ -33,7 +33,8 @@ class TelemetryJourney {
       open()
           .on("/v1/metrics", _ -> Said.json(200, "{}"))
           .on("/v1/traces", _ -> Said.json(200, "{}"))
-          .on("/chat", _ -> StubOpenAiModel.streams("xyzzy"))
+          .on("/chat", TelemetryJourney::answer)
+          .on("/pay", _ -> Said.json(200, "{\"ok\": false, \"why\": \"no funds\"}"))
           .on("/weather", _ -> Said.json(200, "{\"sky\": \"blue\"}"));
 
   // Nodes in one JVM share their tracer, so each would export the spans of both.
@@ -69,6 +70,7 @@ class TelemetryJourney {
         path,
         () ->
             OUTSIDE.received(path).stream()
+                .filter(it -> it.header("Content-Type").orElseThrow().equals("application/json"))
                 .map(it -> tree(it.body()))
                 .flatMap(it -> StreamSupport.stream(it.at(inside).spliterator(), false))
                 .filter(wanted)
@@ -321,11 +323,21 @@ class TelemetryJourney {
       client.put("/v1/agents/open", "{model: scripted/open, script: [{reply: Blue}]}").expect(201);
       client.post("/v1/agents/open/sessions/s/messages", "{content: Which colour}").expect(200);
       sendGuardedContent();
+      chat("", "a".repeat(32), "\"Long\" ".repeat(9_000));
+      chat("/jobs/open", "b".repeat(32), "Which shape");
     } finally {
       Kamon.reconfigure(before);
     }
     assertThat(spans("chat open").toString())
         .contains("gen_ai.input.messages", "Which colour", "gen_ai.output.messages", "Blue");
+    String cut = attribute(modelSpan("a".repeat(32)), "gen_ai.input.messages");
+    assertThat(cut).hasSizeLessThanOrEqualTo(16_384);
+    assertThat(tree(cut).at("/0/parts/0/content").asText()).startsWith("\"Long").endsWith("…");
+    assertThat(modelSpan("b".repeat(32)).toString()).contains("Which shape", "Round");
+    assertThat(modelSpan("c".repeat(32)).toString())
+        .contains("Which card")
+        .doesNotContain("4111 1111");
+    assertThat(attribute(spans("chat open").getFirst(), "gen_ai.conversation.id")).isNotEmpty();
     for (String name : List.of("chat guarded", "execute_tool echo")) {
       List<JsonNode> both =
           Eventually.get(
@@ -334,6 +346,145 @@ class TelemetryJourney {
               it -> it.size() == 2);
       assertThat(both.toString()).contains("Green").doesNotContain("4111 1111");
     }
+  }
+
+  private static Said answer(RecordingService.Received request) throws Exception {
+    if (request.body().contains("xyzzy")) {
+      return StubOpenAiModel.streams("xyzzy");
+    }
+    if (request.body().contains("Call it")) {
+      return StubOpenAiModel.message(
+          "{tool_calls: [{id: call_7, type: function, function: {name: sky, arguments: '{}'}}]}");
+    }
+    return StubOpenAiModel.says(
+        request.body().contains("Which card") ? "card 4111 1111 1111 1111" : "Round");
+  }
+
+  private static String parent(String trace) {
+    return "00-" + trace + "-00f067aa0ba902b7-01";
+  }
+
+  private static String attribute(JsonNode span, String key) {
+    return span.path("attributes")
+        .valueStream()
+        .filter(it -> it.path("key").asText().equals(key))
+        .map(it -> it.at("/value/stringValue").asText())
+        .findFirst()
+        .orElse("");
+  }
+
+  private void chat(String base, String trace, String text) throws Exception {
+    ObjectNode body = Json.object().put("model", "openai/m");
+    body.putArray("messages").addObject().put("role", "user").put("content", text);
+    client
+        .post(base + "/v1/chat/completions", body.toString(), "traceparent", parent(trace))
+        .expect(200);
+  }
+
+  private void callInJob(String tool, String trace) throws Exception {
+    String message =
+        "{jsonrpc: '2.0', id: 1, method: tools/call, params: {name: %s, _meta: {traceparent: %s}}}"
+            .formatted(tool, parent(trace));
+    client.post("/jobs/traced/mcp", Client.yaml(message).toString()).expect(200);
+  }
+
+  private void putTool(String name, String path, String fields, int status) throws Exception {
+    client
+        .put(
+            "/v1/tools/" + name,
+            "{kind: http, description: T, config: {url: '%s'}, %s}"
+                .formatted(OUTSIDE.url() + path, fields))
+        .expect(status);
+  }
+
+  @Test
+  void eachCallOfAJobIsInTheTraceOfItsRequest() throws Exception {
+    putTool("sky", "/pay/sky", "risk: read", 201);
+    chat("/jobs/traced", "1".repeat(32), "Hello");
+    chat("/jobs/traced", "2".repeat(32), "Call it");
+    callInJob("sky", "3".repeat(32));
+
+    assertThat(OUTSIDE.received("/chat").getLast().header("traceparent"))
+        .contains(
+            "00-%s-%s-01"
+                .formatted("2".repeat(32), modelSpan("2".repeat(32)).path("spanId").asText()));
+    JsonNode call = spans("execute_tool sky").getFirst();
+    assertThat(call.path("traceId").asText()).isEqualTo("3".repeat(32));
+    assertThat(call.path("parentSpanId"))
+        .isEqualTo(spans("tools/call sky").getFirst().path("spanId"));
+    assertThat(attribute(call, "gen_ai.tool.call.id")).isEqualTo("call_7");
+    found(
+        "/v1/metrics",
+        "/resourceMetrics/0/scopeMetrics/0/metrics",
+        it -> it.path("name").asText().equals("gen_ai.client.inference.duration"));
+  }
+
+  @Test
+  void aDeniedCallHasOneSpanOnEveryPath() throws Exception {
+    putTool("barred", "/barred", "risk: read", 201);
+    client
+        .put(
+            "/v1/policies/bar",
+            "rules: [{id: never, effect: deny, tools: [barred], when: '!has(arguments.pass)'}]")
+        .expect(201);
+    client
+        .put(
+            "/v1/agents/tries",
+            "{model: scripted/tries, tools: [barred], script: [{tool: barred, arguments: {}}, {reply: ok}]}")
+        .expect(201);
+    client.post("/v1/tools/barred/call", "{arguments: {a: xyzzy}}");
+    client.post("/v1/agents/tries/sessions/s/messages", "{content: Hi}").expect(200);
+    callInJob("barred", "4".repeat(32));
+    client.put("/v1/roles/narrow", "permissions: ['model:openai/m:call']").expect(201);
+    String key =
+        client
+            .post("/v1/keys", "{principal: 'service:narrow', roles: [narrow]}")
+            .json()
+            .path("secret")
+            .asText();
+    client
+        .as(key)
+        .post(
+            "/v1/chat/completions",
+            Client.yaml("{model: openai/barred, messages: [{role: user, content: xyzzy}]}")
+                .toString())
+        .expect(403);
+
+    assertThat(spans("chat openai/barred")).hasSize(1);
+    assertThat(spans("execute_tool barred"))
+        .hasSize(3)
+        .allSatisfy(
+            it -> {
+              assertThat(attribute(it, "signalbox.rule")).contains("never");
+              assertThat(it.at("/status/message").asText()).isNotEmpty();
+            });
+  }
+
+  @Test
+  void anErrorWithStatus200FailsTheCallItsActionAndItsSpan() throws Exception {
+    putTool("pay", "/pay", "risk: write, failsWhen: '.ok =='", 422);
+    putTool(
+        "pay",
+        "/pay/order",
+        "risk: write, failsWhen: '.ok == false', action: {identity: [/order]}",
+        201);
+    Config before = Kamon.config();
+    assertThat(client.post("/v1/tools/pay/call", "{arguments: {order: 1}}").json().toString())
+        .contains("tool_error", "no funds");
+    Kamon.reconfigure(
+        ConfigFactory.parseString("signalbox.telemetry.content = true").withFallback(before));
+    try {
+      client.post("/v1/tools/pay/call", "{arguments: {order: 1}}");
+    } finally {
+      Kamon.reconfigure(before);
+    }
+
+    assertThat(OUTSIDE.received("/pay/order")).as("a failed action frees its identity").hasSize(2);
+    List<JsonNode> both =
+        Eventually.get("spans", () -> spans("execute_tool pay"), it -> it.size() == 2);
+    assertThat(both).allMatch(it -> attribute(it, "error.type").equals("tool_error"));
+    assertThat(both).anyMatch(it -> !it.toString().contains("no funds"));
+    assertThat(both).anyMatch(it -> it.at("/status/message").asText().contains("no funds"));
   }
 
   private static boolean startedBefore(JsonNode span, Instant time) {
@@ -350,6 +501,7 @@ class TelemetryJourney {
             "checks: [{detector: card, 'on': [output, result], action: redact}]")
         .expect(201);
     try {
+      chat("", "c".repeat(32), "Which card");
       for (String text : List.of("Green", "card 4111 1111 1111 1111")) {
         client.put(
             "/v1/agents/guarded",

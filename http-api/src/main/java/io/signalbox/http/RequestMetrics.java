@@ -1,6 +1,7 @@
 package io.signalbox.http;
 
 import io.signalbox.http.core.ApiCall;
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.trace.SpanId;
 import io.signalbox.protocol.trace.Traces;
 import java.util.Optional;
@@ -100,7 +101,7 @@ final class RequestMetrics {
             .tag("http.route", route)
             .tag("http.response.status_code", status);
     if (status >= 500) {
-      var _ = span.tag("error.type", Integer.toString(status)).fail("");
+      var _ = Traces.fail(span, Integer.toString(status), ErrorCode.forStatus(status));
     }
     span.finish();
   }

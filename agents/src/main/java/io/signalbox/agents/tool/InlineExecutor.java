@@ -1,5 +1,6 @@
 package io.signalbox.agents.tool;
 
+import io.signalbox.agents.trace.ToolCallSpan;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Perform;
 import java.util.Optional;
@@ -20,7 +21,7 @@ public final class InlineExecutor implements Function<Perform, Optional<Outcome>
   @Override
   public Optional<Outcome> apply(Perform call) {
     return ToolExecutorRegistry.runsInline(call) && call.bill().isEmpty() && call.guards().isEmpty()
-        ? executors.map(tools -> tools.execute(call))
+        ? executors.map(tools -> ToolCallSpan.trace(call, () -> tools.execute(call)))
         : Optional.empty();
   }
 }

@@ -19,8 +19,6 @@ import io.signalbox.agents.tool.sql.SqlToolExecutor;
 import io.signalbox.agents.tool.support.CallException;
 import io.signalbox.agents.tool.support.ToolExecutor;
 import io.signalbox.agents.tool.support.ToolSchemaValidator;
-import io.signalbox.agents.trace.SpanContent;
-import io.signalbox.agents.trace.SpanContentGate;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.run.Outcome;
@@ -28,7 +26,6 @@ import io.signalbox.protocol.run.Perform;
 import io.signalbox.protocol.tool.InternalTools;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.protocol.tool.ToolRisk;
-import io.signalbox.protocol.trace.Traces;
 import io.signalbox.text.credential.PlainCredentials;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -38,12 +35,10 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 import kamon.Kamon;
 import kamon.metric.Metric;
 import kamon.tag.TagSet;
-import kamon.trace.Span;
 import org.apache.pekko.util.ByteString;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -147,7 +142,7 @@ public final class ToolExecutorRegistry implements AutoCloseable {
 
   public Outcome execute(Perform call) {
     var startedAt = clock.instant();
-    var outcome = ToolCallSpans.trace(call, this::executeMasked);
+    var outcome = executeMasked(call);
     recordCall(call, Duration.between(startedAt, clock.instant()), outcome);
     return outcome;
   }
@@ -354,56 +349,6 @@ public final class ToolExecutorRegistry implements AutoCloseable {
 
     private static String label(String name) {
       return "credentials." + name;
-    }
-  }
-
-  /**
-   * Records a span for each outbound call in the trace of its run, regardless of which node makes
-   * the call.
-   */
-  private static final class ToolCallSpans {
-    /** Executes the call in a span that records the tool and the outcome. */
-    static Outcome trace(Perform request, Function<Perform, Outcome> action) {
-      String tool = request.tool().map(it -> it.name()).orElse(request.kind().text());
-      Span span =
-          Kamon.clientSpanBuilder("execute_tool " + tool, "signalbox.hands")
-              .asChildOf(request.trace().map(Traces::parent).orElseGet(Kamon::currentSpan))
-              .tag("gen_ai.operation.name", "execute_tool")
-              .tag("gen_ai.tool.name", tool)
-              .tag("gen_ai.tool.call.id", request.key())
-              .tag("signalbox.run.id", request.run().id())
-              .tag("signalbox.call.attempt", request.attempt())
-              .tag("signalbox.call.mode", request.mode().name().toLowerCase(Locale.ROOT))
-              .start();
-      Outcome outcome;
-      try {
-        outcome = Kamon.runWithSpan(Traces.sample(span), false, () -> action.apply(request));
-      } catch (RuntimeException | Error e) {
-        span.finish();
-        throw e;
-      }
-      switch (outcome) {
-        case Outcome.Failed failed -> markFailed(span, Integer.toString(failed.status()));
-        case Outcome.Unknown _ -> markFailed(span, "unknown");
-        case Outcome.Succeeded _, Outcome.Absent _ -> {}
-      }
-      SpanContentGate.finish(
-          span, Kamon.clock().instant(), () -> addContent(span, request, outcome));
-      return outcome;
-    }
-
-    private static void addContent(Span span, Perform request, Outcome outcome) {
-      // The arguments of a plain call are not recorded, because they may contain credentials.
-      if (request.tool().isPresent()) {
-        SpanContent.tag(span, "gen_ai.tool.call.arguments", request::arguments);
-      }
-      if (outcome instanceof Outcome.Succeeded it) {
-        SpanContent.tag(span, "gen_ai.tool.call.result", it::result);
-      }
-    }
-
-    private static void markFailed(Span span, String type) {
-      var _ = span.tag("error.type", type).fail("");
     }
   }
 }

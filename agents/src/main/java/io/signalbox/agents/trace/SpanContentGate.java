@@ -32,7 +32,7 @@ public final class SpanContentGate {
         decision.thenAccept(
             withContent -> {
               try {
-                if (withContent) {
+                if (withContent && SpanContent.isEnabled(span)) {
                   addContent.run();
                 }
               } finally {

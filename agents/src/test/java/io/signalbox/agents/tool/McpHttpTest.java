@@ -132,7 +132,8 @@ class McpHttpTest {
         it.sentUntil(),
         it.trace(),
         it.owner(),
-        earlier);
+        earlier,
+        it.callId());
   }
 
   private static ObjectNode offered() {

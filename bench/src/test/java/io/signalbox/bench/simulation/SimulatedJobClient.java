@@ -79,7 +79,9 @@ final class SimulatedJobClient {
         Optional.empty(),
         Optional.empty(),
         Optional.of(client),
-        Optional.of(new JobRequest.Sender(Optional.of("connection" + ask.message()), false)));
+        Optional.of(
+            new JobRequest.Sender(
+                Optional.of("connection" + ask.message()), false, Optional.empty())));
   }
 
   /** Sends the request until it is answered. A result that is being collected is never withheld. */

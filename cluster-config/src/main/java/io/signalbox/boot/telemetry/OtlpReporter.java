@@ -1,30 +1,25 @@
 package io.signalbox.boot.telemetry;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.collect.Lists;
 import com.typesafe.config.Config;
-import io.signalbox.protocol.Json;
+import io.opentelemetry.exporter.internal.marshal.Marshaler;
+import io.opentelemetry.exporter.internal.otlp.metrics.MetricsRequestMarshaler;
+import io.opentelemetry.exporter.internal.otlp.traces.TraceRequestMarshaler;
 import io.signalbox.protocol.support.net.OutboundProxy;
-import io.signalbox.protocol.trace.Traces;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.net.http.HttpTimeoutException;
 import java.time.Duration;
-import java.time.Instant;
-import java.util.List;
-import java.util.Locale;
-import kamon.Kamon;
-import kamon.metric.Distribution;
-import kamon.metric.Instrument;
-import kamon.metric.MetricSnapshot;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
 import kamon.metric.PeriodSnapshot;
 import kamon.module.CombinedReporter;
-import kamon.tag.Lookups;
-import kamon.tag.Tag;
-import kamon.tag.TagSet;
 import kamon.trace.Span;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,11 +33,20 @@ import scala.jdk.javaapi.CollectionConverters;
 final class OtlpReporter implements CombinedReporter {
   private static final Logger LOG = LoggerFactory.getLogger(OtlpReporter.class);
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
+  private static final String PROTOBUF = "application/x-protobuf";
+  private static final String JSON = "application/json";
+
+  /** Receivers limit the size of a request, and a span with content may have 50 kB. */
+  private static final int MAX_SPANS = 256;
 
   private final HttpClient client = HttpClient.newBuilder().connectTimeout(TIMEOUT).build();
   private final MetricTotals totals = new MetricTotals();
   private final OtlpSettings settings;
-  private volatile boolean failing;
+  private final OtlpConverter converter = new OtlpConverter();
+
+  // Both are kept by path, because many receivers take only traces.
+  private final Map<String, String> acceptedTypes = new HashMap<>();
+  private final Set<String> failing = new HashSet<>();
 
   OtlpReporter(OtlpSettings settings) {
     this.settings = settings;
@@ -52,39 +56,91 @@ final class OtlpReporter implements CombinedReporter {
   @Override
   public void reportPeriodSnapshot(PeriodSnapshot snapshot) {
     totals.add(snapshot);
-    send("/v1/metrics", OtlpJson.metrics(totals.get()));
+    send("/v1/metrics", MetricsRequestMarshaler.create(converter.toMetrics(totals.get())));
   }
 
   @Override
   public void reportSpans(Seq<Span.Finished> spans) {
-    if (!spans.isEmpty()) {
-      send("/v1/traces", OtlpJson.spans(spans));
+    var all = CollectionConverters.asJava(spans).stream().map(converter::toSpan).toList();
+    for (var batch : Lists.partition(all, MAX_SPANS)) {
+      if (!send("/v1/traces", TraceRequestMarshaler.create(batch))) {
+        return;
+      }
     }
   }
 
-  private void send(String path, JsonNode body) {
-    HttpRequest.Builder request =
-        OutboundProxy.newRequest(URI.create(settings.endpoint() + path))
-            .timeout(TIMEOUT)
-            .header("Content-Type", "application/json")
-            .POST(HttpRequest.BodyPublishers.ofString(body.toString()));
-    settings.headers().forEach(request::setHeader);
+  /** Returns whether the receiver has accepted the data. */
+  private boolean send(String path, Marshaler data) {
     try {
-      int status =
-          client.send(request.build(), HttpResponse.BodyHandlers.discarding()).statusCode();
-      recordResult(status < 300 ? "" : "it returned status " + status);
+      String type = acceptedTypes.get(path);
+      if (type == null) {
+        acceptedTypes.put(path, negotiate(path, data));
+      } else {
+        post(path, type, data);
+      }
+      failing.remove(path);
+      return true;
     } catch (IOException e) {
-      recordResult(e.toString());
+      acceptedTypes.remove(path);
+      if (failing.add(path)) {
+        LOG.warn(
+            "Telemetry is lost because {}{} does not accept it: {}",
+            settings.endpoint(),
+            path,
+            e.toString());
+      }
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
+    return false;
   }
 
-  private void recordResult(String error) {
-    if (!error.isEmpty() && !failing) {
-      LOG.warn("Telemetry is lost because {} does not accept it: {}", settings.endpoint(), error);
+  /**
+   * Sends the data as protobuf, and again as JSON unless the receiver answers in protobuf as OTLP
+   * requires. A status alone does not show that it could read the data. Returns the type to keep.
+   */
+  private String negotiate(String path, Marshaler data) throws IOException, InterruptedException {
+    try {
+      if (post(path, PROTOBUF, data).contains("protobuf")) {
+        return PROTOBUF;
+      }
+    } catch (HttpTimeoutException e) {
+      throw e;
+    } catch (IOException _) {
+      post(path, JSON, data);
+      return JSON;
     }
-    failing = !error.isEmpty();
+    try {
+      post(path, JSON, data);
+      return JSON;
+    } catch (IOException _) {
+      return PROTOBUF;
+    }
+  }
+
+  /** Returns the content type of the response, and throws unless that reports success. */
+  private String post(String path, String type, Marshaler data)
+      throws IOException, InterruptedException {
+    var body = new ByteArrayOutputStream();
+    if (type.equals(JSON)) {
+      data.writeJsonTo(body);
+    } else {
+      data.writeBinaryTo(body);
+    }
+    HttpRequest.Builder request =
+        OutboundProxy.newRequest(URI.create(settings.endpoint() + path))
+            .timeout(TIMEOUT)
+            .POST(HttpRequest.BodyPublishers.ofByteArray(body.toByteArray()));
+    settings.headers().forEach(request::setHeader);
+    request.setHeader("Content-Type", type);
+    if (settings.endpoint().getScheme().equals("http")) {
+      request.version(HttpClient.Version.HTTP_1_1); // Some servers drop the body of an upgrade.
+    }
+    var response = client.send(request.build(), HttpResponse.BodyHandlers.discarding());
+    if (response.statusCode() >= 300) {
+      throw new IOException("It returned status " + response.statusCode() + " for " + type + ".");
+    }
+    return response.headers().firstValue("Content-Type").orElse("");
   }
 
   @Override
@@ -95,139 +151,5 @@ final class OtlpReporter implements CombinedReporter {
   @Override
   public void reconfigure(Config config) {
     // The gateway's settings are fixed at startup.
-  }
-
-  /** Encodes metrics and spans in the JSON format of OTLP 1. */
-  static final class OtlpJson {
-    private static final double NANOS = 1e9;
-    private static final int CUMULATIVE = 2;
-
-    /**
-     * Histogram bounds in seconds. They follow the semantic conventions, with longer ones added for
-     * model calls.
-     */
-    private static final List<Double> BOUNDS =
-        List.of(
-            0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1.0, 2.5, 5.0, 10.0, 20.0, 30.0, 60.0, 120.0,
-            300.0, 600.0, 1800.0, 3600.0);
-
-    /** Encodes the metrics. A renamed metric appears under both of its names. */
-    static JsonNode metrics(PeriodSnapshot recorded) {
-      PeriodSnapshot all = MetricAliases.withOldNames(recorded);
-      ObjectNode body = Json.object();
-      ArrayNode metrics = scope(body, "resourceMetrics", "scopeMetrics").putArray("metrics");
-      for (var it : CollectionConverters.asJava(all.counters())) {
-        ObjectNode sum = metric(metrics, it).putObject("sum");
-        sum.put("aggregationTemporality", CUMULATIVE).put("isMonotonic", true);
-        points(
-            sum, it, all, (point, value) -> point.put("asDouble", ((Number) value).doubleValue()));
-      }
-      for (var it : CollectionConverters.asJava(all.gauges())) {
-        ObjectNode gauge = metric(metrics, it).putObject("gauge");
-        points(
-            gauge,
-            it,
-            all,
-            (point, value) -> point.put("asDouble", ((Number) value).doubleValue()));
-      }
-      for (var it : CollectionConverters.asJava(all.timers())) {
-        ObjectNode histogram = metric(metrics, it).put("unit", "s").putObject("histogram");
-        histogram.put("aggregationTemporality", CUMULATIVE);
-        points(histogram, it, all, OtlpJson::buckets);
-      }
-      return body;
-    }
-
-    static JsonNode spans(Seq<Span.Finished> finished) {
-      ObjectNode body = Json.object();
-      ArrayNode spans = scope(body, "resourceSpans", "scopeSpans").putArray("spans");
-      for (Span.Finished it : CollectionConverters.asJava(finished)) {
-        ObjectNode span = spans.addObject().put("traceId", it.trace().id().string());
-        span.put("spanId", it.tags().get(Lookups.optional(Traces.ID)).orElse(it.id().string()))
-            .put("name", it.operationName());
-        if (!it.parentId().isEmpty()) {
-          span.put("parentSpanId", it.parentId().string());
-        }
-        span.put("kind", kind(it.kind().toString().toLowerCase(Locale.ROOT)));
-        span.put("startTimeUnixNano", nanos(it.from())).put("endTimeUnixNano", nanos(it.to()));
-        attributes(span, it.tags().without(Traces.ID));
-        if (it.hasError()) {
-          span.putObject("status").put("code", 2);
-        }
-      }
-      return body;
-    }
-
-    private static int kind(String kind) {
-      return kind.contains("server") ? 2 : kind.contains("client") ? 3 : 1;
-    }
-
-    private static ObjectNode scope(ObjectNode body, String resources, String scopes) {
-      ObjectNode parent = body.putArray(resources).addObject();
-      attributes(
-          parent.putObject("resource"),
-          TagSet.of("service.name", Kamon.environment().service())
-              .withTag("service.instance.id", Kamon.environment().incarnation()));
-      ObjectNode scope = parent.putArray(scopes).addObject();
-      scope.putObject("scope").put("name", "signalbox");
-      return scope;
-    }
-
-    private static ObjectNode metric(ArrayNode metrics, MetricSnapshot<?, ?> it) {
-      return metrics.addObject().put("name", it.name()).put("description", it.description());
-    }
-
-    private interface PointWriter<T> {
-      void write(ObjectNode point, T value);
-    }
-
-    private static <T> void points(
-        ObjectNode parent, MetricSnapshot<?, T> metric, PeriodSnapshot all, PointWriter<T> writer) {
-      ArrayNode points = parent.putArray("dataPoints");
-      for (Instrument.Snapshot<T> it : CollectionConverters.asJava(metric.instruments())) {
-        ObjectNode point = points.addObject();
-        point.put("startTimeUnixNano", nanos(all.from())).put("timeUnixNano", nanos(all.to()));
-        attributes(point, it.tags());
-        writer.write(point, it.value());
-      }
-    }
-
-    private static void buckets(ObjectNode point, Distribution times) {
-      long[] counts = new long[BOUNDS.size() + 1];
-      for (Distribution.Bucket it : CollectionConverters.asJava(times.buckets())) {
-        int slot = 0;
-        while (slot < BOUNDS.size() && it.value() / NANOS > BOUNDS.get(slot)) {
-          slot++;
-        }
-        counts[slot] += it.frequency();
-      }
-      point.put("count", Long.toString(times.count())).put("sum", times.sum() / NANOS);
-      ArrayNode bounds = point.putArray("explicitBounds");
-      BOUNDS.forEach(bounds::add);
-      ArrayNode buckets = point.putArray("bucketCounts");
-      for (long count : counts) {
-        buckets.add(Long.toString(count));
-      }
-    }
-
-    private static void attributes(ObjectNode parent, TagSet tags) {
-      ArrayNode all = parent.putArray("attributes");
-      for (Tag tag : CollectionConverters.asJava(tags.all())) {
-        ObjectNode value = all.addObject().put("key", tag.key()).putObject("value");
-        switch (Tag.unwrapValue(tag)) {
-          case Long number -> value.put("intValue", number.toString());
-          case Boolean bool -> value.put("boolValue", bool);
-          case String text when tag.key().equals(Traces.FINISH_REASONS) ->
-              value.putObject("arrayValue").putArray("values").addObject().put("stringValue", text);
-          case String text when tag.key().equals(Traces.FIRST_CHUNK) ->
-              value.put("doubleValue", Double.parseDouble(text));
-          case Object text -> value.put("stringValue", text.toString());
-        }
-      }
-    }
-
-    private static String nanos(Instant at) {
-      return Long.toString(at.getEpochSecond() * 1_000_000_000L + at.getNano());
-    }
   }
 }

@@ -227,6 +227,6 @@ final class ScriptedHistory {
           case PROXY, SESSION_BEHIND_PROXY -> "of the proxy";
           case PROCESS_HEADER, SESSION, SESSION_PER_CALL, NONE -> "of request " + seen.size();
         };
-    return new JobRequest.Sender(Optional.of(connection), false);
+    return new JobRequest.Sender(Optional.of(connection), false, Optional.empty());
   }
 }

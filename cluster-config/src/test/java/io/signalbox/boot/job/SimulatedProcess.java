@@ -89,7 +89,7 @@ final class SimulatedProcess {
           case PROXY, SESSION_BEHIND_PROXY -> "of the proxy";
           case PROCESS_HEADER, SESSION, SESSION_PER_CALL, NONE -> job.newId();
         };
-    return new JobRequest.Sender(Optional.of(connection), false);
+    return new JobRequest.Sender(Optional.of(connection), false, Optional.empty());
   }
 
   /** One tool request, which is held until it has a result or its time is over. */

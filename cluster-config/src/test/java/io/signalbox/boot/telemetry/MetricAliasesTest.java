@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import io.signalbox.boot.telemetry.OtlpReporter.OtlpJson;
+import io.opentelemetry.exporter.internal.otlp.metrics.MetricsRequestMarshaler;
+import io.signalbox.protocol.Json;
+import java.io.ByteArrayOutputStream;
 import java.util.List;
 import kamon.Kamon;
 import kamon.metric.MeasurementUnit;
@@ -79,8 +81,10 @@ class MetricAliasesTest {
   }
 
   @Test
-  void otlpHasEveryDataPointUnderBothNames() {
-    JsonNode metrics = OtlpJson.metrics(snapshot()).findPath("metrics");
+  void otlpHasEveryDataPointUnderBothNames() throws Exception {
+    var json = new ByteArrayOutputStream();
+    MetricsRequestMarshaler.create(new OtlpConverter().toMetrics(snapshot())).writeJsonTo(json);
+    JsonNode metrics = Json.MAPPER.readTree(json.toByteArray()).findPath("metrics");
     assertThat(metrics).hasSize(2 * RENAMED.size());
     for (Renamed it : RENAMED) {
       assertThat(points(metrics, it.oldName())).hasSize(1).isEqualTo(points(metrics, it.name()));

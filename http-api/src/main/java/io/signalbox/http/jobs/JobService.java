@@ -28,6 +28,7 @@ import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.protocol.run.RunReply;
 import io.signalbox.protocol.run.RunView;
 import io.signalbox.protocol.support.concurrent.Blocking;
+import io.signalbox.protocol.trace.SpanId;
 import io.signalbox.protocol.transcript.TranscriptAnalyzer.JobFacts;
 import io.signalbox.replay.RecordedMessages;
 import io.signalbox.replay.ReplayWarning;
@@ -261,7 +262,10 @@ public record JobService(
             .anyMatch(it -> PROXY_HEADER.matcher(it.lowercaseName()).matches());
     return new JobRequest.Sender(
         isProxied ? Optional.empty() : connections.identify(call.request()),
-        call.header("X-Stainless-Retry-Count").filter(it -> !it.equals("0")).isPresent());
+        call.header("X-Stainless-Retry-Count").filter(it -> !it.equals("0")).isPresent(),
+        call.header(SpanId.HEADER)
+            .flatMap(SpanId::parse)
+            .flatMap(_ -> call.request().getAttribute(ApiCall.SPAN)));
   }
 
   private static Optional<String> processId(ApiCall call) {

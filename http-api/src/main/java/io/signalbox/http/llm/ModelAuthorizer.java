@@ -16,6 +16,7 @@ import io.signalbox.protocol.quota.ModelCallRules;
 import io.signalbox.protocol.quota.ModelDirectory;
 import io.signalbox.protocol.quota.ModelPayer;
 import io.signalbox.protocol.support.concurrent.Blocking;
+import io.signalbox.protocol.trace.Traces;
 import java.util.List;
 import java.util.Optional;
 
@@ -29,6 +30,10 @@ record ModelAuthorizer(ModelDirectory directory) {
   String authorize(ApiCall call, ModelCallRules rules, ClientRequest request) {
     String model = request.model();
     if (!allows(call, rules, request.api(), model)) {
+      String rule = "permission:" + permission(model);
+      call.request()
+          .getAttribute(ApiCall.SPAN)
+          .ifPresent(it -> Traces.startDenied(it, true, model, rule).finish());
       throw refuse(
           call.caller().scopes().filter(it -> !allows(it, call, rules, request.api(), model)),
           permission(model),

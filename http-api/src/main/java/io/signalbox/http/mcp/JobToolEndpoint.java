@@ -70,8 +70,15 @@ record JobToolEndpoint(
   }
 
   private ApiResponse post(ApiCall call) {
-    Optional<String> originRejection = originPolicy.refusal(call.request());
     JsonNode message = call.json();
+    try (McpRequestSpan span = McpRequestSpan.start(call, message)) {
+      return respond(span.call(), message);
+    }
+  }
+
+  private ApiResponse respond(ApiCall call, JsonNode message) {
+    Optional<String> originRejection = originPolicy.refusal(call.request());
+
     JsonNode id = message.path("id");
     if (originRejection.isPresent() || !message.path("jsonrpc").asText().equals("2.0")) {
       return ApiResponse.rawJson(

@@ -147,9 +147,12 @@ record McpRoutes(
   }
 
   private CompletionStage<ApiResponse> handleMessage(ApiCall call, JsonNode message) {
-    return NEED_VIEW.contains(message.path("method").asText())
-        ? catalog.withView(call).thenCompose(it -> dispatch(it, message))
-        : dispatch(call, message);
+    McpRequestSpan span = McpRequestSpan.start(call, message);
+    CompletionStage<ApiResponse> response =
+        NEED_VIEW.contains(message.path("method").asText())
+            ? catalog.withView(span.call()).thenCompose(it -> dispatch(it, message))
+            : dispatch(span.call(), message);
+    return response.whenComplete((_, _) -> span.close());
   }
 
   private CompletionStage<ApiResponse> dispatch(ApiCall call, JsonNode message) {

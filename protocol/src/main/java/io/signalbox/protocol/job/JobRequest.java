@@ -3,6 +3,7 @@ package io.signalbox.protocol.job;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.trace.SpanId;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -73,8 +74,9 @@ public sealed interface JobRequest {
    *
    * @param connection identifies the client's connection, unless a proxy may share it
    * @param retry whether the client declares that it has sent the request before
+   * @param trace the span of the request, if the client has named a trace for it
    */
-  record Sender(Optional<String> connection, boolean retry) {}
+  record Sender(Optional<String> connection, boolean retry, Optional<SpanId> trace) {}
 
   /**
    * The MCP client's facts about a tool request.

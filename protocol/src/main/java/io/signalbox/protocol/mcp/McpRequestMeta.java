@@ -3,6 +3,7 @@ package io.signalbox.protocol.mcp;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.trace.SpanId;
 import java.util.regex.Pattern;
 
 /** Selects the parts of a client's {@code _meta} that a server may get. It is pure. */
@@ -10,9 +11,6 @@ public final class McpRequestMeta {
   /** The entry in which a server gets the key that all attempts of a call share. */
   public static final String IDEMPOTENCY_KEY = "io.signalbox/idempotencyKey";
 
-  private static final String TRACE = "traceparent";
-  private static final Pattern TRACE_FORMAT =
-      Pattern.compile("[0-9a-f]{2}-[0-9a-f]{32}-[0-9a-f]{16}-[0-9a-f]{2}");
   private static final Pattern OWN_KEYS =
       Pattern.compile("progressToken|io\\.(modelcontextprotocol|signalbox)/.*");
 
@@ -29,7 +27,9 @@ public final class McpRequestMeta {
 
   /** Keeps only the trace's ID, for a call whose content somebody has checked without the rest. */
   public static JsonNode traceOnly(JsonNode meta) {
-    String trace = meta.path(TRACE).asText();
-    return TRACE_FORMAT.matcher(trace).matches() ? Json.object().put(TRACE, trace) : Json.object();
+    String trace = meta.path(SpanId.HEADER).asText();
+    return SpanId.parse(trace).isPresent()
+        ? Json.object().put(SpanId.HEADER, trace)
+        : Json.object();
   }
 }

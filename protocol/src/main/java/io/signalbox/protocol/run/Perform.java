@@ -34,6 +34,7 @@ import java.util.function.Consumer;
  * @param trace the parent span of the call
  * @param owner the one for whom the call is made; absent if an earlier version sent the request
  * @param earlier present for the call of an MCP server that may rely on earlier ones
+ * @param callId the id under which a model has requested the call
  */
 public record Perform(
     RunId run,
@@ -50,7 +51,8 @@ public record Perform(
     Optional<Instant> sentUntil,
     Optional<SpanId> trace,
     Optional<Owner> owner,
-    Optional<EarlierCalls> earlier)
+    Optional<EarlierCalls> earlier,
+    Optional<String> callId)
     implements Sent {
   /**
    * The calls that may have left state in a session at the same server.
@@ -84,6 +86,7 @@ public record Perform(
         Optional.empty(),
         Optional.empty(),
         false,
+        Optional.empty(),
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),
@@ -161,7 +164,8 @@ public record Perform(
         it.sentUntil,
         trace,
         owner,
-        earlier);
+        earlier,
+        callId);
   }
 
   /** The changeable parts of a copy. */

@@ -1,9 +1,11 @@
 package io.signalbox.protocol.trace;
 
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.Sha256;
 import java.nio.ByteBuffer;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import kamon.Kamon;
 import kamon.context.Context;
 import kamon.context.Storage;
@@ -82,6 +84,34 @@ public final class Traces {
         Identifier.Empty(),
         Trace.apply(
             ids.traceIdFactory().from(id.trace()), Trace$SamplingDecision$Unknown$.MODULE$));
+  }
+
+  /** Sets the header with which a called service joins the current span, if that is exported. */
+  public static void propagate(BiConsumer<String, String> setHeader) {
+    sampledId(Kamon.currentSpan()).ifPresent(it -> setHeader.accept(SpanId.HEADER, it.toHeader()));
+  }
+
+  /** Marks the span as failed. Its message is the code's, because a detail may quote content. */
+  public static Span fail(Span span, String type, ErrorCode code) {
+    return span.tag("error.type", type).tag("signalbox.error.code", code.id()).fail(code.meaning());
+  }
+
+  /** Starts the failed span of a model or tool call that a rule has refused. */
+  public static Span startDenied(SpanId caller, boolean isModel, String target, String rule) {
+    String operation = isModel ? "chat" : "execute_tool";
+    Span span =
+        Kamon.clientSpanBuilder((operation + " " + target).strip(), "signalbox.rules")
+            .asChildOf(parent(caller))
+            .tag("gen_ai.operation.name", operation)
+            .tag(isModel ? "gen_ai.request.model" : "gen_ai.tool.name", target)
+            .tag("signalbox.rule", rule)
+            .start();
+    return fail(sample(span), "403", ErrorCode.forRule(rule));
+  }
+
+  /** Returns whether this process sends telemetry to a collector. */
+  public static boolean isExporting() {
+    return Kamon.config().getString("kamon.trace.sampler").equals("always");
   }
 
   /** Returns the span's id if it is exported to a collector. */

@@ -25,6 +25,7 @@ import io.signalbox.protocol.thread.ModelCallRecorder;
 import io.signalbox.protocol.thread.StoredRequest;
 import io.signalbox.protocol.thread.ThreadStore;
 import io.signalbox.runtime.catalog.TenantRules;
+import io.signalbox.runtime.run.entity.DeniedCallSpans;
 import io.signalbox.runtime.run.entity.RunDependencies;
 import io.signalbox.runtime.run.entity.RunTelemetry;
 import io.signalbox.runtime.run.interpreter.LoggedCallHistory;
@@ -150,6 +151,7 @@ public record DirectCallService(
   }
 
   private static void end(DirectCallDecider call, DirectCallRecorder recorder, CallEnd end) {
+    new DeniedCallSpans(call.start().run(), call.state(), call.state()).report(end.decisions());
     RunTelemetry.recordEnd(
         call.start().run(), call.state().startInfo(), LoggedCallHistory.statusAfter(end), end.at());
     recorder.end(end);

@@ -1,7 +1,7 @@
 package io.signalbox.agents.guardrail.enforcement;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.signalbox.agents.trace.SpanContentGate;
+import io.signalbox.agents.trace.ToolCallSpan;
 import io.signalbox.protocol.agent.ClientTool;
 import io.signalbox.protocol.guardrail.AppliedGuardrails;
 import io.signalbox.protocol.guardrail.GuardrailFinding;
@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 
 /**
@@ -28,26 +29,21 @@ public record GuardedCallExecutor(GuardrailEnforcer enforcer) {
   /** Executes the call if its arguments pass, and returns the outcome after inspecting it. */
   public Performed execute(Perform request, Function<Perform, Outcome> executor) {
     if (request.guards().isEmpty()) {
-      return new Performed(request.key(), request.attempt(), executor.apply(request));
+      Outcome outcome = ToolCallSpan.trace(request, () -> executor.apply(request));
+      return toResult(request, outcome, Optional.empty());
     }
-    SpanContentGate spans = new SpanContentGate();
-    try {
-      Performed performed =
-          executeGuarded(
-              request,
-              request.guards().get(),
-              sent -> {
-                // Changed arguments may contain values that are revealed to this tool only.
-                if (!sent.arguments().equals(request.arguments())) {
-                  spans.decide(false);
-                }
-                return spans.apply(() -> executor.apply(sent));
-              });
-      spans.decide(performed.guarded().isEmpty());
-      return performed;
-    } finally {
-      spans.decide(false);
-    }
+    // Changed arguments may contain values that are revealed to this tool only, and it may echo
+    // them.
+    AtomicBoolean isUnchanged = new AtomicBoolean();
+    Function<Perform, Outcome> observed =
+        sent -> {
+          isUnchanged.set(sent.arguments().equals(request.arguments()));
+          return executor.apply(sent);
+        };
+    ToolCallSpan span = ToolCallSpan.start(request);
+    Performed performed = span.run(() -> executeGuarded(request, request.guards().get(), observed));
+    span.finish(performed.outcome(), isUnchanged.get() && performed.guarded().isEmpty());
+    return performed;
   }
 
   private Performed executeGuarded(

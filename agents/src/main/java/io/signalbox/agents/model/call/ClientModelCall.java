@@ -6,6 +6,7 @@ import com.google.common.base.Suppliers;
 import io.signalbox.agents.guardrail.enforcement.GuardedCallExecutor;
 import io.signalbox.agents.model.pipeline.AttemptDemand;
 import io.signalbox.agents.model.pipeline.ModelCall;
+import io.signalbox.agents.model.pipeline.ModelCallSpans;
 import io.signalbox.agents.model.pipeline.ModelCaller;
 import io.signalbox.agents.model.provider.ModelDispatcher;
 import io.signalbox.agents.model.provider.ModelPriceTable;
@@ -18,6 +19,7 @@ import io.signalbox.agents.model.routing.ModelFallbackRouter.RoutingRequest;
 import io.signalbox.agents.model.routing.RouteAffinity;
 import io.signalbox.agents.model.routing.RoutedResult;
 import io.signalbox.agents.tool.support.CallException;
+import io.signalbox.agents.trace.SpanContent;
 import io.signalbox.formats.ModelReply;
 import io.signalbox.formats.codec.ClientResponses;
 import io.signalbox.formats.codec.LocalCallFormats;
@@ -59,6 +61,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import kamon.trace.Span;
 
 /**
  * A model call in one of the providers' APIs, which a client or a workflow makes. Its run, or the
@@ -95,6 +98,9 @@ final class ClientModelCall implements ModelCall<ObjectNode, RunCommand.Performe
   private final Optional<ModelResponseCache.Key> cacheKey;
   private final Supplier<ReplyTaintReporter> taint;
   private final Map<String, Optional<ModelCallRecord>> earlierCalls = new HashMap<>();
+
+  /** The reply that the guardrails have passed without a finding. */
+  private Optional<ModelReply> passedReply = Optional.empty();
 
   /**
    * Creates a call whose request the guardrails have checked. Models get only the checked content.
@@ -251,6 +257,18 @@ final class ClientModelCall implements ModelCall<ObjectNode, RunCommand.Performe
   }
 
   @Override
+  public void addContent(Span span, ProviderResult<ObjectNode> result) {
+    SpanContent.addPrompt(span, input.content());
+    result.findFailure().ifPresent(it -> SpanContent.addError(span, it.detail()));
+    if (result instanceof ProviderResult.Answered<ObjectNode> it
+        && passedReply.equals(Optional.of(it.reply()))
+        && !it.reply().blocks().isEmpty()) {
+      String reason = it.reply().finish().reason().name().toLowerCase(Locale.ROOT);
+      SpanContent.addReply(span, it.reply().blocks(), reason.replace("tool_calls", "tool_call"));
+    }
+  }
+
+  @Override
   public boolean isConfigured(Attempt attempt) {
     ModelRoute route = routing.route();
     return (route.hasName() && !RouteNames.isPattern(route.name()))
@@ -339,6 +357,7 @@ final class ClientModelCall implements ModelCall<ObjectNode, RunCommand.Performe
         localGuards
             .map(it -> it.apply(released, response.body(), output.report()))
             .orElseGet(() -> LocalCallGuardrails.GuardedReply.unchanged(released, output.report()));
+    passedReply = Optional.of(response.reply()).filter(_ -> guarded.report().isEmpty());
     Outcome outcome =
         new Outcome.Succeeded(
             report.succeeded(guarded.response(), headers, metadata, guarded.report()), usage);
@@ -353,6 +372,7 @@ final class ClientModelCall implements ModelCall<ObjectNode, RunCommand.Performe
   }
 
   private RunCommand.Performed refuse(Outcome.Failed refusal) {
+    ModelCallSpans.reportRefusal(caller(), refusal.status(), refusal.errorCode());
     return performed(report.refused(refusal), Optional.empty());
   }
 

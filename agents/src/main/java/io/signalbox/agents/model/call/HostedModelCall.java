@@ -1,9 +1,8 @@
 package io.signalbox.agents.model.call;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.agents.model.pipeline.AttemptDemand;
 import io.signalbox.agents.model.pipeline.ModelCall;
+import io.signalbox.agents.model.pipeline.ModelCallSpans;
 import io.signalbox.agents.model.pipeline.ModelCaller;
 import io.signalbox.agents.model.pipeline.ModelPipeline;
 import io.signalbox.agents.model.provider.AgentResults;
@@ -18,9 +17,9 @@ import io.signalbox.agents.model.routing.ModelFallbackRouter.RoutingRequest;
 import io.signalbox.agents.model.routing.RouteAffinity;
 import io.signalbox.agents.model.routing.RoutedResult;
 import io.signalbox.agents.trace.SpanContent;
-import io.signalbox.agents.trace.SpanContentGate;
+import io.signalbox.formats.ContentBlock;
+import io.signalbox.formats.Prompt;
 import io.signalbox.protocol.ErrorCode;
-import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.access.Caller;
 import io.signalbox.protocol.agent.MessageOrigin;
@@ -37,6 +36,7 @@ import io.signalbox.protocol.run.Usage;
 import io.signalbox.protocol.thread.ModelCallRecord;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
@@ -118,13 +118,18 @@ public final class HostedModelCall implements ModelCall<ModelAnswer, ModelAnswer
 
   @Override
   public Optional<ModelAnswer> admit() {
-    return message
-        .origin()
-        .flatMap(MessageOrigin::replay)
-        .flatMap(it -> new ReplayedModelCalls(services.replays()).answer(it, message, request))
-        .or(() -> findFreeze(rules.limits(), message).map(HostedModelCall::frozenFailure))
-        .or(this::findMissingRoute)
-        .or(this::findForbiddenOption);
+    Optional<ModelAnswer> answer =
+        message
+            .origin()
+            .flatMap(MessageOrigin::replay)
+            .flatMap(it -> new ReplayedModelCalls(services.replays()).answer(it, message, request))
+            .or(() -> findFreeze(rules.limits(), message).map(HostedModelCall::frozenFailure))
+            .or(this::findMissingRoute)
+            .or(this::findForbiddenOption);
+    if (answer.orElse(null) instanceof ModelAnswer.Failed it) {
+      ModelCallSpans.reportRefusal(caller, it);
+    }
+    return answer;
   }
 
   private Optional<ModelAnswer> findForbiddenOption() {
@@ -248,10 +253,9 @@ public final class HostedModelCall implements ModelCall<ModelAnswer, ModelAnswer
   }
 
   @Override
-  public void finishSpan(Span span, Attempt attempt, ProviderResult<ModelAnswer> result) {
+  public void describe(Span span, Attempt attempt) {
     span.tag("gen_ai.request.max_tokens", requestFor(attempt).agent().limits().maxOutputTokens());
-    SpanContentGate.finish(
-        span, services.now(), () -> addContent(span, request, AgentResults.toAnswer(result)));
+    span.tag("gen_ai.conversation.id", request.scriptInputs().path(ModelRequest.SESSION).asText());
   }
 
   @Override
@@ -286,63 +290,38 @@ public final class HostedModelCall implements ModelCall<ModelAnswer, ModelAnswer
     };
   }
 
-  /** Adds an agent's prompt and answer to a span, in the form of OpenTelemetry's conventions. */
-  private static void addContent(Span span, ModelRequest request, ModelAnswer answer) {
-    SpanContent.tag(
-        span,
-        "gen_ai.system_instructions",
-        () -> message("system", request.system(), List.of()).path("parts"));
-    SpanContent.tag(
-        span,
-        "gen_ai.input.messages",
-        () -> Json.tree(request.messages().stream().map(HostedModelCall::message).toList()));
-    switch (answer) {
+  @Override
+  public void addContent(Span span, ProviderResult<ModelAnswer> result) {
+    List<Prompt.Turn> turns = request.messages().stream().map(HostedModelCall::toTurn).toList();
+    SpanContent.addPrompt(span, List.of(new ContentBlock.Text(request.system())), turns);
+    switch (AgentResults.toAnswer(result)) {
       case ModelAnswer.Text it ->
-          recordOutput(span, it.content(), List.of(), it.declined() ? "content_filter" : "stop");
-      case ModelAnswer.ToolCalls it -> recordOutput(span, it.content(), it.calls(), "tool_call");
-      case ModelAnswer.Failed _ -> {}
+          SpanContent.addReply(
+              span, blocks(it.content(), List.of()), it.declined() ? "content_filter" : "stop");
+      case ModelAnswer.ToolCalls it ->
+          SpanContent.addReply(span, blocks(it.content(), it.calls()), "tool_call");
+      case ModelAnswer.Failed it -> SpanContent.addError(span, it.detail());
     }
   }
 
-  private static void recordOutput(
-      Span span, String text, List<ModelAnswer.Call> calls, String reason) {
-    SpanContent.tag(
-        span,
-        "gen_ai.output.messages",
-        () -> Json.tree(List.of(message("assistant", text, calls).put("finish_reason", reason))));
-  }
-
-  private static ObjectNode message(PromptMessage line) {
+  private static Prompt.Turn toTurn(PromptMessage line) {
     return switch (line) {
-      case PromptMessage.User it -> message("user", it.text(), List.of());
-      case PromptMessage.Agent it -> message("assistant", it.text(), it.calls());
+      case PromptMessage.User it -> new Prompt.Turn(Prompt.Role.USER, blocks(it.text(), List.of()));
+      case PromptMessage.Agent it ->
+          new Prompt.Turn(Prompt.Role.ASSISTANT, blocks(it.text(), it.calls()));
       case PromptMessage.Tool it -> {
-        ObjectNode message = Json.object().put("role", "tool");
-        message
-            .putArray("parts")
-            .addObject()
-            .put("type", "tool_call_response")
-            .put("id", it.callId())
-            .put("response", it.textWithNotice());
-        yield message;
+        List<ContentBlock> text = blocks(it.textWithNotice(), List.of());
+        var result = new ContentBlock.ToolResult(it.callId(), text, it.failed(), Optional.empty());
+        yield new Prompt.Turn(Prompt.Role.USER, List.of(result));
       }
     };
   }
 
-  private static ObjectNode message(String role, String text, List<ModelAnswer.Call> calls) {
-    ObjectNode message = Json.object().put("role", role);
-    ArrayNode parts = message.putArray("parts");
-    if (!text.isEmpty()) {
-      parts.addObject().put("type", "text").put("content", text);
+  private static List<ContentBlock> blocks(String text, List<ModelAnswer.Call> calls) {
+    List<ContentBlock> blocks = new ArrayList<>(List.of(new ContentBlock.Text(text)));
+    for (ModelAnswer.Call it : calls) {
+      blocks.add(new ContentBlock.ToolCall(it.id(), it.tool(), it.arguments().toString()));
     }
-    for (ModelAnswer.Call call : calls) {
-      parts
-          .addObject()
-          .put("type", "tool_call")
-          .put("id", call.id())
-          .put("name", call.tool())
-          .set("arguments", call.arguments());
-    }
-    return message;
+    return blocks;
   }
 }

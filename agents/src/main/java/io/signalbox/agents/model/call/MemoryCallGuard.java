@@ -13,6 +13,7 @@ import io.signalbox.agents.model.provider.RemoteEmbedder;
 import io.signalbox.agents.model.routing.ModelFallbackRouter.Attempt;
 import io.signalbox.agents.model.routing.ModelFallbackRouter.RoutingRequest;
 import io.signalbox.agents.model.routing.RoutedResult;
+import io.signalbox.agents.trace.SpanContent;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.Refusal;
@@ -45,6 +46,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.function.Supplier;
 import java.util.stream.Gatherers;
+import kamon.trace.Span;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -253,6 +255,11 @@ public record MemoryCallGuard(ModelPipeline pipeline, GuardrailEnforcer guardrai
     @Override
     public ProviderResult<List<float[]>> send(Attempt attempt, Optional<Integer> limit) {
       return model.send(texts, prices);
+    }
+
+    @Override
+    public void addContent(Span span, ProviderResult<List<float[]>> result) {
+      SpanContent.addPrompt(span, String.join("\n", texts));
     }
 
     @Override

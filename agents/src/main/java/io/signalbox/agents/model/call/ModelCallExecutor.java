@@ -5,6 +5,7 @@ import io.signalbox.agents.guardrail.enforcement.GuardrailEnforcer;
 import io.signalbox.agents.model.pipeline.ModelPipeline;
 import io.signalbox.agents.model.provider.ModelDispatcher;
 import io.signalbox.agents.tool.support.CallException;
+import io.signalbox.agents.trace.SpanContentGate;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.Refusal;
@@ -191,9 +192,14 @@ public final class ModelCallExecutor {
   private RunCommand.Performed executeOpened(ModelCallContext context, ModelCallRecorder recorder) {
     ModelCallRules rules = pipeline.rules(context.tenant());
     ModelGuardrails.Checked<ClientRequest> input = shared.guardrails().checkRequest(context);
+    SpanContentGate spans = new SpanContentGate();
     try (ModelCallReport report = new ModelCallReport(context, recorder, pipeline.clock())) {
-      return pipeline.execute(
-          new ClientModelCall(shared, rules, context, input, report), rules.limits(), report);
+      ClientModelCall call = new ClientModelCall(shared, rules, context, input, report);
+      return spans.apply(() -> pipeline.execute(call, rules.limits(), report));
+    } finally { // Content that may not be stored is not exported either.
+      spans.decide(
+          rules.keepsContent(context.request().model())
+              && context.reference().map(ModelCallReference::keepResponse).orElse(true));
     }
   }
 }

@@ -68,10 +68,11 @@ public interface ModelCall<T, R> {
     return true;
   }
 
-  /** Ends the attempt's span, to which the caller may add attributes. */
-  default void finishSpan(Span span, Attempt attempt, ProviderResult<T> result) {
-    span.finish();
-  }
+  /** Adds the attributes that only the caller knows to an attempt's span. */
+  default void describe(Span span, Attempt attempt) {}
+
+  /** Adds the prompt and the reply to an attempt's span, once the guardrails have decided. */
+  default void addContent(Span span, ProviderResult<T> result) {}
 
   /** Returns the result that decides whether the route's next model is tried. */
   default ProviderResult<T> review(Attempt attempt, ProviderResult<T> result) {

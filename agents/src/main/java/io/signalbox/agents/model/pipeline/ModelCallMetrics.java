@@ -4,6 +4,7 @@ import com.google.common.base.Suppliers;
 import io.signalbox.agents.model.provider.ProviderResult;
 import io.signalbox.formats.ModelReply;
 import io.signalbox.protocol.thread.ModelCallRecord;
+import io.signalbox.protocol.trace.Traces;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -66,10 +67,32 @@ final class ModelCallMetrics {
   static void record(
       String model, boolean isConfigured, ModelCallRecord entry, ProviderResult<?> result) {
     String team = entry.origin().owner().team().orElse("");
-    SERIES
-        .computeIfAbsent(
-            LABELS.of(model, isConfigured, result.status() == 200, team), ModelCallMetrics::new)
-        .add(entry, label(result));
+    var labels = LABELS.of(model, isConfigured, result.status() == 200, team);
+    SERIES.computeIfAbsent(labels, ModelCallMetrics::new).add(entry, label(result));
+    if (Traces.isExporting() && entry.api().isConversation()) {
+      recordInference(labels, entry, result);
+    }
+  }
+
+  /** Records the metrics of OpenTelemetry's conventions for generative AI. */
+  private static void recordInference(
+      ModelMetricLabels.Labels labels, ModelCallRecord entry, ProviderResult<?> result) {
+    String prefix = "gen_ai.client.inference.";
+    String provider = ModelCallSpans.providerName(labels.provider(), result.contact());
+    TagSet tags =
+        TagSet.of("gen_ai.operation.name", "chat")
+            .withTag("gen_ai.provider.name", provider)
+            .withTag("gen_ai.request.model", labels.model());
+    TagSet ended = result.status() == 200 ? tags : tags.withTag("error.type", label(result));
+    Kamon.timer(prefix + "duration").withTags(ended).record(entry.result().latency().abs());
+    var firstChunk = entry.result().firstToken();
+    firstChunk.ifPresent(
+        it -> Kamon.timer(prefix + "time_to_first_chunk").withTags(tags).record(it));
+    TagSet tokens = tags.withTag("gen_ai.token.modality", "unknown");
+    Kamon.counter(prefix + "usage.input_tokens").withTags(tokens).increment(entry.usage().input());
+    Kamon.counter(prefix + "usage.output_tokens")
+        .withTags(tokens)
+        .increment(entry.usage().output());
   }
 
   private static String label(ProviderResult<?> result) {

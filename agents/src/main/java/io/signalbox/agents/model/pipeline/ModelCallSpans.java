@@ -2,23 +2,29 @@ package io.signalbox.agents.model.pipeline;
 
 import io.signalbox.agents.model.provider.ProviderContact;
 import io.signalbox.agents.model.provider.ProviderResult;
+import io.signalbox.agents.model.routing.ModelFallbackRouter.Attempt;
+import io.signalbox.agents.trace.SpanContentGate;
 import io.signalbox.formats.ModelReply;
+import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.agent.ModelAnswer;
 import io.signalbox.protocol.llm.ModelApi;
 import io.signalbox.protocol.llm.TokenUsage;
+import io.signalbox.protocol.outage.NodeClock;
+import io.signalbox.protocol.quota.LimitExceeded;
 import io.signalbox.protocol.thread.ModelCallRecord;
 import io.signalbox.protocol.trace.Traces;
 import java.net.URI;
+import java.time.Instant;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import kamon.Kamon;
 import kamon.trace.Span;
 
 /**
  * Describes an attempt as a child of the current span, following OpenTelemetry's conventions for
- * generative AI. The span has no content, and does not name the end user.
+ * generative AI. The span does not name the end user.
  */
-final class ModelCallSpans {
+public final class ModelCallSpans {
   /** The names that the conventions require, by the kind of provider. */
   private static final Map<String, String> WELL_KNOWN =
       Map.of(
@@ -35,43 +41,72 @@ final class ModelCallSpans {
           "vertex",
           "gcp.vertex_ai");
 
-  /** Returns the span of an attempt with {@code provider/model}, if its trace is exported. */
-  static Optional<Span> start(String target, ModelCallRecord entry, ProviderResult<?> result) {
-    int slash = target.indexOf('/');
-    String model = target.substring(slash + 1);
-    String operation =
-        entry.api().isConversation()
-            ? "chat"
-            : entry.api() == ModelApi.COMPLETIONS ? "text_completion" : entry.api().id();
+  private ModelCallSpans() {}
+
+  /** Opens the span of an attempt with {@code provider/model}, before it is sent. */
+  static Span start(ModelCaller caller, String target, Instant at) {
+    String model = target.substring(target.indexOf('/') + 1);
+    String operation = operation(caller.api());
     Span span =
         Kamon.clientSpanBuilder(operation + " " + model, "signalbox.model")
             .doNotTrackMetrics()
-            .start(entry.result().startedAt());
-    if (Traces.sampledId(Traces.sample(span)).isEmpty()) {
-      return Optional.empty();
+            .start(at);
+    if (Traces.sampledId(Traces.sample(span)).isPresent()) {
+      span.tag("gen_ai.operation.name", operation).tag("gen_ai.request.model", model);
+      addCaller(span, caller);
     }
-    span.tag("gen_ai.operation.name", operation).tag("gen_ai.request.model", model);
-    addProvider(span, target.substring(0, slash), result.contact());
-    addCaller(span, entry);
-    addUsage(span, entry);
-    if (result instanceof ProviderResult.Answered<?> it) {
-      addReply(span, entry.api(), it.reply());
-    } else {
-      span.tag("error.type", String.valueOf(result.status())).fail("");
-    }
-    return Optional.of(span);
+    return span;
   }
 
-  /**
-   * Many vendors speak OpenAI's API, so a provider of that kind keeps the name that it was given.
-   */
-  private static void addProvider(Span span, String name, ProviderContact contact) {
+  /** Reports a call that is refused before it is sent. */
+  public static void reportRefusal(ModelCaller caller, int status, ErrorCode code) {
+    Span span = start(caller, caller.origin().requestedModel(), NodeClock.now());
+    Traces.fail(span, String.valueOf(status), code).finish(NodeClock.now());
+  }
+
+  /** Reports such a call, unless it only waits for a limit and will be tried again. */
+  public static void reportRefusal(ModelCaller caller, ModelAnswer.Failed refusal) {
+    if (refusal.limited().filter(LimitExceeded::waits).isEmpty()) {
+      reportRefusal(caller, refusal.status(), refusal.errorCode());
+    }
+  }
+
+  static <T> void finish(
+      Span span,
+      ModelCall<T, ?> call,
+      Attempt attempt,
+      ModelCallRecord entry,
+      ProviderResult<T> result) {
+    if (Traces.sampledId(span).isEmpty()) {
+      return;
+    }
+    addProvider(span, attempt.target().model().split("/", 2)[0], result.contact());
+    addUsage(span, entry);
+    call.describe(span, attempt);
+    switch (result) {
+      case ProviderResult.Answered<T> it -> addReply(span, entry.api(), it.reply());
+      case ProviderResult.Failed<T> it ->
+          Traces.fail(span, String.valueOf(it.status()), it.failure().errorCode());
+    }
+    Instant end = entry.result().startedAt().plus(entry.result().latency());
+    SpanContentGate.finish(span, end, () -> call.addContent(span, result));
+  }
+
+  private static String operation(ModelApi api) {
+    return api.isConversation()
+        ? "chat"
+        : api == ModelApi.COMPLETIONS ? "text_completion" : api.id();
+  }
+
+  /** Many vendors speak OpenAI's API, so a provider of that kind keeps its given name. */
+  static String providerName(String name, ProviderContact contact) {
     boolean isOpenAi =
         contact.address().filter(it -> "api.openai.com".equals(it.getHost())).isPresent();
-    span.tag(
-            "gen_ai.provider.name",
-            isOpenAi ? "openai" : WELL_KNOWN.getOrDefault(contact.kind(), name))
-        .tag("signalbox.provider", name);
+    return isOpenAi ? "openai" : WELL_KNOWN.getOrDefault(contact.kind(), name);
+  }
+
+  private static void addProvider(Span span, String name, ProviderContact contact) {
+    span.tag("gen_ai.provider.name", providerName(name, contact)).tag("signalbox.provider", name);
     contact
         .address()
         .ifPresent(it -> span.tag("server.address", it.getHost()).tag("server.port", port(it)));
@@ -88,14 +123,14 @@ final class ModelCallSpans {
     return address.getPort() < 0 ? standard : address.getPort();
   }
 
-  private static void addCaller(Span span, ModelCallRecord entry) {
-    ModelCallRecord.Origin origin = entry.origin();
+  private static void addCaller(Span span, ModelCaller caller) {
+    ModelCallRecord.Origin origin = caller.origin();
     span.tag("signalbox.tenant", origin.tenant())
         .tag("signalbox.caller", origin.owner().principal());
     origin.owner().team().ifPresent(it -> span.tag("signalbox.team", it));
     origin.run().ifPresent(it -> span.tag("signalbox.run.id", it));
     origin.agent().ifPresent(it -> span.tag("gen_ai.agent.name", it));
-    entry.request().ifPresent(it -> span.tag("gen_ai.conversation.id", it.thread()));
+    caller.request().ifPresent(it -> span.tag("gen_ai.conversation.id", it.thread()));
   }
 
   private static void addUsage(Span span, ModelCallRecord entry) {

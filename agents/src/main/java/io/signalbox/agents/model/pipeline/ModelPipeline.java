@@ -39,6 +39,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
+import kamon.Kamon;
+import kamon.trace.Span;
 
 /**
  * Executes the model calls of clients, workflows, hosted agents, judges and memory. A call is
@@ -99,19 +101,23 @@ public record ModelPipeline(
     ProviderResult<T> result;
     Instant startedAt;
     Instant endedAt;
+    Span span;
+    String model = attempt.target().model();
     try (BudgetReservation budgets =
         new BudgetReservation(ACCOUNT.orElse(quotas), cachedPrompts, call, attempt)) {
       Optional<ModelAnswer.Failed> refusal = budgets.reserve(limits, prices);
       if (refusal.isPresent()) {
+        ModelCallSpans.reportRefusal(call.caller(), refusal.get());
         return ProviderResult.unsent(refusal.get());
       }
       recorder.started(List.of(toLostEntry(call, attempt)));
       startedAt = clock.instant();
       budgets.markSent();
       call.announce(CostHeaders.of(budgets.balance()));
-      result =
-          cachedPrompts.update(
-              call, attempt.target().model(), call.send(attempt, budgets.limit()), prices);
+      span = ModelCallSpans.start(call.caller(), model, startedAt);
+      ProviderResult<T> sent =
+          Kamon.runWithSpan(span, false, () -> call.send(attempt, budgets.limit()));
+      result = cachedPrompts.update(call, model, sent, prices);
       endedAt = clock.instant();
       budgets.markEnded(result.consumption(), Duration.between(startedAt, endedAt));
       result.consumption().ifPresent(cost::add);
@@ -119,11 +125,12 @@ public record ModelPipeline(
     }
     Instant resentAt = startedAt.plus(result.contact().droppedAfter().orElse(Duration.ZERO));
     List<ModelCallRecord> entries = new ArrayList<>();
-    result
-        .contact()
-        .<T>findDropped()
-        .ifPresent(it -> entries.add(report(call, attempt, startedAt, resentAt, it)));
-    entries.add(report(call, attempt, resentAt, endedAt, result));
+    Optional<ProviderResult<T>> dropped = result.contact().findDropped();
+    if (dropped.isPresent()) {
+      Span first = ModelCallSpans.start(call.caller(), model, startedAt);
+      entries.add(report(call, attempt, first, startedAt, resentAt, dropped.get()));
+    }
+    entries.add(report(call, attempt, span, resentAt, endedAt, result));
     recorder.ended(entries, Optional.empty());
     return result;
   }
@@ -148,6 +155,7 @@ public record ModelPipeline(
   private static <T> ModelCallRecord report(
       ModelCall<T, ?> call,
       Attempt attempt,
+      Span span,
       Instant startedAt,
       Instant endedAt,
       ProviderResult<T> result) {
@@ -163,18 +171,11 @@ public record ModelPipeline(
                     result.contact().firstToken(),
                     result instanceof ProviderResult.Answered<T> it && it.passthrough()),
                 result.consumption().orElse(ProviderResult.Consumption.NONE));
-    observe(call, attempt, entry, result);
-    return entry;
-  }
-
-  private static <T> void observe(
-      ModelCall<T, ?> call, Attempt attempt, ModelCallRecord entry, ProviderResult<T> result) {
-    if (!result.contact().hasProvider()) {
-      return;
+    if (result.contact().hasProvider()) {
+      ModelCallMetrics.record(attempt.target().model(), call.isConfigured(attempt), entry, result);
     }
-    ModelCallMetrics.record(attempt.target().model(), call.isConfigured(attempt), entry, result);
-    ModelCallSpans.start(attempt.target().model(), entry, result)
-        .ifPresent(span -> call.finishSpan(span, attempt, result));
+    ModelCallSpans.finish(span, call, attempt, entry, result);
+    return entry;
   }
 
   /**

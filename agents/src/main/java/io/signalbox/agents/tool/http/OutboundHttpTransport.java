@@ -37,7 +37,6 @@ import java.util.regex.Pattern;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLHandshakeException;
 import javax.net.ssl.SSLPeerUnverifiedException;
-import kamon.Kamon;
 import org.apache.pekko.util.ByteString;
 import org.apache.pekko.util.ByteStringBuilder;
 import org.jspecify.annotations.Nullable;
@@ -162,10 +161,7 @@ public final class OutboundHttpTransport implements AutoCloseable {
       var request = OutboundProxy.newRequest(outbound.uri());
       request.version(version(outbound));
       request.header("User-Agent", "signalbox");
-      Traces.sampledId(Kamon.currentSpan())
-          .ifPresent(
-              it ->
-                  request.setHeader("traceparent", "00-%s-%s-01".formatted(it.trace(), it.span())));
+      Traces.propagate(request::setHeader);
       outbound
           .headers()
           .forEach((name, values) -> request.setHeader(name, String.join(", ", values)));

@@ -23,6 +23,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import kamon.Kamon;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -105,6 +106,9 @@ final class McpConnection implements AutoCloseable {
     usedAt = NodeClock.now();
     inFlight.incrementAndGet();
     request.run().ifPresent(relay::callStarted);
+    Kamon.currentSpan()
+        .tag("mcp.protocol.version", server.version())
+        .tag("network.transport", key.reach() instanceof McpTransportConfig.Stdio ? "pipe" : "tcp");
     try {
       JsonNode result = sender.apply(request);
       if (request.method().equals("tools/call") && server.channel().hasSession()) {
@@ -120,6 +124,9 @@ final class McpConnection implements AutoCloseable {
       }
       throw e;
     } catch (RuntimeException e) {
+      if (e instanceof McpRpcException it) {
+        Kamon.currentSpan().tag("rpc.response.status_code", it.error().path("code").asText());
+      }
       // A session over HTTP outlasts a lost request, but a process that does not answer is
       // replaced. A cancelled request needs no answer.
       if (key.reach() instanceof McpTransportConfig.Stdio

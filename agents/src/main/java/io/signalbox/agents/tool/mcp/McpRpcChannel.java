@@ -9,9 +9,11 @@ import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.outage.NodeClock;
 import io.signalbox.protocol.support.cluster.CancellationSignal;
 import io.signalbox.protocol.support.concurrent.Blocking;
+import io.signalbox.protocol.trace.Traces;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -23,6 +25,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
+import kamon.Kamon;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -72,9 +75,17 @@ final class McpRpcChannel {
       if (hasEnded()) {
         throw new McpConnectionLostException(endReason.join(), false);
       }
+      Map<String, String> traced = new HashMap<>(headers);
+      if (request.run().isPresent()) {
+        // The conventions add these to the tool's span instead of opening another one.
+        Kamon.currentSpan()
+            .tag("mcp.method.name", method)
+            .tag("jsonrpc.request.id", Long.toString(id));
+        Traces.propagate(traced::put);
+      }
       var outgoing =
           new McpTransport.Outgoing(
-              message, headers, it -> receive(it, request.run()), () -> !response.isDone());
+              message, traced, it -> receive(it, request.run()), () -> !response.isDone());
       boolean isStateless = headers.containsValue(McpHandshake.STATELESS_VERSION);
       Runnable cancel =
           () -> {

@@ -30,6 +30,7 @@ import io.signalbox.protocol.run.Usage;
 import io.signalbox.protocol.support.cluster.CancellationSignal;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.protocol.tool.ToolRisk;
+import io.signalbox.protocol.trace.Traces;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -264,6 +265,7 @@ public final class McpToolExecutor implements ToolExecutor {
     ObjectNode params =
         McpServerRequest.withClientMeta(plain, isGuarded ? McpRequestMeta.traceOnly(meta) : meta);
     params.withObjectProperty("_meta").put("progressToken", request.run().id());
+    Traces.propagate(params.withObjectProperty("_meta")::put);
     if (method.equals("tools/call")) {
       params
           .withObjectProperty("_meta")

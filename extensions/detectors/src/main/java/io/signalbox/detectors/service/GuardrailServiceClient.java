@@ -35,6 +35,7 @@ import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.protocol.support.json.UntrustedJson;
 import io.signalbox.protocol.support.net.OutboundProxy;
 import io.signalbox.protocol.thread.ModelCallRecord;
+import io.signalbox.protocol.trace.Traces;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -321,8 +322,11 @@ public final class GuardrailServiceClient {
     @Override
     public ProviderResult<JsonNode> send(Attempt attempt, Optional<Integer> limit) {
       int maxBytes = detector.equals(JudgeService.NAME) ? MAX_JUDGE_BYTES : MAX_RESPONSE_BYTES;
+      HttpRequest.Builder traced = HttpRequest.newBuilder(request, (_, _) -> true);
+      Traces.propagate(traced::setHeader);
       CompletableFuture<HttpResponse<String>> sent =
-          client.sendAsync(request, BodyHandlers.limiting(BodyHandlers.ofString(), maxBytes));
+          client.sendAsync(
+              traced.build(), BodyHandlers.limiting(BodyHandlers.ofString(), maxBytes));
       try {
         // The request's own timeout ends with the headers, and so does not cover a stalled body.
         HttpResponse<String> response =

@@ -16,6 +16,7 @@ import io.signalbox.protocol.run.StartRun;
 import io.signalbox.protocol.run.WorkflowError;
 import io.signalbox.runtime.run.interpreter.agent.ActionScopes;
 import io.signalbox.runtime.run.interpreter.decision.FreezeRules;
+import io.signalbox.runtime.run.job.CallTracing;
 import io.signalbox.runtime.run.state.AgentCallHistory;
 import io.signalbox.runtime.run.state.ChildRunCall;
 import io.signalbox.runtime.run.state.ChildRunEventApplier;
@@ -107,7 +108,7 @@ final class ChildRunEffects {
                     false,
                     Optional.of(parent),
                     JobCallCaller.of(execution).or(startInfo::caller))
-                .withParentSpan(Optional.of(startInfo.span(run)))
+                .withParentSpan(Optional.of(CallTracing.parent(run, state, execution.id())))
                 .replacing(replaced, isRepair),
             retry,
             continues ? work.attempt() : 0,

@@ -25,7 +25,6 @@ import io.signalbox.protocol.run.TaskCall;
 import io.signalbox.protocol.run.WorkflowError;
 import io.signalbox.protocol.tool.InternalTools;
 import io.signalbox.protocol.tool.ToolDefinition;
-import io.signalbox.protocol.trace.SpanId;
 import io.signalbox.runtime.catalog.TenantRules;
 import io.signalbox.runtime.run.interpreter.agent.ActionScopes;
 import io.signalbox.runtime.run.interpreter.agent.AgentMessageBuilder;
@@ -34,6 +33,7 @@ import io.signalbox.runtime.run.interpreter.agent.GuardrailSelector;
 import io.signalbox.runtime.run.interpreter.call.ModelCallHandler;
 import io.signalbox.runtime.run.interpreter.decision.FreezeRules;
 import io.signalbox.runtime.run.interpreter.decision.ReplayRules;
+import io.signalbox.runtime.run.job.CallTracing;
 import io.signalbox.runtime.run.state.AbandonedCalls;
 import io.signalbox.runtime.run.state.CallEventApplier;
 import io.signalbox.runtime.run.state.JobCallCaller;
@@ -228,9 +228,10 @@ public final class RunEffectDeriver {
             GuardrailSelector.forDispatch(rules, after, call),
             mayHaveTakenEffect(after, call.id()),
             Optional.empty(),
-            Optional.of(callerSpan(run, after, call.id())),
+            Optional.of(CallTracing.parent(run, after, call.id())),
             Optional.of(owner(after, call.id())),
-            earlierCalls(run, call, after)));
+            earlierCalls(run, call, after),
+            CallTracing.callId(after, call.id())));
   }
 
   private static Optional<Perform.EarlierCalls> earlierCalls(
@@ -309,17 +310,6 @@ public final class RunEffectDeriver {
     };
   }
 
-  /** Returns the span of the caller, which is an agent's message or the run itself. */
-  private static SpanId callerSpan(RunId run, RunState state, long id) {
-    TaskExecution execution = state.live().get(id);
-    TaskExecution parent = execution == null ? null : state.live().get(execution.parent());
-    return parent != null
-            && parent.work() instanceof TaskState.Calling message
-            && message.kind() != CallKind.JOB
-        ? state.startInfo().span(run, message.key())
-        : state.startInfo().span(run);
-  }
-
   /** Prefers the event's tool, because two calls in one batch can have different accounts. */
   private static Optional<ToolDefinition> toolOf(RunEvent.CallDispatched call, RunState state) {
     return call.kind() == CallKind.TOOL
@@ -354,8 +344,9 @@ public final class RunEffectDeriver {
                     GuardrailSelector.forCall(rules, after, execution.id(), work.target(), false),
                     false,
                     work.sentUntil(),
-                    Optional.of(callerSpan(run, after, event.id())),
+                    Optional.of(CallTracing.parent(run, after, event.id())),
                     Optional.of(owner(after, execution.id())),
+                    Optional.empty(),
                     Optional.empty())))
         : Optional.empty();
   }

@@ -63,6 +63,7 @@ public final class RunTelemetry {
         default -> {} // Other events end no call.
       }
     }
+    new DeniedCallSpans(run, before, after).report(batch.facts());
     endedCalls.forEach((id, error) -> finishAgentSpan(run, before, id, error, batch.at()));
     if (batch.status().ended() && !RunViews.status(before).ended()) {
       recordEnd(run, after.startInfo(), batch.status(), batch.at());
@@ -113,6 +114,9 @@ public final class RunTelemetry {
   }
 
   private static void finish(Span span, String error, Instant at) {
-    Traces.sample(error.isEmpty() ? span : span.tag("error.type", error).fail("")).finish(at);
+    if (!error.isEmpty()) {
+      span.tag("error.type", error).fail("The work ended with the status " + error + ".");
+    }
+    Traces.sample(span).finish(at);
   }
 }

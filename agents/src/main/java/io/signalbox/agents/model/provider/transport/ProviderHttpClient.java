@@ -5,6 +5,7 @@ import io.signalbox.agents.tool.support.CallException;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.support.net.OutboundProxy;
 import io.signalbox.protocol.support.net.ProxyServer;
+import io.signalbox.protocol.trace.Traces;
 import java.io.IOException;
 import java.net.Proxy;
 import java.net.ProxySelector;
@@ -247,6 +248,7 @@ public final class ProviderHttpClient {
     if (!method.equals("GET")) {
       request.addHeader("Content-Type", "application/json");
     }
+    Traces.propagate(request::setHeader);
     headers.forEach(request::setHeader);
     return request;
   }

@@ -26,6 +26,7 @@ import io.signalbox.runtime.run.interpreter.decision.RunCallers;
 import io.signalbox.runtime.run.interpreter.decision.RunInput;
 import io.signalbox.runtime.run.interpreter.task.TaskCanceller;
 import io.signalbox.runtime.run.interpreter.task.TaskCompleter;
+import io.signalbox.runtime.run.job.CallTracing;
 import io.signalbox.runtime.run.job.JobCall;
 import io.signalbox.runtime.run.job.JobCallMatch;
 import io.signalbox.runtime.run.job.JobCallMatcher;
@@ -181,7 +182,10 @@ public record JobHandler(
             input.process(),
             request.print(),
             request.model(),
-            RunCallers.recordIn(context, input, position.details().toJson()),
+            RunCallers.recordIn(
+                context,
+                input,
+                CallTracing.recordIn(position.details().toJson(), request.sender())),
             Optional.of(facts)));
     if (request.with().has("input") && context.isReplay()) {
       replays.dispatchAgentRequest(context.state().get(id), request.with().get("input"));

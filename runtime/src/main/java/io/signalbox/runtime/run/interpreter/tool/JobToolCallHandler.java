@@ -14,6 +14,7 @@ import io.signalbox.runtime.run.interpreter.call.CallRefuser;
 import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
 import io.signalbox.runtime.run.interpreter.decision.RunCallers;
 import io.signalbox.runtime.run.interpreter.decision.RunInput;
+import io.signalbox.runtime.run.job.CallTracing;
 import io.signalbox.runtime.run.job.JobCall;
 import io.signalbox.runtime.run.job.JobCallMatch;
 import io.signalbox.runtime.run.job.JobHistory;
@@ -54,7 +55,9 @@ public record JobToolCallHandler(
       JobRequest.Tool request,
       JobCallMatch.Started match,
       JobRequestFacts facts) {
-    JsonNode details = RunCallers.recordIn(context, input, match.details().toJson());
+    JsonNode details =
+        RunCallers.recordIn(
+            context, input, CallTracing.recordIn(match.details().toJson(), request.sender()));
     boolean mayRepeat = match.details().mayRepeat();
     PolicyDecision decision =
         policies.decideJobCall(
