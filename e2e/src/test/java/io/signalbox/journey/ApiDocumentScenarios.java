@@ -65,6 +65,36 @@ interface ApiDocumentScenarios {
         .isEmpty();
   }
 
+  @Test
+  default void aDefinitionMayBeAJsonStringAndAcceptIsRanked() throws Exception {
+    Client client = gateway().client();
+    String document = "{dsl: '1.0.3', namespace: journey, name: quoted, version: '1.0.0'}";
+    client
+        .post("/v1/workflows", "\"{document: " + document + ", do: [a: {set: {a: 1}}]}\"")
+        .expect(201);
+    String history = "/v1/runs/" + client.start("quoted", "") + "/history";
+    String json = "application/json";
+    String stream = "text/event-stream";
+    for (String accept : List.of(json + ", " + stream, stream + ";q=0", "*/*")) {
+      assertThat(client.get(history, "Accept", accept).header("Content-Type")).startsWith(json);
+    }
+    for (String accept :
+        List.of(stream + ", " + json, json + ";q=0.5, " + stream, "*/*, " + stream)) {
+      assertThat(client.get(history, "Accept", accept).header("Content-Type")).startsWith(stream);
+    }
+  }
+
+  @Test
+  default void theFieldsOfAnotherVariantMayOnlyBeEmpty() throws Exception {
+    Client client = gateway().client();
+    client.put("/v1/agents/first", "{model: scripted/demo}").expect(200);
+    client.put("/v1/agents/second", "{model: scripted/demo}").expect(200);
+    String crew = "{process: round-robin, members: [first, {agent: second, notify: []}], ";
+    client.put("/v1/crews/pair", crew + "tasks: []}").expect(200);
+    client.put("/v1/crews/pair", crew + "tasks: [{name: a, description: b}]}").problem(422);
+    client.put("/v1/crews/pair", crew + "tsks: []}").problem(422);
+  }
+
   /** In the reference, {@code X} stands for each kind that the same line names. */
   private static boolean lists(String line, String permission) {
     String kind = PermissionKinds.kindOf(permission);

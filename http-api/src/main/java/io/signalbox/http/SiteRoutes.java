@@ -2,6 +2,8 @@ package io.signalbox.http;
 
 import static java.util.concurrent.CompletableFuture.completedStage;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ApiResponse;
@@ -107,10 +109,34 @@ final class SiteRoutes {
   /** Returns the OpenAPI document, which is written in YAML and served as JSON. */
   static byte[] openApiDocument() {
     try {
-      return ResponseRenderer.toJsonBytes(
-          new YAMLMapper().readTree(resource("/io/signalbox/http/openapi.yaml")));
+      JsonNode document = new YAMLMapper().readTree(resource("/io/signalbox/http/openapi.yaml"));
+      markOptionalFields(document, document);
+      return ResponseRenderer.toJsonBytes(document);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
+    }
+  }
+
+  /**
+   * Makes the clients of openapi-generator leave optional fields unset. They would send every
+   * default and an empty value for every list and map, which can be invalid or mean something else:
+   * a key with empty scopes may do nothing.
+   */
+  private static void markOptionalFields(JsonNode node, JsonNode document) {
+    node.forEach(child -> markOptionalFields(child, document));
+    List<String> required = node.path("required").valueStream().map(JsonNode::asText).toList();
+    for (var property : node.path("properties").properties()) {
+      String ref = property.getValue().path("$ref").asText();
+      JsonNode target = ref.isEmpty() ? property.getValue() : document.at(ref.substring(1));
+      if (target instanceof ObjectNode schema && !required.contains(property.getKey())) {
+        if (schema.has("items") || schema.path("additionalProperties").isObject()) {
+          schema.put("x-nullable", true);
+        }
+        if (schema.has("default")) {
+          String note = " The default is " + schema.remove("default") + ".";
+          schema.put("description", (schema.path("description").asText() + note).strip());
+        }
+      }
     }
   }
 

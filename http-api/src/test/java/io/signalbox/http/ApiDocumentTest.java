@@ -42,6 +42,15 @@ class ApiDocumentTest {
   }
 
   @Test
+  void theDocumentSuitsOpenApiGenerator() {
+    assertThat(DOCUMENT.path("paths").findValues("schema")).noneMatch(JsonNode::isBoolean);
+    JsonNode crew = DOCUMENT.at("/components/schemas/CrewDefinition/properties");
+    assertThat(crew.at("/tasks/x-nullable").asBoolean()).isTrue();
+    assertThat(crew.path("members").has("x-nullable")).isFalse();
+    assertThat(DOCUMENT.at("/components/schemas/GuardrailCheck").findValues("default")).isEmpty();
+  }
+
+  @Test
   void everyRouteOfTheCoreIsReallyRouted() {
     for (HttpEndpoint route : SERVED) {
       String line = route.method() + " " + route.pattern();

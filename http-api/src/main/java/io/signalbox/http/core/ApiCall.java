@@ -10,6 +10,8 @@ import io.signalbox.protocol.access.Visibility;
 import io.signalbox.protocol.support.json.JsonFieldReader;
 import io.signalbox.protocol.trace.SpanId;
 import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -19,6 +21,8 @@ import org.apache.pekko.http.javadsl.model.AttributeKey;
 import org.apache.pekko.http.javadsl.model.AttributeKeys;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.http.javadsl.model.MediaRange;
+import org.apache.pekko.http.javadsl.model.headers.Accept;
 import org.apache.pekko.util.ByteString;
 
 /**
@@ -74,6 +78,26 @@ public record ApiCall(
 
   public Optional<String> header(String name) {
     return request.getHeader(name).map(HttpHeader::value);
+  }
+
+  /**
+   * Returns whether the client names a media type and ranks it above JSON, by quality and then by
+   * order. A generated client lists every type of an operation, and can read only the first.
+   */
+  public boolean prefersToJson(String mediaType) {
+    List<MediaRange> ranges = new ArrayList<>();
+    request.getHeader(Accept.class).ifPresent(it -> it.getMediaRanges().forEach(ranges::add));
+    if (ranges.isEmpty()) {
+      // Pekko leaves a header that it does not parse as text.
+      return header("Accept").orElse("").contains(mediaType);
+    }
+    return ranges.stream()
+        .filter(it -> it.qValue() > 0)
+        .sorted(Comparator.comparingDouble(MediaRange::qValue).reversed())
+        .map(it -> it.toString().split(";", -1)[0])
+        .filter(it -> it.equals(mediaType) || it.equals("application/json"))
+        .findFirst()
+        .equals(Optional.of(mediaType));
   }
 
   /** Returns the address from which the request came. */

@@ -67,6 +67,7 @@ public final class CrewCompiler {
       }
     }
     fields = JsonFieldReader.of(normalized);
+    fields.ignoreIfEmpty("tasks");
     roster = new CrewRoster(fields);
     process = fields.choice("process", PROCESSES);
     var _ = BrowserAccessParser.parse(fields);

@@ -49,6 +49,7 @@ final class CrewRoster {
   private Member parseMember(JsonFieldReader it) {
     Optional<String> agent = dependency(it, "agent", "agent");
     Optional<String> crew = dependency(it, "crew", "crew");
+    it.ignoreIfEmpty("notify");
     Optional<String> person = it.matching("person", PERSON, PERSON_RULE);
     if (Stream.of(agent, crew, person).flatMap(Optional::stream).count() != 1) {
       it.addErrorAt("", "must have exactly one of agent, person and crew");

@@ -141,6 +141,7 @@ public record McpServerKind(SecretUseCheck secrets) implements ResourceKind<McpS
   @Override
   public McpServerDefinition parse(String name, JsonFieldReader fields) {
     STATUS_FIELDS.forEach(fields::ignore);
+    fields.ignoreIfEmpty("args", "env", "headers");
     String transport = fields.requiredChoice("transport", TRANSPORTS);
     McpTransportConfig connection =
         transport.equals("stdio")

@@ -47,7 +47,7 @@ public record ChangeRoutes(
   private CompletionStage<? extends ApiResponse> changes(ApiCall call) {
     Optional<String> after = call.header("Last-Event-ID").or(() -> call.query("after"));
     CompletionStage<Views.Changed> first = since(call, after);
-    return call.header("Accept").orElse("").contains("text/event-stream")
+    return call.prefersToJson("text/event-stream")
         ? streamLimiter.withStream(call.tenant(), () -> first.thenApply(it -> stream(call, it)))
         : first.thenApply(
             it -> {

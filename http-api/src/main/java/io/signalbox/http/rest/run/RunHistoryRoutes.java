@@ -61,7 +61,7 @@ public record RunHistoryRoutes(
 
   private CompletionStage<? extends ApiResponse> history(ApiCall call) {
     RunId run = RunIds.fromPathOrNotFound(call);
-    boolean streamed = call.header("Accept").orElse("").contains("text/event-stream");
+    boolean streamed = call.prefersToJson("text/event-stream");
     long after =
         streamed
             ? resumePosition(call)

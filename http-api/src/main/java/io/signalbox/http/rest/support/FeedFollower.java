@@ -57,7 +57,7 @@ public record FeedFollower(
    */
   public CompletionStage<ApiResponse> respond(ApiCall call, Function<String, PollResult> poll) {
     String from = call.header("Last-Event-ID").or(() -> QueryParameters.cursor(call)).orElse("0");
-    if (!call.header("Accept").orElse("").contains("text/event-stream")) {
+    if (!call.prefersToJson("text/event-stream")) {
       return Blocking.runOnVirtualThread(() -> poll.apply(from))
           .thenApply(
               it ->

@@ -62,7 +62,7 @@ public record UsageRoutes(CallLog log, InstantSource clock) {
     boolean csv =
         QueryParameters.choice(call, "format", List.of("json", "csv"))
             .map("csv"::equals)
-            .orElseGet(() -> call.header("Accept").orElse("").contains("text/csv"));
+            .orElseGet(() -> call.prefersToJson("text/csv"));
     int limit = (int) QueryParameters.number(call, "limit", MAX_ROWS, 1, MAX_ROWS);
     CallLog.Visibility reader = visibility(call);
     CallLog.Page page =

@@ -102,6 +102,9 @@ public record WorkflowRoutes(ModuleClients modules) {
   /** Returns a JSON body as it was sent, or the definition in it if it is the response of a GET. */
   private static String json(ApiCall call) {
     JsonNode body = call.json();
+    if (body.isTextual()) {
+      return body.textValue(); // Generated clients send the text of a definition as a JSON string.
+    }
     return !body.has("document") && body.has("digest") && body.path("definition").isObject()
         ? body.path("definition").toString()
         : RequestBodyReader.text(call.body().toArrayUnsafe());

@@ -99,6 +99,18 @@ public final class JsonFieldReader {
     knownFields.addAll(List.of(names));
   }
 
+  /**
+   * Accepts an empty list or map in fields that apply only to another variant of this object.
+   * Generated clients send those without being asked.
+   */
+  public void ignoreIfEmpty(String... names) {
+    for (String name : names) {
+      if (node.path(name).isContainerNode() && node.path(name).isEmpty()) {
+        knownFields.add(name);
+      }
+    }
+  }
+
   /** Returns a value of any type. An explicit null counts as a value. */
   public Optional<JsonNode> any(String name) {
     knownFields.add(name);
