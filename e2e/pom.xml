@@ -13,6 +13,8 @@
     <dependency><groupId>io.signalbox</groupId><artifactId>cluster-config</artifactId><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>io.signalbox</groupId><artifactId>bench</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.signalbox</groupId><artifactId>cli</artifactId><scope>test</scope></dependency>
+    <!-- The architecture tests read its classes. -->
+    <dependency><groupId>io.signalbox</groupId><artifactId>signalbox-client</artifactId><version>${project.version}</version><scope>test</scope></dependency>
     <dependency><groupId>io.signalbox</groupId><artifactId>sandbox</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.fabric8</groupId><artifactId>openshift-model-monitoring</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId><scope>test</scope></dependency>

@@ -27,6 +27,9 @@ interface ForbiddenCallChecks {
               .that()
               // a benchmark keeps a pace
               .resideOutsideOfPackage("io.signalbox.bench..")
+              .and()
+              // The Java client blocks its caller's thread between two attempts.
+              .doNotHaveFullyQualifiedName("io.signalbox.client.RetryingTransport")
               .should()
               .callMethodWhere(describe("sleeps", ForbiddenCallChecks::sleeps)));
 

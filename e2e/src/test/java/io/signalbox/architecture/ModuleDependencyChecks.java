@@ -30,7 +30,7 @@ interface ModuleDependencyChecks {
   List<String> CORE = union(SHARED, List.of("runtime", "agents", "http", "extension"));
 
   List<String> MODULES =
-      union(union(CORE, EXTENSIONS), List.of("boot", "cli", "sandbox", "example"));
+      union(union(CORE, EXTENSIONS), List.of("boot", "cli", "client", "sandbox", "example"));
 
   @Test
   default void protocolDependsOnNoOtherModule() {

@@ -24,6 +24,8 @@ class ReleaseVersionTest {
           deploy/kubernetes/signalbox.yaml has (?:image: "signalbox:|/version: ")(.+)"
           deploy/kubernetes/connector.example.yaml has image: signalbox:(.+)
           docs/operations/kubernetes.md has (?:/signalbox:|image.tag=)(\\S+)
+          sdk/java/README.md has <version>(.+)</version>
+          examples/java/workflow-test/pom.xml has signalbox-client</artifactId><version>(.+?)<
           sdk/python/pyproject.toml has ^version = "(.+)"
           sdk/typescript/package.json has "version": "(.+)"
           sdk/typescript/package-lock.json has "name": "signalbox",\\s+"version": "(.+)"

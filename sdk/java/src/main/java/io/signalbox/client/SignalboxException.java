@@ -1,0 +1,110 @@
+package io.signalbox.client;
+
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** A failed request or wait. Branch on the subclass or on {@link #code}, never on the message. */
+public sealed class SignalboxException extends RuntimeException {
+  /** An error as the gateway describes it. The code is absent if a proxy or a workflow made it. */
+  public record Problem(
+      int status,
+      @Nullable String code,
+      @Nullable String title,
+      @Nullable String detail,
+      List<FieldError> errors) {
+    public Problem {
+      errors = errors == null ? List.of() : List.copyOf(errors);
+    }
+
+    Problem(int status, @Nullable String code, String detail) {
+      this(status, code, null, detail, List.of());
+    }
+  }
+
+  /** A mistake in a request, with the JSON pointer of its field. */
+  public record FieldError(String pointer, String message) {}
+
+  private final transient Problem problem;
+
+  SignalboxException(Problem problem) {
+    super(problem.detail() == null ? problem.title() : problem.detail());
+    this.problem = problem;
+  }
+
+  static SignalboxException of(Problem problem) {
+    return switch (problem.status()) {
+      case 400, 413, 415, 422 -> new InvalidRequestException(problem);
+      case 401, 403 -> new DeniedException(problem);
+      case 404, 410 -> new NotFoundException(problem);
+      case 409 -> new ConflictException(problem);
+      case 429 -> new LimitException(problem);
+      default -> new SignalboxException(problem);
+    };
+  }
+
+  public Problem problem() {
+    return problem;
+  }
+
+  /** Returns the stable code, such as {@code run_not_found}, or an empty string. */
+  public String code() {
+    return Objects.requireNonNullElse(problem.code(), "");
+  }
+
+  /** The request is malformed or invalid. */
+  public static final class InvalidRequestException extends SignalboxException {
+    InvalidRequestException(Problem problem) {
+      super(problem);
+    }
+  }
+
+  /** The key is invalid, or a permission or a policy forbids the request. */
+  public static final class DeniedException extends SignalboxException {
+    DeniedException(Problem problem) {
+      super(problem);
+    }
+  }
+
+  /** The resource does not exist, or the caller may not see it. */
+  public static final class NotFoundException extends SignalboxException {
+    NotFoundException(Problem problem) {
+      super(problem);
+    }
+  }
+
+  /** The current state does not allow the request. */
+  public static final class ConflictException extends SignalboxException {
+    ConflictException(Problem problem) {
+      super(problem);
+    }
+  }
+
+  /** A rate limit or a budget is exhausted for longer than the client retries. */
+  public static final class LimitException extends SignalboxException {
+    LimitException(Problem problem) {
+      super(problem);
+    }
+  }
+
+  /** The retries ended without an answer. The request may have taken effect. */
+  public static final class UnavailableException extends SignalboxException {
+    UnavailableException(Problem problem) {
+      super(problem);
+    }
+  }
+
+  /** A run or a turn has ended without the awaited result. */
+  public static final class WorkFailedException extends SignalboxException {
+    WorkFailedException(Problem problem) {
+      super(problem);
+    }
+  }
+
+  /** The caller's time has passed. The work continues in the gateway. */
+  public static final class WaitTimeoutException extends SignalboxException {
+    WaitTimeoutException(Problem problem) {
+      super(problem);
+    }
+  }
+}
