@@ -110,7 +110,7 @@ final class SiteRoutes {
   static byte[] openApiDocument() {
     try {
       JsonNode document = new YAMLMapper().readTree(resource("/io/signalbox/http/openapi.yaml"));
-      markOptionalFields(document, document);
+      adaptToGenerators(document, document);
       return ResponseRenderer.toJsonBytes(document);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -122,14 +122,19 @@ final class SiteRoutes {
    * default and an empty value for every list and map, which can be invalid or mean something else:
    * a key with empty scopes may do nothing.
    */
-  private static void markOptionalFields(JsonNode node, JsonNode document) {
-    node.forEach(child -> markOptionalFields(child, document));
+  private static void adaptToGenerators(JsonNode node, JsonNode document) {
+    node.forEach(child -> adaptToGenerators(child, document));
     List<String> required = node.path("required").valueStream().map(JsonNode::asText).toList();
     for (var property : node.path("properties").properties()) {
       String ref = property.getValue().path("$ref").asText();
       JsonNode target = ref.isEmpty() ? property.getValue() : document.at(ref.substring(1));
+      if (target.path("type").asText().equals("integer")
+          && property.getKey().matches("(?i).*(micros|tokens)")) {
+        ((ObjectNode) target).put("format", "int64"); // Totals outgrow the default of 32 bits.
+      }
       if (target instanceof ObjectNode schema && !required.contains(property.getKey())) {
-        if (schema.has("items") || schema.path("additionalProperties").isObject()) {
+        boolean isMap = schema.has("additionalProperties") && !schema.has("properties");
+        if (schema.has("items") || isMap) {
           schema.put("x-nullable", true);
         }
         if (schema.has("default")) {

@@ -44,6 +44,8 @@ class ApiDocumentTest {
   @Test
   void theDocumentSuitsOpenApiGenerator() {
     assertThat(DOCUMENT.path("paths").findValues("schema")).noneMatch(JsonNode::isBoolean);
+    assertThat(DOCUMENT.at("/components/schemas/Decision/properties/arguments").has("x-nullable"))
+        .isTrue();
     JsonNode crew = DOCUMENT.at("/components/schemas/CrewDefinition/properties");
     assertThat(crew.at("/tasks/x-nullable").asBoolean()).isTrue();
     assertThat(crew.path("members").has("x-nullable")).isFalse();
