@@ -6,8 +6,12 @@ import io.signalbox.boot.TestDatabase;
 import io.signalbox.journey.RecordingService.Said;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Executors;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -28,8 +32,9 @@ class RepairCrashJourney {
     int port = Ports.forThreeNodes();
     try (RecordingService shop = RecordingService.open().on("/", _ -> Said.json(200, "{}"));
         ServerProcess oldest = node(data, port, 1)) {
-      String problem = failAll(oldest.ready(), shop);
+      Client first = oldest.ready();
       try (ServerProcess other = node(data, port, 2)) {
+        String problem = failAll(first, shop);
         Client survivor = other.ready();
         CliSession cli = CliSession.of(survivor, home);
         var command =
@@ -51,10 +56,11 @@ class RepairCrashJourney {
         assertThat(refunds.stream().map(it -> it.body()).distinct()).hasSize(RUNS);
         assertThat(refunds.stream().map(it -> it.header("Idempotency-Key")).distinct())
             .hasSize(RUNS);
-        for (int i = 0; i < RUNS; i++) {
-          assertThat(survivor.types("order-" + i))
-              .containsOnlyOnce("workflow.retried", "workflow.completed");
-        }
+        forAllRuns(
+            i ->
+                () ->
+                    assertThat(survivor.types("order-" + i))
+                        .containsOnlyOnce("workflow.retried", "workflow.completed"));
         System.out.printf(
             "Killed after %d refunds. %d requests in all.%n", beforeCrash, refunds.size());
       }
@@ -69,14 +75,22 @@ class RepairCrashJourney {
     String tasks =
         "do: [{reserve: {call: tool, with: {tool: reserve, arguments: {n: '${ .n }'}}, output: {as: '$input.n + %s'}}}, %s]";
     client.deploy("refunds", tasks.formatted("[]", RepairJourney.step("refund")));
-    for (int i = 0; i < RUNS; i++) {
-      client.startInCluster("refunds", "id: order-%d, input: {n: %d}".formatted(i, i));
-    }
+    forAllRuns(
+        i ->
+            () -> client.startInCluster("refunds", "id: order-%d\ninput: {n: %d}".formatted(i, i)));
     String corrected =
         "document: {dsl: '1.0.3', namespace: journey, name: refunds, version: '2.0.0'}\n"
             + tasks.formatted("0", RepairJourney.step("refund"));
     client.post("/v1/workflows", corrected).expect(201);
     return RepairJourney.awaitProblem(client, "refunds", RUNS);
+  }
+
+  private static void forAllRuns(IntFunction<Callable<Object>> work) throws Exception {
+    try (var threads = Executors.newFixedThreadPool(8)) {
+      for (var result : threads.invokeAll(IntStream.range(0, RUNS).mapToObj(work).toList())) {
+        result.get();
+      }
+    }
   }
 
   private static ServerProcess node(Path data, int port, int index) throws Exception {

@@ -145,7 +145,7 @@ class RepairJourney {
 
   private String fail(String workflow, String subject, int runs) throws Exception {
     for (int i = 0; i < runs; i++) {
-      client.ended(client.start(workflow, "id: %s-%d, input: {n: %d}".formatted(workflow, i, i)));
+      client.ended(client.start(workflow, "id: %s-%d\ninput: {n: %d}".formatted(workflow, i, i)));
     }
     return awaitProblem(client, subject, runs);
   }
