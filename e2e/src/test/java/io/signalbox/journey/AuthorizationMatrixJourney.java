@@ -111,6 +111,7 @@ class AuthorizationMatrixJourney {
           "GET /v1/actions",
           "GET /v1/model-calls",
           "GET /v1/threads",
+          "POST /v1/search",
           "GET /v1/budgets",
           "GET /v1/me/clients",
           "GET /v1/me/readings",

@@ -47,6 +47,8 @@ final class TenantSeedData {
   static TenantSeedData plant(Client admin, RecordingService outside) throws Exception {
     TenantSeedData it = new TenantSeedData(outside.url());
     String ns = MARKER + "-space";
+    workflow(admin, ns, "fails", "do: [{a: {set: {b: '${ 1 + [] }'}}}]");
+    admin.post("/v1/runs", "workflow: {namespace: " + ns + ", name: fails}").expect(201);
     workflow(
         admin,
         ns,
@@ -274,6 +276,12 @@ final class TenantSeedData {
     it.values.put("me/id", key);
     it.plantSignOn(admin);
     it.plantSuite(admin, outside);
+    String problems = "/v1/problems?workflow=" + ns + "/fails";
+    String problem =
+        Eventually.get("a problem", () -> first(admin, problems), Optional::isPresent)
+            .orElseThrow();
+    admin.post("/v1/problems/" + problem + "/repair", "{}").expect(202);
+    it.values.put("problems/id", problem);
     return it;
   }
 
