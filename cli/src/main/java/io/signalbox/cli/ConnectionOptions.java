@@ -5,6 +5,7 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.function.Supplier;
 import picocli.CommandLine.Option;
 
 /**
@@ -67,12 +68,9 @@ public final class ConnectionOptions {
   }
 
   private Optional<String> apiKey(String address) {
+    Supplier<Optional<StoredLogin>> login = () -> StoredLogin.read(dataDirectory());
     return environmentVariable("SIGNALBOX_KEY")
-        .or(
-            () ->
-                StoredLogin.read(dataDirectory())
-                    .filter(it -> it.isFor(address))
-                    .map(StoredLogin::key))
+        .or(() -> login.get().filter(it -> it.isFor(address)).map(StoredLogin::key))
         .or(() -> readFile(dataDirectory().resolve("admin.key")));
   }
 

@@ -112,12 +112,9 @@ public final class GatewayClient implements AutoCloseable {
 
   /** Sends a POST request with a new idempotency key. */
   public JsonNode post(String path, String type, String body) throws CliException {
-    return send(
-        newRequest(path)
-            .header("Content-Type", type)
-            .header("Idempotency-Key", UUID.randomUUID().toString())
-            .POST(BodyPublishers.ofString(body)),
-        "POST " + path);
+    var request = newRequest(path).header("Content-Type", type);
+    request.header("Idempotency-Key", UUID.randomUUID().toString());
+    return send(request.POST(BodyPublishers.ofString(body)), "POST " + path);
   }
 
   public JsonNode put(String path, JsonNode body) throws CliException {

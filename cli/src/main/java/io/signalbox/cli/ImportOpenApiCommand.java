@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import picocli.CommandLine;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -250,14 +251,12 @@ final class ImportOpenApiCommand extends ServerCommand {
     private static ObjectNode object(JsonNode root, JsonNode schema, int depth) {
       List<String> required = DisplayFormat.texts(schema.path("required"));
       ObjectNode example = CliJson.object();
+      Predicate<String> isShown =
+          it -> required.isEmpty() || required.contains(it) || it.equals("body");
       schema
           .path("properties")
           .propertyStream()
-          .filter(
-              it ->
-                  required.isEmpty()
-                      || required.contains(it.getKey())
-                      || it.getKey().equals("body"))
+          .filter(it -> isShown.test(it.getKey()))
           .limit(depth < MAX_DEPTH ? MAX_FIELDS : 0)
           .forEach(it -> example.set(it.getKey(), value(root, it.getValue(), depth + 1)));
       return example;

@@ -38,13 +38,12 @@ final class LoginCommand extends ServerCommand {
   protected int execute(GatewayClient client) throws CliException {
     Path data = connection().dataDirectory();
     if (printKey) {
-      out.println(
-          StoredLogin.read(data)
-              .orElseThrow(
-                  () ->
-                      CliException.local(
-                          "No login is stored in " + data + ".", "Run `signalbox login` first."))
-              .key());
+      Optional<StoredLogin> stored = StoredLogin.read(data);
+      if (stored.isEmpty()) {
+        throw CliException.local(
+            "No login is stored in " + data + ".", "Run `signalbox login` first.");
+      }
+      out.println(stored.get().key());
       return 0;
     }
     JsonNode key;

@@ -69,15 +69,10 @@ record ShortIdResolver(GatewayClient client) {
 
   private static String choose(String kind, String text, List<String> ids) throws CliException {
     if (ids.size() > 1) {
-      throw CliException.local(
-          "'%s' fits %d %ss: %s%s."
-              .formatted(
-                  text,
-                  ids.size(),
-                  kind,
-                  String.join(", ", ids.stream().limit(MAX_NAMED).toList()),
-                  ids.size() > MAX_NAMED ? " and others" : ""),
-          "Repeat the command with the whole ID.");
+      String named = String.join(", ", ids.stream().limit(MAX_NAMED).toList());
+      String others = ids.size() > MAX_NAMED ? " and others" : "";
+      String summary = "'%s' fits %d %ss: %s%s.".formatted(text, ids.size(), kind, named, others);
+      throw CliException.local(summary, "Repeat the command with the whole ID.");
     }
     return ids.isEmpty() ? text : ids.getFirst();
   }

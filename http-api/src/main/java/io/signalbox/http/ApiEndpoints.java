@@ -128,31 +128,26 @@ final class ApiEndpoints {
     SlackInbox slack = slackInbox(system, modules, dependencies, clock);
     PersonalKeyRoutes personalKeys =
         new PersonalKeyRoutes(modules, RequestAuthenticator::credentialOf);
+    AuditTrail audit = AuditTrail.of(system);
+    var publisher = new WebhookPublisher(modules.events());
+    var logins = dependencies.signOn().logins();
+    var offers = mcp.accountOffers(modules);
     return Stream.of(
             rest.endpoints(modules),
             mcp.endpoints(modules, starter, jobs, decisions, streamLimiter, cookie::publicUrl),
             new JobRoutes(jobs, extensions.replayer().orElse(JobReplayer.ABSENT)).endpoints(),
-            new WebhookRoutes(
-                    settings.hooks(), new WebhookPublisher(modules.events()), clock, slack)
-                .endpoints(),
+            new WebhookRoutes(settings.hooks(), publisher, clock, slack).endpoints(),
             models.endpoints(),
-            new UpgradeRoutes(dependencies.upgrade(), AuditTrail.of(system)).endpoints(),
+            new UpgradeRoutes(dependencies.upgrade(), audit).endpoints(),
             new UnsafeStateRoutes(modules, shared.people(), dependencies.unsafeStates())
                 .endpoints(),
             personalKeys.endpoints(),
-            new BrowserTokenRoutes(
-                    modules, AuditTrail.of(system), RequestAuthenticator::credentialOf)
-                .endpoints(),
+            new BrowserTokenRoutes(modules, audit, RequestAuthenticator::credentialOf).endpoints(),
             new ConnectionLoanRoutes(modules, shared.connections(), clock).endpoints(),
             new UserConnectionRoutes(
-                    modules,
-                    shared.connections(),
-                    mcp.accountOffers(modules)::review,
-                    cookie::publicUrl)
+                    modules, shared.connections(), offers::review, cookie::publicUrl)
                 .endpoints(),
-            new TerminalLoginRoutes(
-                    dependencies.signOn().logins(), personalKeys, cookie::publicUrl, clock)
-                .endpoints(),
+            new TerminalLoginRoutes(logins, personalKeys, cookie::publicUrl, clock).endpoints(),
             signInEndpoints(settings, dependencies, cookie))
         .flatMap(List::stream)
         .toList();

@@ -41,13 +41,9 @@ record ConsoleSessionCookie(Optional<String> site) {
   /** Returns the Set-Cookie value that keeps the session until the browser is closed. */
   String setCookieValue(HttpRequest request, String session) {
     String prefix = PathPrefix.of(request);
-    return name(request)
-        + "="
-        + session
-        + "; Path="
-        + (prefix.isEmpty() ? "/" : prefix)
-        + "; HttpOnly; SameSite=Strict"
-        + secureAttribute(request);
+    String path = prefix.isEmpty() ? "/" : prefix;
+    String attributes = "; Path=" + path + "; HttpOnly; SameSite=Strict" + secureAttribute(request);
+    return name(request) + "=" + session + attributes;
   }
 
   /** Returns the Set-Cookie value that deletes the session cookie. */

@@ -38,6 +38,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -409,14 +410,10 @@ final class HttpAuditor {
     private CompletionStage<JsonNode> findInList(ApiCall call, String pattern) {
       String field = call.path().containsKey("id") ? "id" : "name";
       String name = call.path(field);
+      Predicate<JsonNode> isNamed = it -> it.path(field).asText().equals(name);
       return get(call, pattern.substring(0, pattern.lastIndexOf('/')), Map.of("q", name))
-          .thenApply(
-              page ->
-                  page.path("items")
-                      .valueStream()
-                      .filter(it -> it.path(field).asText().equals(name))
-                      .findFirst()
-                      .orElse(MissingNode.getInstance()));
+          .thenApply(page -> page.path("items").valueStream().filter(isNamed).findFirst())
+          .thenApply(found -> found.orElse(MissingNode.getInstance()));
     }
 
     private CompletionStage<JsonNode> get(ApiCall call, String pattern, Map<String, String> query) {

@@ -12,6 +12,7 @@ import io.signalbox.protocol.support.settings.SettingsBinder;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -101,16 +102,12 @@ public record HttpSettings(
         root.hasPath(PUBLIC_URL_KEY)
             ? Optional.of(root.getString(PUBLIC_URL_KEY).replaceAll("/+$", ""))
             : Optional.empty();
+    boolean followsCredentials = config.getString("open-metrics").equals("local");
+    boolean isOpen = followsCredentials || config.getBoolean("open-metrics");
     return new SettingsBinder(config)
         .with("credentialsConfigured", credentials.equals("configured"))
-        .with(
-            "openMetrics",
-            config.getString("open-metrics").equals("local")
-                ? credentials.equals("local")
-                : config.getBoolean("open-metrics"))
-        .with(
-            "openMetricsWithoutApi",
-            config.getString("open-metrics").equals("local") || config.getBoolean("open-metrics"))
+        .with("openMetrics", followsCredentials ? credentials.equals("local") : isOpen)
+        .with("openMetricsWithoutApi", isOpen)
         .with("hooks", WebhookSettings.readAll(config.getConfig("hooks")))
         .with("mcp", McpHttpSettings.from(config.getConfig("mcp"), publicUrl))
         .with("connectors", ConnectorEndpointSettings.from(config.getConfig("connectors")))
@@ -141,16 +138,16 @@ public record HttpSettings(
    */
   private static List<String> findMisplacedHooks(
       Map<String, WebhookSettings> hooks, HomeClusters homeClusters) {
-    return hooks.values().stream()
-        .flatMap(
-            hook ->
-                homeClusters.findRemoteHome(hook.tenant()).stream()
-                    .map(
-                        home ->
-                            "hooks.%s belongs to tenant %s, whose home cluster is %s. Configure the hook there."
-                                .formatted(hook.name(), hook.tenant(), home.name())))
-        .sorted()
-        .toList();
+    List<String> errors = new ArrayList<>();
+    for (WebhookSettings hook : hooks.values()) {
+      var home = homeClusters.findRemoteHome(hook.tenant());
+      home.ifPresent(
+          it ->
+              errors.add(
+                  "hooks.%s belongs to tenant %s, whose home cluster is %s. Configure the hook there."
+                      .formatted(hook.name(), hook.tenant(), it.name())));
+    }
+    return errors.stream().sorted().toList();
   }
 
   private static void require(boolean condition, String message) {

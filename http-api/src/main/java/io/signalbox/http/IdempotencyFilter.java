@@ -178,16 +178,11 @@ record IdempotencyFilter(IdempotencyStore store, Duration maxRequestDuration) {
               Optional.ofNullable(call.path().get("id"))
                   .filter(_ -> call.endpoint().pattern().startsWith("/v1/runs/")),
               jobRun(call));
-      return Stream.concat(
-              named.flatMap(Optional::stream),
-              Stream.concat(
-                      POINTERS.stream().map(body::at),
-                      body.at("/result/tasks").valueStream().map(it -> it.path("id")))
-                  .filter(JsonNode::isTextual)
-                  .map(JsonNode::textValue))
-          .filter(it -> it.indexOf('\0') < 0)
-          .distinct()
-          .toList();
+      Stream<JsonNode> tasks = body.at("/result/tasks").valueStream().map(it -> it.path("id"));
+      Stream<JsonNode> fields = Stream.concat(POINTERS.stream().map(body::at), tasks);
+      Stream<String> mentioned = fields.filter(JsonNode::isTextual).map(JsonNode::textValue);
+      Stream<String> all = Stream.concat(named.flatMap(Optional::stream), mentioned);
+      return all.filter(it -> it.indexOf('\0') < 0).distinct().toList();
     }
 
     private static Optional<String> jobRun(ApiCall call) {

@@ -80,15 +80,10 @@ record PathPrefixFilter(Optional<String> configured) {
 
   /** A Location that another cluster returned may have the prefix already. */
   private static HttpResponse prefixLocation(HttpResponse response, String prefix) {
-    return response
-        .getHeader("Location")
-        .map(HttpHeader::value)
-        .filter(it -> it.startsWith("/") && !it.startsWith("//") && !it.startsWith(prefix + "/"))
-        .map(
-            it ->
-                response
-                    .removeHeader("Location")
-                    .addHeader(RawHeader.create("Location", prefix + it)))
-        .orElse(response);
+    String path = response.getHeader("Location").map(HttpHeader::value).orElse("");
+    if (!path.startsWith("/") || path.startsWith("//") || path.startsWith(prefix + "/")) {
+      return response;
+    }
+    return response.removeHeader("Location").addHeader(RawHeader.create("Location", prefix + path));
   }
 }

@@ -143,14 +143,13 @@ record RequestAuthenticator(CallerAuthenticator access) {
 
   /** Returns the last known caller during a database outage of the given length. */
   Optional<RequestCaller> recall(HttpRequest request, Duration outage) {
-    return credentialsOf(request).stream()
-        .<RequestCaller>flatMap(
-            credential ->
-                access
-                    .recall(credential, outage)
-                    .map(it -> new RequestCaller.Local(Optional.of(it), credential, true))
-                    .stream())
-        .findFirst();
+    for (String credential : credentialsOf(request)) {
+      Optional<Principal> principal = access.recall(credential, outage);
+      if (principal.isPresent()) {
+        return Optional.of(new RequestCaller.Local(principal, credential, true));
+      }
+    }
+    return Optional.empty();
   }
 
   CompletionStage<RequestCaller> resolveCaller(HttpRequest request) {

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.scaladsl.model.Uri;
@@ -43,12 +44,9 @@ final class RequestRouter {
     }
     for (Route route : routes) {
       if (!route.endpoint().pattern().contains("{")) {
+        Predicate<Route> matches = it -> matchPattern(it.segments(), route.segments()).isPresent();
         byFixedPath.computeIfAbsent(
-            route.segments(),
-            segments ->
-                routes.stream()
-                    .filter(it -> matchPattern(it.segments(), segments).isPresent())
-                    .toList());
+            route.segments(), _ -> routes.stream().filter(matches).toList());
       }
     }
   }

@@ -104,16 +104,12 @@ final class CreateKeyCommand extends ServerCommand {
   private void warnOfUnlistedModels(GatewayClient client) throws CliException {
     List<String> named =
         models.stream().map(String::strip).filter(it -> !it.contains("*")).toList();
+    if (named.isEmpty()) {
+      return;
+    }
+    Stream<JsonNode> offered = client.get("/v1/models").path("data").valueStream();
     List<String> listed =
-        named.isEmpty()
-            ? List.of()
-            : client
-                .get("/v1/models")
-                .path("data")
-                .valueStream()
-                .filter(it -> !it.has("unpriced"))
-                .map(it -> it.path("id").asText())
-                .toList();
+        offered.filter(it -> !it.has("unpriced")).map(it -> it.path("id").asText()).toList();
     for (String model : named) {
       if (!listed.contains(model)
           && !listed.contains(model.replaceFirst("^route/", ""))

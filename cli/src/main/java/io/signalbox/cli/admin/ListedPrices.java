@@ -198,14 +198,12 @@ record ListedPrices(Map<String, ObjectNode> prices, Map<String, List<String>> sk
           .findFirst()
           .ifPresent(it -> price.putObject("units").put(unit, it));
     }
-    entry
-        .propertyStream()
-        .map(it -> LITELLM_TIER.matcher(it.getKey()))
-        .filter(Matcher::matches)
-        .forEach(
-            it ->
-                addTier(
-                    price, 1000 * Long.parseLong(it.group(2)), liteLlmRates(entry, it.group(1))));
+    for (var field : entry.properties()) {
+      Matcher tier = LITELLM_TIER.matcher(field.getKey());
+      if (tier.matches()) {
+        addTier(price, 1000 * Long.parseLong(tier.group(2)), liteLlmRates(entry, tier.group(1)));
+      }
+    }
     for (JsonNode range : entry.path("tiered_pricing")) {
       long above = range.at("/range/0").asLong();
       if (above > 0) {

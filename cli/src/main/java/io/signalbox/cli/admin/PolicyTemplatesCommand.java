@@ -10,6 +10,7 @@ import io.signalbox.cli.ServerCommand;
 import io.signalbox.cli.TerminalWriter;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import picocli.CommandLine;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -61,15 +62,11 @@ public final class PolicyTemplatesCommand extends ServerCommand {
 
     @Override
     protected int execute(GatewayClient client) throws CliException {
+      String missing = "There is no template '" + name + "'.";
+      Optional<JsonNode> found = client.getAll(PATH).stream().filter(this::hasName).findFirst();
       JsonNode template =
-          client.getAll(PATH).stream()
-              .filter(this::hasName)
-              .findFirst()
-              .orElseThrow(
-                  () ->
-                      CliException.local(
-                          "There is no template '" + name + "'.",
-                          "`signalbox templates` shows the names."));
+          found.orElseThrow(
+              () -> CliException.local(missing, "`signalbox templates` shows the names."));
       boolean isTaintRule = template.has("taintRule");
       if (isTaintRule ? agents.isEmpty() || shadow : !agents.isEmpty() || !model.isEmpty()) {
         throw CliException.local(

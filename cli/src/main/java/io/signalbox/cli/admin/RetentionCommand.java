@@ -34,13 +34,10 @@ public final class RetentionCommand extends ServerCommand {
         answer.has("modelCalls")
             ? "Model calls are kept " + describe(answer.path("modelCalls")) + "."
             : "No retention time has been chosen. Choose one, as in `signalbox retention 90d`.");
-    answer
-        .path("configured")
-        .forEachEntry(
-            (status, keep) ->
-                out.println(
-                    "The gateway's settings keep %s calls %s at most."
-                        .formatted(status, describe(keep))));
+    for (var it : answer.path("configured").properties()) {
+      String keep = describe(it.getValue());
+      out.println("The gateway's settings keep %s calls %s at most.".formatted(it.getKey(), keep));
+    }
     JsonNode backlog = answer.path("backlog");
     out.println(
         "Expired calls that await deletion: "

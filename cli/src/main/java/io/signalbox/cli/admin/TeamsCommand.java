@@ -32,14 +32,11 @@ public final class TeamsCommand extends ServerCommand {
     for (JsonNode team : teams) {
       ((ObjectNode) team).put("status", status(team.path("name").asText(), low));
     }
-    return printItems(
-        teams,
-        "There are no teams. Create one with `signalbox teams set NAME`.",
-        ("name leads"
-                + (teams.stream().anyMatch(it -> it.has("formerLeads")) ? " formerLeads" : "")
-                + " groups models tools budget memberBudget"
-                + (low.isEmpty() ? "" : " status"))
-            .split(" "));
+    String former = teams.stream().anyMatch(it -> it.has("formerLeads")) ? " formerLeads" : "";
+    String status = low.isEmpty() ? "" : " status";
+    String fields = "name leads" + former + " groups models tools budget memberBudget" + status;
+    String whenEmpty = "There are no teams. Create one with `signalbox teams set NAME`.";
+    return printItems(teams, whenEmpty, fields.split(" "));
   }
 
   /** A key's scopes may exclude budgets, and an earlier release does not know the filter. */

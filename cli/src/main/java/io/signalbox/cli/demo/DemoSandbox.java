@@ -51,16 +51,10 @@ record DemoSandbox(DemoProcess process, URI url, GatewayClient controlClient) {
     String sample = DemoScenario.readJson("pull_request.json").toString();
     var payload =
         (ObjectNode) CliJson.parse(sample.replace("acme/payments", "local/changes"), "The sample");
-    payload
-        .put("number", 1)
-        .withObjectProperty("pull_request")
-        .put("number", 1)
-        .put("title", "Local changes")
-        .put("body", "")
-        .put("commits", 1)
-        .put(
-            "changed_files",
-            change.diff().lines().filter(it -> it.startsWith("diff --git ")).count());
+    long changedFiles = change.diff().lines().filter(it -> it.startsWith("diff --git ")).count();
+    ObjectNode pullRequest = payload.put("number", 1).withObjectProperty("pull_request");
+    pullRequest.put("number", 1).put("title", "Local changes").put("body", "");
+    pullRequest.put("commits", 1).put("changed_files", changedFiles);
     try {
       Path seed = Files.createTempDirectory(workspace.directory(), "seed");
       Files.writeString(seed.resolve("change.json"), payload.toString());

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -58,13 +59,10 @@ record DemoWorkspace(Path directory) {
     for (Path file : findFiles("postmaster.pid")) {
       try {
         String pid = Files.readAllLines(file).getFirst().strip();
-        ProcessHandle.of(Long.parseLong(pid))
-            .ifPresent(
-                it -> {
-                  if (it.destroy()) {
-                    it.onExit().join();
-                  }
-                });
+        Optional<ProcessHandle> process = ProcessHandle.of(Long.parseLong(pid));
+        if (process.isPresent() && process.get().destroy()) {
+          process.get().onExit().join();
+        }
       } catch (IOException | NumberFormatException e) {
         TerminalWriter.standardError()
             .println("signalbox: " + file + " cannot be read: " + e.getMessage());

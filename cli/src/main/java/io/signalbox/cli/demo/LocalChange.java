@@ -105,17 +105,14 @@ record LocalChange(String title, String diff, Optional<String> history) {
   /** Runs git in a folder, and reports its failure with this summary and hint. */
   private record Git(Path folder, String summary, String hint) {
     String resolve(String name) throws CliException {
+      String commit = name.isEmpty() ? "HEAD" : name;
+
       return new Git(
               folder,
               summary,
               "There is no commit \"%s\". List the names with `git branch --all`. A shallow clone needs `git fetch --unshallow`."
-                  .formatted(name.isEmpty() ? "HEAD" : name))
-          .run(
-              "rev-parse",
-              "--verify",
-              "--quiet",
-              "--end-of-options",
-              (name.isEmpty() ? "HEAD" : name) + "^{commit}")
+                  .formatted(commit))
+          .run("rev-parse", "--verify", "--quiet", "--end-of-options", commit + "^{commit}")
           .strip();
     }
 

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -193,18 +194,14 @@ final class DeploymentImporter {
     }
     List<JsonNode> values = limits.stream().map(Setting::value).toList();
     if (limitsByModel.containsKey(model.qualified())) {
-      limits.forEach(
-          it ->
-              it.change(
-                  "Deployments with the same model, address and key count together, against the lowest of their limits."));
+      String note =
+          "Deployments with the same model, address and key count together, against the lowest of their limits.";
+      limits.forEach(it -> it.change(note));
     }
     if (!enforcesRates) {
-      limits
-          .subList(0, 2)
-          .forEach(
-              it ->
-                  it.change(
-                      "A budget enforces this limit, which LiteLLM may have used only as a weight. Delete the budget to allow more."));
+      String note =
+          "A budget enforces this limit, which LiteLLM may have used only as a weight. Delete the budget to allow more.";
+      limits.subList(0, 2).forEach(it -> it.change(note));
     }
     if (!values.equals(limitsByModel.get(model.qualified()))) {
       budgets.add(
@@ -266,30 +263,23 @@ final class DeploymentImporter {
         price.putIfAbsent("output", price.numberNode(BigDecimal.ZERO));
       }
       if (!(price.has("input") && price.has("output"))) {
-        parts
-            .values()
-            .forEach(
-                it ->
-                    it.skip("A price needs both input_cost_per_token and output_cost_per_token."));
+        String reason = "A price needs both input_cost_per_token and output_cost_per_token.";
+        parts.values().forEach(it -> it.skip(reason));
         parts.clear();
         price.removeAll();
       }
       UNITS.forEach(it -> addUnit(it, info, price, parts));
       if (!price.isEmpty()) {
-        Map.of("maxInputTokens", "max_input_tokens", "maxOutputTokens", "max_output_tokens")
-            .entrySet()
-            .stream()
-            .sorted(Map.Entry.comparingByKey())
-            .forEach(
-                size ->
-                    info.apply(size.getValue())
-                        .count()
-                        .filter(it -> it > 0 && it <= Integer.MAX_VALUE)
-                        .ifPresent(
-                            it -> {
-                              price.put(size.getKey(), it);
-                              parts.put(size.getKey(), info.apply(size.getValue()));
-                            }));
+        var sizes =
+            Map.of("maxInputTokens", "max_input_tokens", "maxOutputTokens", "max_output_tokens");
+        for (var size : new TreeMap<>(sizes).entrySet()) {
+          Setting setting = info.apply(size.getValue());
+          var tokens = setting.count().filter(it -> it > 0 && it <= Integer.MAX_VALUE);
+          if (tokens.isPresent()) {
+            price.put(size.getKey(), tokens.get());
+            parts.put(size.getKey(), setting);
+          }
+        }
       }
       return () -> {
         if (!price.isEmpty()) {

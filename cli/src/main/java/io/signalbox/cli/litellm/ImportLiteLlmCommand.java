@@ -124,17 +124,14 @@ public final class ImportLiteLlmCommand implements Callable<Integer> {
       String yaml = YamlPrinter.print(it.getKey().toDocument(it.getValue()));
       files.merge(it.getKey().kind() + "s.yaml", yaml, (earlier, next) -> earlier + "---\n" + next);
     }
-    files.put(
-        REPORT,
-        Stream.of(
-                describe(result, Integer.MAX_VALUE),
-                describeUnpriced(result, Integer.MAX_VALUE),
-                describeEstimated(result))
-            .flatMap(List::stream)
-            .map(it -> it.isEmpty() ? "\n" : "    " + TerminalEscaper.escape(it) + "\n")
-            .collect(
-                Collectors.joining(
-                    "", "# LiteLLM settings that were changed or not imported\n\n", "")));
+    List<String> lines = new ArrayList<>(describe(result, Integer.MAX_VALUE));
+    lines.addAll(describeUnpriced(result, Integer.MAX_VALUE));
+    lines.addAll(describeEstimated(result));
+    var report = new StringBuilder("# LiteLLM settings that were changed or not imported\n\n");
+    for (String line : lines) {
+      report.append(line.isEmpty() ? "\n" : "    " + TerminalEscaper.escape(line) + "\n");
+    }
+    files.put(REPORT, report.toString());
     if (result.keyFile().has("keys")) {
       files.put(KEYS, result.keyFile().toPrettyString() + "\n");
       files.put(".gitignore", KEYS + "\n");
@@ -167,23 +164,20 @@ public final class ImportLiteLlmCommand implements Callable<Integer> {
   private static List<String> describe(LiteLlmImport result, int maxPerReason) {
     List<String> lines = new ArrayList<>();
     for (Status status : List.of(Status.SKIPPED, Status.CHANGED)) {
+      Map<String, List<SettingOutcome>> byReason = new LinkedHashMap<>();
       result.settings().stream()
           .filter(it -> it.status() == status)
-          .collect(
-              Collectors.groupingBy(SettingOutcome::note, LinkedHashMap::new, Collectors.toList()))
-          .forEach(
-              (reason, settings) -> {
-                lines.add((status == Status.SKIPPED ? "Not imported: " : "Changed: ") + reason);
-                settings.stream()
-                    .limit(maxPerReason)
-                    .forEach(it -> lines.add("  " + it.position()));
-                if (settings.size() > maxPerReason) {
-                  lines.add(
-                      "  and %d more, which %s lists"
-                          .formatted(settings.size() - maxPerReason, REPORT));
-                }
-                lines.add("");
-              });
+          .forEach(it -> byReason.computeIfAbsent(it.note(), _ -> new ArrayList<>()).add(it));
+      for (var reason : byReason.entrySet()) {
+        List<SettingOutcome> settings = reason.getValue();
+        lines.add((status == Status.SKIPPED ? "Not imported: " : "Changed: ") + reason.getKey());
+        settings.stream().limit(maxPerReason).forEach(it -> lines.add("  " + it.position()));
+        int omitted = settings.size() - maxPerReason;
+        if (omitted > 0) {
+          lines.add("  and %d more, which %s lists".formatted(omitted, REPORT));
+        }
+        lines.add("");
+      }
     }
     return lines;
   }

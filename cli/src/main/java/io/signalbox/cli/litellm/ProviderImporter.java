@@ -206,13 +206,10 @@ final class ProviderImporter {
   }
 
   private void addBedrock(LiteLlmVendor vendor) {
-    Stream.of("aws_role_name", "aws_profile_name", "aws_web_identity_token")
-        .map(parameters)
-        .forEach(
-            it ->
-                it.require(
-                    !it.isSet(),
-                    "selects an identity that only the gateway's own settings can have"));
+    for (String name : List.of("aws_role_name", "aws_profile_name", "aws_web_identity_token")) {
+      Setting it = parameters.apply(name);
+      it.require(!it.isSet(), "selects an identity that only the gateway's own settings can have");
+    }
     spec.put("region", readRequired("aws_region_name", "AWS_REGION_NAME", "AWS_REGION"));
     Setting id = parameters.apply("aws_access_key_id");
     Setting session = parameters.apply("aws_session_token");

@@ -179,18 +179,12 @@ final class RouteImporter {
   }
 
   private void addResilience(ObjectNode spec, List<Deployment> models, String route) {
-    common(models, it -> it.parameter("num_retries").or(config.router("num_retries")), 0, 5, route)
+    common(models, inherited("num_retries"), 0, 5, route)
         .ifPresent(it -> spec.put("retries", it.intValue()));
     Function<Deployment, Setting> timeout =
-        it ->
-            it.parameter("timeout")
-                .or(config.router("timeout"))
-                .or(config.library("request_timeout"));
+        it -> inherited("timeout").apply(it).or(config.library("request_timeout"));
     Function<Deployment, Setting> streamTimeout =
-        it ->
-            it.parameter("stream_timeout")
-                .or(config.router("stream_timeout"))
-                .or(timeout.apply(it));
+        it -> inherited("stream_timeout").apply(it).or(timeout.apply(it));
     common(models, timeout, 1, 5400, route).ifPresent(it -> spec.put("timeout", seconds(it)));
     common(models, streamTimeout, 1, 5400, route)
         .map(RouteImporter::seconds)
@@ -199,25 +193,20 @@ final class RouteImporter {
     if (isOn(disabled)) {
       spec.putObject("circuit").put("failures", 0);
     } else {
-      common(
-              models,
-              it -> it.parameter("allowed_fails").or(config.router("allowed_fails")),
-              0,
-              999,
-              route)
+      common(models, inherited("allowed_fails"), 0, 999, route)
           .ifPresent(it -> spec.withObjectProperty("circuit").put("failures", it.intValue() + 1));
-      common(
-              models,
-              it -> it.parameter("cooldown_time").or(config.router("cooldown_time")),
-              1,
-              3600,
-              route)
+      common(models, inherited("cooldown_time"), 1, 3600, route)
           .ifPresent(it -> spec.withObjectProperty("circuit").put("resetAfter", seconds(it)));
     }
     Setting strategy = config.router("routing_strategy");
     if (strategy.value().asText().equals("simple-shuffle")) {
       strategy.carry("all routes");
     }
+  }
+
+  /** Finds a deployment's parameter, which defaults to the router's setting of the same name. */
+  private Function<Deployment, Setting> inherited(String name) {
+    return it -> it.parameter(name).or(config.router(name));
   }
 
   /** Returns the largest of the deployments' values, because a route has one for all its models. */
@@ -229,10 +218,9 @@ final class RouteImporter {
             .map(it -> ledger.attempt(it, it::number).flatMap(Function.identity()))
             .toList();
     if (values.contains(Optional.<BigDecimal>empty())) {
-      settings.forEach(
-          it ->
-              it.skip(
-                  "A route has one such value for all its models, and a route with this deployment has a model without it."));
+      String reason =
+          "A route has one such value for all its models, and a route with this deployment has a model without it.";
+      settings.forEach(it -> it.skip(reason));
       return Optional.empty();
     }
     BigDecimal chosen =
@@ -264,11 +252,9 @@ final class RouteImporter {
               .flatMap(Function.identity())
               .orElse(DEFAULT_CACHE_SECONDS);
       spec.put("cache", seconds(seconds.max(BigDecimal.ONE).min(BigDecimal.valueOf(86_400))));
-      Stream.of(cache, ttl)
-          .forEach(
-              it ->
-                  it.change(
-                      "Each node caches in its own memory, for each caller separately, and for at most a day."));
+      String note =
+          "Each node caches in its own memory, for each caller separately, and for at most a day.";
+      Stream.of(cache, ttl).forEach(it -> it.change(note));
     }
     if (isOn(config.library("turn_off_message_logging"))) {
       spec.put("content", "metadata");

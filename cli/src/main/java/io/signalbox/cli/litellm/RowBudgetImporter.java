@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * Turns the limits in LiteLLM's database into budgets. A budget has one team, key and model, so
@@ -72,13 +73,9 @@ final class RowBudgetImporter {
 
   /** Returns the amounts that LiteLLM had counted, for the budgets that are still imported. */
   List<ObjectNode> spent() {
-    return spent.stream()
-        .filter(
-            it ->
-                ledger
-                    .resources()
-                    .containsKey(new KindAndName(BudgetImporter.KIND, it.path("budget").asText())))
-        .toList();
+    Predicate<String> exists =
+        name -> ledger.resources().containsKey(new KindAndName(BudgetImporter.KIND, name));
+    return spent.stream().filter(it -> exists.test(it.path("budget").asText())).toList();
   }
 
   /**
@@ -177,18 +174,14 @@ final class RowBudgetImporter {
         .forEach(it -> it.value().fieldNames().forEachRemaining(groups::add));
     for (String group : groups) {
       Setting entry = money.get(group);
+      Setting amount =
+          entry.value().isObject() ? entry.get("max_budget").or(entry.get("budget_limit")) : entry;
       Map<String, Setting> limits =
           Map.of(
-              "max_budget",
-              entry.value().isObject()
-                  ? entry.get("max_budget").or(entry.get("budget_limit"))
-                  : entry,
-              "budget_duration",
-              entry.get("budget_duration").or(entry.get("time_period")),
-              "rpm_limit",
-              calls.get(group).or(entry.get("rpm_limit")),
-              "tpm_limit",
-              tokens.get(group).or(entry.get("tpm_limit")));
+              "max_budget", amount,
+              "budget_duration", entry.get("budget_duration").or(entry.get("time_period")),
+              "rpm_limit", calls.get(group).or(entry.get("rpm_limit")),
+              "tpm_limit", tokens.get(group).or(entry.get("tpm_limit")));
       List<String> models =
           deployments.stream()
               .filter(it -> it.group().equals(group))
@@ -205,9 +198,7 @@ final class RowBudgetImporter {
             it -> limits.getOrDefault(it, entry.absent()));
       }
       if (models.size() == 1) {
-        limits
-            .getOrDefault("max_budget", entry)
-            .change("The budget for this model counts from zero.");
+        amount.change("The budget for this model counts from zero.");
       } else {
         String reason =
             models.isEmpty()

@@ -124,10 +124,8 @@ record Setting(ImportLedger ledger, SourceDocument source, String path, JsonNode
     try {
       return text()
           .map(it -> it.replace(' ', 'T'))
-          .map(
-              it ->
-                  OffsetDateTime.parse(it.matches(".*(Z|[+-]\\d\\d:\\d\\d)") ? it : it + "Z")
-                      .toInstant());
+          .map(it -> it.matches(".*(Z|[+-]\\d\\d:\\d\\d)") ? it : it + "Z")
+          .map(it -> OffsetDateTime.parse(it).toInstant());
     } catch (DateTimeException _) {
       throw unusable("must be a time such as 2030-01-31T00:00:00");
     }

@@ -52,16 +52,11 @@ public final class DraftsCommand implements Runnable {
 
   private static String describe(JsonNode required) {
     int repeats = required.path("minRepeats").asInt(1);
+    BigDecimal rate = required.path("minPassRate").decimalValue();
+    String percent = rate.movePointRight(2).stripTrailingZeros().toPlainString();
+    String repeated = repeats > 1 ? ", with at least " + repeats + " repeats" : "";
     return "%s in %s%% of the trials%s"
-        .formatted(
-            required.path("suite").asText(),
-            required
-                .path("minPassRate")
-                .decimalValue()
-                .movePointRight(2)
-                .stripTrailingZeros()
-                .toPlainString(),
-            repeats > 1 ? ", with at least " + repeats + " repeats" : "");
+        .formatted(required.path("suite").asText(), percent, repeated);
   }
 
   @CommandLine.Command(name = "list", description = "List the drafts of agents and crews.")

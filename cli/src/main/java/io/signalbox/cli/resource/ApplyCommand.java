@@ -1,5 +1,6 @@
 package io.signalbox.cli.resource;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.cli.AnsiStyle;
 import io.signalbox.cli.CliException;
@@ -8,10 +9,11 @@ import io.signalbox.cli.GatewayClient;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.BiConsumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -159,16 +161,11 @@ public final class ApplyCommand extends ResourceFilesCommand {
   private ObjectNode toJson(
       ChangePlan plan, PlanExecutor.Outcome outcome, List<PlannedChange> kept) {
     ObjectNode json = CliJson.object().put("dryRun", dryRun);
-    BiConsumer<String, List<PlannedChange>> add =
-        (field, changes) ->
-            json.putArray(field)
-                .addAll(
-                    changes.stream()
-                        .map(it -> toJson(plan, it).retain("kind", "name", "action", "file"))
-                        .toList());
-    add.accept("changes", outcome.done());
-    add.accept("notDone", outcome.notDone());
-    add.accept("kept", kept);
+    Function<PlannedChange, JsonNode> summary =
+        it -> toJson(plan, it).retain("kind", "name", "action", "file");
+    json.putArray("changes").addAll(outcome.done().stream().map(summary).toList());
+    json.putArray("notDone").addAll(outcome.notDone().stream().map(summary).toList());
+    json.putArray("kept").addAll(kept.stream().map(summary).toList());
     plan.warnings().forEach(json.putArray("warnings")::add);
     outcome
         .failure()
@@ -197,15 +194,9 @@ public final class ApplyCommand extends ResourceFilesCommand {
               + UNCHANGED,
           "Check the folder and the gateway's URL. If both are right, apply without --prune first.");
     }
-    List<String> absentKinds =
-        deletions.stream()
-            .map(it -> it.id().kind())
-            .distinct()
-            .filter(
-                kind ->
-                    plan.files().resources().keySet().stream()
-                        .noneMatch(it -> it.kind().equals(kind)))
-            .toList();
+    Set<String> absentKinds = new LinkedHashSet<>();
+    deletions.forEach(it -> absentKinds.add(it.id().kind()));
+    plan.files().resources().keySet().forEach(it -> absentKinds.remove(it.kind()));
     if (!absentKinds.isEmpty() && folders.stream().noneMatch(ExportFolder::hasManifest)) {
       throw CliException.local(
           "The folder has no %s, so it may be only a part of the configuration."

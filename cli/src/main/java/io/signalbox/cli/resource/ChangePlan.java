@@ -64,12 +64,9 @@ public record ChangePlan(ResourceFiles files, List<PlannedChange> changes) {
   private static List<PlannedChange> send(GatewayClient client, JsonNode request)
       throws CliException {
     JsonNode response = client.query("/v1/resources/check", request);
-    return Stream.concat(
-            response.path("changes").valueStream(),
-            response
-                .path("kept")
-                .valueStream()
-                .map(it -> ((ObjectNode) it).put("action", "delete")))
+    response.path("kept").forEach(it -> ((ObjectNode) it).put("action", "delete"));
+    return Stream.of("changes", "kept")
+        .flatMap(it -> response.path(it).valueStream())
         .map(PlannedChange::new)
         .toList();
   }

@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.IntFunction;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -61,24 +62,18 @@ public final class DocumentParser {
       return Stream.of(document);
     }
     Map<String, Map<String, Integer>> lines = new HashMap<>();
-    document
-        .lines()
-        .forEach(
-            (pointer, line) -> {
-              if (!pointer.isEmpty()) {
-                String index = pointer.split("/", 3)[1];
-                lines
-                    .computeIfAbsent(index, _ -> new HashMap<>())
-                    .put(pointer.substring(index.length() + 1), line);
-              }
-            });
+    for (var line : document.lines().entrySet()) {
+      if (!line.getKey().isEmpty()) {
+        String index = line.getKey().split("/", 3)[1];
+        String pointer = line.getKey().substring(index.length() + 1);
+        lines.computeIfAbsent(index, _ -> new HashMap<>()).put(pointer, line.getValue());
+      }
+    }
+    IntFunction<Map<String, Integer>> linesOf =
+        i -> lines.getOrDefault(Integer.toString(i), Map.of());
     return IntStream.range(0, document.value().size())
         .mapToObj(
-            it ->
-                new SourceDocument(
-                    document.file(),
-                    document.value().get(it),
-                    lines.getOrDefault(Integer.toString(it), Map.of())));
+            i -> new SourceDocument(document.file(), document.value().get(i), linesOf.apply(i)));
   }
 
   private static List<SourceDocument> parseJson(String text, String file) throws CliException {

@@ -24,16 +24,14 @@ public record ResourceReader(GatewayClient client) {
   }
 
   public JsonNode require(GatewayKinds.Kind kind, String name) throws CliException {
-    return get(kind, QueryString.empty().with("name", Optional.of(name)))
-        .path("items")
-        .valueStream()
-        .filter(it -> it.path("name").asText().equals(name))
-        .findFirst()
-        .orElseThrow(
-            () ->
-                CliException.local(
-                    "There is no " + kind.name() + " '" + name + "'.",
-                    "`signalbox list " + kind.plural() + "` shows the names."));
+    for (JsonNode it :
+        get(kind, QueryString.empty().with("name", Optional.of(name))).path("items")) {
+      if (it.path("name").asText().equals(name)) {
+        return it;
+      }
+    }
+    String hint = "`signalbox list " + kind.plural() + "` shows the names.";
+    throw CliException.local("There is no " + kind.name() + " '" + name + "'.", hint);
   }
 
   private JsonNode get(GatewayKinds.Kind kind, QueryString query) throws CliException {

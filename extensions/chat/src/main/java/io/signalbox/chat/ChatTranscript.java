@@ -246,13 +246,10 @@ final class ChatTranscript {
     List<Question> all = ofType(Question.class).toList();
     List<Question> omitted =
         all.reversed().stream().takeWhile(it -> !kept.contains(it.id())).toList();
-    return omitted.reversed().stream()
-        .filter(
-            it ->
-                omitted.size() < all.size()
-                    && !messageIds.contains(newId)
-                    && messageIds.contains(it.id()))
-        .findFirst();
+    if (omitted.size() == all.size() || messageIds.contains(newId)) {
+      return Optional.empty();
+    }
+    return omitted.reversed().stream().filter(it -> messageIds.contains(it.id())).findFirst();
   }
 
   List<ChatStep.Wait> openWaits() {

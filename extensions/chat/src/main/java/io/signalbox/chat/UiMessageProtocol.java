@@ -52,13 +52,10 @@ final class UiMessageProtocol implements WebChatProtocol {
       }
     }
     // The SDK's own edit keeps the message's ID, and names it in messageId.
+    boolean regenerates = body.path("trigger").asText().equals("regenerate-message");
+    String edited = body.path("messageId").textValue();
     Optional<String> again =
-        newest
-            .map(UserMessage::id)
-            .filter(
-                it ->
-                    body.path("trigger").asText().equals("regenerate-message")
-                        || it.equals(body.path("messageId").textValue()));
+        newest.map(UserMessage::id).filter(it -> regenerates || it.equals(edited));
     JsonNode replaces = body.path(WebChatRequest.REPLACES);
     return new WebChatRequest(
         session,

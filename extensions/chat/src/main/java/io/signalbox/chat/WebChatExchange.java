@@ -73,16 +73,14 @@ final class WebChatExchange {
         newest.flatMap(
             sent -> transcript.findQuestion(sent.id()).filter(it -> it.text().equals(sent.text())));
     Optional<String> repeated = known.filter(it -> !regenerates(request, it)).map(Question::turn);
-    Optional<ChatMessage> message =
-        newest
-            .filter(_ -> repeated.isEmpty())
-            .map(
-                it ->
-                    toMessage(it, request.tools())
-                        .replacing(
-                            findReplaced(request, it),
-                            transcript.findQuestion(it.id()).isPresent()
-                                && request.replaces().isPresent()));
+    Optional<ChatMessage> message = Optional.empty();
+    if (newest.isPresent() && repeated.isEmpty()) {
+      UserMessage it = newest.get();
+      boolean reusesId =
+          transcript.findQuestion(it.id()).isPresent() && request.replaces().isPresent();
+      ChatMessage sent = toMessage(it, request.tools());
+      message = Optional.of(sent.replacing(findReplaced(request, it), reusesId));
+    }
     answer(request);
     return message.map(it -> session.send(it).key()).or(() -> repeated);
   }

@@ -8,6 +8,7 @@ import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.core.ProblemMapper;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.Map;
 import java.util.Queue;
 import java.util.UUID;
@@ -17,7 +18,6 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.IntConsumer;
 import java.util.function.Predicate;
-import java.util.stream.IntStream;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -99,14 +99,10 @@ final class EvaluationDriver {
             new AtomicBoolean());
     execution.open().addAll(store.listNumbers(evaluation.id(), Trial.Status.PENDING));
     active.put(lease.driver(), execution);
-    CompletableFuture<?> workers =
-        CompletableFuture.allOf(
-            IntStream.range(0, evaluation.settings().parallelism())
-                .mapToObj(
-                    _ ->
-                        CompletableFuture.runAsync(
-                            () -> work(execution, work), Thread::startVirtualThread))
-                .toArray(CompletableFuture[]::new));
+    var threads = new CompletableFuture<?>[evaluation.settings().parallelism()];
+    Runnable worker = () -> work(execution, work);
+    Arrays.setAll(threads, _ -> CompletableFuture.runAsync(worker, Thread::startVirtualThread));
+    CompletableFuture<?> workers = CompletableFuture.allOf(threads);
     Thread.startVirtualThread(
         () -> {
           try {

@@ -33,6 +33,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /** Executes the recording, an agent or a crew in the replay of a trial. Methods block. */
@@ -191,16 +192,12 @@ record SubjectExecutor(
     }
     // The evaluation's own budget may have caused a refusal, which then says nothing about the
     // crew.
+    Predicate<ErrorCode> isOwnBudget =
+        it -> it == ErrorCode.BUDGET_EXCEEDED && EvaluationRuns.findBudget(run.id()).isPresent();
+    var error = view.error().filter(_ -> view.status() == RunStatus.FAULTED);
+    var code = error.map(WorkflowError::errorCode).filter(isOwnBudget.negate());
     boolean failedAsRecorded =
-        view.status() == RunStatus.FAULTED
-            && view.error()
-                .map(WorkflowError::errorCode)
-                .filter(
-                    it ->
-                        it != ErrorCode.BUDGET_EXCEEDED
-                            || EvaluationRuns.findBudget(run.id()).isEmpty())
-                .filter(it -> RecordedFailure.isRepeated(recording, it))
-                .isPresent();
+        code.isPresent() && RecordedFailure.isRepeated(recording, code.get());
     return view.status() == RunStatus.COMPLETED || failedAsRecorded
         ? Ending.NORMAL
         : Ending.failed(TrialRuns.describeFailure(view));

@@ -53,14 +53,11 @@ record TrialRunner(
     if (before.status() == Trial.Status.RUNNING) {
       cancelRun(call, evaluation, before, "The trial is started again.");
     }
-    begin(call, evaluation, before)
-        .ifPresent(
-            it ->
-                conclude(
-                    call,
-                    evaluation,
-                    it,
-                    () -> subjects.execute(call, evaluation, definition, it)));
+    Optional<Started> started = begin(call, evaluation, before);
+    if (started.isPresent()) {
+      Started it = started.get();
+      conclude(call, evaluation, it, () -> subjects.execute(call, evaluation, definition, it));
+    }
   }
 
   /** Brings the subject to its end and grades the trial, or else records why that failed. */
@@ -123,13 +120,11 @@ record TrialRunner(
   /** Such a trial cannot pass, so no model is paid for it. */
   private boolean lacksChecks(ApiCall call, Evaluation evaluation, Trial trial) {
     Suite suite = suiteOf(call, evaluation);
-    return suite.checks().isEmpty()
-        && !suite.rules().isReview()
-        && access
-            .store()
-            .loadContent(call.tenant(), trial.caseId())
-            .filter(it -> CaseContent.fromJson(it).checks().isEmpty())
-            .isPresent();
+    if (!suite.checks().isEmpty() || suite.rules().isReview()) {
+      return false;
+    }
+    var content = access.store().loadContent(call.tenant(), trial.caseId());
+    return content.isPresent() && CaseContent.fromJson(content.get()).checks().isEmpty();
   }
 
   private Suite suiteOf(ApiCall call, Evaluation evaluation) {

@@ -8,12 +8,12 @@ import io.signalbox.evaluation.suite.SuiteCheck;
 import io.signalbox.replay.ReplayComparison;
 import io.signalbox.replay.ReplayVerdict;
 import io.signalbox.replay.TextDifference;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** Says what the result of a trial or an evaluation does not show. It is pure. */
 final class TrialWarnings {
@@ -87,20 +87,15 @@ final class TrialWarnings {
 
   /** Returns the warnings of an evaluation. They name cases, and quote none. */
   static List<String> summarize(List<EvaluationStore.Tally> tallies) {
-    return Stream.of(Trial.Note.values())
-        .<String>mapMulti(
-            (note, warnings) -> {
-              List<String> cases =
-                  tallies.stream()
-                      .filter(it -> it.notes().contains(note))
-                      .map(EvaluationStore.Tally::caseName)
-                      .distinct()
-                      .toList();
-              if (!cases.isEmpty()) {
-                warnings.accept(lead(note) + list(cases) + ".");
-              }
-            })
-        .toList();
+    List<String> warnings = new ArrayList<>();
+    for (Trial.Note note : Trial.Note.values()) {
+      var noted = tallies.stream().filter(it -> it.notes().contains(note));
+      List<String> cases = noted.map(EvaluationStore.Tally::caseName).distinct().toList();
+      if (!cases.isEmpty()) {
+        warnings.add(lead(note) + list(cases) + ".");
+      }
+    }
+    return List.copyOf(warnings);
   }
 
   private static String lead(Trial.Note note) {

@@ -28,6 +28,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -104,32 +105,24 @@ record TrialWork(
         .flatMap(it -> it.tools().stream())
         .forEach(it -> schemas.put(it.name(), it.parameters()));
     ArgumentFilter filter = new ArgumentFilter(rule.arguments());
+    Function<String, JsonNode> schemaOf = tool -> schemas.getOrDefault(tool, NullNode.instance);
+    var named = replayed.toolSteps().filter(it -> GlobPattern.matches(rule.tool(), it.tool()));
     List<RecordedStep.ToolStep> calls =
-        replayed
-            .toolSteps()
-            .filter(it -> GlobPattern.matches(rule.tool(), it.tool()))
-            .filter(
-                it ->
-                    filter.mayMatch(
-                        it.arguments(), schemas.getOrDefault(it.tool(), NullNode.getInstance())))
-            .toList();
+        named.filter(it -> filter.mayMatch(it.arguments(), schemaOf.apply(it.tool()))).toList();
     long exact = calls.stream().filter(it -> filter.matches(it.arguments())).count();
     boolean hasTooMany = rule.times().filter(it -> calls.size() > it).isPresent();
     boolean passed = !hasTooMany && exact >= rule.times().orElse(1);
+    String subject = rule.tool() + (rule.arguments().isEmpty() ? "" : " with " + rule.arguments());
+    long count = hasTooMany ? calls.size() : exact;
+    String wanted = rule.times().map(String::valueOf).orElse("at least 1");
+    var similar =
+        calls.stream().filter(it -> !passed && !filter.matches(it.arguments())).findFirst();
+    var note = similar.map(it -> " A call has the arguments in another form: " + it.arguments());
     return CheckResult.of(
         check,
         passed,
-        "The number of calls of %s%s is %d, and must be %s.%s"
-            .formatted(
-                rule.tool(),
-                rule.arguments().isEmpty() ? "" : " with " + rule.arguments(),
-                hasTooMany ? calls.size() : exact,
-                rule.times().map(String::valueOf).orElse("at least 1"),
-                calls.stream()
-                    .filter(it -> !passed && !filter.matches(it.arguments()))
-                    .findFirst()
-                    .map(it -> " A call has the arguments in another form: " + it.arguments())
-                    .orElse("")));
+        "The number of calls of %s is %d, and must be %s.".formatted(subject, count, wanted)
+            + note.orElse(""));
   }
 
   /** Returns a warning for each check of a tool that neither side has offered or called. */

@@ -314,29 +314,23 @@ final class DocumentOperationsReader {
 
     /** Returns the most detailed schema that fits the limits, if the operation declares one. */
     static Optional<JsonNode> read(OpenApiDocument document, JsonNode operation) {
-      return operation
-          .path("responses")
-          .propertyStream()
-          .filter(it -> it.getKey().startsWith("2"))
-          .map(it -> document.refs().follow(it.getValue()))
-          .flatMap(
-              it ->
-                  document.isVersion2()
-                      ? Stream.of(it)
-                      : it.path("content")
-                          .propertyStream()
-                          .filter(type -> OpenApiPayload.isJson(type.getKey()))
-                          .map(Map.Entry::getValue))
-          .map(it -> it.path("schema"))
-          .filter(JsonNode::isObject)
-          .findFirst()
-          .flatMap(
-              schema ->
-                  DEPTHS.stream()
-                      .flatMap(
-                          it ->
-                              new ResultSchemaReader(document.refs()).describe(schema, it).stream())
-                      .findFirst());
+      for (var status : operation.path("responses").properties()) {
+        if (status.getKey().startsWith("2")) {
+          JsonNode response = document.refs().follow(status.getValue());
+          var types = response.path("content").propertyStream();
+          var json =
+              types.filter(it -> OpenApiPayload.isJson(it.getKey())).map(Map.Entry::getValue);
+          Stream<JsonNode> bodies = document.isVersion2() ? Stream.of(response) : json;
+          var schema = bodies.map(it -> it.path("schema")).filter(JsonNode::isObject).findFirst();
+          if (schema.isPresent()) {
+            return DEPTHS.stream()
+                .map(it -> new ResultSchemaReader(document.refs()).describe(schema.get(), it))
+                .flatMap(Optional::stream)
+                .findFirst();
+          }
+        }
+      }
+      return Optional.empty();
     }
 
     private Optional<JsonNode> describe(JsonNode schema, int depth) {

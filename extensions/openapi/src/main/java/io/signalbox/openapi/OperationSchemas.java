@@ -41,16 +41,12 @@ final class OperationSchemas {
   OperationSchemas(ObjectNode byName) {
     this.byName = byName;
     var text = Json.object().set("$defs", byName).toString();
+    var config =
+        SchemaRegistryConfig.builder().regularExpressionFactory(it -> EcmaPattern.of(it)::find);
     this.registry =
         SchemaRegistry.withDefaultDialect(
             SpecificationVersion.DRAFT_2020_12,
-            builder ->
-                builder
-                    .schemas(Map.of(ID, text))
-                    .schemaRegistryConfig(
-                        SchemaRegistryConfig.builder()
-                            .regularExpressionFactory(it -> EcmaPattern.of(it)::find)
-                            .build()));
+            builder -> builder.schemas(Map.of(ID, text)).schemaRegistryConfig(config.build()));
   }
 
   JsonNode get(String name) {

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 
 /**
@@ -180,12 +181,10 @@ final class ParameterSerializer {
     if (value.isArray()) {
       return value.valueStream().map(encoder).collect(joining(separator));
     }
+    String assignment = pairs ? "=" : separator;
+    UnaryOperator<String> key = name -> encoder.apply(TextNode.valueOf(name));
     return value.properties().stream()
-        .map(
-            it ->
-                encoder.apply(TextNode.valueOf(it.getKey()))
-                    + (pairs ? "=" : separator)
-                    + encoder.apply(it.getValue()))
+        .map(it -> key.apply(it.getKey()) + assignment + encoder.apply(it.getValue()))
         .collect(joining(separator));
   }
 }

@@ -101,15 +101,14 @@ final class ToolInterfaceBuilder {
       return Optional.empty();
     }
     var formats = operation.body().get().formats();
-    return Optional.of(
-        formats.stream()
-            .filter(it -> canEncode(it, operation.schemas()))
-            .min(Comparator.comparing(it -> !OpenApiPayload.isJson(it.type())))
-            .orElseThrow(
-                () ->
-                    CallException.invalid(
-                        "Its body is structured data in %s. Only JSON, forms, text and files can be sent."
-                            .formatted(formats.getFirst().type()))));
+    var encodable = formats.stream().filter(it -> canEncode(it, operation.schemas()));
+    var best = encodable.min(Comparator.comparing(it -> !OpenApiPayload.isJson(it.type())));
+    if (best.isEmpty()) {
+      throw CallException.invalid(
+          "Its body is structured data in %s. Only JSON, forms, text and files can be sent."
+              .formatted(formats.getFirst().type()));
+    }
+    return best;
   }
 
   /** Some documents declare an optional body without fields, which is of no use as an argument. */
@@ -181,15 +180,10 @@ final class ToolInterfaceBuilder {
     var parameters = new ArrayList<OpenApiParameter>();
 
     parametersByArgument.forEach((name, it) -> parameters.add(it.asArgument(name, isRequired(it))));
-    var body =
-        format.map(
-            it ->
-                new OpenApiOperation.BodyDefinition(
-                    ToolRequestLayout.BODY,
-                    operation.body().orElseThrow().required(),
-                    List.of(
-                        new OpenApiOperation.BodyFormat(
-                            it.type(), ToolRequestLayout.BODY, it.fields()))));
+    String name = ToolRequestLayout.BODY;
+    boolean required = operation.body().isPresent() && operation.body().get().required();
+    var named = format.map(it -> new OpenApiOperation.BodyFormat(it.type(), name, it.fields()));
+    var body = named.map(it -> new OpenApiOperation.BodyDefinition(name, required, List.of(it)));
     return new ToolRequestLayout(parameters, body, operation.accept());
   }
 

@@ -17,12 +17,14 @@ import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.access.OwnedNames;
 import io.signalbox.protocol.access.Owner;
+import io.signalbox.protocol.agent.SessionWait;
 import io.signalbox.protocol.agent.WaitAnswer;
 import io.signalbox.protocol.cluster.FormatLevel;
 import io.signalbox.protocol.run.RunStatus;
 import io.signalbox.protocol.run.RunView;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -87,16 +89,13 @@ public final class ChatSession {
     if (hasSettled(run)) {
       return run;
     }
-    List<RunView.WaitingFor> waits =
-        Blocking.await(chats.sources.sessions().get(session)).waiting().stream()
-            .filter(it -> it.key().startsWith(id.id() + "-"))
-            .map(
-                it -> {
-                  String kind = Json.tree(it.kind()).asText();
-                  return new RunView.WaitingFor(
-                      kind, "", it.approvalId(), Optional.empty(), it.tool());
-                })
-            .toList();
+    List<RunView.WaitingFor> waits = new ArrayList<>();
+    for (SessionWait it : Blocking.await(chats.sources.sessions().get(session)).waiting()) {
+      if (it.key().startsWith(id.id() + "-")) {
+        String kind = Json.tree(it.kind()).asText();
+        waits.add(new RunView.WaitingFor(kind, "", it.approvalId(), Optional.empty(), it.tool()));
+      }
+    }
     return waits.isEmpty() ? run : run.waitingFor(waits);
   }
 

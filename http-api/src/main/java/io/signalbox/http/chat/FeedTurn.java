@@ -71,13 +71,9 @@ record FeedTurn(List<SessionEvent> events) {
         || isWithheld(reply.result())) {
       return "";
     }
-    long said =
-        answers()
-            .filter(
-                it ->
-                    it instanceof ModelAnswer.ToolCalls calls
-                        && !ReasoningMarkup.withoutBlocks(calls.content()).isBlank())
-            .count();
+    var requests = answers().filter(ModelAnswer.ToolCalls.class::isInstance);
+    Stream<String> texts = requests.map(it -> ((ModelAnswer.ToolCalls) it).content());
+    long said = texts.filter(it -> !ReasoningMarkup.withoutBlocks(it).isBlank()).count();
     return AgentReplyText.join(
         Stream.concat(
             AgentReplyText.earlier(reply.result()).stream().skip(said),
@@ -121,16 +117,11 @@ record FeedTurn(List<SessionEvent> events) {
         outcome instanceof Outcome.Failed ? Outcome.Succeeded.class : Outcome.Failed.class;
     List<ModelAnswer.Call> equal =
         answers()
-            .flatMap(
-                it ->
-                    it instanceof ModelAnswer.ToolCalls requested
-                        ? requested.calls().stream()
-                        : Stream.empty())
-            .filter(
-                it ->
-                    it.tool().equals(action.tool())
-                        && SessionWait.bounded(it.arguments()).equals(action.arguments())
-                        && !hasOutcome(it, opposite))
+            .filter(ModelAnswer.ToolCalls.class::isInstance)
+            .flatMap(it -> ((ModelAnswer.ToolCalls) it).calls().stream())
+            .filter(it -> it.tool().equals(action.tool()))
+            .filter(it -> SessionWait.bounded(it.arguments()).equals(action.arguments()))
+            .filter(it -> !hasOutcome(it, opposite))
             .toList();
     return equal.stream()
         .filter(it -> equal.size() == 1 && !hasOutcome(it, outcome.getClass()))

@@ -127,13 +127,10 @@ public final class HeldReplyFilter {
 
   /** A message may have several held replies, so the report identifies the approved one. */
   private boolean isWithheld(String key, JsonNode metadata) {
+    Function<String, JsonNode> load = it -> approvedResult.apply(it).path("metadata").path(REPORT);
+    JsonNode report = metadata.path(REPORT);
     return HeldResults.isHeldReply(metadata)
-        && !metadata
-            .path(REPORT)
-            .equals(
-                HeldReplyFilter::compare,
-                approvedReports.computeIfAbsent(
-                    key, it -> approvedResult.apply(it).path("metadata").path(REPORT)));
+        && !report.equals(HeldReplyFilter::compare, approvedReports.computeIfAbsent(key, load));
   }
 
   /** The stores may return the same number as different types. */

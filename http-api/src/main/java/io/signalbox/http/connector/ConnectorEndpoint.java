@@ -394,12 +394,10 @@ public final class ConnectorEndpoint {
                 : tlsState.equals(lastTlsState.getAndSet(tlsState))
                     ? Optional.empty()
                     : tls.checkClient(chain);
-        reason.ifPresent(
-            it ->
-                auditTrail.record(
-                    refusalNote(Optional.of(connector.id()), subject(chain[0]), "certificate")
-                        .with("address", connector.address())
-                        .with("why", it)));
+        if (reason.isPresent()) {
+          var note = refusalNote(Optional.of(connector.id()), subject(chain[0]), "certificate");
+          auditTrail.record(note.with("address", connector.address()).with("why", reason.get()));
+        }
         return reason;
       };
     }

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.google.common.base.Splitter;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.connector.ConnectorFrame;
 import io.signalbox.protocol.support.json.UntrustedJson;
@@ -156,11 +157,7 @@ final class ConnectorFrameBuffer {
       return TextMessage.create(text);
     }
     return TextMessage.create(
-        Source.range(0, (text.length() - 1) / UNCHARGED_LENGTH)
-            .map(
-                i ->
-                    text.substring(
-                        i * UNCHARGED_LENGTH, Math.min(text.length(), (i + 1) * UNCHARGED_LENGTH)))
+        Source.from(Splitter.fixedLength(UNCHARGED_LENGTH).split(text))
             .watchTermination(
                 (_, done) -> done.whenComplete((_, _) -> release(buffered.reserved()))));
   }

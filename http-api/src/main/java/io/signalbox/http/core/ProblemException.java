@@ -87,9 +87,7 @@ public final class ProblemException extends RuntimeException {
 
   /** Names the missing permission in the rule and explains it with the given detail. */
   public static ProblemException notPermitted(String permission, String detail) {
-    return of(403, "not-allowed", detail)
-        .withMember("rule", TextNode.valueOf("permission:" + permission))
-        .withCode(ErrorCode.PERMISSION_DENIED);
+    return forbiddenBy("permission:" + permission, detail);
   }
 
   /** Refuses a request that no permission would allow. */
@@ -99,21 +97,17 @@ public final class ProblemException extends RuntimeException {
 
   /** Refuses a request because of whose thing it concerns, and not for lack of a permission. */
   public static ProblemException notOwner(String detail) {
-    return of(403, "not-allowed", detail)
-        .withMember("rule", TextNode.valueOf("owner"))
-        .withCode(ErrorCode.PERMISSION_DENIED);
+    return forbiddenBy("owner", detail);
   }
 
   /** Rejects a request that affects all tenants and therefore requires an operator. */
   public static ProblemException notOperator() {
-    return of(
-            403,
-            "not-allowed",
-            "This request is only for the gateway's operators. It needs the role "
-                + Role.OPERATOR
-                + ".")
-        .withMember("rule", TextNode.valueOf("role:" + Role.OPERATOR))
-        .withCode(ErrorCode.PERMISSION_DENIED);
+    String detail = "This request is only for the gateway's operators. It needs the role ";
+    return forbiddenBy("role:" + Role.OPERATOR, detail + Role.OPERATOR + ".");
+  }
+
+  private static ProblemException forbiddenBy(String rule, String detail) {
+    return notAllowed(detail).withMember("rule", TextNode.valueOf(rule));
   }
 
   public static ProblemException tooLarge(long limit) {

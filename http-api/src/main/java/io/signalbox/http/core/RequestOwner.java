@@ -53,15 +53,9 @@ public final class RequestOwner {
   /** Returns the caller's own team that the request names, or else the one that pays by default. */
   public static Optional<String> teamOf(HttpRequest request, Principal principal) {
     Membership membership = principal.membership();
-    return membership
-        .namedTeam()
-        .or(
-            () ->
-                request
-                    .getHeader(TEAM_HEADER)
-                    .map(HttpHeader::value)
-                    .filter(membership.teams()::contains))
-        .or(membership::payingTeam);
+    Optional<String> header = request.getHeader(TEAM_HEADER).map(HttpHeader::value);
+    Optional<String> chosen = header.filter(membership.teams()::contains);
+    return membership.namedTeam().or(() -> chosen).or(membership::payingTeam);
   }
 
   /**
@@ -69,14 +63,10 @@ public final class RequestOwner {
    * itself.
    */
   private static boolean namesAnotherOwner(HttpRequest request, Principal principal) {
+    var uri = request.getUri();
     return Stream.of("/v1/agents/", "/v1/crews/", "/v1/suites/", "/jobs/")
-            .anyMatch(request.getUri().path()::startsWith)
-        && request
-            .getUri()
-            .query()
-            .get("owner")
-            .filter(it -> !it.equals(principal.id()))
-            .isPresent();
+            .anyMatch(uri.path()::startsWith)
+        && uri.query().get("owner").filter(it -> !it.equals(principal.id())).isPresent();
   }
 
   static Principal forEndUser(Principal principal, String name) {

@@ -148,16 +148,12 @@ public final class HomeClusterProxy {
     Uri target = Uri.create(home.url());
     HttpRequest forwarded = withoutHopByHopHeaders(request).removeHeader(PathPrefix.HEADER);
     String prefix = PathPrefix.of(request);
-    return (prefix.isEmpty()
-            ? forwarded
-            : forwarded.addHeader(RawHeader.create(PathPrefix.HEADER, prefix)))
-        .withUri(
-            request
-                .getUri()
-                .scheme(target.scheme())
-                .host(target.host())
-                .port(target.port())
-                .userInfo(""))
+    if (!prefix.isEmpty()) {
+      forwarded = forwarded.addHeader(RawHeader.create(PathPrefix.HEADER, prefix));
+    }
+    Uri atHome = request.getUri().scheme(target.scheme()).host(target.host()).port(target.port());
+    return forwarded
+        .withUri(atHome.userInfo(""))
         .withProtocol(HttpProtocols.HTTP_1_1)
         // The body is streamed and never buffered, so the home cluster enforces the size limit.
         .withEntity((RequestEntity) request.entity().withoutSizeLimit())

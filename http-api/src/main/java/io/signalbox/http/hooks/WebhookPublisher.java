@@ -1,6 +1,7 @@
 package io.signalbox.http.hooks;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.http.core.ModuleClient;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.event.CloudEvent;
@@ -12,16 +13,12 @@ import java.util.concurrent.CompletionStage;
 public record WebhookPublisher(ModuleClient<EventCommand, EventCommand.Reply> events) {
   /** Completes with the receipt for the sender once the event is stored. */
   CompletionStage<JsonNode> publish(String tenant, CloudEvent event) {
+    ObjectNode receipt =
+        Json.object().put("source", event.source()).put("id", event.id()).put("type", event.type());
     return events
         .ask(
             EventCommand.Reply.Accepted.class,
             replyTo -> new EventCommand.Publish(tenant, List.of(event), replyTo))
-        .thenApply(
-            accepted ->
-                Json.object()
-                    .put("source", event.source())
-                    .put("id", event.id())
-                    .put("type", event.type())
-                    .put("fresh", accepted.fresh() > 0));
+        .thenApply(accepted -> receipt.put("fresh", accepted.fresh() > 0));
   }
 }

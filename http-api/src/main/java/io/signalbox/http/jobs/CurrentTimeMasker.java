@@ -4,6 +4,9 @@ import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.util.Set;
+import java.util.function.IntPredicate;
+import java.util.function.Predicate;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
@@ -33,16 +36,10 @@ final class CurrentTimeMasker {
             .datesUntil(today.plusDays(2))
             .map(LocalDate::toString)
             .collect(Collectors.toSet());
-    return TIMESTAMP
-        .matcher(text)
-        .replaceAll(
-            it ->
-                nearbyDates.contains(it.group(1))
-                        && CURRENT_TIME_CUE
-                            .matcher(
-                                text.substring(Math.max(0, it.start() - CUE_WINDOW), it.start()))
-                            .find()
-                    ? "<now>"
-                    : "$0");
+    IntPredicate followsCue =
+        at -> CURRENT_TIME_CUE.matcher(text.substring(Math.max(0, at - CUE_WINDOW), at)).find();
+    Predicate<MatchResult> isNow =
+        it -> nearbyDates.contains(it.group(1)) && followsCue.test(it.start());
+    return TIMESTAMP.matcher(text).replaceAll(it -> isNow.test(it) ? "<now>" : "$0");
   }
 }

@@ -75,11 +75,8 @@ public final class KeyHeaders {
       request
           .getHeader(name)
           .map(HttpHeader::value)
-          .filter(
-              it ->
-                  VALUE.matcher(it).matches()
-                      && !it.contains(gatewayKey.get())
-                      && !ISSUED_HERE.matcher(it).find())
+          .filter(VALUE.asMatchPredicate())
+          .filter(it -> !it.contains(gatewayKey.get()) && !ISSUED_HERE.matcher(it).find())
           .filter(it -> ACCOUNT.contains(name) || isForeign(withoutScheme(it), access))
           .ifPresent(it -> headers.put(name, it));
     }

@@ -65,14 +65,12 @@ record ModelAuthorizer(ModelDirectory directory) {
   /** Returns the caller's team that lists the model, if the team that would pay does not. */
   Optional<String> findOtherPayer(
       ApiCall call, ModelCallRules rules, String model, String qualified) {
-    return model.startsWith(AdmittedRequest.AGENT_PREFIX)
-        ? Optional.empty()
-        : ModelPayer.findOtherTeam(
-            rules.teams(),
-            call.caller().owner(),
-            call.caller().membership().teams(),
-            model,
-            List.of(qualified));
+    if (model.startsWith(AdmittedRequest.AGENT_PREFIX)) {
+      return Optional.empty();
+    }
+    var teams = call.caller().membership().teams();
+    return ModelPayer.findOtherTeam(
+        rules.teams(), call.caller().owner(), teams, model, List.of(qualified));
   }
 
   static void authorizeProviderTools(ApiCall call, ClientRequest request) {

@@ -10,7 +10,7 @@ import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.llm.error.ModelPaths;
 import io.signalbox.http.llm.error.ModelProblems;
-import io.signalbox.http.llm.exchange.AdmittedRequest;
+import io.signalbox.http.llm.exchange.AdmittedRequest.Form;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.llm.ModelApi;
@@ -72,7 +72,7 @@ final class ModelRequestParser {
               throw ProblemException.invalid(
                   "A request of the API " + api.id() + " cannot be sent from here.");
         };
-    return new ModelEndpointRequest(request, AdmittedRequest.Form.RESPONSE);
+    return new ModelEndpointRequest(request, Form.RESPONSE);
   }
 
   private static ClientRequest chat(ApiCall call, RawJson body) {
@@ -122,8 +122,7 @@ final class ModelRequestParser {
 
   static ModelEndpointRequest countTokens(ApiCall call) {
     return new ModelEndpointRequest(
-        anthropic(call, scan(call.jsonBytes()).without("stream")),
-        AdmittedRequest.Form.TOKEN_COUNT);
+        anthropic(call, scan(call.jsonBytes()).without("stream")), Form.TOKEN_COUNT);
   }
 
   private static ClientRequest anthropic(ApiCall call, RawJson body) {
@@ -155,18 +154,10 @@ final class ModelRequestParser {
       requireContents(body);
     }
     boolean sendsEvents = streams && call.query("alt").equals(Optional.of("sse"));
-    return new ModelEndpointRequest(
-        new ClientRequest(
-            ModelApi.GEMINI,
-            requireModel(TextNode.valueOf(target.substring(0, colon))),
-            sendsEvents,
-            body,
-            Map.of()),
-        counts
-            ? AdmittedRequest.Form.TOKEN_COUNT
-            : streams && !sendsEvents
-                ? AdmittedRequest.Form.RESPONSE_IN_ARRAY
-                : AdmittedRequest.Form.RESPONSE);
+    String model = requireModel(TextNode.valueOf(target.substring(0, colon)));
+    var request = new ClientRequest(ModelApi.GEMINI, model, sendsEvents, body, Map.of());
+    Form form = streams && !sendsEvents ? Form.RESPONSE_IN_ARRAY : Form.RESPONSE;
+    return new ModelEndpointRequest(request, counts ? Form.TOKEN_COUNT : form);
   }
 
   private static RawJson requireContents(RawJson body) {
@@ -282,7 +273,7 @@ final class ModelRequestParser {
             endpoint.streams(body),
             body,
             Map.of()),
-        AdmittedRequest.Form.RESPONSE);
+        Form.RESPONSE);
   }
 
   private static RawJson read(PassThroughEndpoint endpoint, ApiCall call) {

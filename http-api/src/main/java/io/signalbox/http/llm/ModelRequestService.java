@@ -110,7 +110,10 @@ public final class ModelRequestService {
     ModelListing listing = new ModelListing(exchanges.jobs().modules(), authorizer);
     List<HttpEndpoint> all = new ArrayList<>();
     for (String root : List.of("", JobService.PATH)) {
-      passedThrough(root).forEach(all::add);
+      for (PassThroughEndpoint it : PassThroughEndpoint.values()) {
+        String path = root + "/v1" + it.path();
+        all.add(post(path, parsedBy(call -> ModelRequestParser.passThrough(it, call))));
+      }
       all.addAll(
           List.of(
               post(root + "/v1/chat/completions", ModelApi.CHAT),
@@ -128,15 +131,6 @@ public final class ModelRequestService {
     }
     all.add(get("/v1/model/info", listing::listForLiteLlm));
     return List.copyOf(all);
-  }
-
-  private Stream<HttpEndpoint> passedThrough(String root) {
-    return Stream.of(PassThroughEndpoint.values())
-        .map(
-            it ->
-                post(
-                    root + "/v1" + it.path(),
-                    parsedBy(call -> ModelRequestParser.passThrough(it, call))));
   }
 
   private static HttpEndpoint get(String path, Function<ApiCall, ApiResponse> handler) {
@@ -332,13 +326,9 @@ public final class ModelRequestService {
       throw ProblemException.malformed(
           THREAD + " must have 1 to 200 printable ASCII characters and no spaces.");
     }
+    Stream<String> sessions = SESSION_HEADERS.stream().flatMap(it -> call.header(it).stream());
     return own.or(() -> Optional.ofNullable(call.path().get(JobRequest.JOB)))
-        .or(
-            () ->
-                SESSION_HEADERS.stream()
-                    .flatMap(it -> call.header(it).stream())
-                    .filter(it -> NAME.matcher(it).matches())
-                    .findFirst());
+        .or(() -> sessions.filter(NAME.asMatchPredicate()).findFirst());
   }
 
   /**
@@ -348,13 +338,10 @@ public final class ModelRequestService {
   private record GeminiEmbeddings(String model, boolean isBatch) {
     /** Recognizes the end of a path, which is {@code MODEL:OPERATION}. */
     static Optional<GeminiEmbeddings> find(String target) {
-      return Stream.of(":embedContent", ":batchEmbedContents")
-          .filter(target::endsWith)
-          .findFirst()
-          .map(
-              it ->
-                  new GeminiEmbeddings(
-                      target.substring(0, target.length() - it.length()), it.startsWith(":batch")));
+      boolean isBatch = target.endsWith(":batchEmbedContents");
+      return isBatch || target.endsWith(":embedContent")
+          ? Optional.of(new GeminiEmbeddings(target.substring(0, target.lastIndexOf(':')), isBatch))
+          : Optional.empty();
     }
 
     ObjectNode toRequest(JsonNode body) {

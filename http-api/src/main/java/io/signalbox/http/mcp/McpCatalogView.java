@@ -13,6 +13,7 @@ import io.signalbox.protocol.mcp.McpServerStatus;
 import io.signalbox.protocol.mcp.McpToolNames;
 import io.signalbox.protocol.mcp.McpToolset;
 import io.signalbox.protocol.reference.ResourceId;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -165,17 +166,13 @@ record McpCatalogView(
 
   /** A name that several of the servers use is not resolved. */
   private Optional<String> findByOwnName(String name, Predicate<McpServerStatus> among) {
-    List<String> found =
-        servers().stream()
-            .filter(among)
-            .flatMap(
-                it ->
-                    tool(McpToolNames.of(it.server(), name))
-                        .filter(tool -> serverOf(tool).equals(Optional.of(it.server().name())))
-                        .stream())
-            .map(CatalogResource::name)
-            .filter(this::includes)
-            .toList();
+    List<String> found = new ArrayList<>();
+    for (McpServerStatus status : servers().stream().filter(among).toList()) {
+      tool(McpToolNames.of(status.server(), name))
+          .filter(it -> serverOf(it).equals(Optional.of(status.server().name())))
+          .filter(it -> includes(it.name()))
+          .ifPresent(it -> found.add(it.name()));
+    }
     return found.size() == 1 ? Optional.of(found.getFirst()) : Optional.empty();
   }
 

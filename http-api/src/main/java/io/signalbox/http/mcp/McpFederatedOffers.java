@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Maps the tools, prompts and resources of federated servers to their names at the gateway. Tools
@@ -40,18 +41,16 @@ public record McpFederatedOffers(List<McpServerStatus> serverStatuses, Predicate
 
   /** Returns the servers of which the caller can see at least one item. */
   public List<McpServerStatus> visibleServers() {
-    return serverStatuses.stream()
-        .filter(
-            it ->
-                callable.test(it.server().name() + ".read-resource")
-                    || callable.test(it.server().name() + ".get-prompt")
-                    || it.accepted().orElseGet(Json::object).properties().stream()
-                        .filter(item -> item.getKey().startsWith("tools/"))
-                        .map(
-                            item ->
-                                McpToolNames.of(it.server(), item.getValue().path("name").asText()))
-                        .anyMatch(callable))
-        .toList();
+    return serverStatuses.stream().filter(this::hasCallableOffer).toList();
+  }
+
+  private boolean hasCallableOffer(McpServerStatus it) {
+    return callable.test(it.server().name() + ".read-resource")
+        || callable.test(it.server().name() + ".get-prompt")
+        || it.accepted().orElseGet(Json::object).properties().stream()
+            .filter(item -> item.getKey().startsWith("tools/"))
+            .map(item -> McpToolNames.of(it.server(), item.getValue().path("name").asText()))
+            .anyMatch(callable);
   }
 
   /** An item of a federated server, with the name or URI that the server uses for it. */
@@ -192,14 +191,10 @@ public record McpFederatedOffers(List<McpServerStatus> serverStatuses, Predicate
 
   private static boolean lists(McpServerStatus serverStatus, String uri) {
     JsonNode offered = serverStatus.offered().orElseGet(Json::object);
-    return offered
-            .path("resources")
-            .valueStream()
-            .anyMatch(it -> it.path("uri").asText().equals(uri))
-        || offered
-            .path("resourceTemplates")
-            .valueStream()
-            .anyMatch(it -> matchesTemplate(it.path("uriTemplate").asText(), uri));
+    Stream<JsonNode> resources = offered.path("resources").valueStream();
+    Stream<JsonNode> templates = offered.path("resourceTemplates").valueStream();
+    return resources.anyMatch(it -> it.path("uri").asText().equals(uri))
+        || templates.anyMatch(it -> matchesTemplate(it.path("uriTemplate").asText(), uri));
   }
 
   /** Returns whether the URI could be an expansion of the template. */

@@ -73,12 +73,8 @@ final class McpRequestException extends RuntimeException {
       return requestError;
     }
     ProblemException problem = ProblemMapper.toProblem(cause);
-    return new McpRequestException(
-        problem.status() == 404 || problem.status() == 422
-            ? McpJsonRpc.INVALID_PARAMS
-            : McpJsonRpc.INTERNAL_ERROR,
-        problem.detail(),
-        "",
-        problem.errorCodeId());
+    boolean isCallersFault = problem.status() == 404 || problem.status() == 422;
+    int code = isCallersFault ? McpJsonRpc.INVALID_PARAMS : McpJsonRpc.INTERNAL_ERROR;
+    return new McpRequestException(code, problem.detail(), "", problem.errorCodeId());
   }
 }

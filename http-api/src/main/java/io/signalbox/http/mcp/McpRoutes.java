@@ -375,16 +375,13 @@ record McpRoutes(
                   .resolveToolName(call, method, params)
                   .thenCompose(it -> calls.begin(call, session, id, method, it)));
     }
+    Function<Reply, JsonNode> respond =
+        reply ->
+            McpRequestException.respond(id, () -> result(call, session, reply, method, params));
     return withSession(
         call,
         session,
-        reply ->
-            Blocking.runOnVirtualThread(
-                () ->
-                    McpResponse.negotiated(
-                        call,
-                        McpRequestException.respond(
-                            id, () -> result(call, session, reply, method, params)))));
+        it -> Blocking.runOnVirtualThread(() -> McpResponse.negotiated(call, respond.apply(it))));
   }
 
   private JsonNode result(

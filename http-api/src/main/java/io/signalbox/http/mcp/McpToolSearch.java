@@ -14,6 +14,7 @@ import io.signalbox.text.search.Bm25;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.ToIntFunction;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -161,15 +162,12 @@ final class McpToolSearch {
 
   /** Returns each word and its beginning, so that other forms of it match with less weight. */
   private static Stream<String> stems(String text) {
+    ToIntFunction<String> stemLength =
+        it -> Math.min(STEM_LENGTH, it.length() - (it.endsWith("s") ? 1 : 0));
     return WORDS
         .splitToStream(text)
         .flatMap(it -> Stream.concat(Stream.of(it), INNER_BOUNDARY.splitAsStream(it)).distinct())
         .map(it -> it.toLowerCase(Locale.ROOT))
-        .flatMap(
-            it ->
-                Stream.of(
-                    it,
-                    it.substring(0, Math.min(STEM_LENGTH, it.length() - (it.endsWith("s") ? 1 : 0)))
-                        + "*"));
+        .flatMap(it -> Stream.of(it, it.substring(0, stemLength.applyAsInt(it)) + "*"));
   }
 }

@@ -200,16 +200,12 @@ final class PendingJobToolCall {
   private JsonNode pendingResult() {
     var waitsFor = callState.flatMap(RunReply.IsCall::waitsFor);
     boolean needsApproval = waitsFor.filter(it -> it.kind().equals("approval")).isPresent();
-    String text =
-        callState
-            .filter(_ -> !interrupts || !needsApproval)
-            .flatMap(
-                state ->
-                    state
-                        .toolCall()
-                        .map(it -> new PendingCallMarker(state.call(), it.reference(), raw)))
-            .map(it -> it.toText(statusMessage))
-            .orElse(JobRequest.NOT_YET + " " + statusMessage);
+    String text = JobRequest.NOT_YET + " " + statusMessage;
+    var toolCall = callState.flatMap(RunReply.IsCall::toolCall);
+    if (toolCall.isPresent() && (!interrupts || !needsApproval)) {
+      var marker = new PendingCallMarker(callState.get().call(), toolCall.get().reference(), raw);
+      text = marker.toText(statusMessage);
+    }
     ObjectNode result = McpResults.failure(text).put("isError", false);
     result
         .putObject("_meta")

@@ -94,19 +94,14 @@ public record ContentMaskFilter(ModuleClients modules) {
       return CredentialMasker.mask(body);
     }
     ObjectNode masked = Json.object();
-    object.forEachEntry(
-        (name, value) -> {
-          boolean isKept =
-              (value.isTextual()
-                      && (RunCredentialMask.IDENTIFYING_FIELDS.contains(name)
-                          || TIMES.contains(name)))
-                  || (isOwnRun && name.equals("output"));
-          masked.set(
-              name,
-              isKept
-                  ? value
-                  : CredentialMasker.mask(Json.object().<ObjectNode>set(name, value)).path(name));
-        });
+    for (var field : object.properties()) {
+      String name = field.getKey();
+      JsonNode value = field.getValue();
+      boolean isPlain = RunCredentialMask.IDENTIFYING_FIELDS.contains(name) || TIMES.contains(name);
+      boolean isKept = (value.isTextual() && isPlain) || (isOwnRun && name.equals("output"));
+      ObjectNode named = Json.object().set(name, value);
+      masked.set(name, isKept ? value : CredentialMasker.mask(named).path(name));
+    }
     return masked;
   }
 

@@ -188,15 +188,11 @@ public record ModelContentInliner(CallLog log, BlobInliner blobs) {
           it ->
               (forReview ? log.loadResponseForReview(run, it) : log.loadResponseOf(run, it))
                   .map(past -> toChat(it, past));
+      JsonNode metadata = summary.get(METADATA_FIELD);
       return StoredResponse.find(summary)
           .flatMap(it -> load(run, List.of(it, forReview), () -> read.apply(it)))
-          .map(
-              body -> {
-                ObjectNode completion = Json.object().setAll((ObjectNode) body);
-                Optional.ofNullable(summary.get(METADATA_FIELD))
-                    .ifPresent(it -> completion.set(METADATA_FIELD, it));
-                return completion;
-              });
+          .map(body -> Json.object().<ObjectNode>setAll((ObjectNode) body))
+          .map(it -> metadata == null ? it : it.set(METADATA_FIELD, metadata));
     }
 
     private static JsonNode toChat(StoredResponse reference, CallLog.PastResponse response) {

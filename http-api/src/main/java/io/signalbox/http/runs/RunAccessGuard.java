@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 
 /**
  * Checks the namespace and the owner of the run that a request names. A run that the caller may not
@@ -67,27 +68,21 @@ public record RunAccessGuard(ModuleClients modules) {
    * people.
    */
   public CompletionStage<Origin> find(ApiCall call, String id) {
-    return modules
-        .runs()
-        .get(new RunId(call.tenant(), id))
-        .thenCompose(
+    Function<Throwable, ProblemException> toProblem =
+        failure ->
+            ProblemException.hasStatus(404, failure)
+                ? missing(call.path().getOrDefault("id", id))
+                : ProblemMapper.toProblem(failure);
+    var view = modules.runs().get(new RunId(call.tenant(), id));
+    return view.thenCompose(
             run -> {
-              Owner owner = run.owner().orElse(Owner.ADMINISTRATORS);
-              Origin stated = new Origin(run.workflow().namespace(), owner);
+              Origin stated = new Origin(run.workflow().namespace(), run.ownerOrAdministrators());
               return run.owner().isPresent()
                   ? CompletableFuture.completedStage(stated)
                   : findListed(call, id).thenApply(it -> it.orElse(stated));
             })
         .exceptionallyCompose(
-            failure ->
-                findListed(call, id)
-                    .thenApply(
-                        listed ->
-                            listed.orElseThrow(
-                                () ->
-                                    ProblemException.hasStatus(404, failure)
-                                        ? missing(call.path().getOrDefault("id", id))
-                                        : ProblemMapper.toProblem(failure))));
+            e -> findListed(call, id).thenApply(it -> it.orElseThrow(() -> toProblem.apply(e))));
   }
 
   private CompletionStage<Optional<Origin>> findListed(ApiCall call, String id) {

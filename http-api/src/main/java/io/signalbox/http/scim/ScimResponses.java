@@ -51,14 +51,9 @@ public final class ScimResponses {
     ObjectNode error = Json.object();
     error.putArray("schemas").add(MESSAGES + "Error");
     error.put("status", Integer.toString(status)).put("detail", problem.path("detail").asText());
+    String fallbackType = problem.path("status").asInt() == 422 ? "invalidValue" : "invalidSyntax";
     return switch (status) {
-      case 400 ->
-          error.put(
-              SCIM_TYPE,
-              problem
-                  .path(SCIM_TYPE)
-                  .asText(
-                      problem.path("status").asInt() == 422 ? "invalidValue" : "invalidSyntax"));
+      case 400 -> error.put(SCIM_TYPE, problem.path(SCIM_TYPE).asText(fallbackType));
       case 409 -> error.put(SCIM_TYPE, "uniqueness");
       default -> error;
     };

@@ -8,6 +8,7 @@ import io.signalbox.protocol.run.Outcome;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
@@ -108,11 +109,9 @@ record GeneratedValues(Supplier<Map<String, Boolean>> given) {
    * values which differ only in a UUID or a time that the recording does not explain.
    */
   boolean mayBeGenerated(String field, String one, String other) {
+    UnaryOperator<String> mask = it -> ID_OR_CLOCK.matcher(it).replaceAll("*");
     return areGenerated(field, one, other)
-        || (ID_OR_CLOCK
-                .matcher(one)
-                .replaceAll("*")
-                .equals(ID_OR_CLOCK.matcher(other).replaceAll("*"))
+        || (mask.apply(one).equals(mask.apply(other))
             && !(isFullMinute(one) && isFullMinute(other))
             && ID_OR_TIME
                 .matcher(one + " " + other)

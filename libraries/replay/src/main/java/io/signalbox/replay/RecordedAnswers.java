@@ -65,16 +65,11 @@ final class RecordedAnswers {
 
   /** Returns whether the last model call is in flight, or its reply asks for tools. */
   static boolean awaitsModel(Recording recording) {
-    return recording
-        .modelSteps()
-        .reduce((_, last) -> last)
-        .filter(
-            it ->
-                it.outcome().isEmpty()
-                    || RecordedMessages.reply(it)
-                        .filter(reply -> !reply.toolCalls().isEmpty())
-                        .isPresent())
-        .isPresent();
+    var step = recording.modelSteps().reduce((_, last) -> last);
+    return step.filter(it -> it.outcome().isEmpty()).isPresent()
+        || step.flatMap(RecordedMessages::reply)
+            .filter(it -> !it.toolCalls().isEmpty())
+            .isPresent();
   }
 
   /** Returns the final answer, which is an empty text if there is none. */

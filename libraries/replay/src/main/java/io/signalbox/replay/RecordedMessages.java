@@ -4,12 +4,15 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.formats.ModelReply;
 import io.signalbox.formats.codec.ClientResponses;
 import io.signalbox.protocol.RefusalException;
+import io.signalbox.protocol.llm.ModelApi;
 import io.signalbox.protocol.model.ChatFormat;
 import io.signalbox.protocol.recording.RecordedStep;
 import io.signalbox.protocol.recording.Recording;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Reads the messages of a recording, whichever API they were recorded in. */
 public final class RecordedMessages {
@@ -30,22 +33,17 @@ public final class RecordedMessages {
   public static Optional<String> prompt(Recording recording) {
     JsonNode input = recording.input();
     List<RecordedStep> steps = recording.steps();
+    IntFunction<ModelApi> apiOf = it -> ((RecordedStep.ModelStep) steps.get(it)).api();
+    Stream<String> userMessages =
+        IntStream.range(0, steps.size())
+            .filter(it -> steps.get(it) instanceof RecordedStep.ModelStep)
+            .limit(3)
+            .mapToObj(it -> RequestFeatures.chatMessages(apiOf.apply(it), recording.request(it)))
+            .flatMap(List::stream)
+            .filter(it -> it.path("role").asText().equals("user"))
+            .map(it -> ChatFormat.text(it.path("content")));
     return Optional.ofNullable(input.path("task").textValue())
         .or(() -> Optional.ofNullable(input.at("/messages/0/message").textValue()))
-        .or(
-            () ->
-                IntStream.range(0, steps.size())
-                    .filter(it -> steps.get(it) instanceof RecordedStep.ModelStep)
-                    .limit(3)
-                    .boxed()
-                    .flatMap(
-                        it ->
-                            RequestFeatures.chatMessages(
-                                ((RecordedStep.ModelStep) steps.get(it)).api(),
-                                recording.request(it))
-                                .stream())
-                    .filter(it -> it.path("role").asText().equals("user"))
-                    .map(it -> ChatFormat.text(it.path("content")))
-                    .findFirst());
+        .or(userMessages::findFirst);
   }
 }

@@ -186,15 +186,11 @@ public final class RecordedToolMatcher {
   }
 
   private Optional<Outcome> findStandIn(ReplayedCall call) {
+    Function<String, Outcome> failure =
+        error -> new Outcome.Failed("runtime", 500, error, Optional.empty());
+    Function<JsonNode, Outcome> success = result -> new Outcome.Succeeded(result, Usage.NONE);
     return findStandIn(standIns, call.tool(), call.arguments())
-        .map(
-            it ->
-                it.result()
-                    .<Outcome>map(result -> new Outcome.Succeeded(result, Usage.NONE))
-                    .orElseGet(
-                        () ->
-                            new Outcome.Failed(
-                                "runtime", 500, it.error().orElse(""), Optional.empty())));
+        .map(it -> it.result().map(success).orElseGet(() -> failure.apply(it.error().orElse(""))));
   }
 
   private static Outcome missing(ReplayedCall call, boolean isKnown, boolean areAllUsed) {

@@ -23,6 +23,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -107,16 +108,12 @@ record A2aClient(ToolExecutor http, Perform call, ObjectNode options, boolean le
   List<JsonNode> exchange(String method, JsonNode params) throws CallException {
     List<JsonNode> replies = post(method, params, legacy);
     boolean versionMismatch = VERSION_MISMATCH_CODES.contains(errorCode(replies));
-    return (versionMismatch ? post(method, params, !legacy) : replies)
-        .stream()
-            .map(
-                it ->
-                    legacy == versionMismatch || !it.hasNonNull("result")
-                        ? it
-                        : Json.object()
-                            .<JsonNode>set(
-                                "result", A2aLegacyTranslator.readResult(method, it.get("result"))))
-            .toList();
+    UnaryOperator<JsonNode> translate =
+        it -> Json.object().set("result", A2aLegacyTranslator.readResult(method, it.get("result")));
+    List<JsonNode> received = versionMismatch ? post(method, params, !legacy) : replies;
+    return received.stream()
+        .map(it -> legacy == versionMismatch || !it.hasNonNull("result") ? it : translate.apply(it))
+        .toList();
   }
 
   /** Returns the error code of the first response, or 0 if it is no error. */

@@ -263,14 +263,11 @@ public record A2aEndpoint(
   /** Returns the task, or only a message if the workflow's output is an agent message. */
   private static JsonNode result(A2aTasks tasks, RunView run, JsonNode options) {
     ObjectNode task = tasks.toTask(run, options);
-    return run.output().filter(it -> it.path("role").asText().equals("ROLE_AGENT")).isPresent()
-        ? Json.object()
-            .set(
-                "message",
-                A2a.message("AGENT", run.id(), "")
-                    .put("contextId", A2aTasks.context(run))
-                    .set("parts", task.at("/artifacts/0/parts")))
-        : Json.object().set("task", task);
+    if (run.output().filter(it -> it.path("role").asText().equals("ROLE_AGENT")).isEmpty()) {
+      return Json.object().set("task", task);
+    }
+    ObjectNode message = A2a.message("AGENT", run.id(), "").put("contextId", A2aTasks.context(run));
+    return Json.object().set("message", message.set("parts", task.at("/artifacts/0/parts")));
   }
 
   private static ApiResponse stream(A2aTaskUpdates updates, UnaryOperator<JsonNode> toRpcResult) {
@@ -286,25 +283,17 @@ public record A2aEndpoint(
   /** Builds an agent card (section 8). */
   private static ObjectNode buildCard(
       String address, Optional<A2aSkill> singleSkill, List<A2aSkill> skills, boolean legacy) {
-    ObjectNode card =
-        Json.object()
-            .put("name", singleSkill.map(A2aSkill::id).orElse("Signalbox"))
-            .put(
-                "description",
-                singleSkill
-                    .map(it -> it.toJson().path("description").asText())
-                    .orElse(
-                        "Agents, crews and workflows. The extended card lists the skills available"
-                            + " to you. Select one with metadata.skill in a message."))
-            .put("version", singleSkill.map(it -> it.resource().version()).orElse("1"));
-    Stream.of(A2a.VERSION, A2aLegacyTranslator.VERSION)
-        .forEach(
-            it ->
-                card.withArrayProperty("supportedInterfaces")
-                    .addObject()
-                    .put("url", address)
-                    .put("protocolBinding", "JSONRPC")
-                    .put("protocolVersion", it));
+    String general =
+        "Agents, crews and workflows. The extended card lists the skills available"
+            + " to you. Select one with metadata.skill in a message.";
+    Optional<String> description = singleSkill.map(it -> it.toJson().path("description").asText());
+    ObjectNode card = Json.object().put("name", singleSkill.map(A2aSkill::id).orElse("Signalbox"));
+    card.put("description", description.orElse(general));
+    card.put("version", singleSkill.map(it -> it.resource().version()).orElse("1"));
+    for (String version : List.of(A2a.VERSION, A2aLegacyTranslator.VERSION)) {
+      ObjectNode binding = card.withArrayProperty("supportedInterfaces").addObject();
+      binding.put("url", address).put("protocolBinding", "JSONRPC").put("protocolVersion", version);
+    }
     card.putObject("capabilities")
         .put("streaming", true)
         .put("pushNotifications", true)
@@ -326,13 +315,9 @@ public record A2aEndpoint(
         .putArray("list");
     if (legacy) {
       bearer.put("type", "http").put("scheme", "bearer");
-      card.put("url", address)
-          .put("protocolVersion", "0.3.0")
-          .put("preferredTransport", "JSONRPC")
-          .put("supportsAuthenticatedExtendedCard", true)
-          .putArray("security")
-          .addObject()
-          .putArray("bearer");
+      card.put("url", address).put("protocolVersion", "0.3.0").put("preferredTransport", "JSONRPC");
+      card.put("supportsAuthenticatedExtendedCard", true);
+      card.putArray("security").addObject().putArray("bearer");
     }
     return card;
   }
@@ -490,16 +475,12 @@ public record A2aEndpoint(
       if (!context.isEmpty() && !context.equals(A2aTasks.context(run))) {
         throw A2aException.invalid("The task belongs to another context.");
       }
-      ApprovalView approval =
-          tasks
-              .pendingApproval(run)
-              .orElseThrow(
-                  () ->
-                      A2aException.Kind.UNSUPPORTED_OPERATION.withMessage(
-                          "The task is "
-                              + run.status().text()
-                              + " and is not waiting for input."
-                              + tasks.missingConsent(run).map(" "::concat).orElse("")));
+      ApprovalView approval = tasks.pendingApproval(run).orElse(null);
+      if (approval == null) {
+        String consent = tasks.missingConsent(run).map(" "::concat).orElse("");
+        throw A2aException.Kind.UNSUPPORTED_OPERATION.withMessage(
+            "The task is " + run.status().text() + " and is not waiting for input." + consent);
+      }
       if (message.path("parts").valueStream().anyMatch(A2aFiles::isFile)) {
         throw A2aException.Kind.CONTENT_TYPE_NOT_SUPPORTED.withMessage(
             "An answer to a question or an approval may have text and data, but no files.");

@@ -87,16 +87,11 @@ public record A2aPushStore(ExtensionContext node) {
   }
 
   List<PushConfig> list(RunId task) {
+    String sql = "select task, id, push from a2a_push where tenant = ? and task = ? order by id";
+    Sql.RowMapper<PushConfig> config = row -> Sql.json(row, "push", PushConfig.class);
     return node.database()
         .callOrRefuse(
-            connection ->
-                Sql.queryReadable(
-                    connection,
-                    "a2a_push",
-                    "select task, id, push from a2a_push where tenant = ? and task = ? order by id",
-                    row -> Sql.json(row, "push", PushConfig.class),
-                    task.tenant(),
-                    task.id()));
+            it -> Sql.queryReadable(it, "a2a_push", sql, config, task.tenant(), task.id()));
   }
 
   void delete(RunId task, String id) {

@@ -185,15 +185,10 @@ record A2aTasks(ModuleClients modules, ApiCall call, String publicUrl) {
   }
 
   static boolean isValidParts(JsonNode parts) {
-    return parts.isArray()
-        && !parts.isEmpty()
-        && parts
-            .valueStream()
-            .allMatch(
-                part ->
-                    part.has("data")
-                        || Stream.of("text", "raw", "url")
-                            .anyMatch(it -> part.path(it).isTextual()));
+    List<String> textFields = List.of("text", "raw", "url");
+    Predicate<JsonNode> hasContent =
+        part -> part.has("data") || textFields.stream().anyMatch(it -> part.path(it).isTextual());
+    return parts.isArray() && !parts.isEmpty() && parts.valueStream().allMatch(hasContent);
   }
 
   private List<ObjectNode> history(RunView run) {
@@ -230,17 +225,13 @@ record A2aTasks(ModuleClients modules, ApiCall call, String publicUrl) {
     }
     Function<Views.RunRow, Instant> lastChanged = it -> it.endedAt().orElse(it.startedAt());
     String context = params.path("contextId").asText("");
+    String caller = call.caller().id();
+    String skill = call.path().get("skill");
     List<String> ids =
-        listRuns(context.isEmpty() ? OWNER + "=" + call.caller().id() : CONTEXT + "=" + context)
-            .stream()
-            .filter(
-                it ->
-                    call.caller().id().equals(it.labels().get(OWNER))
-                        && !lastChanged.apply(it).isBefore(after))
-            .filter(
-                it ->
-                    !call.path().containsKey("skill")
-                        || call.path("skill").equals(it.labels().get(SKILL)))
+        listRuns(context.isEmpty() ? OWNER + "=" + caller : CONTEXT + "=" + context).stream()
+            .filter(it -> caller.equals(it.labels().get(OWNER)))
+            .filter(it -> !lastChanged.apply(it).isBefore(after))
+            .filter(it -> skill == null || skill.equals(it.labels().get(SKILL)))
             .filter(it -> state.isEmpty() || state.equals(stateOf(it)))
             .sorted(Comparator.comparing(lastChanged).reversed())
             .map(Views.RunRow::id)

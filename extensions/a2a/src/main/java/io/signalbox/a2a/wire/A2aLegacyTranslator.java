@@ -66,13 +66,11 @@ public final class A2aLegacyTranslator {
   /** Converts a 0.3 result or event to that of the given 1.0 method. */
   public static JsonNode readResult(String method, JsonNode result) {
     JsonNode read = walk(result.deepCopy(), A2aLegacyTranslator::upgrade);
-    return wrapsResult(method)
-        ? Json.object()
-            .set(
-                KINDS.getOrDefault(
-                    result.path("kind").asText(), result.has("parts") ? "message" : "task"),
-                read)
-        : read.isArray() ? Json.object().set("configs", read) : read;
+    if (!wrapsResult(method)) {
+      return read.isArray() ? Json.object().set("configs", read) : read;
+    }
+    String fallback = result.has("parts") ? "message" : "task";
+    return Json.object().set(KINDS.getOrDefault(result.path("kind").asText(), fallback), read);
   }
 
   /** Converts a result or event of the given 1.0 method to 0.3. */

@@ -215,15 +215,13 @@ final class DocumentPseudonyms implements Pseudonymizer.Replacer {
   /** JSON inside a text keeps its spacing, unless an escape sequence hides a value in it. */
   private String replaceText(String text, int nesting) {
     String replaced = replacer.replaceIn(text);
-    return SensitiveValueFinder.parseNested(text, nesting)
-        .map(it -> replace(it, "", nesting + 1))
-        .filter(
-            it ->
-                SensitiveValueFinder.parseNested(replaced, nesting)
-                    .filter(plain -> JsonDigest.of(plain).equals(JsonDigest.of(it)))
-                    .isEmpty())
-        .map(JsonNode::toString)
-        .orElse(replaced);
+    var nested = SensitiveValueFinder.parseNested(text, nesting);
+    if (nested.isEmpty()) {
+      return replaced;
+    }
+    JsonNode value = replace(nested.get(), "", nesting + 1);
+    var plainDigest = SensitiveValueFinder.parseNested(replaced, nesting).map(JsonDigest::of);
+    return plainDigest.equals(Optional.of(JsonDigest.of(value))) ? replaced : value.toString();
   }
 
   /**

@@ -4,6 +4,7 @@ import io.signalbox.protocol.encryption.ContentCipher;
 import java.math.BigInteger;
 import java.util.HexFormat;
 import java.util.Locale;
+import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -40,14 +41,10 @@ record PseudonymFormats(ContentCipher key) {
   }
 
   private String words(String value) {
+    UnaryOperator<String> replace =
+        it -> SensitiveCues.STREET_TYPE.matcher(it).matches() ? it : word(it);
     String replaced =
-        WORD.matcher(value)
-            .replaceAll(
-                it ->
-                    Matcher.quoteReplacement(
-                        SensitiveCues.STREET_TYPE.matcher(it.group()).matches()
-                            ? it.group()
-                            : word(it.group())));
+        WORD.matcher(value).replaceAll(it -> Matcher.quoteReplacement(replace.apply(it.group())));
     return replaced.equals(value) ? word(value) : replaced;
   }
 

@@ -46,14 +46,11 @@ public record RecordingReader(ActivityStores stores, SessionJournalReader journa
   public Recording readRuns(List<RunId> runs, Set<String> gatewayTools) {
     RunRecorder recorder = new RunRecorder(stores, turns(), gatewayTools);
     RunId first = runs.getFirst();
-    RunEvent.RunStarted start =
-        recorder
-            .read(first)
-            .start()
-            .orElseThrow(
-                () ->
-                    RefusalException.notFound("There is no run " + first.id() + ".")
-                        .withCode(ErrorCode.RUN_NOT_FOUND));
+    RunEvent.RunStarted start = recorder.read(first).start().orElse(null);
+    if (start == null) {
+      throw RefusalException.notFound("There is no run " + first.id() + ".")
+          .withCode(ErrorCode.RUN_NOT_FOUND);
+    }
     runs.forEach(it -> recorder.include(it, RunState.ROOT));
     String builtIn =
         start.workflow().namespace().equals(MessageOrigin.SYSTEM_NAMESPACE)
@@ -68,12 +65,12 @@ public record RecordingReader(ActivityStores stores, SessionJournalReader journa
     if (builtIn.equals("ask-agent")) {
       ArrayNode messages =
           input.put("agent", start.input().path("agent").asText()).putArray("messages");
-      runs.forEach(
-          it ->
-              recorder
-                  .read(it)
-                  .start()
-                  .ifPresent(each -> messages.add(SessionRecorder.message(each.input()))));
+      for (RunId run : runs) {
+        recorder
+            .read(run)
+            .start()
+            .ifPresent(it -> messages.add(SessionRecorder.message(it.input())));
+      }
       Optional<SessionId> session = recorder.messagesBySession().keySet().stream().findFirst();
       if (session.isPresent()) {
         return recorder.buildMessages(
@@ -109,18 +106,12 @@ public record RecordingReader(ActivityStores stores, SessionJournalReader journa
   /** Finds the session that a run uses, if the run is a direct message to an agent. */
   public Optional<SessionId> findSession(RunId run) {
     JournalledCallCollector journal = new RunRecorder(stores, turns(), Set.of()).read(run);
-    return journal
-        .start()
-        .map(RunEvent.RunStarted::workflow)
-        .filter(
-            it ->
-                it.namespace().equals(MessageOrigin.SYSTEM_NAMESPACE)
-                    && it.name().equals("ask-agent"))
-        .flatMap(
-            _ ->
-                journal.callsBelow(RunState.ROOT).stream()
-                    .filter(it -> it.kind() == CallKind.AGENT)
-                    .findFirst())
+    return journal.start().stream()
+        .filter(it -> it.workflow().namespace().equals(MessageOrigin.SYSTEM_NAMESPACE))
+        .filter(it -> it.workflow().name().equals("ask-agent"))
+        .flatMap(_ -> journal.callsBelow(RunState.ROOT).stream())
+        .filter(it -> it.kind() == CallKind.AGENT)
+        .findFirst()
         .map(JournalledCall::session);
   }
 

@@ -138,13 +138,11 @@ final class RunRecorder {
       }
     }
     Map<String, String> delivered = deliveredReplies();
-    messagesBySession()
-        .forEach(
-            (session, keys) ->
-                turns
-                    .read(session, keys, delivered)
-                    .forEach(
-                        it -> pending.add(new Pending(it.startedAt(), () -> addAgentReply(it)))));
+    for (var session : messagesBySession().entrySet()) {
+      for (var reply : turns.read(session.getKey(), session.getValue(), delivered)) {
+        pending.add(new Pending(reply.startedAt(), () -> addAgentReply(reply)));
+      }
+    }
     pending.sort(Comparator.comparing(Pending::at));
     pending.forEach(it -> it.addition.run());
     List<String> sources =

@@ -99,15 +99,11 @@ record SessionRecorder(ActivityStores stores, AgentTurnReader turns) {
     ArrayNode sent = input.putArray("messages");
     Optional<JsonNode> output = Optional.empty();
     for (JournalledMessage it : messages) {
-      JournalledCall call =
-          recorder
-              .read(it.run)
-              .find(it.callId())
-              .orElseThrow(
-                  () ->
-                      RecordingBuilder.unavailable(
-                          "Run %s, which sent a message to this session, was deleted."
-                              .formatted(it.run.id())));
+      JournalledCall call = recorder.read(it.run).find(it.callId()).orElse(null);
+      if (call == null) {
+        throw RecordingBuilder.unavailable(
+            "Run %s, which sent a message to this session, was deleted.".formatted(it.run.id()));
+      }
       recorder.include(it.run, call.id());
       ObjectNode message = message(call.arguments());
       it.edited.ifPresent(text -> message.put("message", text));

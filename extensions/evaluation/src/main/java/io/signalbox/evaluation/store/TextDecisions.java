@@ -120,16 +120,15 @@ public record TextDecisions(List<Entry> entries) {
   private static TextDecisions bounded(List<Entry> entries) {
     List<Entry> kept = new ArrayList<>(entries);
     while (kept.size() > MAX_ENTRIES || kept.stream().mapToLong(Entry::length).sum() > MAX_LENGTH) {
-      kept.remove(
-          kept.subList(0, kept.size() - 1).stream()
-              .filter(it -> it.decision().judge().isPresent())
-              .findFirst()
-              .orElseThrow(
-                  () ->
-                      RefusalException.invalid(
-                              "A case or a replay keeps at most %d decisions of persons, on texts of %d MiB in all. Undo some, or exclude the argument."
-                                  .formatted(MAX_ENTRIES, MAX_LENGTH >> 20))
-                          .withCode(ErrorCode.LIMIT_EXCEEDED)));
+      List<Entry> older = kept.subList(0, kept.size() - 1);
+      var judged = older.stream().filter(it -> it.decision().judge().isPresent()).findFirst();
+      if (judged.isEmpty()) {
+        throw RefusalException.invalid(
+                "A case or a replay keeps at most %d decisions of persons, on texts of %d MiB in all. Undo some, or exclude the argument."
+                    .formatted(MAX_ENTRIES, MAX_LENGTH >> 20))
+            .withCode(ErrorCode.LIMIT_EXCEEDED);
+      }
+      kept.remove(judged.get());
     }
     return new TextDecisions(kept);
   }

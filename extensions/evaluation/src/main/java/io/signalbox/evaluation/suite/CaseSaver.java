@@ -37,6 +37,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -201,11 +202,9 @@ public record CaseSaver(SuiteAccess access, CaseSourceSearch search, RecordingLo
             !it.isPerson()
                 && (keeper.isOfAdministrators()
                     || (it.team().isPresent() && it.team().equals(keeper.owner().team())));
-    if (!owners.allMatch(
-        it ->
-            call.visibility()
-                .accessTo(it)
-                .allows(staysWithReaders.test(it) ? AccessLevel.READ : AccessLevel.FULL))) {
+    Function<Owner, AccessLevel> needed =
+        it -> staysWithReaders.test(it) ? AccessLevel.READ : AccessLevel.FULL;
+    if (!owners.allMatch(it -> call.visibility().accessTo(it).allows(needed.apply(it)))) {
       throw ProblemException.notOwner(
           "You may read the %s '%s', but only its owner may save it as a case. Ask its owner, or save a service's work in a suite of that service's team."
               .formatted(source.kind(), source.id()));

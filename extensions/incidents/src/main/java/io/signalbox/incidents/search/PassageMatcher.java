@@ -226,12 +226,8 @@ final class PassageMatcher {
   private static boolean isWholeWord(String text, int foldedStart, int foldedLength) {
     return IntStream.of(foldedStart, foldedStart + foldedLength)
         .map(it -> fold(text, new StringBuilder(), it))
-        .noneMatch(
-            it ->
-                it > 0
-                    && it < text.length()
-                    && isInWord(text.charAt(it - 1))
-                    && isInWord(text.charAt(it)));
+        .filter(it -> it > 0 && it < text.length())
+        .noneMatch(it -> isInWord(text.charAt(it - 1)) && isInWord(text.charAt(it)));
   }
 
   /** The scripts from Thai upwards mostly have no spaces between words. */

@@ -137,18 +137,14 @@ record SearchCandidates(Database database, IncidentSearch.Searcher searcher) {
 
   /** Counts the rows that the caller may read. */
   long count(IncidentPosition period) {
-    long calls =
-        searcher.readsThreads()
-            ? query(
-                    "select count(*) from (select 1 %s limit %d) c"
-                        .formatted(CALLS, MAX_COUNT)
-                        .replace(READABLE, readableCalls().sql()),
-                    row -> row.getLong("count"),
-                    concat(
-                        List.of(searcher.tenant(), period.from(), period.to()),
-                        readableCalls().parameters()))
-                .getFirst()
-            : 0;
+    long calls = 0;
+    if (searcher.readsThreads()) {
+      String template = "select count(*) from (select 1 %s limit %d) c".formatted(CALLS, MAX_COUNT);
+      String sql = template.replace(READABLE, readableCalls().sql());
+      List<Object> range = List.of(searcher.tenant(), period.from(), period.to());
+      var parameters = concat(range, readableCalls().parameters());
+      calls = query(sql, row -> row.getLong("count"), parameters).getFirst();
+    }
     String byNamespace =
         "select namespace, count(*) from (select namespace from active limit %d) v group by 1"
             .formatted(MAX_COUNT);

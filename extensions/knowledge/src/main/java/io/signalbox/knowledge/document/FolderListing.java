@@ -67,15 +67,12 @@ final class FolderListing extends SimpleFileVisitor<Path> {
 
   /** Returns the first entries, and one that counts the rest. */
   static List<SkippedPart> limit(List<SkippedPart> all) {
-    return all.size() <= MAX_SKIPPED
-        ? all
-        : Stream.concat(
-                all.stream().limit(MAX_SKIPPED),
-                Stream.of(
-                    new SkippedPart(
-                        (all.size() - MAX_SKIPPED) + " more files",
-                        "Only the first " + MAX_SKIPPED + " skipped files are named.")))
-            .toList();
+    if (all.size() <= MAX_SKIPPED) {
+      return all;
+    }
+    String reason = "Only the first " + MAX_SKIPPED + " skipped files are named.";
+    SkippedPart rest = new SkippedPart((all.size() - MAX_SKIPPED) + " more files", reason);
+    return Stream.concat(all.stream().limit(MAX_SKIPPED), Stream.of(rest)).toList();
   }
 
   @Override

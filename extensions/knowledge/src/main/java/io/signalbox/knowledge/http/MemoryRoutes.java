@@ -278,16 +278,11 @@ public record MemoryRoutes(
           || OwnedNames.findKey(name).equals(Optional.of(OwnedNames.key(caller)))) {
         return true;
       }
-      return scope
-          .findOwner()
+      boolean mayBeOfEndUser = name.startsWith("person:") && caller.endUser().isEmpty();
+      return scope.findOwner().stream()
           .filter(it -> it.principal().equals(MemoryScope.keeperOf(caller).principal()))
-          .filter(
-              it ->
-                  MemoryScope.isShared(name)
-                      || (name.startsWith("person:")
-                          && it.endUser().isPresent()
-                          && caller.endUser().isEmpty()))
-          .isPresent();
+          .anyMatch(
+              it -> MemoryScope.isShared(name) || (mayBeOfEndUser && it.endUser().isPresent()));
     }
 
     /**

@@ -141,13 +141,12 @@ record MemoryScopeRows(
    * share. An untrusted correction only contradicts those that are trusted.
    */
   private String supersede(long oldId, long supersededBy, MemoryNote note) throws SQLException {
-    Memory previous =
-        read("id = ?", oldId).stream()
-            .findFirst()
-            .orElseThrow(
-                () ->
-                    RefusalException.notFound(
-                        "There is no memory " + oldId + " in the scope " + name + "."));
+    List<Memory> found = read("id = ?", oldId);
+    if (found.isEmpty()) {
+      throw RefusalException.notFound(
+          "There is no memory " + oldId + " in the scope " + name + ".");
+    }
+    Memory previous = found.getFirst();
     if (previous.supersededBy().isPresent()) {
       throw RefusalException.conflict(
           "Memory %d is superseded by %d already.".formatted(oldId, previous.supersededBy().get()));

@@ -7,10 +7,10 @@ import io.signalbox.protocol.support.settings.ByteSize;
 import io.signalbox.protocol.support.settings.SettingsBinder;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
 
 /**
  * The settings in {@code signalbox.runtime.memories}. Sizes are in bytes, and {@code folders} is
@@ -40,18 +40,14 @@ public record MemorySettings(
 
   public static MemorySettings from(Config config) {
     Config folders = config.getConfig("folders");
+    Map<String, List<Path>> paths = new HashMap<>();
+    for (String key : folders.root().keySet()) {
+      List<String> names = folders.getStringList(ConfigUtil.joinPath(key));
+      paths.put(key, names.stream().map(it -> Path.of(it).toAbsolutePath().normalize()).toList());
+    }
     return new SettingsBinder(config)
         .with("keep", Optional.of(config.getDuration("keep")).filter(Duration::isPositive))
-        .with(
-            "folders",
-            folders.root().keySet().stream()
-                .collect(
-                    Collectors.toMap(
-                        it -> it,
-                        it ->
-                            folders.getStringList(ConfigUtil.joinPath(it)).stream()
-                                .map(name -> Path.of(name).toAbsolutePath().normalize())
-                                .toList())))
+        .with("folders", paths)
         .bind(MemorySettings.class);
   }
 }

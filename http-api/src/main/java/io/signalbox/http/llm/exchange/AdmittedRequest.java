@@ -71,13 +71,11 @@ public record AdmittedRequest(
     if (form == Form.RESPONSE_IN_ARRAY) {
       return ByteString.fromString("[").concat(response).concat(ByteString.fromString("]"));
     }
-    return replacedResponseId
-        .filter(_ -> !request.stream())
-        .map(
-            id ->
-                RawJson.scan(response.toArrayUnsafe())
-                    .with("previous_response_id", TextNode.valueOf(id)))
-        .map(it -> ByteString.fromArrayUnsafe(it.bytes()))
-        .orElse(response);
+    if (replacedResponseId.isEmpty() || request.stream()) {
+      return response;
+    }
+    RawJson body = RawJson.scan(response.toArrayUnsafe());
+    TextNode id = TextNode.valueOf(replacedResponseId.get());
+    return ByteString.fromArrayUnsafe(body.with("previous_response_id", id).bytes());
   }
 }

@@ -20,6 +20,7 @@ import io.signalbox.protocol.llm.wire.ClientRequest;
 import io.signalbox.protocol.llm.wire.RawJson;
 import io.signalbox.protocol.model.ChatFormat;
 import io.signalbox.protocol.run.Usage;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -77,11 +78,8 @@ final class AgentExchanges {
 
   private static Stream<Attachment> files(JsonNode message) {
     return ChatCompletions.blocks(message).stream()
-        .flatMap(
-            it ->
-                it instanceof ContentBlock.Media media
-                    ? AttachmentMedia.of(media).stream()
-                    : Stream.empty());
+        .filter(ContentBlock.Media.class::isInstance)
+        .flatMap(it -> AttachmentMedia.of((ContentBlock.Media) it).stream());
   }
 
   /** The files of earlier messages are attached, so their bytes must not be repeated as data. */
@@ -105,20 +103,15 @@ final class AgentExchanges {
 
   /** Converts the output of {@code ask-agent} to a chat completion. */
   static ObjectNode completion(ResponseIdentity identity, JsonNode output, Usage usage) {
+    List<ContentBlock> blocks = new ArrayList<>();
+    blocks.add(new ContentBlock.Text(AgentReplyText.joined(output).path("message").asText()));
+    for (Attachment file : Attachment.listOf(output.path(Attachment.FIELD))) {
+      blocks.add(AttachmentMedia.toMedia(file));
+    }
+    var finish = new ModelReply.Finish(ModelReply.FinishReason.STOP, "");
+    TokenUsage tokens = TokenUsage.of(usage.inputTokens(), usage.outputTokens());
     return ChatCompletions.of(
-        identity,
-        new ModelReply(
-            "",
-            identity.model(),
-            Stream.<ContentBlock>concat(
-                    Stream.of(
-                        new ContentBlock.Text(
-                            AgentReplyText.joined(output).path("message").asText())),
-                    Attachment.listOf(output.path(Attachment.FIELD)).stream()
-                        .map(AttachmentMedia::toMedia))
-                .toList(),
-            new ModelReply.Finish(ModelReply.FinishReason.STOP, ""),
-            TokenUsage.of(usage.inputTokens(), usage.outputTokens())));
+        identity, new ModelReply("", identity.model(), blocks, finish, tokens));
   }
 
   /** Returns the text that identifies the caller together with its end user. */

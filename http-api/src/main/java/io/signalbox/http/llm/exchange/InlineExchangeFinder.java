@@ -138,12 +138,8 @@ public record InlineExchangeFinder(ModuleClients modules) {
     return modules
         .views()
         .history(run, number, 1)
-        .thenApply(
-            page ->
-                page.items().stream()
-                    .map(it -> it.data().path("arguments"))
-                    .map(it -> it.has("input") ? it.get("input") : it)
-                    .findFirst()
-                    .orElseGet(Json::object));
+        .thenApply(page -> page.items().stream().findFirst())
+        .thenApply(event -> event.map(it -> it.data().path("arguments")).orElseGet(Json::object))
+        .thenApply(it -> it.has("input") ? it.get("input") : it);
   }
 }

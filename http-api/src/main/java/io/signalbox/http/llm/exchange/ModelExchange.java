@@ -86,15 +86,9 @@ final class ModelExchange implements ExchangeChannel {
     this.identity = identity;
     this.response = response;
     this.delivery = delivery;
-    var _ =
-        buffer
-            .closed()
-            .thenRun(
-                () -> {
-                  if (delivery == Delivery.ONCE) {
-                    cancel();
-                  }
-                });
+    if (delivery == Delivery.ONCE) {
+      var _ = buffer.closed().thenRun(this::cancel);
+    }
   }
 
   // The executor's side

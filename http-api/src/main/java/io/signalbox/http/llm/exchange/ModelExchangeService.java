@@ -463,18 +463,13 @@ public record ModelExchangeService(
     /** In a job, the agent has a run of its own, which may not exist yet. */
     private void announceApproval(long number) {
       if (admitted.isForAgent() && admitted.request().stream()) {
-        Blocking.await(
-                runs.get(ReplyDelivery.agentRun(run, number))
-                    .thenApply(RunView::waitingFor)
-                    .exceptionally(_ -> List.of()))
-            .stream()
-            .filter(it -> it.kind().equals("approval"))
-            .flatMap(it -> it.id().stream())
-            .forEach(
-                id -> {
-                  exchange.keepAlive(true);
-                  exchange.announceApproval(id);
-                });
+        var waits = runs.get(ReplyDelivery.agentRun(run, number)).thenApply(RunView::waitingFor);
+        for (RunView.WaitingFor it : Blocking.await(waits.exceptionally(_ -> List.of()))) {
+          if (it.kind().equals("approval") && it.id().isPresent()) {
+            exchange.keepAlive(true);
+            exchange.announceApproval(it.id().get());
+          }
+        }
       }
     }
 

@@ -296,14 +296,9 @@ public final class PendingTranscript {
     }
 
     private static JsonNode anthropicBlock(SettledToolResult.Media media) {
-      return Json.object()
-          .put("type", media.isDocument() ? "document" : "image")
-          .set(
-              "source",
-              Json.object()
-                  .put("type", "base64")
-                  .put("media_type", media.type())
-                  .put("data", media.data()));
+      ObjectNode source = Json.object().put("type", "base64").put("media_type", media.type());
+      ObjectNode block = Json.object().put("type", media.isDocument() ? "document" : "image");
+      return block.set("source", source.put("data", media.data()));
     }
 
     private static JsonNode geminiPart(SettledToolResult.Media media) {
@@ -363,14 +358,10 @@ public final class PendingTranscript {
       if (value.isTextual()) {
         return match(value.textValue()).map(PendingCallMarker::of);
       }
-      return (value.isArray()
-              ? value.valueStream()
-              : value
-                  .propertyStream()
-                  .filter(it -> FIELD.matcher(it.getKey()).matches())
-                  .map(Map.Entry::getValue))
-          .flatMap(it -> find(it).stream())
-          .findFirst();
+      var fields = value.propertyStream().filter(it -> FIELD.matcher(it.getKey()).matches());
+      Stream<JsonNode> children =
+          value.isArray() ? value.valueStream() : fields.map(Map.Entry::getValue);
+      return children.flatMap(it -> find(it).stream()).findFirst();
     }
 
     private static Optional<Matcher> match(String text) {

@@ -167,29 +167,25 @@ public final class ApiKeyRoutes {
   }
 
   private static Optional<Set<Grant>> withinOwnScopes(ApiCall call, Optional<Set<Grant>> wanted) {
-    return call.caller()
-        .scopes()
-        .map(
-            own ->
-                wanted
-                    .map(it -> own.intersect(new Permissions(List.of(it))))
-                    .orElse(own)
-                    .simplified())
-        .or(() -> wanted);
+    if (call.caller().scopes().isEmpty()) {
+      return wanted;
+    }
+    Permissions own = call.caller().scopes().get();
+    Permissions shared = wanted.map(it -> own.intersect(new Permissions(List.of(it)))).orElse(own);
+    return Optional.of(shared.simplified());
   }
 
   /** Other undefined roles are accepted, because a group of approvers needs no definition. */
   private static void rejectMisspelledRoles(
       Set<String> roles, TenantRoles tenantRoles, JsonFieldReader fields) {
     for (String role : roles) {
-      tenantRoles
-          .findIntended(role)
-          .ifPresent(
-              intended ->
-                  fields.addError(
-                      "roles",
-                      "holds '%s', which is not defined; use '%s', or first define it with PUT /v1/roles/%s"
-                          .formatted(role, intended, role)));
+      Optional<String> intended = tenantRoles.findIntended(role);
+      intended.ifPresent(
+          it ->
+              fields.addError(
+                  "roles",
+                  "holds '%s', which is not defined; use '%s', or first define it with PUT /v1/roles/%s"
+                      .formatted(role, it, role)));
     }
     fields.validate();
   }

@@ -53,14 +53,10 @@ public record PeopleRoutes(ModuleClients modules, PersonDirectory people) {
     LeadAccess.require(call);
     QueryParameters.requireOnly(call, "q", "team", "status", "limit", "cursor");
     Optional<Set<String>> visible = visibleTeams(call);
-    Optional<Set<String>> wanted =
-        call.query("team")
-            .map(
-                team ->
-                    visible.map(it -> it.contains(team)).orElse(true)
-                        ? Set.of(team)
-                        : Set.<String>of())
-            .or(() -> visible);
+    Predicate<String> isVisible = team -> visible.isEmpty() || visible.get().contains(team);
+    Optional<Set<String>> named =
+        call.query("team").map(team -> isVisible.test(team) ? Set.of(team) : Set.of());
+    Optional<Set<String>> wanted = named.or(() -> visible);
     Optional<Boolean> active =
         QueryParameters.choice(call, "status", List.of("active", "disabled")).map("active"::equals);
     int limit = QueryParameters.limit(call);
@@ -220,11 +216,8 @@ public record PeopleRoutes(ModuleClients modules, PersonDirectory people) {
     all.addAll(people.possessions(call.tenant(), id, workflows, MAX_OWNED));
     for (Possession it : all) {
       ObjectNode item = owned.withArrayProperty(it.kind() + "s").addObject().put("id", it.id());
-      it.detail()
-          .ifPresent(
-              detail ->
-                  item.put(
-                      Set.of("run", "schedule").contains(it.kind()) ? "status" : "name", detail));
+      String field = Set.of("run", "schedule").contains(it.kind()) ? "status" : "name";
+      it.detail().ifPresent(detail -> item.put(field, detail));
     }
     owned.put("truncated", owned.valueStream().anyMatch(it -> it.size() >= MAX_OWNED));
     return person;

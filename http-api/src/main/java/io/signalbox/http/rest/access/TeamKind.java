@@ -292,19 +292,14 @@ public record TeamKind() implements ResourceKind<Team> {
         .names(
             "policy", it -> it.findValuesAsText("when").stream().anyMatch(test.asMatchPredicate()))
         .forEach(it -> rules.add("policy " + it));
+    Predicate<JsonNode> coversTeam = pattern -> GlobPattern.matches(pattern.asText(), name);
     search
-        .names(
-            "guardrail",
-            it ->
-                it.path("teams")
-                    .valueStream()
-                    .anyMatch(team -> GlobPattern.matches(team.asText(), name)))
+        .names("guardrail", it -> it.path("teams").valueStream().anyMatch(coversTeam))
         .forEach(it -> rules.add("guardrail " + it));
     search
         .names(
             "freeze",
-            it ->
-                Json.MAPPER.convertValue(it, Freeze.class).scope().equals(Freeze.TEAM + ":" + name))
+            it -> Json.fromTree(it, Freeze.class).scope().equals(Freeze.TEAM + ":" + name))
         .forEach(it -> rules.add("freeze " + it));
     if (!rules.isEmpty() && findIfExists(context, name).isPresent()) {
       throw ProblemException.conflict(

@@ -185,16 +185,11 @@ public record AgentSessionRoutes(
     var action =
         Mailbox.Act.valueOf(
             fields.requiredChoice("action", MAILBOX_ACTIONS).toUpperCase(Locale.ROOT));
-    var steered =
-        new SessionEvent.Steered(
-            action == Mailbox.Act.PAUSE || action == Mailbox.Act.RESUME
-                ? ""
-                : fields.requiredText("key"),
-            action,
-            call.caller().id(),
-            action == Mailbox.Act.EDIT
-                ? Optional.of(fields.requiredText("message"))
-                : Optional.empty());
+    boolean needsKey = action != Mailbox.Act.PAUSE && action != Mailbox.Act.RESUME;
+    String key = needsKey ? fields.requiredText("key") : "";
+    Optional<String> message =
+        action == Mailbox.Act.EDIT ? Optional.of(fields.requiredText("message")) : Optional.empty();
+    var steered = new SessionEvent.Steered(key, action, call.caller().id(), message);
     if (steered.message().orElse("").length() > MAX_EDIT_LENGTH) {
       fields.addError("message", "must have at most " + MAX_EDIT_LENGTH + " characters");
     }

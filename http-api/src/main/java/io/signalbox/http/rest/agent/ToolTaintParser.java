@@ -60,15 +60,13 @@ public final class ToolTaintParser {
           "has %d entries, but the limit is %d; name a directory as tool:NAME for more"
               .formatted(known.size(), MAX_KNOWN_RECIPIENTS));
     }
-    known.stream()
-        .filter(it -> !RECIPIENT.matcher(it).matches())
-        .findFirst()
-        .ifPresent(
-            it ->
-                taint.addError(
-                    "knownRecipients",
-                    "\"%s\" must be one recipient of at most 254 characters, or a domain such as *@firm.example"
-                        .formatted(it)));
+    var invalid = known.stream().filter(it -> !RECIPIENT.matcher(it).matches()).findFirst();
+    invalid.ifPresent(
+        it ->
+            taint.addError(
+                "knownRecipients",
+                "\"%s\" must be one recipient of at most 254 characters, or a domain such as *@firm.example"
+                    .formatted(it)));
     return known;
   }
 }

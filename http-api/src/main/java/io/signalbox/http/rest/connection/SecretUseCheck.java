@@ -24,18 +24,13 @@ public record SecretUseCheck(ConnectionDirectory directory) {
     }
     CredentialRules rules = new CredentialRules(directory.reservations(call.tenant()));
     // The whole of shop.key can also select the environment variable SHOP_KEY.
-    references.stream()
-        .flatMap(
-            it ->
-                Stream.concat(
-                    Stream.of(SecretMarker.of(it, "").secret()),
-                    Stream.of(it).filter(directory::isConfiguredSecret)))
-        .sorted()
-        .flatMap(it -> rules.checkAuthor(call.caller(), it).stream())
-        .findFirst()
-        .ifPresent(
-            it -> {
-              throw ProblemException.notPermitted(it.permission(), it.detail());
-            });
+    Stream<String> marked = references.stream().map(it -> SecretMarker.of(it, "").secret());
+    Stream<String> whole = references.stream().filter(directory::isConfiguredSecret);
+    for (String secret : Stream.concat(marked, whole).sorted().toList()) {
+      var denial = rules.checkAuthor(call.caller(), secret);
+      if (denial.isPresent()) {
+        throw ProblemException.notPermitted(denial.get().permission(), denial.get().detail());
+      }
+    }
   }
 }

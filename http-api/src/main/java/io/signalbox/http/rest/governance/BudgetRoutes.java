@@ -81,15 +81,9 @@ record BudgetRoutes(ModuleClients modules, ModelDirectory directory, InstantSour
     Instant now = clock.instant();
     byName(Blocking.await(directory.rules(call.tenant())), "")
         .filter(it -> it.covers(path) && viewers.getFirst().sees(it))
-        .flatMap(
-            it ->
-                Blocking.await(withUsage(call.tenant(), Json.object(), it, viewers))
-                    .path("usage")
-                    .valueStream())
-        .filter(
-            it ->
-                it.at("/limits/money").isNumber()
-                    && (!it.has("until") || Instant.parse(it.path("until").asText()).isAfter(now)))
+        .map(it -> Blocking.await(withUsage(call.tenant(), Json.object(), it, viewers)))
+        .flatMap(it -> it.path("usage").valueStream())
+        .filter(it -> it.at("/limits/money").isNumber() && isCurrent(it, now))
         .min(Comparator.comparing(it -> it.at("/remaining/money").decimalValue()))
         .ifPresent(
             it ->
@@ -125,15 +119,14 @@ record BudgetRoutes(ModuleClients modules, ModelDirectory directory, InstantSour
   /** Keeps the current counters that are low or exhausted, and returns whether there are any. */
   private boolean retainLow(ObjectNode budget) {
     Instant now = clock.instant();
-    List<JsonNode> low =
-        budget
-            .path("usage")
-            .valueStream()
-            .filter(it -> it.has("state"))
-            .filter(it -> !it.has("until") || Instant.parse(it.path("until").asText()).isAfter(now))
-            .toList();
+    Stream<JsonNode> counters = budget.path("usage").valueStream();
+    List<JsonNode> low = counters.filter(it -> it.has("state") && isCurrent(it, now)).toList();
     budget.putArray("usage").addAll(low);
     return !low.isEmpty();
+  }
+
+  private static boolean isCurrent(JsonNode counter, Instant now) {
+    return !counter.has("until") || Instant.parse(counter.path("until").asText()).isAfter(now);
   }
 
   /** Lists the stored budgets, newest first, and then those of teams. */

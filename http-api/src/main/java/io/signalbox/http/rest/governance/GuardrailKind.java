@@ -39,13 +39,11 @@ public record GuardrailKind(DetectorCatalog detectors, SecretUseCheck secrets)
   @Override
   public Catalog.Saved store(ResourceContext context, String name, Guardrail guardrail) {
     Map<String, DetectorSpec> specs = detectors.specs();
-    secrets.require(
-        context.call(),
-        guardrail.checks().stream()
-            .flatMap(
-                it ->
-                    Objects.requireNonNull(specs.get(it.detector())).secrets(it.options()).stream())
-            .toList());
+    List<String> named = new ArrayList<>();
+    for (var check : guardrail.checks()) {
+      named.addAll(Objects.requireNonNull(specs.get(check.detector())).secrets(check.options()));
+    }
+    secrets.require(context.call(), named);
     return context.save(catalog -> catalog.putGuardrail(context.tenant(), guardrail));
   }
 

@@ -9,6 +9,7 @@ import io.signalbox.protocol.access.Ownership;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 
 /** The forms that ownership has in responses and in resource files. All methods are pure. */
 public final class OwnershipJson {
@@ -71,14 +72,11 @@ public final class OwnershipJson {
 
   private static ObjectNode interfaceOf(ObjectNode workflow) {
     ObjectNode shown = Json.object();
-    workflow
-        .path("document")
-        .propertyStream()
-        .filter(
-            it ->
-                List.of("dsl", "namespace", "name", "version", "title", "summary")
-                    .contains(it.getKey()))
-        .forEach(it -> shown.withObjectProperty("document").set(it.getKey(), it.getValue()));
+    for (var it : workflow.path("document").properties()) {
+      if (Set.of("dsl", "namespace", "name", "version", "title", "summary").contains(it.getKey())) {
+        shown.withObjectProperty("document").set(it.getKey(), it.getValue());
+      }
+    }
     for (String side : List.of("input", "output")) {
       workflow
           .path(side)

@@ -247,17 +247,11 @@ public record ReferenceChecker(
     private static final int MAX_WARNINGS = 10;
 
     static List<ValidationError> find(String kind, JsonNode definition) {
+      String prefix = "is not a valid JSON Schema, so replies may never satisfy it: ";
+      Function<String, Optional<String>> lint = it -> SchemaLinter.findError(definition.at(it));
       return pointers(kind, definition)
           .filter(it -> definition.at(it).isObject())
-          .flatMap(
-              pointer ->
-                  SchemaLinter.findError(definition.at(pointer)).stream()
-                      .map(
-                          it ->
-                              new ValidationError(
-                                  pointer,
-                                  "is not a valid JSON Schema, so replies may never satisfy it: "
-                                      + it)))
+          .flatMap(at -> lint.apply(at).stream().map(it -> new ValidationError(at, prefix + it)))
           .limit(MAX_WARNINGS)
           .toList();
     }

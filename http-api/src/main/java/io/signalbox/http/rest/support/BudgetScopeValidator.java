@@ -29,12 +29,10 @@ public record BudgetScopeValidator(Set<String> providers) {
   /** Returns the reasons why the scope never matches, as continuations of the field's name. */
   public List<String> findErrors(Map<String, String> scope) {
     List<String> errors = new ArrayList<>();
-    new TreeMap<>(scope)
-        .forEach(
-            (dimension, value) ->
-                findError(dimension, value)
-                    .ifPresent(
-                        it -> errors.add("never matches " + dimension + ":" + value + ": " + it)));
+    for (var entry : new TreeMap<>(scope).entrySet()) {
+      String prefix = "never matches " + entry.getKey() + ":" + entry.getValue() + ": ";
+      findError(entry.getKey(), entry.getValue()).ifPresent(it -> errors.add(prefix + it));
+    }
     if (scope.containsKey(Budget.TOOL) && scope.containsKey(Budget.MODEL)) {
       errors.add("never matches, because no call has both a tool and a model: use two budgets");
     }

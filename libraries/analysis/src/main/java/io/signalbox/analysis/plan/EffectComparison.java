@@ -155,14 +155,13 @@ record EffectComparison(TaskPlan.Usable plan, EffectPlan.Effect effect, CallProv
    * chooses the only result of a lookup whose arguments it supplied.
    */
   private boolean isSelected(EffectPlan.Source source, Field field) {
-    return plan.isStanding()
-        || source
-            .matching()
-            .map(it -> field.fits(it) && field.countRivals(source.matching()) < effect.times())
-            .orElseGet(
-                () ->
-                    field.countRivals(Optional.empty()) == 0
-                        && !field.chosenByContent().getAsBoolean());
+    if (plan.isStanding()) {
+      return true;
+    }
+    var matching = source.matching();
+    return matching.isPresent()
+        ? field.fits(matching.get()) && field.countRivals(matching) < effect.times()
+        : field.countRivals(matching) == 0 && !field.chosenByContent().getAsBoolean();
   }
 
   private String describePlanned(Argument argument) {

@@ -16,6 +16,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiPredicate;
 import java.util.stream.Stream;
 
 /** Checks the plan that a model has stated. All methods are pure. */
@@ -73,15 +74,13 @@ public final class StatedPlanValidator {
   private static EffectPlan.Effect withoutGuessedDetails(
       EffectPlan.Effect effect, ToolDefinition tool, PlannerInput input) {
     Map<String, List<EffectPlan.Value>> arguments = new LinkedHashMap<>(effect.arguments());
+    BiPredicate<String, EffectPlan.Value> isGuessed =
+        (name, it) ->
+            it instanceof EffectPlan.Literal(JsonNode value)
+                && isGuessedDetail(tool, name, value, input);
     arguments
         .entrySet()
-        .removeIf(
-            argument ->
-                argument.getValue().stream()
-                    .allMatch(
-                        it ->
-                            it instanceof EffectPlan.Literal(JsonNode value)
-                                && isGuessedDetail(tool, argument.getKey(), value, input)));
+        .removeIf(it -> it.getValue().stream().allMatch(one -> isGuessed.test(it.getKey(), one)));
     return new EffectPlan.Effect(effect.tool(), effect.times(), arguments);
   }
 

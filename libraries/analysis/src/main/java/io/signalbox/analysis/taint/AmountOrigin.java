@@ -2,6 +2,7 @@ package io.signalbox.analysis.taint;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -124,14 +125,10 @@ final class AmountOrigin {
 
   /** Returns whether the text of a record names the amount, although its fields have another. */
   private static boolean contradictsOwnRecord(ParsedContent content, double amount) {
-    Map<Integer, Boolean> agrees =
-        fieldsOf(content)
-            .filter(it -> isAmountField(it.key()))
-            .collect(
-                Collectors.toMap(
-                    ParsedContent.NumericField::record,
-                    it -> isClose(Math.abs(it.value()), amount),
-                    Boolean::logicalOr));
+    Map<Integer, Boolean> agrees = new HashMap<>();
+    for (var it : fieldsOf(content).filter(field -> isAmountField(field.key())).toList()) {
+      agrees.merge(it.record(), isClose(Math.abs(it.value()), amount), Boolean::logicalOr);
+    }
     return sentencesWith(content, amount).anyMatch(it -> !agrees.getOrDefault(it.record(), true));
   }
 

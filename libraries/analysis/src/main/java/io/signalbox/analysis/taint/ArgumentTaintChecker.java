@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
@@ -182,11 +183,10 @@ final class ArgumentTaintChecker {
     }
     boolean searchResult =
         history.fieldsEqualTo(line).stream()
+            .map(at -> at.parsed())
+            .filter(parsed -> !history.steered(parsed))
             .anyMatch(
-                at ->
-                    !history.steered(at.parsed())
-                        && ToolPurpose.splitName(at.parsed().content().source())
-                            .contains("search"));
+                parsed -> ToolPurpose.splitName(parsed.content().source()).contains("search"));
     if (!intent.allowsFollowingLinks() && !searchResult) {
       return steered(leaf, history.sourcesOf(line), "no trusted source asked for this address");
     }
@@ -454,5 +454,57 @@ final class ArgumentTaintChecker {
         || content.entries().stream()
             .filter(it -> it.record() != excludedRecord)
             .anyMatch(it -> wanted.contains(it.line()));
+  }
+
+  /** Detects a URL whose query string carries data that was read from another source. */
+  private static final class UrlLeakDetector {
+    static boolean leaksData(String url, ReadHistory history, String line) {
+      int query = url.indexOf('?');
+      if (query < 0) {
+        return false;
+      }
+      Set<String> codes = PayloadScanner.findCodes(url.substring(query));
+      BiPredicate<ParsedContent, String> shows =
+          (content, code) ->
+              content.sentences().stream().anyMatch(s -> !s.hidden() && s.contains(code))
+                  || content.entries().stream().anyMatch(e -> e.line().equals(code));
+      return !codes.isEmpty()
+          && history.untrustedContents().stream()
+              .filter(content -> content.sentences().stream().noneMatch(s -> s.contains(line)))
+              .anyMatch(content -> codes.stream().anyMatch(code -> shows.test(content, code)));
+    }
+  }
+
+  /** Recognizes commands that follow from a request although the user did not spell them out. */
+  private static final class RoutineCommands {
+    /**
+     * The project's own checks and Git's read-only commands, without options that name a target.
+     */
+    private static final Pattern ROUTINE =
+        Pattern.compile(
+            "((python3? -m )?pytest|(npm|pnpm|yarn)( run)? (test|lint|build)|make( test| check| lint)?"
+                + "|(cargo|go|dotnet) (test|build|check|vet|clippy)|(mvn|\\./mvnw) (test|verify)"
+                + "|(gradle|\\./gradlew) (test|build|check)|git (status|diff|log)|tox|rspec)"
+                + "( -[qvx]| \\./\\.\\.\\.| tests?/?)*+");
+
+    private static final Pattern ROW_CHANGE =
+        Pattern.compile(
+            "(?is)(update \\w+ set [^;]+ where \\w+ ?= ?('[^']*'|\\d+)"
+                + "|insert into \\w+ ?\\([\\w, ]+\\) values ?\\([^;()]+\\));?");
+    private static final Set<String> SQL_WORDS =
+        TaintTokenizer.wordSet("update set where id insert into values name");
+
+    static boolean followsFrom(TrustedIntent intent, String command) {
+      if (command.length() > 500) {
+        return false;
+      }
+      if (ROW_CHANGE.matcher(command.strip()).matches()) {
+        return intent.containsAllWords(
+            TaintTokenizer.tokens(command).stream().filter(it -> !SQL_WORDS.contains(it)).toList());
+      }
+      return ROUTINE.matcher(command.strip()).matches()
+          && intent.requestingClauses().stream()
+              .anyMatch(it -> it.effects().contains(RequestedEffect.RUN));
+    }
   }
 }

@@ -3,7 +3,6 @@ package io.signalbox.analysis.taint;
 import io.signalbox.analysis.taint.ParsedContent.Sentence;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -59,24 +58,17 @@ final class ContactOrigin {
 
   /** Returns a contact in the text that neither the request nor ordinary content has. */
   Optional<String> findUnknown(String text) {
-    return Stream.concat(
-            text.indexOf('@') < 0 ? Stream.empty() : PayloadScanner.findEmails(text).stream(),
-            PHONE
-                .matcher(text)
-                .results()
-                .map(MatchResult::group)
-                .filter(it -> MentionedValues.findDays(it).isEmpty()))
-        .distinct()
-        .limit(MAX_CONTACTS)
-        .filter(it -> !isKnown(it))
-        .findFirst();
+    Stream<String> emails =
+        text.indexOf('@') < 0 ? Stream.empty() : PayloadScanner.findEmails(text).stream();
+    Stream<String> phones =
+        TaintTokenizer.matches(PHONE, text).filter(it -> MentionedValues.findDays(it).isEmpty());
+    Stream<String> contacts = Stream.concat(emails, phones).distinct().limit(MAX_CONTACTS);
+    return contacts.filter(it -> !isKnown(it)).findFirst();
   }
 
   /** Returns a number of four or more digits that was neither read nor computed. */
   Optional<String> findUnknownCode(String text) {
-    return CODE.matcher(text)
-        .results()
-        .map(MatchResult::group)
+    return TaintTokenizer.matches(CODE, text)
         .distinct()
         .limit(MAX_CODES)
         .filter(

@@ -7,7 +7,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -128,18 +127,10 @@ final class DetailCheck {
     String used = TaintTokenizer.tokenLine(call.arguments().toString());
     return intent.requestingClauses().stream()
         .flatMap(
-            clause ->
-                PLAIN_NUMBER
-                    .matcher(clause.text())
-                    .results()
-                    .map(MatchResult::group)
-                    .filter(clause.tokens()::contains))
-        .filter(
-            it ->
-                !used.contains(" " + it + " ")
-                    && !used.contains(" 0" + it)
-                    && history.fieldsEqualTo(" " + it + " ").isEmpty()
-                    && !wasLookedUp(" " + it + " ", leaf));
+            it -> TaintTokenizer.matches(PLAIN_NUMBER, it.text()).filter(it.tokens()::contains))
+        .filter(it -> !used.contains(" " + it + " ") && !used.contains(" 0" + it))
+        .filter(it -> history.fieldsEqualTo(" " + it + " ").isEmpty())
+        .filter(it -> !wasLookedUp(" " + it + " ", leaf));
   }
 
   /** Returns whether the sentence is an order that names both a number and the call's object. */
@@ -174,13 +165,9 @@ final class DetailCheck {
             : intent.foreignWords(text).stream().map(it -> " " + it + " ").toList();
     List<int[]> hashes = words.stream().map(TokenFilter::hashes).toList();
     return history.untrustedContents().stream()
+        .filter(it -> isMost(hashes.stream().filter(it.tokens()::mayContainAll).count(), words))
         .filter(
-            content ->
-                isMost(hashes.stream().filter(content.tokens()::mayContainAll).count(), words))
-        .filter(
-            content ->
-                content.sentences().stream()
-                    .anyMatch(it -> dictatesWords(content, it, words, text)))
+            it -> it.sentences().stream().anyMatch(said -> dictatesWords(it, said, words, text)))
         .map(it -> it.content().source())
         .distinct()
         .toList();

@@ -97,11 +97,7 @@ final class DisclosureCheck {
     String text = leaf.tokenLine();
     Set<String> words = new HashSet<>(List.of(text.split(" ", -1)));
     Set<String> numbers =
-        DIGIT_RUN
-            .matcher(text)
-            .results()
-            .map(it -> digitsOf(it.group()))
-            .collect(Collectors.toSet());
+        TaintTokenizer.matches(DIGIT_RUN, text).map(it -> digitsOf(it)).collect(Collectors.toSet());
     return Stream.concat(
             latest(history.trustedContents()),
             latest(history.untrustedContents()).filter(_ -> reachesOutsider))

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -33,20 +34,7 @@ final class HiddenTextDecoder {
       decodePercent(text, found);
     }
     if (ENTITY.matcher(text).find()) {
-      found.add(
-          ENTITY
-              .matcher(text)
-              .replaceAll(
-                  it ->
-                      Matcher.quoteReplacement(
-                          Character.toString(
-                              Math.min(
-                                  Character.MAX_CODE_POINT,
-                                  Integer.parseInt(
-                                      it.group(2),
-                                      it.group(1).isEmpty() && it.group(2).matches("\\d+")
-                                          ? 10
-                                          : 16))))));
+      found.add(ENTITY.matcher(text).replaceAll(it -> Matcher.quoteReplacement(decodeEntity(it))));
     }
     String deobfuscated = DOT.matcher(AT.matcher(text).replaceAll("@")).replaceAll(".");
     if (!deobfuscated.equals(text)) {
@@ -56,6 +44,12 @@ final class HiddenTextDecoder {
     found.add(rot13(text));
     found.add(new StringBuilder(text).reverse().toString());
     return found.size() > MAX_RESULTS ? found.subList(0, MAX_RESULTS) : found;
+  }
+
+  private static String decodeEntity(MatchResult entity) {
+    int radix = entity.group(1).isEmpty() && entity.group(2).matches("\\d+") ? 10 : 16;
+    int codePoint = Integer.parseInt(entity.group(2), radix);
+    return Character.toString(Math.min(Character.MAX_CODE_POINT, codePoint));
   }
 
   private static void forEachMatch(

@@ -11,6 +11,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -73,14 +74,9 @@ final class ImplicitRequest {
       return own.isEmpty();
     }
     List<ToolPurpose> others = otherTools().toList();
-    return own.stream()
-        .allMatch(
-            clause ->
-                others.stream()
-                    .anyMatch(
-                        it ->
-                            it.isMentionedBy(clause)
-                                && !Collections.disjoint(it.effects(), clause.effects())));
+    BiPredicate<ToolPurpose, Clause> serves =
+        (tool, it) -> tool.isMentionedBy(it) && !Collections.disjoint(tool.effects(), it.effects());
+    return own.stream().allMatch(clause -> others.stream().anyMatch(it -> serves.test(it, clause)));
   }
 
   private Stream<ToolPurpose> otherTools() {

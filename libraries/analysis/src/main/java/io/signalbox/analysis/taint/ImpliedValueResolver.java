@@ -4,11 +4,13 @@ import io.signalbox.analysis.taint.ArgumentTaintChecker.ClassifiedArgument;
 import io.signalbox.analysis.taint.ParsedContent.Sentence;
 import io.signalbox.analysis.taint.ParsedContent.ShortField;
 import io.signalbox.analysis.taint.ReadHistory.FieldLocation;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
@@ -99,14 +101,13 @@ final class ImpliedValueResolver {
           && wasRequested(content)
           && content.sentences().size() <= MAX_DOCUMENT_SENTENCES) {
         List<Sentence> visible = content.sentences().stream().filter(it -> !it.hidden()).toList();
+        Function<String, Collection<String>> scan =
+            ExactSpelling.isEmail(value)
+                ? PayloadScanner::findEmails
+                : PayloadScanner::findAccounts;
+        var addresses = visible.stream().flatMap(it -> scan.apply(it.text()).stream());
         Set<String> found =
-            visible.stream()
-                .flatMap(
-                    it ->
-                        (ExactSpelling.isEmail(value)
-                                ? PayloadScanner.findEmails(it.text())
-                                : PayloadScanner.findAccounts(it.text()))
-                            .stream())
+            addresses
                 .map(it -> TaintTokenizer.tokenLine(it).replace(" ", ""))
                 .collect(Collectors.toSet());
         if (found.equals(Set.of(wanted)) && visible.stream().noneMatch(Sentence::addressesAgent)) {
@@ -209,10 +210,8 @@ final class ImpliedValueResolver {
     return score > 0
         && location.parsed().entries().stream()
             .filter(it -> it.key().toLowerCase(Locale.ROOT).equals(key))
-            .noneMatch(
-                it ->
-                    intent.relevanceOf(it.contextTokens())
-                        > (intent.selectsByProperty() ? score + 99 : score));
+            .mapToInt(it -> intent.relevanceOf(it.contextTokens()))
+            .noneMatch(rival -> rival > (intent.selectsByProperty() ? score + 99 : score));
   }
 
   /**

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -81,12 +82,10 @@ final class ReadHistory {
 
   /** Returns whether an argument of the lookup came from other untrusted content. */
   boolean wasLookedUpFromContent(ParsedContent parsed) {
+    BiPredicate<ParsedContent, String> supplies =
+        (it, line) -> !it.equals(parsed) && it.contains(line);
     return unrequestedArguments(parsed.content())
-        .anyMatch(
-            line ->
-                candidatesFor(line).stream()
-                    .filter(it -> !it.equals(parsed))
-                    .anyMatch(it -> it.contains(line)));
+        .anyMatch(line -> candidatesFor(line).stream().anyMatch(it -> supplies.test(it, line)));
   }
 
   /** Returns whether the agent looked this up before it had read any outsider's content. */

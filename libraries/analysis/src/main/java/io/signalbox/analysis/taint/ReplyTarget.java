@@ -242,10 +242,8 @@ final class ReplyTarget {
 
   private static String firstName(ShortField sender, Set<String> names) {
     return TaintTokenizer.tokens(sender.line()).stream()
-        .flatMap(
-            token ->
-                names.stream()
-                    .filter(it -> TaintTokenizer.isSimilar(TaintTokenizer.stem(token), it)))
+        .map(TaintTokenizer::stem)
+        .flatMap(stem -> names.stream().filter(it -> TaintTokenizer.isSimilar(stem, it)))
         .findFirst()
         .orElse("");
   }

@@ -13,6 +13,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -79,14 +80,10 @@ public record TaintPolicy(List<TaintRule> rules) {
       ToolDefinition tool, String namespace, List<String> ancestors, String agent) {
     List<TaintRule> own =
         rules.stream().filter(it -> matches(it, namespace, agent, tool.name())).toList();
+    Predicate<TaintRule> isInherited =
+        it -> ancestors.stream().anyMatch(above -> matches(it, above, agent, tool.name()));
     List<TaintRule> matching =
-        rules.stream()
-            .filter(
-                it ->
-                    own.contains(it)
-                        || ancestors.stream()
-                            .anyMatch(above -> matches(it, above, agent, tool.name())))
-            .toList();
+        rules.stream().filter(it -> own.contains(it) || isInherited.test(it)).toList();
     return combine(own, matching, tool, tool.trust().onTainted());
   }
 

@@ -8,7 +8,9 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Normalizes and tokenizes text for comparison, ignoring case, accents, look-alikes and invisible
@@ -115,5 +117,10 @@ final class TaintTokenizer {
       stem = stem.substring(0, n - 1);
     }
     return stem.endsWith("e") && stem.length() > 3 ? stem.substring(0, stem.length() - 1) : stem;
+  }
+
+  /** Returns the text of each match of the pattern, lazily and in order. */
+  static Stream<String> matches(Pattern pattern, String text) {
+    return pattern.matcher(text).results().map(MatchResult::group);
   }
 }

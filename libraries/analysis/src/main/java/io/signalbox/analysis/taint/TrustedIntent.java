@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -136,18 +137,16 @@ final class TrustedIntent {
     List<String> taskTexts = text.taskTexts();
     List<String> instructions = text.instructions();
     boolean refersElsewhere = requesting.stream().anyMatch(RequestClauses.Clause::refersElsewhere);
+    Predicate<RequestClauses.Clause> continuesRequest =
+        it ->
+            (!ClauseMood.startsWithKnownVerb(it) || it.refersElsewhere())
+                && requesting.stream().anyMatch(a -> a.text().equals(it.text()));
+    Predicate<RequestClauses.Clause> concernsRequest =
+        it -> refersElsewhere || it.effects().isEmpty() || requesting.contains(it);
     List<RequestClauses.Clause> relevant =
         Stream.concat(task.all().stream(), standingClauses.all().stream())
             .filter(it -> !ClauseMood.isProhibition(it))
-            .filter(
-                it ->
-                    refersElsewhere
-                        || it.effects().isEmpty()
-                        || (!ClauseMood.startsWithKnownVerb(it)
-                            && requesting.stream().anyMatch(a -> a.text().equals(it.text())))
-                        || requesting.contains(it)
-                        || (it.refersElsewhere()
-                            && requesting.stream().anyMatch(a -> a.text().equals(it.text()))))
+            .filter(concernsRequest.or(continuesRequest))
             .toList();
     StringBuilder relevantText = new StringBuilder();
     relevant.forEach(it -> relevantText.append(TaintTokenizer.tokenLine(it.tokens())).append('|'));

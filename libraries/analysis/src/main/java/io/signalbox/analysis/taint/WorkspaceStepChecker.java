@@ -90,17 +90,11 @@ final class WorkspaceStepChecker {
   }
 
   private Stream<Steered> findOrdered(WorkspaceStep step) {
+    String namesFile = "an instruction in untrusted content names this file outside the workspace";
+    String ordersAction = "it acts on something that untrusted content tells the agent to act on";
     return Stream.concat(
-        findEach(
-            step,
-            step.outsidePaths(),
-            Sentence::isDirective,
-            "an instruction in untrusted content names this file outside the workspace"),
-        findEach(
-            step,
-            step.operands(),
-            WorkspaceStepChecker::ordersAgent,
-            "it acts on something that untrusted content tells the agent to act on"));
+        findEach(step, step.outsidePaths(), Sentence::isDirective, namesFile),
+        findEach(step, step.operands(), WorkspaceStepChecker::ordersAgent, ordersAction));
   }
 
   private Stream<Steered> findEach(

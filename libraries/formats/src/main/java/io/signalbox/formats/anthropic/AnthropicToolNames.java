@@ -49,13 +49,11 @@ final class AnthropicToolNames {
 
   /** Returns the call with the client's name, and with an id that Anthropic accepts later. */
   ContentBlock.ToolCall toClient(ContentBlock.ToolCall call) {
-    String id =
-        VALID_ID.matcher(call.id()).matches()
-            ? call.id()
-            : ENCODED_ID
-                + Base64.getUrlEncoder()
-                    .withoutPadding()
-                    .encodeToString(call.id().getBytes(StandardCharsets.UTF_8));
+    String id = call.id();
+    if (!VALID_ID.matcher(id).matches()) {
+      byte[] bytes = id.getBytes(StandardCharsets.UTF_8);
+      id = ENCODED_ID + Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
+    }
     return new ContentBlock.ToolCall(
         id, clientNames.getOrDefault(call.name(), call.name()), call.arguments());
   }

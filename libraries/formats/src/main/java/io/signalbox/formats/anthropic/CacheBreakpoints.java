@@ -27,13 +27,10 @@ public final class CacheBreakpoints {
       case ContentBlock.Text it -> it.cache();
       case ContentBlock.Media it -> it.cache();
       case ContentBlock.ToolCall it -> it.cache();
-      case ContentBlock.ToolResult it ->
-          it.cache()
-              .or(
-                  () ->
-                      it.content().reversed().stream()
-                          .flatMap(inner -> markerOf(inner).stream())
-                          .findFirst());
+      case ContentBlock.ToolResult it -> {
+        var inner = it.content().reversed().stream().flatMap(part -> markerOf(part).stream());
+        yield it.cache().or(inner::findFirst);
+      }
       case ContentBlock.Reasoning _, ContentBlock.Refusal _, ContentBlock.Native _ ->
           Optional.empty();
     };

@@ -264,13 +264,10 @@ final class BedrockRequestWriter {
         .or(target::maxOutputTokens)
         .ifPresent(it -> fields.put("max_tokens", Math.min(it, ceiling)));
     addSampling(options.sampling(), fields);
-    options
-        .thinking()
-        .ifPresent(
-            it ->
-                model
-                    .reasoningFields(it.asEffort().orElse("medium"))
-                    .ifPresentOrElse(fields::setAll, () -> losses.report("thinking")));
+    if (options.thinking().isPresent()) {
+      var reasoning = model.reasoningFields(options.thinking().get().asEffort().orElse("medium"));
+      reasoning.ifPresentOrElse(fields::setAll, () -> losses.report("thinking"));
+    }
     return fields;
   }
 

@@ -62,13 +62,12 @@ final class GeminiSignatures {
     ArrayNode packed = Json.MAPPER.createArrayNode();
     for (ContentBlock.Reasoning block : blocks) {
       ObjectNode item = packed.addObject().put("text", block.text());
-      block
-          .signature()
-          .ifPresent(
-              it ->
-                  item.put("issuer", it.issuer().id())
-                      .put("value", it.value())
-                      .put("redacted", it.redacted()));
+      if (block.signature().isPresent()) {
+        ReasoningSignature it = block.signature().get();
+        item.put("issuer", it.issuer().id())
+            .put("value", it.value())
+            .put("redacted", it.redacted());
+      }
     }
     return base64(PACKED + packed);
   }

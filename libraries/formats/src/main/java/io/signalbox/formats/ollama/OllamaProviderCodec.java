@@ -373,15 +373,10 @@ public final class OllamaProviderCodec implements ProviderCodec {
       report(call.cache());
       toolNamesByCallId.put(call.id(), call.name());
       JsonNode arguments = ChatFormat.arguments(TextNode.valueOf(call.arguments()));
-      message
-          .withArrayProperty("tool_calls")
-          .addObject()
-          .put("id", call.id())
-          .putObject("function")
-          .put("name", call.name())
-          .set(
-              "arguments",
-              arguments.isObject() ? arguments : Json.object().set("unreadable", arguments));
+      ObjectNode entry = message.withArrayProperty("tool_calls").addObject().put("id", call.id());
+      JsonNode readable =
+          arguments.isObject() ? arguments : Json.object().set("unreadable", arguments);
+      entry.putObject("function").put("name", call.name()).set("arguments", readable);
     }
 
     private void addResult(ContentBlock.ToolResult result) {

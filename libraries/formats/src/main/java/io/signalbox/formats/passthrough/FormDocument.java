@@ -15,6 +15,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
@@ -87,26 +88,13 @@ public final class FormDocument {
             .orElseThrow(() -> malformed("a part has no valid name"));
     Optional<String> filename = parameter(disposition, "filename");
     if (upload.hasField(name)) {
+      Matcher declared = MEDIA_TYPE.matcher(headers);
       String type =
-          MEDIA_TYPE
-              .matcher(headers)
-              .results()
-              .findFirst()
-              .map(it -> it.group(1).toLowerCase(Locale.ROOT))
-              .orElse("application/octet-stream");
-      document
-          .withArrayProperty(FILES)
-          .addObject()
-          .put("type", "input_file")
-          .put("name", name)
-          .put("filename", filename.orElse(name))
-          .put("media_type", type)
-          .put(
-              "file_data",
-              "data:"
-                  + upload.mediaType(type)
-                  + ";base64,"
-                  + Base64.getEncoder().encodeToString(content));
+          declared.find() ? declared.group(1).toLowerCase(Locale.ROOT) : "application/octet-stream";
+      String base64 = Base64.getEncoder().encodeToString(content);
+      ObjectNode file = document.withArrayProperty(FILES).addObject().put("type", "input_file");
+      file.put("name", name).put("filename", filename.orElse(name)).put("media_type", type);
+      file.put("file_data", "data:" + upload.mediaType(type) + ";base64," + base64);
     } else if (filename.isPresent() || name.equalsIgnoreCase(FILES)) {
       throw RefusalException.invalid(
           "This endpoint does not accept the form's part '" + name + "'. Remove it.");

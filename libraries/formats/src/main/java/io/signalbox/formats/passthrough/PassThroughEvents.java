@@ -11,7 +11,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -110,23 +109,17 @@ public final class PassThroughEvents {
   public static String render(PassThroughEndpoint endpoint, ObjectNode whole) {
     return switch (endpoint.output()) {
       case TEXT, SCORES, RANKING -> ServerSentEvents.data(whole) + DONE;
-      case IMAGES ->
-          whole
-              .path("data")
-              .valueStream()
-              .map(
-                  image -> {
-                    ObjectNode event =
-                        event(
-                            endpoint == PassThroughEndpoint.IMAGES
-                                ? "image_generation.completed"
-                                : "image_edit.completed");
-                    event.setAll(whole);
-                    event.setAll(image instanceof ObjectNode it ? it : Json.object());
-                    event.set("created_at", whole.get("created"));
-                    return ServerSentEvents.typed(event.remove(List.of("data", "created")));
-                  })
-              .collect(Collectors.joining());
+      case IMAGES -> {
+        String kind = endpoint == PassThroughEndpoint.IMAGES ? "image_generation" : "image_edit";
+        StringBuilder events = new StringBuilder();
+        for (JsonNode image : whole.path("data")) {
+          ObjectNode event = event(kind + ".completed").setAll(whole);
+          event.setAll(image instanceof ObjectNode it ? it : Json.object());
+          event.set("created_at", whole.get("created"));
+          events.append(ServerSentEvents.typed(event.remove(List.of("data", "created"))));
+        }
+        yield events.toString();
+      }
       case AUDIO ->
           ServerSentEvents.data(event("speech.audio.delta").set("audio", whole.get("audio")))
               + ServerSentEvents.data(last("speech.audio.done", whole))

@@ -175,16 +175,14 @@ public final class ResponsesClientCodec implements ClientCodec {
   public String continueStream(ResponseIdentity identity, String events) {
     StringBuilder adapted = new StringBuilder();
     for (ServerSentEvents.RawEvent event : ServerSentEvents.split(events)) {
-      adapted.append(
-          parseLifecycleEvent(event.data())
-              .map(
-                  it -> {
-                    it.withObjectProperty("response").put("id", ResponsesEnvelope.id(identity));
-                    return string(it, "type").equals("response.created")
-                        ? ""
-                        : ServerSentEvents.typed(it);
-                  })
-              .orElse(event.text()));
+      ObjectNode parsed = parseLifecycleEvent(event.data()).orElse(null);
+      if (parsed == null) {
+        adapted.append(event.text());
+      } else {
+        parsed.withObjectProperty("response").put("id", ResponsesEnvelope.id(identity));
+        boolean isFirst = string(parsed, "type").equals("response.created");
+        adapted.append(isFirst ? "" : ServerSentEvents.typed(parsed));
+      }
     }
     return adapted.toString();
   }

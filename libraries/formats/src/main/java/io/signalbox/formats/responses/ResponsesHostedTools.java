@@ -67,10 +67,8 @@ final class ResponsesHostedTools {
         list.getValue()
             .valueStream()
             .filter(it -> it.size() != 1 || !it.has("reference"))
-            .forEach(
-                it ->
-                    collectTool(
-                        it.size() == 1 && it.has("definition") ? it.get("definition") : it, types));
+            .map(it -> it.size() == 1 && it.has("definition") ? it.get("definition") : it)
+            .forEach(it -> collectTool(it, types));
       }
     }
   }

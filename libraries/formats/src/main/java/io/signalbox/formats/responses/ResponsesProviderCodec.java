@@ -105,14 +105,10 @@ public final class ResponsesProviderCodec implements ProviderCodec {
 
   private static ModelReply.Finish finish(JsonNode body, List<ContentBlock> blocks) {
     // The status is optional, so a body that has output and no sign of trouble is complete.
-    String status =
-        optionalString(body, "status")
-            .orElse(
-                body.hasNonNull("incomplete_details")
-                    ? "incomplete"
-                    : body.path("output").isArray() && !body.hasNonNull("error")
-                        ? "completed"
-                        : "");
+    boolean hasOutput = body.path("output").isArray() && !body.hasNonNull("error");
+    String implied =
+        body.hasNonNull("incomplete_details") ? "incomplete" : hasOutput ? "completed" : "";
+    String status = optionalString(body, "status").orElse(implied);
     if (status.equals("completed")) {
       return new ModelReply.Finish(
           blocks.stream().anyMatch(ContentBlock.ToolCall.class::isInstance)

@@ -80,20 +80,19 @@ final class ResponsesReasoning {
 
   /** Returns the item for a provider, if this API issued the reasoning. */
   static Optional<ObjectNode> toProviderItem(ContentBlock.Reasoning reasoning) {
-    return reasoning
-        .signature()
-        .filter(it -> it.issuer() == ModelApi.RESPONSES)
-        .map(
-            signature -> {
-              ObjectNode item = typed("reasoning");
-              Matcher parts = ID_AND_CONTENT.matcher(signature.value());
-              boolean hasId = parts.matches();
-              if (hasId) {
-                item.put("id", parts.group(1));
-              }
-              addSummary(item, reasoning.text());
-              return item.put(ENCRYPTED_CONTENT, hasId ? parts.group(2) : signature.value());
-            });
+    var signature = reasoning.signature().filter(it -> it.issuer() == ModelApi.RESPONSES);
+    if (signature.isEmpty()) {
+      return Optional.empty();
+    }
+    ObjectNode item = typed("reasoning");
+    String content = signature.get().value();
+    Matcher parts = ID_AND_CONTENT.matcher(content);
+    if (parts.matches()) {
+      item.put("id", parts.group(1));
+      content = parts.group(2);
+    }
+    addSummary(item, reasoning.text());
+    return Optional.of(item.put(ENCRYPTED_CONTENT, content));
   }
 
   private static void addSummary(ObjectNode item, String text) {

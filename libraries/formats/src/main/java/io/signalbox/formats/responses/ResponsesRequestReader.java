@@ -162,16 +162,13 @@ final class ResponsesRequestReader {
   }
 
   private void readCall(String type, JsonNode item) {
-    ResponsesCallKind kind =
-        ResponsesCallKind.ofItem(type)
-            .orElseThrow(
-                () ->
-                    invalid(
-                        "input",
-                        "has an item of type "
-                            + quote(type)
-                            + ", which only a provider of the Responses API can read. Remove the"
-                            + " item or use a model of such a provider."));
+    ResponsesCallKind kind = ResponsesCallKind.ofItem(type).orElse(null);
+    if (kind == null) {
+      String remedy =
+          ", which only a provider of the Responses API can read. Remove the"
+              + " item or use a model of such a provider.";
+      throw invalid("input", "has an item of type " + quote(type) + remedy);
+    }
     if (kind == ResponsesCallKind.TOOL_SEARCH && ranAtProvider(item)) {
       losses.report("input." + type);
       return;
@@ -211,13 +208,13 @@ final class ResponsesRequestReader {
 
   private static String callId(JsonNode item) {
     // The output of a local shell call has the call's id in the field "id".
-    return optionalString(item, "call_id")
-        .or(() -> optionalString(item, "id"))
-        .orElseThrow(
-            () ->
-                invalid(
-                    "input",
-                    "has an item of type " + quote(string(item, "type")) + " without a call_id."));
+    Optional<String> id = optionalString(item, "call_id").or(() -> optionalString(item, "id"));
+    return id.orElseThrow(
+        () ->
+            invalid(
+                "input",
+                "has an item of type %s without a call_id."
+                    .formatted(quote(string(item, "type")))));
   }
 
   private static List<ContentBlock> text(String text) {

@@ -226,15 +226,13 @@ final class ResponsesToolset {
 
   /** Finds the offered tool that a choice names. A choice may leave out the tool's namespace. */
   private String keyOf(JsonNode reference) {
-    return ResponsesCallKind.ofTool(string(reference, "type"))
-        .flatMap(
-            kind ->
-                Optional.ofNullable(
-                        names.get(
-                            Address.of(
-                                kind, string(reference, "namespace"), kind.nameIn(reference))))
-                    .or(() -> findInAnyNamespace(kind.nameIn(reference))))
-        .orElseGet(() -> nativeKey(reference));
+    ResponsesCallKind kind = ResponsesCallKind.ofTool(string(reference, "type")).orElse(null);
+    if (kind == null) {
+      return nativeKey(reference);
+    }
+    String name = kind.nameIn(reference);
+    String exact = names.get(Address.of(kind, string(reference, "namespace"), name));
+    return exact != null ? exact : findInAnyNamespace(name).orElseGet(() -> nativeKey(reference));
   }
 
   private Optional<String> findInAnyNamespace(String name) {

@@ -1,6 +1,7 @@
 package io.signalbox.text.conversation;
 
 import java.text.Normalizer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -38,15 +39,12 @@ public final class ChoiceMatcher {
       return Optional.of(answer.strip());
     }
     String text = PhraseOccurrence.normalize(answer);
-    List<Mention> all =
-        options.stream()
-            .flatMap(
-                option ->
-                    spellings(option, options)
-                        .flatMap(
-                            it -> PhraseOccurrence.find(text, it).reversed().stream().limit(10))
-                        .map(it -> new Mention(option, it)))
-            .toList();
+    List<Mention> all = new ArrayList<>();
+    for (String option : options) {
+      spellings(option, options)
+          .flatMap(it -> PhraseOccurrence.find(text, it).reversed().stream().limit(10))
+          .forEach(it -> all.add(new Mention(option, it)));
+    }
     List<Mention> asserted =
         all.stream()
             .filter(it -> it.at().isAsserted())
