@@ -58,21 +58,15 @@ public final class CliException extends Exception {
     List<String> locations = new ArrayList<>();
     for (JsonNode error : body.path("errors")) {
       String pointer = error.path("pointer").asText();
-      locations.add(
-          (pointer.isEmpty() ? "(whole document)" : pointer)
-              + "  "
-              + error.path("message").asText());
+      String place = pointer.isEmpty() ? "(whole document)" : pointer;
+      locations.add(place + "  " + error.path("message").asText());
     }
     String summary = detail.isEmpty() ? title : title + ": " + detail;
     String code = body.path("code").asText("");
     String statusAndCode = code.isEmpty() ? Integer.toString(status) : status + " " + code;
+    String message = summary + " (" + statusAndCode + ", " + requestLine + ")";
     return new CliException(
-        status,
-        summary + " (" + statusAndCode + ", " + requestLine + ")",
-        locations,
-        List.of(),
-        hint(status, code, requestLine),
-        body);
+        status, message, locations, List.of(), hint(status, code, requestLine), body);
   }
 
   /** Returns a copy whose message names the file that caused the failure. */

@@ -130,11 +130,8 @@ public final class GatewayClient implements AutoCloseable {
 
   /** Sends a POST request that changes nothing, so the gateway need not store its response. */
   public JsonNode query(String path, JsonNode body) throws CliException {
-    return send(
-        newRequest(path)
-            .header("Content-Type", JSON)
-            .POST(BodyPublishers.ofString(body.toString())),
-        "POST " + path);
+    HttpRequest.Builder request = newRequest(path).header("Content-Type", JSON);
+    return send(request.POST(BodyPublishers.ofString(body.toString())), "POST " + path);
   }
 
   public JsonNode delete(String path) throws CliException {
@@ -143,19 +140,13 @@ public final class GatewayClient implements AutoCloseable {
 
   /** Returns the Server-Sent Events after an ID. The gateway writes their data on one line. */
   Stream<JsonNode> stream(String path, String after) throws CliException, IOException {
-    HttpRequest request =
-        newRequest(path)
-            .header("Accept", "text/event-stream")
-            .header("Last-Event-ID", after)
-            .GET()
-            .build();
+    HttpRequest.Builder builder = newRequest(path).header("Accept", "text/event-stream");
+    HttpRequest request = builder.header("Last-Event-ID", after).GET().build();
     try {
       HttpResponse<Stream<String>> response = http.send(request, BodyHandlers.ofLines());
       if (response.statusCode() == 200) {
-        return response
-            .body()
-            .filter(it -> it.startsWith("data:"))
-            .map(it -> CliJson.parseLenient(it.substring("data:".length())));
+        Stream<String> dataLines = response.body().filter(it -> it.startsWith("data:"));
+        return dataLines.map(it -> CliJson.parseLenient(it.substring("data:".length())));
       }
       try (Stream<String> lines = response.body()) {
         String text = String.join("\n", lines.toList());

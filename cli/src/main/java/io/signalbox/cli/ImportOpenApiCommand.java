@@ -189,33 +189,24 @@ final class ImportOpenApiCommand extends ServerCommand {
     if (!guarded.isEmpty() && preview.path("operations").findValues("approvers").isEmpty()) {
       printNote("warning", "No imported operation has that risk, so no call needs approval.");
     }
-    if (!service.has("secret")
-        && preview
-            .path("operations")
-            .valueStream()
-            .anyMatch(it -> it.path("chosen").asBoolean() && it.has("security"))) {
+    Predicate<JsonNode> needsSecret = it -> it.path("chosen").asBoolean() && it.has("security");
+    if (!service.has("secret") && preview.path("operations").valueStream().anyMatch(needsSecret)) {
       printNote("warning", "The document requires a credential. Name one with --secret.");
     }
     int count = service.path("operations").size();
+    String address = preview.path("baseUrl").asText("an unknown address; set --base-url");
     String summary =
-        "%s with %d %s for %s"
-            .formatted(
-                name,
-                count,
-                count == 1 ? "tool" : "tools",
-                preview.path("baseUrl").asText("an unknown address; set --base-url"));
+        "%s with %d %s for %s".formatted(name, count, count == 1 ? "tool" : "tools", address);
     out.println(dryRun ? "would import" : AnsiStyle.GREEN.apply("imported"), " ", summary);
   }
 
   /** Prefers a tool that writes, because callers do not expect the argument {@code body}. */
   private void printExampleCall(GatewayClient client, JsonNode preview) {
-    Optional<String> tool =
-        preview
-            .path("operations")
-            .valueStream()
-            .filter(it -> it.path("chosen").asBoolean())
-            .min(Comparator.comparing(it -> !it.path("risk").asText().equals("write")))
-            .map(it -> it.path("tool").asText());
+    var chosen =
+        preview.path("operations").valueStream().filter(it -> it.path("chosen").asBoolean());
+    Comparator<JsonNode> writesFirst =
+        Comparator.comparing(it -> !it.path("risk").asText().equals("write"));
+    Optional<String> tool = chosen.min(writesFirst).map(it -> it.path("tool").asText());
     if (tool.isEmpty()) {
       return;
     }

@@ -69,10 +69,8 @@ final class LocalCallLines {
   /** Every line of a value is marked, so that none of them can pass for another argument. */
   private static void add(String name, String text, List<StyledText> lines) {
     lines.add(AnsiStyle.BOLD.apply(name + ":"));
-    String visible =
-        UNUSUAL_SPACE
-            .matcher(text)
-            .replaceAll(it -> "\\\\u%04x".formatted(it.group().codePointAt(0)));
+    var spaces = UNUSUAL_SPACE.matcher(text);
+    String visible = spaces.replaceAll(it -> "\\\\u%04x".formatted(it.group().codePointAt(0)));
     for (String line : visible.split("\n", -1)) {
       lines.add(StyledText.plain("  | " + line));
     }

@@ -62,11 +62,8 @@ final class LoginCommand extends ServerCommand {
               "Choose another folder with --data, and revoke the unused key {id} in the console."));
     }
     String inTeam = key.has("team") ? " in the team " + key.path("team").asText() : "";
-    err.printFields(
-        key,
-        "Signed in as {principal}%s. The key is stored in %s.",
-        inTeam,
-        StoredLogin.file(data));
+    Path file = StoredLogin.file(data);
+    err.printFields(key, "Signed in as {principal}%s. The key is stored in %s.", inTeam, file);
     if (Files.exists(data.resolve("admin.key"))) {
       err.println(
           "Commands to this server now use that key. Delete the file to use admin.key again.");
@@ -126,10 +123,7 @@ final class LoginCommand extends ServerCommand {
   /** A person without any permission may not even list the models. */
   private static List<String> listModels(GatewayClient person) throws CliException {
     JsonNode models = person.getUnless(403, "/v1/models").orElseGet(CliJson::object).path("data");
-    return models
-        .valueStream()
-        .map(it -> it.path("id").asText())
-        .filter(it -> !it.startsWith("agent:"))
-        .toList();
+    var ids = models.valueStream().map(it -> it.path("id").asText());
+    return ids.filter(it -> !it.startsWith("agent:")).toList();
   }
 }

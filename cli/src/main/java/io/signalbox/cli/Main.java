@@ -53,10 +53,8 @@ public final class Main {
     if (failure instanceof CliException cliError) {
       cliError.print();
     } else {
-      err.println(
-          AnsiStyle.RED.apply("signalbox: "),
-          "The CLI failed unexpectedly. This is a bug: ",
-          failure);
+      String message = "The CLI failed unexpectedly. This is a bug: ";
+      err.println(AnsiStyle.RED.apply("signalbox: "), message, failure);
       printStackTrace(failure, err);
     }
   }

@@ -32,11 +32,9 @@ record OpenApiSelection(JsonNode preview) {
    */
   List<String> needingApproval(List<String> selectors, List<String> chosen) throws CliException {
     Predicate<JsonNode> isChosen = it -> chosen.contains(id(it));
-    List<String> withoutAbsentRisks =
-        selectors.stream()
-            .filter(
-                one -> !RISKS.contains(one) || !ids(isChosen.and(it -> matches(one, it))).isEmpty())
-            .toList();
+    Predicate<String> applies =
+        one -> !RISKS.contains(one) || !ids(isChosen.and(it -> matches(one, it))).isEmpty();
+    List<String> withoutAbsentRisks = selectors.stream().filter(applies).toList();
     return select(withoutAbsentRisks, "--require-approval", isChosen);
   }
 
@@ -63,12 +61,8 @@ record OpenApiSelection(JsonNode preview) {
   }
 
   private List<String> ids(Predicate<JsonNode> filter) {
-    return preview
-        .path("operations")
-        .valueStream()
-        .filter(filter)
-        .map(OpenApiSelection::id)
-        .toList();
+    Stream<JsonNode> matching = preview.path("operations").valueStream().filter(filter);
+    return matching.map(OpenApiSelection::id).toList();
   }
 
   static String id(JsonNode operation) {

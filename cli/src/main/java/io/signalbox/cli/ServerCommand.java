@@ -83,11 +83,9 @@ public abstract class ServerCommand implements Callable<Integer> {
 
   /** Prints the items as JSON, or some of their fields as a table, and returns the exit code. */
   public final int printItems(List<JsonNode> items, String whenEmpty, String... fields) {
-    TextTable table =
-        new TextTable(
-            Stream.of(fields)
-                .map(it -> it.replaceAll("(?=[A-Z])", " ").toUpperCase(Locale.ROOT))
-                .toArray(String[]::new));
+    Stream<String> titles =
+        Stream.of(fields).map(it -> it.replaceAll("(?=[A-Z])", " ").toUpperCase(Locale.ROOT));
+    TextTable table = new TextTable(titles.toArray(String[]::new));
     items.forEach(
         item -> table.row(Stream.of(fields).map(it -> cell(it, item.path(it))).toArray()));
     return printItems(items, whenEmpty, table);

@@ -37,10 +37,8 @@ final class StatusCommand extends ServerCommand {
           .filter(it -> it.has("finalized"))
           .ifPresent(it -> status.set("upgrade", it));
       status.set("caller", client.getOrEmpty("/v1/me"));
-      client
-          .getOrEmpty("/v1/unsafe-states")
-          .optional("items")
-          .ifPresent(it -> status.set("unsafeStates", it));
+      Optional<JsonNode> unsafe = client.getOrEmpty("/v1/unsafe-states").optional("items");
+      unsafe.ifPresent(it -> status.set("unsafeStates", it));
       // Released programs read this state as a warning.
       if (isJsonOutput()
           && status.path("unsafeStates").findValuesAsText("code").contains("teams_not_separated")) {

@@ -53,10 +53,8 @@ final class UpgradeCommand extends ServerCommand {
         confirm(before);
       }
       JsonNode after = client.post(PATH + "/finalize", CliJson.object());
-      return showLine(
-          after,
-          JsonText.fill(
-              after, "The upgrade is finalized. The cluster is at format level {level:number}."));
+      String template = "The upgrade is finalized. The cluster is at format level {level:number}.";
+      return showLine(after, JsonText.fill(after, template));
     }
 
     /** The question goes to standard error, so that standard output can be JSON. */

@@ -35,10 +35,9 @@ final class WatchCommand extends ServerCommand {
       return follow(client, id, isJsonOutput(), out);
     }
     String path = CliPathEncoder.encode(id);
-    followWords(
-        client,
-        path,
-        isJsonOutput() ? it -> out.println(it) : new CrewWordsPrinter(id, out)::print);
+    Consumer<JsonNode> printer =
+        isJsonOutput() ? it -> out.println(it) : new CrewWordsPrinter(id, out)::print;
+    followWords(client, path, printer);
     return client.get("/v1/runs/" + path).path("status").asText().equals("completed") ? 0 : 1;
   }
 

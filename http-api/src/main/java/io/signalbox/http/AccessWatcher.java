@@ -81,11 +81,9 @@ final class AccessWatcher {
   /** Starts a watcher that runs as long as the actor system. */
   static AccessWatcher start(ActorSystem<?> system, CallerAuthenticator access) {
     AccessWatcher watcher = new AccessWatcher(system, access);
+    var executor = system.executionContext();
     var _ =
-        system
-            .scheduler()
-            .scheduleWithFixedDelay(
-                INTERVAL, INTERVAL, watcher::checkAll, system.executionContext());
+        system.scheduler().scheduleWithFixedDelay(INTERVAL, INTERVAL, watcher::checkAll, executor);
     return watcher;
   }
 
@@ -124,22 +122,16 @@ final class AccessWatcher {
         request.method().equals(HttpMethods.GET)
             && response.entity().getContentType().mediaType().equals(MediaTypes.TEXT_EVENT_STREAM);
     // After transformEntityDataBytes, the response would still wait for the end of its source.
+    var stoppable = response.entity().getDataBytes().viaMat(KillSwitches.single(), Keep.right());
     Source<ByteString, ?> bytes =
-        response
-            .entity()
-            .getDataBytes()
-            .viaMat(KillSwitches.single(), Keep.right())
-            .watchTermination(
-                (killSwitch, done) -> {
-                  OpenRequest stream =
-                      new OpenRequest(
-                          request,
-                          credential,
-                          principal,
-                          isSubscription ? _ -> killSwitch.shutdown() : killSwitch::abort);
-                  open.add(stream);
-                  return done.whenComplete((_, _) -> open.remove(stream));
-                });
+        stoppable.watchTermination(
+            (killSwitch, done) -> {
+              Consumer<ProblemException> stop =
+                  isSubscription ? _ -> killSwitch.shutdown() : killSwitch::abort;
+              OpenRequest stream = new OpenRequest(request, credential, principal, stop);
+              open.add(stream);
+              return done.whenComplete((_, _) -> open.remove(stream));
+            });
     return response.withEntity(
         HttpEntities.createChunked(response.entity().getContentType(), bytes));
   }
@@ -153,10 +145,8 @@ final class AccessWatcher {
       }
       int checks = request.unverifiedChecks.getAndIncrement();
       if (checks > MAX_UNVERIFIED_CHECKS && !request.isModelCall) {
-        end(
-            request,
-            ProblemException.notReady(
-                "The credential could not be verified again. Retry later.", INTERVAL));
+        String detail = "The credential could not be verified again. Retry later.";
+        end(request, ProblemException.notReady(detail, INTERVAL));
       } else if (checks > 0) {
         due.computeIfAbsent(request.credential, _ -> new ArrayList<>()).add(request);
       }
@@ -168,11 +158,8 @@ final class AccessWatcher {
     if (!checking.add(credential)) {
       return;
     }
-    var _ =
-        access
-            .recheck(credential)
-            .whenComplete((_, _) -> checking.remove(credential))
-            .thenAccept(reply -> requests.forEach(request -> apply(request, reply)));
+    var rechecked = access.recheck(credential).whenComplete((_, _) -> checking.remove(credential));
+    var _ = rechecked.thenAccept(reply -> requests.forEach(request -> apply(request, reply)));
   }
 
   private void apply(OpenRequest request, AuthenticationResult reply) {

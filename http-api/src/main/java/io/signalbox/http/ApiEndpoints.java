@@ -158,11 +158,9 @@ final class ApiEndpoints {
       ModuleClients modules,
       HttpDependencies dependencies,
       InstantSource clock) {
+    var decisions = new ApprovalDecisionService(modules, AuditTrail.of(system));
     SlackDecisionHandler buttons =
-        new SlackDecisionHandler(
-            modules,
-            new ApprovalDecisionService(modules, AuditTrail.of(system)),
-            dependencies.sharedServices().people());
+        new SlackDecisionHandler(modules, decisions, dependencies.sharedServices().people());
     return new SlackInbox(
         new WebhookPublisher(modules.events()), buttons::handle, dependencies.slack(), clock);
   }

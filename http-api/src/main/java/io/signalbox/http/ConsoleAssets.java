@@ -91,13 +91,9 @@ final class ConsoleAssets {
               ? Optional.of(
                   ByteString.fromArrayUnsafe(readRequired(directory + "/" + name + ".gz")))
               : Optional.empty();
+      String digest = Sha256.hex(plain).substring(0, 20);
       files.put(
-          name,
-          new Asset(
-              contentType(name),
-              ByteString.fromArrayUnsafe(plain),
-              gzip,
-              Sha256.hex(plain).substring(0, 20)));
+          name, new Asset(contentType(name), ByteString.fromArrayUnsafe(plain), gzip, digest));
     }
     return new ConsoleAssets(files);
   }

@@ -49,18 +49,14 @@ record ConsoleRoute(ConsoleAssets files) {
         acceptsHtml(request)
             && !path.startsWith(IMMUTABLE_PREFIX)
             && !PathPrefix.API_SEGMENTS.contains(path.split("/", 2)[0]);
-    return files
-        .find(path)
-        .map(file -> endpoint(file, path.startsWith(IMMUTABLE_PREFIX)))
-        .or(() -> isPage ? indexEndpoint() : Optional.empty());
+    var asset = files.find(path).map(file -> endpoint(file, path.startsWith(IMMUTABLE_PREFIX)));
+    return asset.or(() -> isPage ? indexEndpoint() : Optional.empty());
   }
 
   /** Returns the index page if the request explicitly accepts HTML, as browser requests do. */
   Optional<HttpResponse> indexForBrowser(HttpRequest request) {
-    return files
-        .find(ConsoleAssets.INDEX)
-        .filter(_ -> acceptsHtml(request))
-        .map(file -> respond(request, file, false));
+    Optional<Asset> index = files.find(ConsoleAssets.INDEX).filter(_ -> acceptsHtml(request));
+    return index.map(file -> respond(request, file, false));
   }
 
   private Optional<HttpEndpoint> indexEndpoint() {
@@ -68,12 +64,10 @@ record ConsoleRoute(ConsoleAssets files) {
   }
 
   private static HttpEndpoint endpoint(Asset file, boolean immutable) {
-    return HttpEndpoint.getAsync(
-            PATTERN,
-            call ->
-                completedStage(
-                    new ApiResponse.RawResponse(respond(call.request(), file, immutable))))
-        .unauthenticated();
+    HttpEndpoint.Handler handler =
+        call ->
+            completedStage(new ApiResponse.RawResponse(respond(call.request(), file, immutable)));
+    return HttpEndpoint.getAsync(PATTERN, handler).unauthenticated();
   }
 
   private static HttpResponse respond(HttpRequest request, Asset asset, boolean immutable) {
@@ -102,9 +96,7 @@ record ConsoleRoute(ConsoleAssets files) {
   }
 
   private static boolean headerContains(HttpRequest request, String header, String token) {
-    return request
-        .getHeader(header)
-        .filter(it -> it.value().toLowerCase(Locale.ROOT).contains(token))
-        .isPresent();
+    Optional<HttpHeader> sent = request.getHeader(header);
+    return sent.filter(it -> it.value().toLowerCase(Locale.ROOT).contains(token)).isPresent();
   }
 }

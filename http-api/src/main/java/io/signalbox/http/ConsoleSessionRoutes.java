@@ -109,10 +109,8 @@ record ConsoleSessionRoutes(ConsoleSignIn access, ConsoleSessionCookie cookie)
   }
 
   private ApiResponse completeOidcSignIn(ApiCall call) {
-    String[] kept =
-        ConsoleSessionCookie.read(call.request(), OIDC_STATE_COOKIE)
-            .orElse("")
-            .split(PAGE_SEPARATOR, 2);
+    String stored = ConsoleSessionCookie.read(call.request(), OIDC_STATE_COOKIE).orElse("");
+    String[] kept = stored.split(PAGE_SEPARATOR, 2);
     String signInState = kept[0];
     String state = call.query("state").orElse("");
     String code = call.query("code").orElse("");

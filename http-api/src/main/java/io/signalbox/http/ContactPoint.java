@@ -46,10 +46,8 @@ public final class ContactPoint {
   }
 
   private static HttpResponse listMembers(ActorSystem<?> system) {
-    List<SeedNode> members =
-        StreamSupport.stream(Cluster.get(system).state().getMembers().spliterator(), false)
-            .map(SeedNode::new)
-            .toList();
+    var all = Cluster.get(system).state().getMembers().spliterator();
+    List<SeedNode> members = StreamSupport.stream(all, false).map(SeedNode::new).toList();
     if (members.isEmpty()) {
       // An empty list would count towards the nodes with which the caller may found a cluster.
       return HttpResponse.create().withStatus(503);

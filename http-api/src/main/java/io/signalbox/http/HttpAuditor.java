@@ -134,12 +134,9 @@ final class HttpAuditor {
   /** A change may take several transactions and actors, so its entry is committed before them. */
   private ApiResponse serveChange(ApiCall call, Supplier<CompletionStage<ApiResponse>> work) {
     String why = "The request did not finish, so its change may or may not have been stored.";
-    AuditNote unfinished =
-        withRemoteAddress(
-            call,
-            AuditNote.failed(
-                    call.tenant(), call.caller().id(), action(call.endpoint()), target(call), why)
-                .with("outcome", "unknown"));
+    String action = action(call.endpoint());
+    var failed = AuditNote.failed(call.tenant(), call.caller().id(), action, target(call), why);
+    AuditNote unfinished = withRemoteAddress(call, failed.with("outcome", "unknown"));
     boolean stores = !STORES_NOTHING.matcher(call.endpoint().pattern()).matches();
     AuditTrail.PendingChange change =
         stores ? auditTrail.beginChange(unfinished) : notes -> notes.forEach(auditTrail::record);
@@ -248,10 +245,8 @@ final class HttpAuditor {
    */
   private static String action(HttpEndpoint endpoint) {
     List<String> segments = endpoint.segments();
-    String kind =
-        segments.size() > 1 && !segments.getFirst().equals("scim")
-            ? segments.get(1)
-            : segments.getFirst();
+    boolean hasPrefix = segments.size() > 1 && !segments.getFirst().equals("scim");
+    String kind = hasPrefix ? segments.get(1) : segments.getFirst();
     return kind + "." + endpoint.method().toLowerCase(Locale.ROOT);
   }
 

@@ -75,10 +75,8 @@ public final class HttpModule {
     siteEndpoints.addAll(new HealthRoutes(health, ready::get).endpoints());
     siteEndpoints.addAll(new SiteRoutes(prometheus, openMetrics, console).endpoints());
     this.site = new RequestRouter(siteEndpoints, console::find);
-    String reason =
-        hasApi
-            ? "The gateway is starting. See /health/ready."
-            : "This node does not serve the API.";
+    String starting = "The gateway is starting. See /health/ready.";
+    String reason = hasApi ? starting : "This node does not serve the API.";
     this.serving = new AtomicReference<>(new ServingMode.Closed(reason));
     ready.set(!hasApi);
   }

@@ -134,19 +134,14 @@ record IdempotencyFilter(IdempotencyStore store, Duration maxRequestDuration) {
   private static ApiResponse.JsonResponse deserialize(StoredResponse replay) {
     JsonNode erasedRun = replay.body().path(IdempotencyStore.ERASED_RUN_FIELD);
     if (erasedRun.isTextual()) {
-      throw ProblemException.of(
-              410,
-              "gone",
-              "This request was executed by run %s, whose content has been erased or deleted. Use a new Idempotency-Key to execute it again."
-                  .formatted(erasedRun.textValue()))
-          .withCode(ErrorCode.CONTENT_ERASED);
+      String detail =
+          "This request was executed by run %s, whose content has been erased or deleted. Use a new Idempotency-Key to execute it again."
+              .formatted(erasedRun.textValue());
+      throw ProblemException.of(410, "gone", detail).withCode(ErrorCode.CONTENT_ERASED);
     }
     Map<String, String> headers = new LinkedHashMap<>();
-    replay
-        .body()
-        .path("headers")
-        .properties()
-        .forEach(e -> headers.put(e.getKey(), e.getValue().asText()));
+    var stored = replay.body().path("headers").properties();
+    stored.forEach(e -> headers.put(e.getKey(), e.getValue().asText()));
     headers.put("Idempotency-Replayed", "true");
     Optional<JsonNode> body = Optional.ofNullable(replay.body().get("body"));
     return new ApiResponse.JsonResponse(replay.status(), body, headers, Optional.empty());

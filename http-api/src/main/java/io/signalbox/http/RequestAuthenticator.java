@@ -114,12 +114,10 @@ record RequestAuthenticator(CallerAuthenticator access) {
   private static List<String> credentialsOf(HttpRequest request) {
     Optional<String> fallback = KeyHeaders.liteLlmKey(request);
     try {
-      return Stream.concat(
-              Stream.of(credentialOf(request)),
-              fallback.stream()
-                  .filter(
-                      it -> !ClientAccessToken.isToken(it) && it.length() <= MAX_CREDENTIAL_LENGTH))
-          .toList();
+      Stream<String> usable =
+          fallback.stream()
+              .filter(it -> !ClientAccessToken.isToken(it) && it.length() <= MAX_CREDENTIAL_LENGTH);
+      return Stream.concat(Stream.of(credentialOf(request)), usable).toList();
     } catch (ProblemException problem) {
       return List.of(requireUsable(request, fallback.orElseThrow(() -> problem)));
     }
@@ -133,10 +131,8 @@ record RequestAuthenticator(CallerAuthenticator access) {
     }
     if (ClientAccessToken.isToken(credential)
         && !ClientAccessToken.covers(credential, request.getUri().path())) {
-      throw rejection(
-          new Rejected(
-              "token:audience",
-              "The token is valid only at the MCP endpoint for which it was issued."));
+      String detail = "The token is valid only at the MCP endpoint for which it was issued.";
+      throw rejection(new Rejected("token:audience", detail));
     }
     return credential;
   }
@@ -158,23 +154,21 @@ record RequestAuthenticator(CallerAuthenticator access) {
 
   private CompletionStage<RequestCaller> resolveFirst(List<String> credentials) {
     String credential = credentials.getFirst();
-    return access
-        .authenticate(credential)
-        .thenCompose(
-            reply ->
-                switch (reply) {
-                  case Authenticated(Principal principal) ->
-                      completedStage(
-                          new RequestCaller.Local(Optional.of(principal), credential, false));
-                  case OtherCluster(String tenant) ->
-                      completedStage(new RequestCaller.Remote(tenant));
-                  case Unknown _, Rejected _ -> {
-                    if (credentials.size() == 1) {
-                      throw rejection(reply);
-                    }
-                    yield resolveFirst(credentials.subList(1, credentials.size()));
-                  }
-                });
+    CompletionStage<AuthenticationResult> authenticated = access.authenticate(credential);
+    return authenticated.thenCompose(
+        reply ->
+            switch (reply) {
+              case Authenticated(Principal principal) ->
+                  completedStage(
+                      new RequestCaller.Local(Optional.of(principal), credential, false));
+              case OtherCluster(String tenant) -> completedStage(new RequestCaller.Remote(tenant));
+              case Unknown _, Rejected _ -> {
+                if (credentials.size() == 1) {
+                  throw rejection(reply);
+                }
+                yield resolveFirst(credentials.subList(1, credentials.size()));
+              }
+            });
   }
 
   /** Returns the key in the header that Anthropic's, Gemini's or Azure's clients use. */

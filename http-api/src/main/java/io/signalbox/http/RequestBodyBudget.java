@@ -59,10 +59,8 @@ final class RequestBodyBudget {
         return;
       }
       long kept = totalBytes / 4;
-      long bytes =
-          Math.min(
-              (long) Math.min(nodes, UntrustedJson.MAX_TOKENS) * BYTES_PER_NODE,
-              totalBytes - kept - held.get());
+      long wanted = (long) Math.min(nodes, UntrustedJson.MAX_TOKENS) * BYTES_PER_NODE;
+      long bytes = Math.min(wanted, totalBytes - kept - held.get());
       if (bytes > 0) {
         take(bytes, kept);
         held.addAndGet(bytes);

@@ -44,13 +44,11 @@ enum RequestOrigin {
   }
 
   static ProblemException crossSiteProblem() {
-    return ProblemException.of(
-            403,
-            "cross-site",
-            "A session cookie authorizes only changes that the console itself requests (see Origin"
-                + " and Sec-Fetch-Site). Other clients must send an API key as \"Authorization:"
-                + " Bearer ...\".")
-        .withCode(ErrorCode.CROSS_SITE_REQUEST);
+    String detail =
+        "A session cookie authorizes only changes that the console itself requests (see Origin"
+            + " and Sec-Fetch-Site). Other clients must send an API key as \"Authorization:"
+            + " Bearer ...\".";
+    return ProblemException.of(403, "cross-site", detail).withCode(ErrorCode.CROSS_SITE_REQUEST);
   }
 
   private static boolean isSameHost(String origin, String host) {

@@ -96,12 +96,10 @@ final class RequestPipeline {
     this.router = router;
     this.admission = admission;
     authenticator = new RequestAuthenticator(modules.access().authenticator());
+    var waiting = new LongLivedConnectionLimiter(maxWaiting);
     outageAuthenticator =
         new OutageAuthenticator(
-            authenticator,
-            DatabaseOutage.of(system),
-            ClientConnections.of(system),
-            new LongLivedConnectionLimiter(maxWaiting));
+            authenticator, DatabaseOutage.of(system), ClientConnections.of(system), waiting);
     watcher = AccessWatcher.start(system, modules.access().authenticator());
     homeClusterProxy = new HomeClusterProxy(system, settings.homeClusters(), longestRequest);
     idempotency = new IdempotencyFilter(modules.access().idempotency(), longestRequest);
@@ -114,10 +112,8 @@ final class RequestPipeline {
     browserGuard = new BrowserTokenGuard(settings.browser());
     cors = new CorsPolicy(modules.access().browserTokens());
     HttpEndpoint.Handler routed = call -> call.endpoint().handler().handle(call);
-    maskedHandler =
-        routed
-            .thenJson(modules.blobInliner()::inline)
-            .thenJson(new ContentMaskFilter(modules)::mask);
+    HttpEndpoint.Handler inlining = routed.thenJson(modules.blobInliner()::inline);
+    maskedHandler = inlining.thenJson(new ContentMaskFilter(modules)::mask);
   }
 
   CompletionStage<HttpResponse> handle(HttpRequest request) {
@@ -252,10 +248,8 @@ final class RequestPipeline {
     if (call.principal().isEmpty() && !call.endpoint().isOfTheApi()) {
       return work.get();
     }
-    AdmissionParty party =
-        call.principal()
-            .map(it -> AdmissionParty.of(call.request(), it))
-            .orElse(AdmissionParty.ANONYMOUS);
+    var known = call.principal().map(it -> AdmissionParty.of(call.request(), it));
+    AdmissionParty party = known.orElse(AdmissionParty.ANONYMOUS);
     return browserGuard.limit(
         call.principal(),
         kind == Kind.URGENT,

@@ -126,11 +126,9 @@ final class AddProviderCommand extends ServerCommand {
       }
     }
     if (!result.path("ok").asBoolean()) {
+      String cause = result.path("message").asText().replace(trial, name);
       throw CliException.local(
-          "The provider "
-              + name
-              + " is unchanged, because the test failed: "
-              + result.path("message").asText().replace(trial, name),
+          "The provider " + name + " is unchanged, because the test failed: " + cause,
           "To change it without a test, use `signalbox secrets set` or `signalbox apply`.");
     }
   }
@@ -147,12 +145,9 @@ final class AddProviderCommand extends ServerCommand {
                 + "\".",
             "Use it as it is, or choose another name and give --kind.");
       }
-      return Optional.of(
-          stored
-              .<ObjectNode>deepCopy()
-              .remove(
-                  List.of(
-                      "name", "warnings", "digest", "source", "shadowed", "version", "createdAt")));
+      List<String> readOnly =
+          List.of("name", "warnings", "digest", "source", "shadowed", "version", "createdAt");
+      return Optional.of(stored.<ObjectNode>deepCopy().remove(readOnly));
     }
     return Optional.empty();
   }

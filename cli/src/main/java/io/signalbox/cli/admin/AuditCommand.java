@@ -87,15 +87,9 @@ public final class AuditCommand extends ServerCommand {
       throw CliException.local("--cursor-file needs --follow.", "Add --follow.");
     }
     JsonNode page = client.get("/v1/audit" + query.with("limit", limit).text());
-    return printItems(
-        page.path("items").valueStream().toList(),
-        "No audit entries match.",
-        "at",
-        "actor",
-        "action",
-        "target",
-        "result",
-        "callState");
+    var entries = page.path("items").valueStream().toList();
+    String whenEmpty = "No audit entries match.";
+    return printItems(entries, whenEmpty, "at", "actor", "action", "target", "result", "callState");
   }
 
   private void follow(GatewayClient client, QueryString query) throws CliException, IOException {

@@ -144,11 +144,9 @@ final class CreateKeyCommand extends ServerCommand {
     for (int number = 2; taken.contains(roleName); number++) {
       roleName = base + "-" + number;
     }
+    Stream<String> forModels = models.stream().map(it -> "model:" + it.strip() + ":call");
     List<String> permissions =
-        Stream.concat(
-                models.stream().map(it -> "model:" + it.strip() + ":call"),
-                tools.stream().map(it -> "tool:" + it.strip() + ":call"))
-            .toList();
+        Stream.concat(forModels, tools.stream().map(it -> "tool:" + it.strip() + ":call")).toList();
     ObjectNode role = CliJson.object().put("description", "The models and tools of " + principal);
     permissions.forEach(role.withArray("permissions")::add);
     printWarnings(client.put("/v1/roles/" + CliPathEncoder.encode(roleName), role));
@@ -192,11 +190,9 @@ final class CreateKeyCommand extends ServerCommand {
     body.putObject("limits").put("money", limit.dollars());
     limit.period().ifPresent(it -> body.put("period", it));
     printWarnings(client.put("/v1/budgets/" + CliPathEncoder.encode(budgetName), body));
-    TerminalWriter.standardError()
-        .println(
-            "Created the budget "
-                + budgetName
-                + ". It refuses calls of models that have no price.");
+    String notice =
+        "Created the budget " + budgetName + ". It refuses calls of models that have no price.";
+    TerminalWriter.standardError().println(notice);
   }
 
   private static String shortName(String principal) {

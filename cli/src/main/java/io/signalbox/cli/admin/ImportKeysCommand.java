@@ -20,6 +20,7 @@ import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import picocli.CommandLine;
 import picocli.CommandLine.Parameters;
 
@@ -37,14 +38,9 @@ final class ImportKeysCommand extends ServerCommand {
   @Override
   protected int execute(GatewayClient client) throws CliException {
     JsonNode input = CliJson.parse(InputReader.readFile(file), file);
-    if (!input.path("keys").isArray()
-        || !input
-            .path("keys")
-            .valueStream()
-            .allMatch(
-                it ->
-                    it.has("principal")
-                        && (it.hasNonNull("secretHash") || it.has("secretFromEnv")))) {
+    Predicate<JsonNode> isComplete =
+        it -> it.has("principal") && (it.hasNonNull("secretHash") || it.has("secretFromEnv"));
+    if (!input.path("keys").isArray() || !input.path("keys").valueStream().allMatch(isComplete)) {
       throw CliException.local(
           file + " must have a list keys, in which each key has a principal and a secretHash.",
           "Name the file .keys.json that `signalbox import-litellm` wrote.");
@@ -122,12 +118,10 @@ final class ImportKeysCommand extends ServerCommand {
       throw CliException.local("Each entry of spent needs a number in money.", "Correct the file.");
     }
     BigDecimal money = spent.path("money").decimalValue();
+    Predicate<JsonNode> coversSpent =
+        it -> it.at("/used/money").decimalValue().compareTo(money) >= 0;
     if (hasPassed(spent.path("until"))
-        || client
-            .get(path)
-            .path("usage")
-            .valueStream()
-            .anyMatch(it -> it.at("/used/money").decimalValue().compareTo(money) >= 0)) {
+        || client.get(path).path("usage").valueStream().anyMatch(coversSpent)) {
       return false;
     }
     ObjectNode correction = CliJson.object().put("reason", "Spent before the keys were imported");

@@ -88,10 +88,8 @@ final class IncidentReport {
     List<StyledText> lines = new ArrayList<>();
     Map<List<String>, List<String>> groups = new LinkedHashMap<>();
     for (JsonNode gap : gaps) {
-      List<String> ids =
-          groups.computeIfAbsent(
-              List.of(gap.path("kind").asText(), gap.path("reason").asText()),
-              _ -> new ArrayList<>());
+      List<String> cause = List.of(gap.path("kind").asText(), gap.path("reason").asText());
+      List<String> ids = groups.computeIfAbsent(cause, _ -> new ArrayList<>());
       Optional.ofNullable(gap.path("id").textValue()).ifPresent(ids::add);
     }
     groups.forEach((key, ids) -> lines.add(describeGap(key.getFirst(), key.getLast(), ids)));
@@ -113,12 +111,9 @@ final class IncidentReport {
   static List<StyledText> format(JsonNode item) {
     JsonNode read = item.path("firstRead");
     List<StyledText> lines = new ArrayList<>();
-    lines.add(
-        AnsiStyle.BOLD.apply(
-            Stream.of("kind", "id", "name", "caller", "workflow", "status", "owner/endUser")
-                .map(it -> item.at("/" + it).asText())
-                .filter(it -> !it.isEmpty())
-                .collect(Collectors.joining("  "))));
+    var fields = Stream.of("kind", "id", "name", "caller", "workflow", "status", "owner/endUser");
+    Stream<String> parts = fields.map(it -> item.at("/" + it).asText()).filter(it -> !it.isEmpty());
+    lines.add(AnsiStyle.BOLD.apply(parts.collect(Collectors.joining("  "))));
     String source =
         read.has("via")
             ? JsonText.fill(read, "at second hand ({where}) from the run {via}")
@@ -158,10 +153,8 @@ final class IncidentReport {
       decision += " by " + DisplayFormat.list(action.path("decidedBy"));
     }
     String outcome = words(action, "outcome");
-    return decision
-        + (action.has("editedArguments") ? ", edited" : "")
-        + ", "
-        + (outcome.startsWith("reported") ? outcome + " by the client" : outcome);
+    String result = outcome.startsWith("reported") ? outcome + " by the client" : outcome;
+    return decision + (action.has("editedArguments") ? ", edited" : "") + ", " + result;
   }
 
   static String words(JsonNode holder, String field) {

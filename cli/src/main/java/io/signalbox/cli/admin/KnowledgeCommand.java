@@ -21,21 +21,18 @@ public final class KnowledgeCommand extends ServerCommand {
   @Override
   protected int execute(GatewayClient client) throws CliException {
     if (name.isEmpty()) {
-      return printItems(
-          client.getAll("/v1/knowledge"),
-          "There are no knowledge bases.",
-          "name",
-          "documentCount",
-          "passageCount",
-          "failedCount");
+      var bases = client.getAll("/v1/knowledge");
+      String whenEmpty = "There are no knowledge bases.";
+      return printItems(bases, whenEmpty, "name", "documentCount", "passageCount", "failedCount");
     }
     JsonNode base = client.get("/v1/knowledge/" + CliPathEncoder.encode(name.get()));
     if (isJsonOutput()) {
       printJson(base);
       return 0;
     }
+    var documents = base.path("documents").valueStream().toList();
     printItems(
-        base.path("documents").valueStream().toList(),
+        documents,
         "The knowledge base has no documents.",
         "name",
         "passages",

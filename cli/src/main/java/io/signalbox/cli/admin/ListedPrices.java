@@ -91,10 +91,8 @@ record ListedPrices(Map<String, ObjectNode> prices, Map<String, List<String>> sk
     ListedPrices listed = new ListedPrices(new TreeMap<>(), new TreeMap<>());
     document.forEachEntry(
         (name, entry) -> {
-          boolean isLiteLlm =
-              entry
-                  .propertyStream()
-                  .anyMatch(it -> it.getKey().matches("litellm_provider|\\w*put_cost_per_\\w+"));
+          String ownFields = "litellm_provider|\\w*put_cost_per_\\w+";
+          boolean isLiteLlm = entry.propertyStream().anyMatch(it -> it.getKey().matches(ownFields));
           if (isLiteLlm && !name.equals("sample_spec")) {
             listed.addLiteLlm(name, entry);
           } else if (entry.path("models").isObject()) {
@@ -216,16 +214,14 @@ record ListedPrices(Map<String, ObjectNode> prices, Map<String, List<String>> sk
       addMultiplier(price, tier, ratio(liteLlmRates(entry, "_" + tier), liteLlmRates(entry, "")));
     }
     addMultiplier(price, "fast", factor(entry.at("/provider_specific_entry/fast")));
-    addMultiplier(
-        price,
-        "regional",
+    Stream<BigDecimal> uplifts =
         Stream.of(
                 "/provider_specific_entry/us",
                 "/regional_endpoint_uplift_multiplier",
                 "/regional_processing_uplift_multiplier_eu",
                 "/regional_processing_uplift_multiplier_us")
-            .flatMap(it -> factor(entry.at(it)).stream())
-            .max(Comparator.naturalOrder()));
+            .flatMap(it -> factor(entry.at(it)).stream());
+    addMultiplier(price, "regional", uplifts.max(Comparator.naturalOrder()));
     addSizes(price, entry.path("max_input_tokens"), entry.path("max_output_tokens"));
     addQuantities(price, entry, isGoogle);
     boolean hasBothSides =
@@ -251,10 +247,8 @@ record ListedPrices(Map<String, ObjectNode> prices, Map<String, List<String>> sk
     boolean isPerPrompt =
         isGoogle && !entry.path("web_search_billing_unit").asText().equals("per_query");
     addRate(price, "web-search", usual.map(it -> isPerPrompt ? BigDecimal.ZERO : it));
-    addRate(
-        price,
-        "grounding",
-        usual.filter(_ -> isGoogle).map(it -> isPerPrompt ? it : BigDecimal.ZERO));
+    var grounding = usual.filter(_ -> isGoogle).map(it -> isPerPrompt ? it : BigDecimal.ZERO);
+    addRate(price, "grounding", grounding);
     for (String size : List.of("low", "high")) {
       Optional<BigDecimal> rate = factor(searches.path("search_context_size_" + size));
       addRate(price, "web-search/" + size, rate.filter(_ -> !rate.equals(usual)));

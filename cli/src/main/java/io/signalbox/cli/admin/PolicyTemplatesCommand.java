@@ -82,10 +82,8 @@ public final class PolicyTemplatesCommand extends ServerCommand {
             "The " + kind + " '" + name + "' already exists.",
             "Add --force to replace it. Its earlier versions are kept.");
       }
-      JsonNode stored =
-          client.put(
-              path + "/" + CliPathEncoder.encode(name),
-              isTaintRule ? taintRule(template, client) : policy(template));
+      JsonNode definition = isTaintRule ? taintRule(template, client) : policy(template);
+      JsonNode stored = client.put(path + "/" + CliPathEncoder.encode(name), definition);
       return showSaved(
           stored, "Installed the " + kind + " ", name, shadow ? " in shadow mode." : ".");
     }

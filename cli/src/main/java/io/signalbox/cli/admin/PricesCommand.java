@@ -32,11 +32,8 @@ public final class PricesCommand extends ServerCommand {
     if (!isJsonOutput()) {
       lists.forEach(it -> ((ObjectNode) it).put("models", it.path("prices").size()));
     }
-    return printItems(
-        lists,
-        "No prices are imported. Import some with `signalbox prices import FILE`.",
-        "name",
-        "models");
+    String whenEmpty = "No prices are imported. Import some with `signalbox prices import FILE`.";
+    return printItems(lists, whenEmpty, "name", "models");
   }
 
   @CommandLine.Command(
@@ -101,13 +98,10 @@ public final class PricesCommand extends ServerCommand {
         reports.stream()
             .filter(it -> !it.path("skippedModels").isEmpty())
             .forEach(it -> out.printFields(it, "  {name}: {skippedModels:list}"));
+        var others = listed.prices().keySet().stream().filter(it -> !sources.containsValue(it));
         out.println(
             "Other providers in the list: %d. Import one with --provider NAME=LISTED.%s"
-                .formatted(
-                    listed.prices().keySet().stream()
-                        .filter(it -> !sources.containsValue(it))
-                        .count(),
-                    dryRun ? " Nothing was stored." : ""));
+                .formatted(others.count(), dryRun ? " Nothing was stored." : ""));
       }
       return 0;
     }

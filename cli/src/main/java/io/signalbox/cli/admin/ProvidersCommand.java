@@ -27,13 +27,9 @@ public final class ProvidersCommand extends ServerCommand {
 
   @Override
   protected int execute(GatewayClient client) throws CliException {
+    String whenEmpty = "There are no providers. Add one with `signalbox providers add NAME`.";
     return printItems(
-        client.getAll("/v1/providers"),
-        "There are no providers. Add one with `signalbox providers add NAME`.",
-        "name",
-        "kind",
-        "baseUrl",
-        "source");
+        client.getAll("/v1/providers"), whenEmpty, "name", "kind", "baseUrl", "source");
   }
 
   /** Tests the connection, prints the result and returns the exit code. */

@@ -31,14 +31,10 @@ import picocli.CommandLine.Parameters;
 public final class SecretsCommand extends ServerCommand {
   @Override
   protected int execute(GatewayClient client) throws CliException {
-    return printItems(
-        client.getAll("/v1/secrets").stream()
-            .map(it -> isJsonOutput() ? it : withOriginsAsText(it))
-            .toList(),
-        "There are no secrets. Store one with `signalbox secrets set NAME`.",
-        "name",
-        "source",
-        "origins");
+    var stored = client.getAll("/v1/secrets").stream();
+    List<JsonNode> shown = stored.map(it -> isJsonOutput() ? it : withOriginsAsText(it)).toList();
+    String whenEmpty = "There are no secrets. Store one with `signalbox secrets set NAME`.";
+    return printItems(shown, whenEmpty, "name", "source", "origins");
   }
 
   static JsonNode store(GatewayClient client, String name, String value, List<String> origins)
@@ -94,12 +90,8 @@ public final class SecretsCommand extends ServerCommand {
 
     @Override
     protected int execute(GatewayClient client) throws CliException {
-      JsonNode stored =
-          store(
-              client,
-              name,
-              variable.isPresent() ? readVariable(variable.get()) : readValue(),
-              origins);
+      String value = variable.isPresent() ? readVariable(variable.get()) : readValue();
+      JsonNode stored = store(client, name, value, origins);
       return showLine(stored, "Stored the secret ", name, ".");
     }
 

@@ -41,19 +41,12 @@ public final class SeparationCommand extends ServerCommand {
     if (isJsonOutput()) {
       printJson(answer);
     } else if (dryRun) {
-      printItems(
-          answer.path("keys").valueStream().toList(),
-          "No key would lose access.",
-          "id",
-          "principal",
-          "name",
-          "reason");
+      var keys = answer.path("keys").valueStream().toList();
+      printItems(keys, "No key would lose access.", "id", "principal", "name", "reason");
       out.println(answer.path("notice").asText());
     } else {
-      out.println(
-          answer.path("separation").asText().equals("off")
-              ? "Separation is off."
-              : "Teams are separated.");
+      boolean isOff = answer.path("separation").asText().equals("off");
+      out.println(isOff ? "Separation is off." : "Teams are separated.");
     }
     return 0;
   }

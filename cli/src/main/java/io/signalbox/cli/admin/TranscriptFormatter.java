@@ -39,21 +39,16 @@ final class TranscriptFormatter {
     }
     addMessage("input", texts(call.path("input")), lines);
     JsonNode response = call.path("response");
+    var pointers = Stream.of("/choices/0/message", "/content", "/output", "/candidates/0/content");
     addMessage(
-        "assistant",
-        Stream.of("/choices/0/message", "/content", "/output", "/candidates/0/content")
-            .flatMap(it -> texts(response.at(it)).stream())
-            .toList(),
-        lines);
+        "assistant", pointers.flatMap(it -> texts(response.at(it)).stream()).toList(), lines);
     for (JsonNode local : call.path("localCalls")) {
       String status = IncidentReport.describeStatus(local);
       lines.add(AnsiStyle.DIM.apply(JsonText.fill(local, "-- local tool {name}: %s", status)));
       if (local.has("editedArguments")) {
-        lines.add(
-            StyledText.plain(
-                "  [an approver changed the arguments to] "
-                    + DisplayFormat.truncate(
-                        local.path("editedArguments").toString(), MAX_ARGUMENTS_LENGTH)));
+        String edited =
+            DisplayFormat.truncate(local.path("editedArguments").toString(), MAX_ARGUMENTS_LENGTH);
+        lines.add(StyledText.plain("  [an approver changed the arguments to] " + edited));
       }
     }
     String tokens = JsonText.fill(call, "{inputTokens:count} tokens in, {outputTokens:count} out");
@@ -113,10 +108,8 @@ final class TranscriptFormatter {
 
   private static String role(JsonNode message) {
     String type = message.path("type").asText();
-    String role =
-        message
-            .path("role")
-            .asText(type.endsWith("_output") ? "tool" : type.isEmpty() ? "user" : "assistant");
+    String impliedRole = type.endsWith("_output") ? "tool" : type.isEmpty() ? "user" : "assistant";
+    String role = message.path("role").asText(impliedRole);
     return role.equals("model") ? "assistant" : role;
   }
 
@@ -146,10 +139,8 @@ final class TranscriptFormatter {
     if (part.has("functionResponse")) {
       return List.of(part.at("/functionResponse/response").toString());
     }
-    List<String> texts =
-        Stream.of("text", "content", "parts", "output", "refusal", "tool_calls")
-            .flatMap(it -> texts(part.path(it)).stream())
-            .toList();
+    var fields = Stream.of("text", "content", "parts", "output", "refusal", "tool_calls");
+    List<String> texts = fields.flatMap(it -> texts(part.path(it)).stream()).toList();
     return texts.isEmpty() && !part.has("role")
         ? List.of("[" + part.path("type").asText("attachment") + "]")
         : texts;

@@ -47,10 +47,8 @@ public final class UsageCommand extends ServerCommand {
       TerminalWriter.warn(report.path("notice").asText());
     }
     if (csv) {
-      client
-          .getText("/v1/usage" + query.with("format", Optional.of("csv")).text())
-          .lines()
-          .forEach(out::println);
+      String csvPath = "/v1/usage" + query.with("format", Optional.of("csv")).text();
+      client.getText(csvPath).lines().forEach(out::println);
       return 0;
     }
     List<JsonNode> rows = client.getAll("/v1/usage" + query.text());
@@ -72,12 +70,9 @@ public final class UsageCommand extends ServerCommand {
   }
 
   private void print(List<String> groups, List<JsonNode> rows) {
-    TextTable table =
-        new TextTable(
-            Stream.concat(
-                    groups.stream().map(it -> it.toUpperCase(Locale.ROOT)),
-                    Stream.of("CALLS", "FAILED", "INPUT", "OUTPUT", "COST", ""))
-                .toArray(String[]::new));
+    Stream<String> totals = Stream.of("CALLS", "FAILED", "INPUT", "OUTPUT", "COST", "");
+    var titles = Stream.concat(groups.stream().map(it -> it.toUpperCase(Locale.ROOT)), totals);
+    TextTable table = new TextTable(titles.toArray(String[]::new));
     long highest = rows.stream().mapToLong(it -> it.path("costMicros").asLong()).max().orElse(0);
     for (JsonNode row : rows) {
       List<String> cells = new ArrayList<>();

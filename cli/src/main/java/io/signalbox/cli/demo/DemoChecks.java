@@ -72,12 +72,8 @@ final class DemoChecks {
    * the probe.
    */
   static List<String> checkCallProbed(List<CliHistoryEvent> history) {
-    List<String> steps =
-        history.stream()
-            .filter(event -> event.task().contains("/createIssue"))
-            .map(DemoChecks::step)
-            .filter(step -> !step.isEmpty())
-            .toList();
+    var ofJira = history.stream().filter(event -> event.task().contains("/createIssue"));
+    List<String> steps = ofJira.map(DemoChecks::step).filter(step -> !step.isEmpty()).toList();
     List<String> expected = List.of("called", "unknown", "probed", "settled by probe");
     return steps.equals(expected)
         ? List.of()

@@ -123,12 +123,8 @@ public final class DemoCommand implements Callable<Integer> {
     var console =
         new DemoConsole(
             json ? TerminalWriter.standardError() : TerminalWriter.standardOutput(), journal);
-    console
-        .out()
-        .println(
-            "Reviewing ",
-            AnsiStyle.BOLD.apply(
-                change.map(LocalChange::title).orElse("a fictional pull request")));
+    String title = change.map(LocalChange::title).orElse("a fictional pull request");
+    console.out().println("Reviewing ", AnsiStyle.BOLD.apply(title));
     console
         .out()
         .println(
@@ -155,13 +151,8 @@ public final class DemoCommand implements Callable<Integer> {
               scenario.reviewChange(admin, change.get(), sarif, decisionOptions.decision()),
               cleanup);
         }
-        console
-            .out()
-            .println(
-                "Console: ",
-                server.url(),
-                ", with the key in ",
-                workspace.dataDirectory().resolve("admin.key").toString());
+        String keyFile = workspace.dataDirectory().resolve("admin.key").toString();
+        console.out().println("Console: ", server.url(), ", with the key in ", keyFile);
         return printResult(
             console, scenario.reviewSample(admin, decisionOptions.decision()), cleanup);
       } catch (CliException failure) {
@@ -213,12 +204,9 @@ public final class DemoCommand implements Callable<Integer> {
       console.success("Every effect happened exactly once, although the server was killed twice.");
       console.out().println();
       ReviewReportPrinter.printReviewer(report, console.out());
-      console
-          .out()
-          .println(
-              "Review your own last commit with ",
-              AnsiStyle.BOLD.apply("./signalbox demo --repo PATH"),
-              ", or see every step with --journal.");
+      var command = AnsiStyle.BOLD.apply("./signalbox demo --repo PATH");
+      String alternative = ", or see every step with --journal.";
+      console.out().println("Review your own last commit with ", command, alternative);
     }
     if (violations.isEmpty()) {
       return 0;
@@ -281,11 +269,8 @@ public final class DemoCommand implements Callable<Integer> {
         out.println(
             label(finding.path("severity").asText()),
             AnsiStyle.BOLD.apply(finding.path("file").asText() + (line > 0 ? ":" + line : "")));
-        out.println(
-            INDENT,
-            AnsiStyle.CYAN.apply(finding.path("policy").asText()),
-            ": ",
-            finding.path("message").asText());
+        var policy = AnsiStyle.CYAN.apply(finding.path("policy").asText());
+        out.println(INDENT, policy, ": ", finding.path("message").asText());
         String excerpt = finding.path("excerpt").asText().replace('\t', ' ');
         if (!excerpt.isEmpty()) {
           out.println(
@@ -331,12 +316,10 @@ public final class DemoCommand implements Callable<Integer> {
     static void printReviewer(JsonNode report, TerminalWriter out) {
       JsonNode reviewer = report.path("reviewer");
       if (reviewer.path("read").asBoolean()) {
+        String summary = reviewer.path("summary").asText();
         out.println(
             "The model %s read the change and rates its risk as %s: %s"
-                .formatted(
-                    reviewer.path("by").asText(),
-                    reviewer.path("risk").asText(),
-                    reviewer.path("summary").asText()));
+                .formatted(reviewer.path("by").asText(), reviewer.path("risk").asText(), summary));
       } else if (report.has("model")) {
         out.println("The model ", report.path("model").asText(), " did not read the whole change.");
       } else {

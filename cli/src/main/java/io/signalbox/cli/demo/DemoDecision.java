@@ -40,11 +40,8 @@ enum DemoDecision {
     BufferedReader in =
         new BufferedReader(new InputStreamReader(System.in, Charset.defaultCharset()));
     while (true) {
-      console
-          .out()
-          .prompt(
-              "   ",
-              AnsiStyle.BOLD.apply("You are carol, the compliance officer. Approve? [y/n] "));
+      var question = AnsiStyle.BOLD.apply("You are carol, the compliance officer. Approve? [y/n] ");
+      console.out().prompt("   ", question);
       try {
         String answer = in.readLine();
         if (answer == null) {

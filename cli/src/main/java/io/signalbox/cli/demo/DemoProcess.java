@@ -23,10 +23,8 @@ record DemoProcess(String name, Process process, Path output) {
       ProcessBuilder builder =
           new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(output.toFile());
       // Settings meant for another server must not reach the demo's server.
-      builder
-          .environment()
-          .keySet()
-          .removeIf(it -> it.startsWith("SIGNALBOX_") && !isInherited(it));
+      var variables = builder.environment().keySet();
+      variables.removeIf(it -> it.startsWith("SIGNALBOX_") && !isInherited(it));
       builder.environment().putAll(environment);
       builder.redirectInput(ProcessBuilder.Redirect.from(Path.of("/dev/null").toFile()));
       return new DemoProcess(name, builder.start(), output);

@@ -28,20 +28,18 @@ record DemoSandbox(DemoProcess process, URI url, GatewayClient controlClient) {
         change.isPresent()
             ? writeSeed(workspace, change.get())
             : home.resolve("examples/compliance");
-    DemoProcess process =
-        DemoProcess.start(
+    List<String> command =
+        List.of(
+            home.resolve("signalbox").toString(),
             "sandbox",
-            workspace.outputFile("sandbox"),
-            Map.of(),
-            List.of(
-                home.resolve("signalbox").toString(),
-                "sandbox",
-                "--port",
-                "0",
-                "--data",
-                workspace.sandboxDirectory().toString(),
-                "--seed",
-                seed.toString()));
+            "--port",
+            "0",
+            "--data",
+            workspace.sandboxDirectory().toString(),
+            "--seed",
+            seed.toString());
+    DemoProcess process =
+        DemoProcess.start("sandbox", workspace.outputFile("sandbox"), Map.of(), command);
     URI url = URI.create(process.awaitLine("sandbox ready ", STARTUP_TIMEOUT));
     return new DemoSandbox(process, url, new GatewayClient(url, Optional.empty()));
   }

@@ -78,11 +78,9 @@ record DemoScenario(DemoConsole console, DemoServer server, DemoSandbox sandbox)
     input.putArray("sarif").addAll(sarif);
     String runId = admin.post("/v1/runs", request.set("input", input)).path("id").asText();
     DemoHistoryFollower follower = DemoHistoryFollower.start(admin, runId, console);
-    CliHistoryEvent event =
-        follower.await(
-            "the verdict",
-            REVIEW_TIMEOUT,
-            it -> it.isTerminal() || it.type().equals("approval.requested"));
+    Predicate<CliHistoryEvent> isVerdict =
+        it -> it.isTerminal() || it.type().equals("approval.requested");
+    CliHistoryEvent event = follower.await("the verdict", REVIEW_TIMEOUT, isVerdict);
     if (event.isTerminal()) {
       return awaitReport(admin, runId, follower);
     }
@@ -110,10 +108,8 @@ record DemoScenario(DemoConsole console, DemoServer server, DemoSandbox sandbox)
             + (isFresh ? "treated as new." : "recognized as a duplicate."));
     long deadline = System.nanoTime() + TIMEOUT.toNanos();
     while (System.nanoTime() < deadline) {
-      JsonNode runs =
-          admin
-              .get("/v1/runs?workflow=pull-request-review&label=event%3D" + delivery.id())
-              .path("items");
+      String query = "/v1/runs?workflow=pull-request-review&label=event%3D" + delivery.id();
+      JsonNode runs = admin.get(query).path("items");
       if (!runs.isEmpty()) {
         return runs.get(0).path("id").asText();
       }
@@ -235,11 +231,9 @@ record DemoScenario(DemoConsole console, DemoServer server, DemoSandbox sandbox)
         String body = Files.readString(payload);
         Mac mac = Mac.getInstance("HmacSHA256");
         mac.init(new SecretKeySpec(secret.getBytes(StandardCharsets.UTF_8), "HmacSHA256"));
-        return new DemoWebhookDelivery(
-            UUID.randomUUID().toString(),
-            body,
-            "sha256="
-                + HexFormat.of().formatHex(mac.doFinal(body.getBytes(StandardCharsets.UTF_8))));
+        String signature =
+            HexFormat.of().formatHex(mac.doFinal(body.getBytes(StandardCharsets.UTF_8)));
+        return new DemoWebhookDelivery(UUID.randomUUID().toString(), body, "sha256=" + signature);
       } catch (IOException | GeneralSecurityException e) {
         throw CliException.local(
             "Cannot read " + payload + ": " + e.getMessage(),
@@ -262,11 +256,9 @@ record DemoScenario(DemoConsole console, DemoServer server, DemoSandbox sandbox)
       try (HttpClient http = HttpClient.newHttpClient()) {
         HttpResponse<String> response = http.send(request, HttpResponse.BodyHandlers.ofString());
         if (response.statusCode() != 202) {
+          int status = response.statusCode();
           throw CliException.local(
-              "The webhook delivery returned HTTP "
-                  + response.statusCode()
-                  + ": "
-                  + response.body(),
+              "The webhook delivery returned HTTP " + status + ": " + response.body(),
               "See the server log.");
         }
         return CliJson.parse(response.body(), "The webhook response");

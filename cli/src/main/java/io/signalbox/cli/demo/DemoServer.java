@@ -55,12 +55,10 @@ final class DemoServer {
         List.of("--port", Integer.toString(port), "--data", workspace.dataDirectory().toString()));
     command.addAll(List.of("--config", example.resolve("sandbox.conf").toString()));
     databaseUrl.ifPresent(url -> command.addAll(List.of("--db-url", url)));
+    Map<String, String> environment =
+        Map.of("SANDBOX_URL", sandboxUrl.toString(), "COMPLIANCE_EXAMPLE", example.toString());
     DemoProcess started =
-        DemoProcess.start(
-            "server",
-            workspace.outputFile("server"),
-            Map.of("SANDBOX_URL", sandboxUrl.toString(), "COMPLIANCE_EXAMPLE", example.toString()),
-            command);
+        DemoProcess.start("server", workspace.outputFile("server"), environment, command);
     process = Optional.of(started);
     started.awaitLine("ready ", STARTUP_TIMEOUT);
   }

@@ -37,13 +37,9 @@ record LocalChange(String title, String diff, Optional<String> history) {
           "\"" + path + "\" is not a folder.",
           "Give --repo the folder of a git repository, or use --diff FILE.");
     }
-    String folder =
-        new Git(
-                path,
-                "\"" + path + "\" cannot be read as a git repository.",
-                "Check the path, or use --diff FILE.")
-            .run("rev-parse", "--absolute-git-dir")
-            .strip();
+    String unreadable = "\"" + path + "\" cannot be read as a git repository.";
+    var finder = new Git(path, unreadable, "Check the path, or use --diff FILE.");
+    String folder = finder.run("rev-parse", "--absolute-git-dir").strip();
     var git =
         new Git(
             Path.of(folder),
@@ -149,10 +145,8 @@ record LocalChange(String title, String diff, Optional<String> history) {
       var builder =
           new ProcessBuilder("git", "-c", "core.fsmonitor=false").directory(folder.toFile());
       builder.command().addAll(List.of(arguments));
-      builder
-          .environment()
-          .keySet()
-          .removeIf(it -> it.startsWith("GIT_") && !it.startsWith("GIT_CONFIG"));
+      var variables = builder.environment().keySet();
+      variables.removeIf(it -> it.startsWith("GIT_") && !it.startsWith("GIT_CONFIG"));
       // A partial clone would otherwise download and store missing objects.
       builder.environment().putAll(Map.of("GIT_NO_LAZY_FETCH", "1", "GIT_ALLOW_PROTOCOL", ""));
       try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {

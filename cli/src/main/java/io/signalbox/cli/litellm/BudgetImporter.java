@@ -45,10 +45,8 @@ record BudgetImporter(ImportLedger ledger, Setting timeZone) {
     if (money.isSet()) {
       money.require(
           money.number().orElseThrow().doubleValue() <= 1e9, "must be at most a billion dollars");
-      spec.putObject("limits")
-          .put(
-              "money",
-              money.number().orElseThrow().setScale(6, RoundingMode.DOWN).stripTrailingZeros());
+      var dollars = money.number().orElseThrow().setScale(6, RoundingMode.DOWN);
+      spec.putObject("limits").put("money", dollars.stripTrailingZeros());
       used.add(money);
       addPeriod(spec, limits.apply("budget_duration"), used);
     }
@@ -90,11 +88,8 @@ record BudgetImporter(ImportLedger ledger, Setting timeZone) {
     Matcher parts = DURATION.matcher(text.get());
     duration.require(parts.matches(), "must be a duration such as 1h, 7d or 1mo");
     boolean isCalendar = !parts.group(2).matches("[smh]");
-    spec.put(
-        "period",
-        (isCalendar ? "P" : "PT")
-            + parts.group(1)
-            + Character.toUpperCase(parts.group(2).charAt(0)));
+    char unit = Character.toUpperCase(parts.group(2).charAt(0));
+    spec.put("period", (isCalendar ? "P" : "PT") + parts.group(1) + unit);
     used.add(duration);
     if (isCalendar && timeZone.isSet()) {
       timeZone.require(
@@ -128,10 +123,8 @@ record BudgetImporter(ImportLedger ledger, Setting timeZone) {
     ledger.run(
         each,
         () -> {
-          if (add(
-                  "imported-end-users",
-                  Map.of("team", "*", "endUser", "*"),
-                  it -> it.equals("max_budget") ? each : absent)
+          Map<String, String> scope = Map.of("team", "*", "endUser", "*");
+          if (add("imported-end-users", scope, it -> it.equals("max_budget") ? each : absent)
               .isPresent()) {
             ledger.resources().lastEntry().getValue().put("period", "P10Y");
             each.change(

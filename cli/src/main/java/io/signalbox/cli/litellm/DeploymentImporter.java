@@ -97,11 +97,8 @@ final class DeploymentImporter {
     Function<String, Setting> parameters = withCredential(deployment);
     ProviderModel model = new ProviderImporter(ledger, secrets, parameters).importProvider();
     long wildcards = model.model().chars().filter(it -> it == '*').count();
-    parameters
-        .apply("model")
-        .require(
-            wildcards <= (deployment.group().contains("*") ? 1 : 0),
-            "has more wildcards than model_name");
+    boolean fitsName = wildcards <= (deployment.group().contains("*") ? 1 : 0);
+    parameters.apply("model").require(fitsName, "has more wildcards than model_name");
     Setting id = deployment.parameter("model_id");
     ProviderModel called =
         new ProviderModel(model.provider(), id.text().orElse(model.model()), model.providerSpec());
@@ -109,14 +106,12 @@ final class DeploymentImporter {
     addRequestFields(deployment, route);
     addHeaders(deployment, route);
     Setting inFlight = deployment.parameter("max_parallel_requests");
-    inFlight
-        .count()
-        .filter(it -> it > 0 && it <= Integer.MAX_VALUE)
-        .ifPresent(
-            it -> {
-              deployment.target().put("maxInFlight", it);
-              inFlight.carry(route);
-            });
+    Optional<Long> limit = inFlight.count().filter(it -> it > 0 && it <= Integer.MAX_VALUE);
+    limit.ifPresent(
+        it -> {
+          deployment.target().put("maxInFlight", it);
+          inFlight.carry(route);
+        });
     Runnable describeModel = PriceImporter.read(deployment, model, called);
     addLimits(deployment, called);
     // The provider is shared, so it is changed only when the deployment can no longer fail.
@@ -170,10 +165,8 @@ final class DeploymentImporter {
             header.skip("A header must have a single value.");
           } else if (SecretImporter.mayBeSecret(header)) {
             String variable = name.toUpperCase(Locale.ROOT).replace('-', '_');
-            deployment
-                .target()
-                .withObjectProperty("secretHeaders")
-                .put(name, secrets.of(header, variable));
+            ObjectNode secretHeaders = deployment.target().withObjectProperty("secretHeaders");
+            secretHeaders.put(name, secrets.of(header, variable));
           } else if (header.isSet()) {
             deployment.target().withObjectProperty("headers").put(name, header.requiredText());
             header.carry(route);
@@ -182,10 +175,8 @@ final class DeploymentImporter {
   }
 
   private void addLimits(Deployment deployment, ProviderModel model) {
-    List<Setting> limits =
-        Stream.of("rpm", "tpm", "max_budget", "budget_duration")
-            .map(deployment::parameter)
-            .toList();
+    Stream<String> names = Stream.of("rpm", "tpm", "max_budget", "budget_duration");
+    List<Setting> limits = names.map(deployment::parameter).toList();
     limits.subList(0, 3).forEach(Setting::number);
     if (model.model().contains("*")) {
       limits.forEach(
@@ -253,10 +244,8 @@ final class DeploymentImporter {
       Map<String, Setting> parts = new LinkedHashMap<>();
       for (Map.Entry<String, String> rate : RATES) {
         Setting setting = info.apply(rate.getKey());
-        setting
-            .number()
-            .map(it -> it.movePointRight(6).stripTrailingZeros())
-            .ifPresent(it -> price.put(rate.getValue(), it));
+        var perMillion = setting.number().map(it -> it.movePointRight(6).stripTrailingZeros());
+        perMillion.ifPresent(it -> price.put(rate.getValue(), it));
         parts.put(rate.getValue(), setting);
       }
       if (price.has("input") && info.apply("mode").value().asText().equals("embedding")) {

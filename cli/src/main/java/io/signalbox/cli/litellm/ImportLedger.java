@@ -182,11 +182,9 @@ final class ImportLedger {
 
   /** Says what to do about a setting that was not imported. It never decides what is imported. */
   private static String explain(String path) {
-    return HINTS.stream()
-        .filter(it -> path.matches("(?s).*/(" + it.pathEnd() + ")"))
-        .map(Hint::text)
-        .findFirst()
-        .orElse("The import has no counterpart for this setting.");
+    var hints =
+        HINTS.stream().filter(it -> path.matches("(?s).*/(" + it.pathEnd() + ")")).map(Hint::text);
+    return hints.findFirst().orElse("The import has no counterpart for this setting.");
   }
 
   /** Returns the fields of a mapping. Any other setting is reported and has none. */

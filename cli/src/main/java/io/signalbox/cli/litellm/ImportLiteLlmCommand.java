@@ -69,11 +69,8 @@ public final class ImportLiteLlmCommand implements Callable<Integer> {
       describe(result, MAX_SHOWN_PER_REASON).forEach(out::println);
       printSummary(result);
     }
-    long leftOut =
-        result.settings().stream()
-            .filter(it -> it.status() == Status.SKIPPED)
-            .filter(it -> it.path().matches("/(model_list|keys)(/\\d+)?"))
-            .count();
+    var skipped = result.settings().stream().filter(it -> it.status() == Status.SKIPPED);
+    long leftOut = skipped.filter(it -> it.path().matches("/(model_list|keys)(/\\d+)?")).count();
     if (leftOut > 0) {
       TerminalWriter.warn(
           "Deployments and keys that were left out: %d. %s gives the reasons."

@@ -73,11 +73,8 @@ final class KeyImporter {
             String variable = secrets.variableOf(masterKey, "LITELLM_MASTER_KEY");
             masterKey.change(
                 "The master key becomes a key that can call all routes, and cannot administer.");
-            addKey(
-                    "service:" + sharedTeam().name() + "/master-key",
-                    "LiteLLM master key",
-                    List.of("*"))
-                .put("secretFromEnv", variable);
+            String principal = "service:" + sharedTeam().name() + "/master-key";
+            addKey(principal, "LiteLLM master key", List.of("*")).put("secretFromEnv", variable);
           });
     }
   }
@@ -126,11 +123,9 @@ final class KeyImporter {
     }
     Function<Setting, Setting> name = row -> row.get("user_email").or(row.get("user_id"));
     Optional<Setting> user = Optional.ofNullable(userRows.get(key.cell("user_id")));
-    return teams.computeIfAbsent(
-        "user " + key.cell("user_id"),
-        _ ->
-            user.flatMap(
-                it -> ledger.attempt(it, () -> importTeam(it, "user_id", name.apply(it)))));
+    Function<Setting, Optional<? extends ImportedTeam>> toTeam =
+        it -> ledger.attempt(it, () -> importTeam(it, "user_id", name.apply(it)));
+    return teams.computeIfAbsent("user " + key.cell("user_id"), _ -> user.flatMap(toTeam));
   }
 
   private ImportedTeam sharedTeam() {
@@ -243,10 +238,8 @@ final class KeyImporter {
   }
 
   private String labelOf(Setting key) {
-    String label =
-        String.join(" ", key.cell("key_alias"), key.cell("key_name"), userOf(key))
-            .replaceAll("[\\s\\p{Cc}]+", " ")
-            .strip();
+    String written = String.join(" ", key.cell("key_alias"), key.cell("key_name"), userOf(key));
+    String label = written.replaceAll("[\\s\\p{Cc}]+", " ").strip();
     return label.isEmpty() ? "LiteLLM key" : DisplayFormat.truncate(label, 100);
   }
 
@@ -255,12 +248,8 @@ final class KeyImporter {
    * from doing the team's other work. They admit a provider's tools, which a role must still grant.
    */
   private ObjectNode addKey(String principal, String label, List<String> models) {
-    ObjectNode key =
-        keyFile
-            .withArrayProperty("keys")
-            .addObject()
-            .put("principal", principal)
-            .put("name", label);
+    ObjectNode entry = keyFile.withArrayProperty("keys").addObject();
+    ObjectNode key = entry.put("principal", principal).put("name", label);
     key.putArray("roles").add("external");
     key.putArray("scopes").add("mcp:*").add("provider-tool:*:use");
     models.forEach(it -> key.withArrayProperty("scopes").add("model:" + it + ":call"));
@@ -270,10 +259,8 @@ final class KeyImporter {
   /** Imports the budget of a customer or a tag. Both are tags of a call. */
   private void importLabel(Setting row, String column, String prefix) {
     String label = row.cell(column);
-    row.get(column)
-        .require(
-            label.matches("(?!\\s)[^*\\p{Cc}]{1,250}(?<!\\s)"),
-            "must have 1 to 250 characters without *");
+    boolean isValid = label.matches("(?!\\s)[^*\\p{Cc}]{1,250}(?<!\\s)");
+    row.get(column).require(isValid, "must have 1 to 250 characters without *");
     String name =
         (prefix.isEmpty() ? "tag-" : "customer-") + names.choose(prefix + "/", label, label);
     if (row.get("blocked").isTrue()) {

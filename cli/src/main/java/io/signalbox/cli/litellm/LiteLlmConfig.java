@@ -85,9 +85,7 @@ record LiteLlmConfig(List<Setting> files) {
   }
 
   private Setting section(String name) {
-    return files.stream()
-        .map(it -> it.get(name))
-        .reduce((earlier, later) -> later.or(earlier))
-        .orElseThrow();
+    Stream<Setting> settings = files.stream().map(it -> it.get(name));
+    return settings.reduce((earlier, later) -> later.or(earlier)).orElseThrow();
   }
 }

@@ -64,12 +64,8 @@ record LiteLlmImport(
             .toList();
     new RouteImporter(ledger, config, deployments).importRoutes();
     budgets.importGlobal(config);
-    KeyImporter keys =
-        new KeyImporter(
-            ledger,
-            new RowBudgetImporter(ledger, budgets, deployments),
-            new ModelAccessLists(deployments),
-            now);
+    var rowBudgets = new RowBudgetImporter(ledger, budgets, deployments);
+    KeyImporter keys = new KeyImporter(ledger, rowBudgets, new ModelAccessLists(deployments), now);
     keys.importMasterKey(config.general("master_key"), secrets);
     if (database.isPresent()) {
       Setting export = ledger.open(LiteLlmConfig.readMapping(database.get()));
@@ -131,10 +127,8 @@ record LiteLlmImport(
 
   /** Returns the environment variables that {@code apply} reads. */
   List<String> variables() {
-    return resources.values().stream()
-        .filter(it -> it.has("fromEnv"))
-        .map(it -> it.path("fromEnv").asText())
-        .toList();
+    Stream<ObjectNode> secrets = resources.values().stream().filter(it -> it.has("fromEnv"));
+    return secrets.map(it -> it.path("fromEnv").asText()).toList();
   }
 
   private static Map<String, Set<String>> loadPricedModels() {

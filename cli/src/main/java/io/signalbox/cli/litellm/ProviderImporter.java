@@ -120,12 +120,8 @@ final class ProviderImporter {
           "is missing");
       return Optional.of(isRerank ? COHERE_RERANK : vendor.baseUrl()).filter(it -> !it.isEmpty());
     }
-    String url =
-        given
-            .get()
-            .strip()
-            .replaceFirst(
-                "(/chat/completions|/embeddings|/rerank|/api/chat|/api/generate)?/*$", "");
+    String endpointSuffix = "(/chat/completions|/embeddings|/rerank|/api/chat|/api/generate)?/*$";
+    String url = given.get().strip().replaceFirst(endpointSuffix, "");
     setting.require(
         isPlainAddress(url), "must be an http or https address without a login, a key or a query");
     setting.require(
@@ -156,12 +152,10 @@ final class ProviderImporter {
       return parts.group(1);
     }
     String path = URI.create(url).getPath();
-    parameters
-        .apply("api_base")
-        .require(
-            path.matches("(/v1(beta1)?)?"),
-            "must be a host, or end with /projects/PROJECT/locations/LOCATION/publishers/PUBLISHER/models/"
-                + model);
+    String rule =
+        "must be a host, or end with /projects/PROJECT/locations/LOCATION/publishers/PUBLISHER/models/"
+            + model;
+    parameters.apply("api_base").require(path.matches("(/v1(beta1)?)?"), rule);
     return path.isEmpty() ? url + "/v1" : url;
   }
 

@@ -116,12 +116,10 @@ final class RouteImporter {
         int order = models.isEmpty() ? 0 : models.get(models.size() - 1).path("order").asInt() + 1;
         for (Deployment deployment : tier) {
           if (included.size() == MAX_MODELS) {
-            deployment
-                .entry()
-                .get("model_name")
-                .change(
-                    "The %s leaves this deployment out, because it already has %d models."
-                        .formatted(route, MAX_MODELS));
+            String note =
+                "The %s leaves this deployment out, because it already has %d models."
+                    .formatted(route, MAX_MODELS);
+            deployment.entry().get("model_name").change(note);
           } else {
             ObjectNode target = deployment.target().deepCopy().put("order", order);
             models.add(tier.size() > 1 ? target.put("weight", weightOf(deployment, tier)) : target);
@@ -223,11 +221,9 @@ final class RouteImporter {
       settings.forEach(it -> it.skip(reason));
       return Optional.empty();
     }
-    BigDecimal chosen =
-        values.stream()
-            .flatMap(Optional::stream)
-            .reduce(BigDecimal.valueOf(min), BigDecimal::max)
-            .min(BigDecimal.valueOf(max));
+    BigDecimal largest =
+        values.stream().flatMap(Optional::stream).reduce(BigDecimal.valueOf(min), BigDecimal::max);
+    BigDecimal chosen = largest.min(BigDecimal.valueOf(max));
     for (int i = 0; i < settings.size(); i++) {
       if (values.get(i).orElseThrow().compareTo(chosen) == 0) {
         settings.get(i).carry(route);
@@ -246,11 +242,8 @@ final class RouteImporter {
     Setting cache = config.library("cache");
     if (isOn(cache)) {
       Setting ttl = config.library("cache_params").get("ttl");
-      BigDecimal seconds =
-          ledger
-              .attempt(ttl, ttl::number)
-              .flatMap(Function.identity())
-              .orElse(DEFAULT_CACHE_SECONDS);
+      Optional<BigDecimal> given = ledger.attempt(ttl, ttl::number).flatMap(Function.identity());
+      BigDecimal seconds = given.orElse(DEFAULT_CACHE_SECONDS);
       spec.put("cache", seconds(seconds.max(BigDecimal.ONE).min(BigDecimal.valueOf(86_400))));
       String note =
           "Each node caches in its own memory, for each caller separately, and for at most a day.";
@@ -320,11 +313,9 @@ final class RouteImporter {
       List<String> names = new ArrayList<>();
       add(general, group, route, names);
       for (Map<String, Setting> rules : special) {
-        add(rules, group, route, names)
-            .forEach(
-                it ->
-                    it.change(
-                        "A route tries this fallback after any failure, once the general fallbacks have failed."));
+        String note =
+            "A route tries this fallback after any failure, once the general fallbacks have failed.";
+        add(rules, group, route, names).forEach(it -> it.change(note));
       }
       return names;
     }

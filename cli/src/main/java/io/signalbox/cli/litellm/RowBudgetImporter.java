@@ -107,11 +107,8 @@ final class RowBudgetImporter {
       spend.carry("budget " + budget.get());
     }
     Setting own = row.get("model_max_budget");
-    addPerModel(
-        own.value().isEmpty() ? shared.get("model_max_budget") : own,
-        row.get("metadata"),
-        name,
-        scope);
+    Setting perModel = own.value().isEmpty() ? shared.get("model_max_budget") : own;
+    addPerModel(perModel, row.get("metadata"), name, scope);
     markUnset(row);
     markUnset(shared);
     return ledger.resources().size() > before;
@@ -182,20 +179,14 @@ final class RowBudgetImporter {
               "budget_duration", entry.get("budget_duration").or(entry.get("time_period")),
               "rpm_limit", calls.get(group).or(entry.get("rpm_limit")),
               "tpm_limit", tokens.get(group).or(entry.get("tpm_limit")));
-      List<String> models =
-          deployments.stream()
-              .filter(it -> it.group().equals(group))
-              .map(it -> it.target().path("model").asText())
-              .filter(it -> !it.contains("*"))
-              .distinct()
-              .toList();
+      var ofGroup = deployments.stream().filter(it -> it.group().equals(group));
+      var targets = ofGroup.map(it -> it.target().path("model").asText());
+      List<String> models = targets.filter(it -> !it.contains("*")).distinct().toList();
       for (String model : models) {
         Map<String, String> narrower = new HashMap<>(scope);
         narrower.put("model", model);
-        budgets.add(
-            KeyNames.slug(name + "-" + model, 100),
-            narrower,
-            it -> limits.getOrDefault(it, entry.absent()));
+        String budgetName = KeyNames.slug(name + "-" + model, 100);
+        budgets.add(budgetName, narrower, it -> limits.getOrDefault(it, entry.absent()));
       }
       if (models.size() == 1) {
         amount.change("The budget for this model counts from zero.");

@@ -52,10 +52,8 @@ final class SecretImporter {
     if (!credential.isSet() || credential.variable().isPresent()) {
       return credential.variable().orElse(usualVariable);
     }
-    String literal =
-        credential.value().isContainerNode()
-            ? credential.value().toString()
-            : credential.requiredText();
+    boolean isJson = credential.value().isContainerNode();
+    String literal = isJson ? credential.value().toString() : credential.requiredText();
     int number = variablesByLiteral.size() + 1;
     String variable =
         variablesByLiteral.computeIfAbsent(

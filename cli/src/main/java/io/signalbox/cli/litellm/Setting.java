@@ -67,10 +67,8 @@ record Setting(ImportLedger ledger, SourceDocument source, String path, JsonNode
 
   /** Returns the environment variable that the value refers to. */
   Optional<String> variable() {
-    Optional<String> name =
-        Optional.ofNullable(value.textValue())
-            .filter(it -> it.startsWith(ENVIRONMENT))
-            .map(it -> it.substring(ENVIRONMENT.length()));
+    var reference = Optional.ofNullable(value.textValue()).filter(it -> it.startsWith(ENVIRONMENT));
+    Optional<String> name = reference.map(it -> it.substring(ENVIRONMENT.length()));
     require(
         name.stream().allMatch(it -> it.matches("[A-Za-z_]\\w{0,99}")),
         "does not name an environment variable after " + ENVIRONMENT);

@@ -73,11 +73,8 @@ record AgentEnvironment(OpenedReplay replay, String url, String key, boolean isP
     variables.putAll(addresses());
     String noProxy = shell.getOrDefault("NO_PROXY", shell.getOrDefault("no_proxy", ""));
     if (!noProxy.equals("*")) {
-      set(
-          variables,
-          (noProxy.isEmpty() ? "" : noProxy + ",") + "127.0.0.1",
-          "NO_PROXY",
-          "no_proxy");
+      String exempt = (noProxy.isEmpty() ? "" : noProxy + ",") + "127.0.0.1";
+      set(variables, exempt, "NO_PROXY", "no_proxy");
     }
     return variables;
   }
@@ -91,19 +88,14 @@ record AgentEnvironment(OpenedReplay replay, String url, String key, boolean isP
         gateway
             .matcher(value)
             .replaceAll(it -> Matcher.quoteReplacement(it.group(1) == null ? baseUrl() : jobUrl()));
-    return gatewayKey
-        .filter(it -> it.length() >= MIN_SECRET_LENGTH)
-        .map(it -> redirected.replace(it, key))
-        .orElse(redirected);
+    Optional<String> secret = gatewayKey.filter(it -> it.length() >= MIN_SECRET_LENGTH);
+    return secret.map(it -> redirected.replace(it, key)).orElse(redirected);
   }
 
   /** Matches the gateway's address under any name of the loopback interface, with a job's path. */
   private static Pattern addressPattern(String gatewayUrl) {
-    String address =
-        LOOPBACK
-            .splitAsStream(gatewayUrl + " ")
-            .map(it -> Pattern.quote(it.strip()))
-            .collect(Collectors.joining(LOOPBACK.pattern()));
+    var parts = LOOPBACK.splitAsStream(gatewayUrl + " ").map(it -> Pattern.quote(it.strip()));
+    String address = parts.collect(Collectors.joining(LOOPBACK.pattern()));
     return Pattern.compile("(?i:" + address + ")(?![\\w.:@-])(/(?:jobs|replays)/[\\w.:@%~+-]++)?");
   }
 

@@ -236,10 +236,8 @@ final class AgentLauncher {
           Stream.concat(Stream.of(process.toHandle()), process.descendants()).toList();
       tree.forEach(ProcessHandle::destroy);
       hasExitedWithin(GRACE);
-      tree.stream()
-          .flatMap(it -> Stream.concat(Stream.of(it), it.descendants()))
-          .toList()
-          .forEach(ProcessHandle::destroyForcibly);
+      var processes = tree.stream().flatMap(it -> Stream.concat(Stream.of(it), it.descendants()));
+      processes.toList().forEach(ProcessHandle::destroyForcibly);
     }
 
     private boolean hasExitedWithin(Duration timeout) {

@@ -165,10 +165,8 @@ public final class CompareModelsCommand extends ServerCommand {
     }
     out.println(
         "Agreement in all turns: " + EvaluationPrinter.rate(comparison.path("agreement")) + ".");
-    out.println(
-        "Agreement in turns with a tool call: "
-            + EvaluationPrinter.rate(comparison.path("toolAgreement"))
-            + ".");
+    String agreement = EvaluationPrinter.rate(comparison.path("toolAgreement"));
+    out.println("Agreement in turns with a tool call: " + agreement + ".");
   }
 
   private static String text(JsonNode reply) {
@@ -178,12 +176,9 @@ public final class CompareModelsCommand extends ServerCommand {
   }
 
   private static String describe(JsonNode reply) {
-    String calls =
-        reply
-            .path("toolCalls")
-            .valueStream()
-            .map(it -> it.path("name").asText() + " " + it.path("arguments"))
-            .collect(Collectors.joining(", "));
+    var toolCalls = reply.path("toolCalls").valueStream();
+    var described = toolCalls.map(it -> it.path("name").asText() + " " + it.path("arguments"));
+    String calls = described.collect(Collectors.joining(", "));
     return calls.isEmpty()
         ? "no tool call, " + text(reply)
         : DisplayFormat.truncate(calls, CALLS_WIDTH);

@@ -99,12 +99,9 @@ record ComparisonPrinter(TerminalWriter out) {
     if (first.isObject()) {
       printDifference("First divergence at step ", first);
     }
-    printDifferences(
-        Stream.concat(
-                Stream.of("added", "missing", "changed").map(effects::path),
-                Stream.of(comparison.path("reworded")))
-            .flatMap(JsonNode::valueStream)
-            .filter(it -> !it.equals(first)));
+    Stream<JsonNode> ofEffects = Stream.of("added", "missing", "changed").map(effects::path);
+    Stream<JsonNode> lists = Stream.concat(ofEffects, Stream.of(comparison.path("reworded")));
+    printDifferences(lists.flatMap(JsonNode::valueStream).filter(it -> !it.equals(first)));
   }
 
   private void printDifferences(Stream<JsonNode> differences) {

@@ -120,10 +120,8 @@ public final class DraftsCommand implements Runnable {
             it.path("met").asBoolean() ? "met by the evaluation {evaluation}." : "not met.";
         out.printFields(it, "The {kind} {name} must pass %s. This is " + state, describe(it));
       }
-      out.println(
-          draft.path("publishable").asBoolean()
-              ? "It can be published."
-              : draft.path("detail").asText());
+      boolean isPublishable = draft.path("publishable").asBoolean();
+      out.println(isPublishable ? "It can be published." : draft.path("detail").asText());
       return 0;
     }
   }

@@ -101,10 +101,8 @@ public final class EvalCommand extends ServerCommand {
     Path folder = Path.of(source);
     boolean isFolder = source.contains("/") || source.equals(".") || SuiteFolder.exists(folder);
     String suite = isFolder ? new SuiteFolder(folder).importCopy(client) : source;
-    JsonNode started =
-        client.post(
-            "/v1/suites/" + CliPathEncoder.encode(suite) + "/evaluations",
-            request(subject, isFolder));
+    String collection = "/v1/suites/" + CliPathEncoder.encode(suite) + "/evaluations";
+    JsonNode started = client.post(collection, request(subject, isFolder));
     String path = "/v1/evaluations/" + CliPathEncoder.encode(started.path("id").asText());
     int total = started.at("/trials/total").asInt();
     String subjectName = (isFolder ? "the files in " : "the suite ") + source;
@@ -379,10 +377,8 @@ public final class EvalCommand extends ServerCommand {
 
     private synchronized void printProgress(JsonNode trial, List<String> output) {
       ended++;
-      err.println(
-          "[%d/%d] ".formatted(ended, total),
-          EvaluationPrinter.status(trial),
-          " " + trial.path("case").asText());
+      String progress = "[%d/%d] ".formatted(ended, total);
+      err.println(progress, EvaluationPrinter.status(trial), " " + trial.path("case").asText());
       output.forEach(line -> err.println("  | " + line));
     }
   }

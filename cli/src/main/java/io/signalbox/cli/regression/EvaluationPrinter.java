@@ -22,11 +22,9 @@ record EvaluationPrinter(TerminalWriter out) {
 
   void print(JsonNode evaluation, List<JsonNode> trials) {
     boolean hasRepeats = evaluation.path("repeats").asInt() > 1;
+    Stream<JsonNode> sources = Stream.concat(Stream.of(evaluation), trials.stream());
     List<JsonNode> warnings =
-        Stream.concat(Stream.of(evaluation), trials.stream())
-            .flatMap(it -> it.path("warnings").valueStream())
-            .distinct()
-            .toList();
+        sources.flatMap(it -> it.path("warnings").valueStream()).distinct().toList();
     TerminalWriter.warnAll(warnings.stream().limit(MAX_WARNINGS).toList());
     if (warnings.size() > MAX_WARNINGS) {
       TerminalWriter.standardError().println("--json lists all " + warnings.size() + " warnings.");
@@ -116,10 +114,8 @@ record EvaluationPrinter(TerminalWriter out) {
         "Trials: {passed:number} passed, {failed:number} failed, {error:number} with an error, {skipped:number} skipped%s. Cost: %s.",
         undecided > 0 ? ", " + undecided + " undecided" : "",
         DisplayFormat.dollars(evaluation.path("costMicros").asLong()));
-    out.println(
-        (undecided > 0 ? "Pass rate of the decided trials: " : "Pass rate: ")
-            + rate(evaluation.path("passRate"))
-            + ".");
+    String label = undecided > 0 ? "Pass rate of the decided trials: " : "Pass rate: ";
+    out.println(label + rate(evaluation.path("passRate")) + ".");
     if (undecided > 0) {
       out.printFields(evaluation, "List and decide the texts with: ./signalbox suites review {id}");
     }

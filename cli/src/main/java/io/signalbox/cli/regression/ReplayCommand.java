@@ -90,12 +90,8 @@ public final class ReplayCommand extends ServerCommand {
     String path = "/jobs/" + CliPathEncoder.encode(name);
     JsonNode opened = open(client, path);
     JsonNode confirmation = opened.path("replay");
-    OpenedReplay replay =
-        OpenedReplay.of(
-            name,
-            opened.path("id").asText(),
-            task.orElseGet(() -> OpenedReplay.taskText(confirmation.path("input"))),
-            confirmation);
+    String taskText = task.orElseGet(() -> OpenedReplay.taskText(confirmation.path("input")));
+    OpenedReplay replay = OpenedReplay.of(name, opened.path("id").asText(), taskText, confirmation);
     err.printFields(confirmation, "Replaying %s as the job %s. Model: {model}.", recorded, name);
     printWarnings(confirmation);
 
@@ -164,24 +160,19 @@ public final class ReplayCommand extends ServerCommand {
     ObjectNode report = CliJson.object();
     ReplayResult result =
         problems.isEmpty() ? ReplayResult.of(comparison, usesVerdict()) : ReplayResult.FAILED;
-    report
-        .put("passed", result == ReplayResult.PASSED)
-        .put("job", name)
-        .put("run", opened.path("id").asText());
+    boolean hasPassed = result == ReplayResult.PASSED;
+    report.put("passed", hasPassed).put("job", name).put("run", opened.path("id").asText());
     exit.code().ifPresent(it -> report.put("exitCode", it));
     problems.forEach(report.putArray("problems")::add);
     comparison.properties().forEach(it -> report.set(it.getKey(), it.getValue().deepCopy()));
     if (count(comparison, "recorded", "model") > 0
         && count(comparison, "replayed", "model") == 0
         && count(comparison, "replayed", "tool") > 0) {
-      report
-          .withArrayProperty("warnings")
-          .addObject()
-          .put("code", "no-model-calls")
-          .put(
-              "message",
-              "The recording has model calls, but the replay has none. The agent may have called"
-                  + " its provider directly.");
+      ObjectNode warning = report.withArrayProperty("warnings").addObject();
+      String message =
+          "The recording has model calls, but the replay has none. The agent may have called"
+              + " its provider directly.";
+      warning.put("code", "no-model-calls").put("message", message);
     }
     if (isJsonOutput()) {
       printJson(report);

@@ -94,14 +94,11 @@ final class ReplayProxy implements AutoCloseable {
     JsonNode problem = CliJson.parseLenient(new String(body, StandardCharsets.UTF_8));
     String cause = problem.path("detail").asText(problem.at("/error/message").asText(""));
     if (!cause.isBlank()) {
+      String excerpt = DisplayFormat.truncate(cause, MAX_CAUSE_LENGTH);
       lastRejection =
           Optional.of(
               "The gateway answered %s %s with %d: %s"
-                  .formatted(
-                      route.method(),
-                      route.path(),
-                      status,
-                      DisplayFormat.truncate(cause, MAX_CAUSE_LENGTH)));
+                  .formatted(route.method(), route.path(), status, excerpt));
     }
   }
 
@@ -165,12 +162,9 @@ final class ReplayProxy implements AutoCloseable {
     String query = exchange.getRequestURI().getRawQuery();
     URI target = gateway.resolve(route.path() + (query == null ? "" : "?" + withKey(query)));
     boolean hasBody = body.length > 0 && !route.method().equals("GET");
+    var content = hasBody ? BodyPublishers.ofByteArray(body) : BodyPublishers.noBody();
     HttpRequest.Builder request =
-        HttpRequest.newBuilder(target)
-            .timeout(timeout)
-            .method(
-                route.method(),
-                hasBody ? BodyPublishers.ofByteArray(body) : BodyPublishers.noBody());
+        HttpRequest.newBuilder(target).timeout(timeout).method(route.method(), content);
     exchange.getRequestHeaders().entrySet().stream()
         .filter(it -> !CONNECTION_HEADER.matcher(it.getKey()).matches())
         .forEach(it -> it.getValue().forEach(value -> request.header(it.getKey(), withKey(value))));

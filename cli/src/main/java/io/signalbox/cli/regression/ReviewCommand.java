@@ -29,12 +29,8 @@ public final class ReviewCommand extends ServerCommand {
     JsonNode comparison = client.get(path(run) + "/comparison");
     // A text that occurs twice has one decision, which must not be undone twice.
     Set<String> seen = new HashSet<>();
-    List<JsonNode> texts =
-        comparison
-            .path("texts")
-            .valueStream()
-            .filter(it -> seen.add(it.path("id").asText()))
-            .toList();
+    var listed = comparison.path("texts").valueStream();
+    List<JsonNode> texts = listed.filter(it -> seen.add(it.path("id").asText())).toList();
     for (DecisionOptions.Decision it :
         options.select(texts, "Run review without options to list the texts.")) {
       comparison = client.query(path(run) + "/decisions", it.body());

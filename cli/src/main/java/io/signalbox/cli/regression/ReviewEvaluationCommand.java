@@ -63,16 +63,11 @@ final class ReviewEvaluationCommand extends ServerCommand {
 
   private static void send(GatewayClient client, String path, JsonNode text, ObjectNode body)
       throws CliException {
-    JsonNode comparison =
-        client.query(
-            path + "/trials/" + text.path("trial").asInt() + "/decisions",
-            body.put("text", text.path("id").asText()));
+    String decisions = path + "/trials/" + text.path("trial").asInt() + "/decisions";
+    JsonNode comparison = client.query(decisions, body.put("text", text.path("id").asText()));
+    var warnings = comparison.path("warnings").valueStream();
     TerminalWriter.warnAll(
-        comparison
-            .path("warnings")
-            .valueStream()
-            .filter(it -> it.path("code").asText().equals("judge-failed"))
-            .toList());
+        warnings.filter(it -> it.path("code").asText().equals("judge-failed")).toList());
   }
 
   /** Lists each text once for each case, because the repeats of a case share its decisions. */

@@ -86,10 +86,8 @@ record SuiteFolder(Path root) {
   }
 
   private String importCopy(GatewayClient client, String prefix, byte[] hash) throws CliException {
-    String suite =
-        prefix.substring(0, Math.min(prefix.length(), MAX_NAME_PREFIX))
-            + "-files-"
-            + HexFormat.of().formatHex(hash, 0, 6);
+    String stem = prefix.substring(0, Math.min(prefix.length(), MAX_NAME_PREFIX));
+    String suite = stem + "-files-" + HexFormat.of().formatHex(hash, 0, 6);
     send(client, suite, false, true);
     return suite;
   }
@@ -116,20 +114,16 @@ record SuiteFolder(Path root) {
     ObjectNode imported = CliJson.object();
     List<JsonNode> warnings = new ArrayList<>();
     for (int i = 0; i < batches.size(); i++) {
+      boolean hasMore = i < batches.size() - 1;
       ObjectNode body =
-          CliJson.object()
-              .put("append", i > 0)
-              .put("more", i < batches.size() - 1)
-              .put("replace", replace);
+          CliJson.object().put("append", i > 0).put("more", hasMore).put("replace", replace);
       if (isNamedByContent && batches.size() > 1) {
         // Another evaluation of the same files may be running.
         body.put("unchanged", true);
       }
       for (String file : batches.get(i)) {
-        body.withArrayProperty("files")
-            .addObject()
-            .put("path", file)
-            .put("base64", Base64.getEncoder().encodeToString(read(file)));
+        ObjectNode entry = body.withArrayProperty("files").addObject();
+        entry.put("path", file).put("base64", Base64.getEncoder().encodeToString(read(file)));
       }
       try {
         imported =
@@ -226,11 +220,8 @@ record SuiteFolder(Path root) {
       return List.of();
     }
     try (Stream<Path> files = Files.list(cases)) {
-      return files
-          .map(it -> "cases/" + it.getFileName())
-          .filter(CASE_FILE.asMatchPredicate())
-          .sorted()
-          .toList();
+      Stream<String> paths = files.map(it -> "cases/" + it.getFileName());
+      return paths.filter(CASE_FILE.asMatchPredicate()).sorted().toList();
     } catch (IOException e) {
       throw failure("read", e);
     }

@@ -107,10 +107,8 @@ public final class SuitesCommand extends ServerCommand {
       if (caseName.isEmpty()) {
         body.put("description", client.get(path(suite)).path("description").asText(""));
       }
-      JsonNode saved =
-          client.put(
-              path(suite) + caseName.map(it -> "/cases/" + CliPathEncoder.encode(it)).orElse(""),
-              body);
+      String casePath = caseName.map(it -> "/cases/" + CliPathEncoder.encode(it)).orElse("");
+      JsonNode saved = client.put(path(suite) + casePath, body);
       if (isJsonOutput()) {
         printJson(saved);
       } else {

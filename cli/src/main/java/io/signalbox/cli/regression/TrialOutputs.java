@@ -40,10 +40,8 @@ final class TrialOutputs {
 
   /** Replaces markup, the characters that XML 1.0 cannot hold, and those that reorder text. */
   private static String escape(String line) {
-    return line.replace("&", "&amp;")
-        .replace("<", "&lt;")
-        .replace(">", "&gt;")
-        .replaceAll(
-            "[\\p{Cc}\\p{Cs}\\x{202a}-\\x{202e}\\x{2066}-\\x{2069}\\x{fffe}\\x{ffff}]", "?");
+    String escaped = line.replace("&", "&amp;").replace("<", "&lt;").replace(">", "&gt;");
+    return escaped.replaceAll(
+        "[\\p{Cc}\\p{Cs}\\x{202a}-\\x{202e}\\x{2066}-\\x{2069}\\x{fffe}\\x{ffff}]", "?");
   }
 }

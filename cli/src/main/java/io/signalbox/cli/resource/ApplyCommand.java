@@ -75,15 +75,9 @@ public final class ApplyCommand extends ResourceFilesCommand {
     } else {
       outcome = executor.execute(this::printChange);
     }
+    var written = outcome.done().stream().filter(it -> !it.is("delete")).map(PlannedChange::id);
     List<McpConnectionStatus> connections =
-        dryRun
-            ? List.of()
-            : McpConnectionStatus.await(
-                client,
-                outcome.done().stream()
-                    .filter(it -> !it.is("delete"))
-                    .map(PlannedChange::id)
-                    .toList());
+        dryRun ? List.of() : McpConnectionStatus.await(client, written.toList());
     if (isJsonOutput()) {
       ObjectNode json = toJson(plan, outcome, kept);
       connections.forEach(it -> json.withArrayProperty("mcpServers").add(it.toJson()));
@@ -129,11 +123,8 @@ public final class ApplyCommand extends ResourceFilesCommand {
       out.println(AnsiStyle.RED.apply(state), ": ", change.action(), " ", change.id());
     }
     for (PlannedChange change : kept) {
-      String reason =
-          change
-              .keptFor()
-              .map(team -> "belongs to the team " + team + "; --force")
-              .orElse("has no file; --also-prune " + change.id().kind());
+      var ofTeam = change.keptFor().map(team -> "belongs to the team " + team + "; --force");
+      String reason = ofTeam.orElse("has no file; --also-prune " + change.id().kind());
       out.println(
           AnsiStyle.YELLOW.apply("kept"), " ", change.id(), ", which ", reason, " deletes it");
     }

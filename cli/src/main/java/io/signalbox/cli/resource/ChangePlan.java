@@ -65,10 +65,8 @@ public record ChangePlan(ResourceFiles files, List<PlannedChange> changes) {
       throws CliException {
     JsonNode response = client.query("/v1/resources/check", request);
     response.path("kept").forEach(it -> ((ObjectNode) it).put("action", "delete"));
-    return Stream.of("changes", "kept")
-        .flatMap(it -> response.path(it).valueStream())
-        .map(PlannedChange::new)
-        .toList();
+    var changes = Stream.of("changes", "kept").flatMap(it -> response.path(it).valueStream());
+    return changes.map(PlannedChange::new).toList();
   }
 
   LocalResource resource(KindAndName id) {

@@ -151,10 +151,8 @@ record DefinitionDeployer(GatewayClient client, String file) {
       long best = fitting.stream().mapToLong(it -> score(it, definition)).max().orElse(0);
       List<GatewayKinds.Kind> winners =
           fitting.stream().filter(it -> best > 0 && score(it, definition) == best).toList();
-      return kinds
-          .find(folder)
-          .filter(fitting::contains)
-          .or(() -> winners.stream().filter(_ -> winners.size() == 1).findFirst());
+      Optional<GatewayKinds.Kind> byFolder = kinds.find(folder).filter(fitting::contains);
+      return byFolder.or(() -> winners.stream().filter(_ -> winners.size() == 1).findFirst());
     }
 
     private boolean fits(GatewayKinds.Kind kind, JsonNode definition) {

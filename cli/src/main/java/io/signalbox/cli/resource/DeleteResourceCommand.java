@@ -53,10 +53,8 @@ public final class DeleteResourceCommand extends ServerCommand {
         users.addAll(names(client.delete(path), "usedBy"));
       } catch (CliException failure) {
         requireUnused(id, names(failure.problem(), "usedBy"));
-        throw failure.status() == 409 && !force
-            ? failure.withHint(
-                "Make the change that the message asks for. --force confirms a deletion.")
-            : failure;
+        String hint = "Make the change that the message asks for. --force confirms a deletion.";
+        throw failure.status() == 409 && !force ? failure.withHint(hint) : failure;
       }
     }
     report(id, users);

@@ -30,10 +30,8 @@ public final class DiffCommand extends ResourceFilesCommand {
       throw refuse(errors);
     }
     List<PlannedChange> differences = plan.differences();
-    plan.changes().stream()
-        .filter(it -> it.id().kind().equals("team"))
-        .flatMap(plan::warnings)
-        .forEach(TerminalWriter::warn);
+    var teams = plan.changes().stream().filter(it -> it.id().kind().equals("team"));
+    teams.flatMap(plan::warnings).forEach(TerminalWriter::warn);
     if (isJsonOutput()) {
       ObjectNode json = CliJson.object();
       json.putArray("changes").addAll(differences.stream().map(it -> toJson(plan, it)).toList());

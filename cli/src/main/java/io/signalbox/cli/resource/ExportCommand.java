@@ -31,10 +31,8 @@ public final class ExportCommand extends ServerCommand {
     List<String> notes = new ArrayList<>();
     for (GatewayKinds.Kind kind : kinds.all()) {
       if (!kind.isConfiguration() || kind.hidden()) {
-        notes.add(
-            kind.plural()
-                + ": "
-                + (kind.isConfiguration() ? "This key may not read them." : kind.note()));
+        String reason = kind.isConfiguration() ? "This key may not read them." : kind.note();
+        notes.add(kind.plural() + ": " + reason);
         continue;
       }
       Map<String, Integer> reasons = new TreeMap<>();

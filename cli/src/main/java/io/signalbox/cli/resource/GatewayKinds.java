@@ -6,6 +6,7 @@ import io.signalbox.cli.GatewayClient;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /** The kinds of resource that a gateway has, in the order in which they are written. */
@@ -50,19 +51,16 @@ public record GatewayKinds(List<Kind> all) {
   }
 
   static GatewayKinds of(JsonNode page) {
-    return new GatewayKinds(
-        page.path("items")
-            .valueStream()
-            .map(
-                it ->
-                    new Kind(
-                        it.path("kind").asText(),
-                        it.path("plural").asText(),
-                        it.path("path").asText(),
-                        it.path("management").asText(),
-                        it.path("note").asText(),
-                        it.path("hidden").asBoolean()))
-            .toList());
+    Function<JsonNode, Kind> toKind =
+        it ->
+            new Kind(
+                it.path("kind").asText(),
+                it.path("plural").asText(),
+                it.path("path").asText(),
+                it.path("management").asText(),
+                it.path("note").asText(),
+                it.path("hidden").asBoolean());
+    return new GatewayKinds(page.path("items").valueStream().map(toKind).toList());
   }
 
   public List<Kind> configuration() {
@@ -78,11 +76,9 @@ public record GatewayKinds(List<Kind> all) {
   }
 
   public Kind require(String word) throws CliException {
+    String summary = "The gateway has no kind '" + word + "'.";
     return find(word)
-        .orElseThrow(
-            () ->
-                CliException.local(
-                    "The gateway has no kind '" + word + "'.", "Use one of " + names(all) + "."));
+        .orElseThrow(() -> CliException.local(summary, "Use one of " + names(all) + "."));
   }
 
   static String names(List<Kind> kinds) {

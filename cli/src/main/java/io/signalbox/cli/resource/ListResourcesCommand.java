@@ -67,14 +67,10 @@ public final class ListResourcesCommand extends ServerCommand {
   }
 
   private static String summary(JsonNode item) {
-    String text =
-        SUMMARIES.stream()
-            .map(item.path("spec")::at)
-            .map(it -> it.isObject() ? it.toString() : it.asText())
-            .flatMap(String::lines)
-            .filter(it -> !it.isBlank())
-            .findFirst()
-            .orElse("");
+    var values = SUMMARIES.stream().map(item.path("spec")::at);
+    var lines =
+        values.map(it -> it.isObject() ? it.toString() : it.asText()).flatMap(String::lines);
+    String text = lines.filter(it -> !it.isBlank()).findFirst().orElse("");
     if (text.codePointCount(0, text.length()) > MAX_SUMMARY_LENGTH) {
       text = text.substring(0, text.offsetByCodePoints(0, MAX_SUMMARY_LENGTH)) + "…";
     }

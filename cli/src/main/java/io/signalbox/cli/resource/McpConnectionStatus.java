@@ -24,10 +24,8 @@ record McpConnectionStatus(String name, String health, String trouble) {
 
   /** Returns the status of those resources that are MCP servers. */
   static List<McpConnectionStatus> read(GatewayClient client, List<KindAndName> resources) {
-    return resources.stream()
-        .filter(it -> it.kind().equals("mcp-server"))
-        .map(it -> read(client, it.name()))
-        .toList();
+    var servers = resources.stream().filter(it -> it.kind().equals("mcp-server"));
+    return servers.map(it -> read(client, it.name())).toList();
   }
 
   private static McpConnectionStatus read(GatewayClient client, String name) {

@@ -123,11 +123,9 @@ public record ResourceFiles(
     if (!name.isTextual() || !name.asText().matches("(?!\\.\\.?$)[!-~]{1,400}")) {
       report.accept("/name", "is required, and must be text of ASCII characters without spaces");
     }
-    value
-        .propertyStream()
-        .map(Map.Entry::getKey)
-        .filter(it -> !FIELDS.contains(it))
-        .forEach(it -> report.accept("/" + it, "is not a known field; settings belong under spec"));
+    var unknown = value.propertyStream().map(Map.Entry::getKey).filter(it -> !FIELDS.contains(it));
+    unknown.forEach(
+        it -> report.accept("/" + it, "is not a known field; settings belong under spec"));
     return kind.filter(_ -> errors.size() == earlierErrors)
         .map(it -> new LocalResource(new KindAndName(it.name(), name.asText()), document, "/spec"));
   }

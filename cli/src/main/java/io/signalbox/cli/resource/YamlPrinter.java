@@ -44,11 +44,9 @@ public record YamlPrinter(Predicate<String> needsEscapes) {
 
   private Node toNode(JsonNode value) {
     if (value.isObject()) {
-      List<NodeTuple> entries =
-          value
-              .propertyStream()
-              .map(it -> new NodeTuple(text(it.getKey()), toNode(it.getValue())))
-              .toList();
+      var tuples =
+          value.propertyStream().map(it -> new NodeTuple(text(it.getKey()), toNode(it.getValue())));
+      List<NodeTuple> entries = tuples.toList();
       return new MappingNode(Tag.MAP, entries, DumperOptions.FlowStyle.BLOCK);
     }
     if (value.isArray()) {

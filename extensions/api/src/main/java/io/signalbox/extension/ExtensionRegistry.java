@@ -41,10 +41,8 @@ public record ExtensionRegistry(List<Extension> all) {
   public static ExtensionRegistry installed() {
     ExtensionJarValidator.validate(
         List.of(System.getProperty("java.class.path", "").split(File.pathSeparator, -1)));
-    return new ExtensionRegistry(
-        ServiceLoader.load(Extension.class, Extension.class.getClassLoader()).stream()
-            .map(ServiceLoader.Provider::get)
-            .toList());
+    var providers = ServiceLoader.load(Extension.class, Extension.class.getClassLoader()).stream();
+    return new ExtensionRegistry(providers.map(ServiceLoader.Provider::get).toList());
   }
 
   /** Returns a registry that also has this extension. */
@@ -64,12 +62,10 @@ public record ExtensionRegistry(List<Extension> all) {
 
   /** Returns the tools of all extensions, with those that use the database if it is open. */
   public List<ToolSet> tools(Config config, Optional<Database> database) {
-    return Stream.concat(
-            tools(config).stream(),
-            database.stream()
-                .flatMap(
-                    open -> all.stream().flatMap(it -> it.databaseTools(config, open).stream())))
-        .toList();
+    Stream<ToolSet> databaseTools =
+        database.stream()
+            .flatMap(open -> all.stream().flatMap(it -> it.databaseTools(config, open).stream()));
+    return Stream.concat(tools(config).stream(), databaseTools).toList();
   }
 
   /** Creates the guardrail detectors of all extensions. */

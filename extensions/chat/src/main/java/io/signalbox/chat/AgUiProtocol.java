@@ -171,10 +171,8 @@ final class AgUiProtocol implements WebChatProtocol {
     for (Call call : step.visibleCalls()) {
       ObjectNode entry = assistant.withArray("toolCalls").addObject();
       entry.put("id", call.id()).put("type", "function");
-      entry
-          .putObject("function")
-          .put("name", call.request().tool())
-          .put("arguments", call.request().arguments().toString());
+      String arguments = call.request().arguments().toString();
+      entry.putObject("function").put("name", call.request().tool()).put("arguments", arguments);
       entry.putObject("metadata").put("executedBy", call.request().client() ? "client" : "gateway");
       ObjectNode result = message(call.id() + "-result", "tool").put("toolCallId", call.id());
       call.output()
@@ -261,19 +259,14 @@ final class AgUiProtocol implements WebChatProtocol {
       if (turns.stream().anyMatch(transcript::isAnswering)) {
         return take();
       }
-      return turns.stream()
-          .flatMap(it -> transcript.findFailure(it).stream())
-          .findFirst()
-          .map(this::fail)
-          .orElseGet(this::finish);
+      var failure = turns.stream().flatMap(it -> transcript.findFailure(it).stream()).findFirst();
+      return failure.map(this::fail).orElseGet(this::finish);
     }
 
     /** A step whose turn has ended cannot change, so it is encoded only once. */
     private List<ChatStep> unfinishedSteps() {
-      return transcript.answers().stream()
-          .flatMap(it -> it.steps().stream())
-          .filter(it -> !finished.contains(it))
-          .toList();
+      var steps = transcript.answers().stream().flatMap(it -> it.steps().stream());
+      return steps.filter(it -> !finished.contains(it)).toList();
     }
 
     private boolean isReplaced(ChatStep step) {

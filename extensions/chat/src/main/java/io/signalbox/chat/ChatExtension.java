@@ -70,10 +70,8 @@ public record ChatExtension() implements Extension {
 
     private HttpEndpoint.Draft post(
         String path, WebChatProtocol protocol, Map<String, String> headers) {
-      return HttpEndpoint.post(
-          AGENT + path,
-          Urgency.when(body -> protocol.parse(body).stops()),
-          call -> respond(call, protocol, headers));
+      Urgency urgency = Urgency.when(body -> protocol.parse(body).stops());
+      return HttpEndpoint.post(AGENT + path, urgency, call -> respond(call, protocol, headers));
     }
 
     private ApiResponse respond(

@@ -163,26 +163,19 @@ final class ChatStep {
   Wait hold(FeedEvent.Waiting event) {
     complete();
     String subject = SessionWait.subjectOf(event.waitId());
-    Stream<Call> heldBefore =
-        waits.stream()
-            .filter(it -> SessionWait.subjectOf(it.id()).equals(subject))
-            .flatMap(it -> it.call.stream());
+    var sameSubject = waits.stream().filter(it -> SessionWait.subjectOf(it.id()).equals(subject));
+    Stream<Call> heldBefore = sameSubject.flatMap(it -> it.call.stream());
     Optional<Call> named = findCall(event.callId());
     Optional<Call> call =
         named.filter(it -> it.request.tool().equals(event.tool())).or(heldBefore::findFirst);
     if (event.kind().isForSender()) {
       // The user gets the arguments with which the call will run, which a guardrail may have
       // changed.
+      String callId = call.map(it -> it.request.id()).orElse(event.waitId());
+      var known = event.arguments().or(() -> named.map(it -> it.request.arguments()));
+      JsonNode arguments = known.orElseGet(Json::object);
       FeedEvent.Call held =
-          new FeedEvent.Call(
-              call.map(it -> it.request.id()).orElse(event.waitId()),
-              event.tool(),
-              event
-                  .arguments()
-                  .or(() -> named.map(it -> it.request.arguments()))
-                  .orElseGet(Json::object),
-              false,
-              event.kind() == Kind.CLIENT);
+          new FeedEvent.Call(callId, event.tool(), arguments, false, event.kind() == Kind.CLIENT);
       if (call.isEmpty()) {
         calls.add(new Call(held));
         call = Optional.of(calls.getLast());

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
@@ -45,14 +46,9 @@ final class ChatTranscript {
   /** A message of the user. */
   record Question(String id, String turn, String text, List<Attachment> files) implements Entry {
     private Question withEmptyFiles() {
-      return new Question(
-          id,
-          turn,
-          text,
-          files.stream()
-              .map(
-                  it -> it.data().isEmpty() ? it : Attachment.inline(it.name(), it.mediaType(), ""))
-              .toList());
+      Function<Attachment, Attachment> emptied =
+          it -> it.data().isEmpty() ? it : Attachment.inline(it.name(), it.mediaType(), "");
+      return new Question(id, turn, text, files.stream().map(emptied).toList());
     }
   }
 
@@ -232,10 +228,8 @@ final class ChatTranscript {
 
   /** Returns the ids of this message's turn and of all later ones. */
   List<String> turnsFrom(Question first) {
-    return ofType(Question.class)
-        .dropWhile(it -> !it.equals(first))
-        .map(it -> turnId.apply(it.turn()))
-        .toList();
+    Stream<Question> questions = ofType(Question.class).dropWhile(it -> !it.equals(first));
+    return questions.map(it -> turnId.apply(it.turn())).toList();
   }
 
   /**
@@ -278,10 +272,8 @@ final class ChatTranscript {
   }
 
   long countFailures(ErrorCode code) {
-    return turns.keySet().stream()
-        .flatMap(it -> findFailure(it).stream())
-        .filter(it -> it.code().equals(code.id()))
-        .count();
+    Stream<Failure> failures = turns.keySet().stream().flatMap(it -> findFailure(it).stream());
+    return failures.filter(it -> it.code().equals(code.id())).count();
   }
 
   boolean wasStopped(String turn) {

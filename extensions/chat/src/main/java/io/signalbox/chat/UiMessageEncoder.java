@@ -58,12 +58,10 @@ final class UiMessageEncoder extends FrameEncoder {
           // The client's state of these parts is unknown. If it kept an answered one, the SDK would
           // send its request again without end.
           last.waitsForOthers().forEach(it -> encoder.sent.remove(it.id()));
-          last.visibleCalls().stream()
-              .filter(it -> !it.waitsForUser())
-              .forEach(
-                  it ->
-                      encoder.sent.put(
-                          it.id(), Json.object().set("input", it.request().arguments())));
+          var ongoing = last.visibleCalls().stream().filter(it -> !it.waitsForUser());
+          ongoing.forEach(
+              it ->
+                  encoder.sent.put(it.id(), Json.object().set("input", it.request().arguments())));
           return encoder;
         }
       }

@@ -138,15 +138,9 @@ final class UiMessageProtocol implements WebChatProtocol {
   /** Returns the tool calls in the message to which the client appends the response. */
   private static List<String> continuedCalls(JsonNode body) {
     JsonNode messages = body.path("messages");
-    return messages
-        .valueStream()
-        .filter(it -> it.path("id").equals(body.path("messageId")))
-        .findFirst()
-        .orElseGet(() -> messages.path(messages.size() - 1))
-        .path("parts")
-        .valueStream()
-        .map(it -> it.path("toolCallId").asText())
-        .toList();
+    var named = messages.valueStream().filter(it -> it.path("id").equals(body.path("messageId")));
+    JsonNode continued = named.findFirst().orElseGet(() -> messages.path(messages.size() - 1));
+    return continued.path("parts").valueStream().map(it -> it.path("toolCallId").asText()).toList();
   }
 
   /** Returns the parts of a step, each under a key that is unique in the session. */

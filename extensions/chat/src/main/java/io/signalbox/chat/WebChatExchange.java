@@ -98,10 +98,8 @@ final class WebChatExchange {
       throw ProblemException.invalid(
           "The message that this one replaces is not in the chat's history. Load the chat again, or send a new message.");
     }
-    return named
-        .or(() -> transcript.findOmitted(request.kept(), message.id()))
-        .map(transcript::turnsFrom)
-        .orElse(List.of());
+    Optional<Question> first = named.or(() -> transcript.findOmitted(request.kept(), message.id()));
+    return first.map(transcript::turnsFrom).orElse(List.of());
   }
 
   private static ChatMessage toMessage(UserMessage message, JsonNode tools) {

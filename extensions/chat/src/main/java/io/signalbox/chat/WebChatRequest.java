@@ -65,22 +65,17 @@ record WebChatRequest(
    * Returns the IDs of the messages, or none if the client has given {@code replaces}, even null.
    */
   static List<String> keptIds(JsonNode body, JsonNode replaces) {
-    return body.path("messages")
-        .valueStream()
-        .filter(_ -> replaces.isMissingNode())
-        .map(it -> it.path("id").asText())
-        .toList();
+    var messages = body.path("messages").valueStream().filter(_ -> replaces.isMissingNode());
+    return messages.map(it -> it.path("id").asText()).toList();
   }
 
   /** Names the fields and roles with which a page tries to instruct the model. */
   static List<String> findIgnored(JsonNode body) {
+    Stream<String> roles = body.path("messages").valueStream().map(it -> it.path("role").asText());
     return Stream.concat(
             Stream.of("system", "context", "state")
                 .filter(it -> !body.path(it).isEmpty() || !body.path(it).asText("").isEmpty()),
-            body.path("messages")
-                .valueStream()
-                .map(it -> it.path("role").asText())
-                .filter(Set.of("system", "developer")::contains))
+            roles.filter(Set.of("system", "developer")::contains))
         .distinct()
         .toList();
   }

@@ -60,13 +60,10 @@ record DecisionRoutes(
     JsonNode before = comparison.get();
     TextReviewer.Subject subject = new TextReviewer.Subject(run.id(), authorize(call, run));
     Request request = read(call);
+    var listed = before.path("texts").valueStream();
+    var differences = listed.map(it -> Json.MAPPER.convertValue(it, TextDifference.class));
     List<TextDifference> texts =
-        before
-            .path("texts")
-            .valueStream()
-            .map(it -> Json.MAPPER.convertValue(it, TextDifference.class))
-            .filter(it -> request.text().map(it.id()::equals).orElse(true))
-            .toList();
+        differences.filter(it -> request.text().map(it.id()::equals).orElse(true)).toList();
     if (texts.isEmpty() && request.text().isPresent()) {
       throw ProblemException.invalid(
           "The comparison has no text with this ID. Take the ID from its field texts.");

@@ -191,10 +191,8 @@ record DraftRoutes(String kind, DraftService drafts, SuiteStore suites, InstantS
           "There is no %s '%s' and no such draft, so this requirement guards nothing yet. Check the name."
               .formatted(kind, key(call).name()));
     }
-    if (suites
-        .find(call.tenant(), requirement.suite())
-        .filter(it -> !it.rules().isReview())
-        .isPresent()) {
+    var suite = suites.find(call.tenant(), requirement.suite());
+    if (suite.filter(it -> !it.rules().isReview()).isPresent()) {
       warn(
           json,
           "The suite lacks text: review, so a draft that changes the meaning of a text can pass it. Run: signalbox suites set %s --text review"

@@ -96,11 +96,9 @@ record DraftService(ModuleClients modules, DraftStore store) {
     DefinitionKey key =
         new DefinitionKey(call.tenant(), subject.kind().text(), subject.name().orElseThrow());
     CatalogResource definition = resolve(call, key, subject.version().equals(Optional.of("draft")));
+    Optional<String[]> kindAndName = subject.member().map(it -> it.split("/", 2));
     Optional<DefinitionKey> memberKey =
-        subject
-            .member()
-            .map(it -> it.split("/", 2))
-            .map(it -> new DefinitionKey(call.tenant(), it[0], it[1]));
+        kindAndName.map(it -> new DefinitionKey(call.tenant(), it[0], it[1]));
     Optional<CatalogResource> member = memberKey.map(it -> resolve(call, it, true));
     DefinitionMembers members =
         store.findMembers(

@@ -73,12 +73,10 @@ final class EvaluationDriver {
   EvaluationStore.Lease newLease(ApiCall call) {
     if (active.values().stream().filter(it -> it.call().tenant().equals(call.tenant())).count()
         >= MAX_PER_TENANT) {
-      throw ProblemException.of(
-              429,
-              "limited",
-              "This node runs %d evaluations of the tenant, which is the limit. Wait for one or cancel it."
-                  .formatted(MAX_PER_TENANT))
-          .retryAfter(LEASE);
+      String detail =
+          "This node runs %d evaluations of the tenant, which is the limit. Wait for one or cancel it."
+              .formatted(MAX_PER_TENANT);
+      throw ProblemException.of(429, "limited", detail).retryAfter(LEASE);
     }
     return new EvaluationStore.Lease(UUID.randomUUID().toString(), LEASE);
   }
@@ -90,13 +88,9 @@ final class EvaluationDriver {
       EvaluationStore.Lease lease,
       IntConsumer work,
       Runnable afterwards) {
-    Execution execution =
-        new Execution(
-            call,
-            evaluation.id(),
-            lease,
-            new ConcurrentLinkedQueue<>(store.listNumbers(evaluation.id(), Trial.Status.RUNNING)),
-            new AtomicBoolean());
+    ConcurrentLinkedQueue<Integer> running =
+        new ConcurrentLinkedQueue<>(store.listNumbers(evaluation.id(), Trial.Status.RUNNING));
+    Execution execution = new Execution(call, evaluation.id(), lease, running, new AtomicBoolean());
     execution.open().addAll(store.listNumbers(evaluation.id(), Trial.Status.PENDING));
     active.put(lease.driver(), execution);
     var threads = new CompletableFuture<?>[evaluation.settings().parallelism()];

@@ -74,22 +74,20 @@ public final class EvaluationExtension implements Extension {
     TrialRoutes trialRoutes = new TrialRoutes(lookup, trials, suites, replays);
     CaseSourceSearch search = new CaseSourceSearch(modules, callLog, jobs.services().replays());
     CaseSaver saver = new CaseSaver(access, search, replays.recordings());
-    List<HttpEndpoint> routes =
+    Stream<List<HttpEndpoint>> groups =
         Stream.of(
-                replayRoutes.endpoints(),
-                new SuiteRoutes(access, saver, expressions).endpoints(),
-                new SuiteFileRoutes(access, new DetectorPseudonymizer(secrets), expressions)
-                    .endpoints(),
-                new EvaluationRoutes(lookup, trials, drafts, driver).endpoints(),
-                trialRoutes.endpoints(),
-                new DecisionRoutes(trialRoutes, access, replays, reviewer).endpoints(),
-                new ModelComparisonRoutes(
-                        lookup, evaluations, suites, trials, client, driver, callLog)
-                    .endpoints(),
-                new DraftRoutes(ResourceId.AGENT, drafts, suites, clock).endpoints(),
-                new DraftRoutes(ResourceId.CREW, drafts, suites, clock).endpoints())
-            .flatMap(List::stream)
-            .toList();
+            replayRoutes.endpoints(),
+            new SuiteRoutes(access, saver, expressions).endpoints(),
+            new SuiteFileRoutes(access, new DetectorPseudonymizer(secrets), expressions)
+                .endpoints(),
+            new EvaluationRoutes(lookup, trials, drafts, driver).endpoints(),
+            trialRoutes.endpoints(),
+            new DecisionRoutes(trialRoutes, access, replays, reviewer).endpoints(),
+            new ModelComparisonRoutes(lookup, evaluations, suites, trials, client, driver, callLog)
+                .endpoints(),
+            new DraftRoutes(ResourceId.AGENT, drafts, suites, clock).endpoints(),
+            new DraftRoutes(ResourceId.CREW, drafts, suites, clock).endpoints());
+    List<HttpEndpoint> routes = groups.flatMap(List::stream).toList();
     return new ApiParts(routes, Optional.of(replayRoutes), Optional.empty(), Optional.empty());
   }
 }

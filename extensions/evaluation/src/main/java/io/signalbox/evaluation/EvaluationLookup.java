@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /** Finds, awaits and cancels evaluations and model comparisons. Methods block. */
@@ -69,11 +70,8 @@ record EvaluationLookup(EvaluationStore store, TrialRunner trials) {
   /** Returns the evaluation once it has stopped, or when the time in {@code wait} is up. */
   Evaluation await(ApiCall call) {
     Duration timeout = QueryParameters.duration(call, "wait", MAX_WAIT).orElse(Duration.ZERO);
-    return Blocking.poll(
-        timeout,
-        POLL_INTERVAL,
-        () -> require(call),
-        it -> it.status() != Evaluation.Status.RUNNING);
+    Predicate<Evaluation> hasEnded = it -> it.status() != Evaluation.Status.RUNNING;
+    return Blocking.poll(timeout, POLL_INTERVAL, () -> require(call), hasEnded);
   }
 
   Evaluation cancel(ApiCall call) {

@@ -60,12 +60,10 @@ record EvaluationReport(Evaluation evaluation, List<EvaluationStore.Tally> talli
 
   private Optional<String> findShortfall() {
     List<EvaluationStore.Tally> counted = counted();
+    double minPassRate = evaluation.settings().minPassRate();
     return counted.isEmpty() && !tallies.isEmpty()
         ? Optional.of("The client skipped every trial.")
-        : count(counted)
-            .score()
-            .findShortfall(evaluation.settings().minPassRate())
-            .map(it -> it + skipReasons(counted));
+        : count(counted).score().findShortfall(minPassRate).map(it -> it + skipReasons(counted));
   }
 
   private String skipReasons(List<EvaluationStore.Tally> counted) {
@@ -145,11 +143,8 @@ record EvaluationReport(Evaluation evaluation, List<EvaluationStore.Tally> talli
       }
       json.put("run", TrialRuns.runId(evaluation, trial));
     }
-    trial
-        .result()
-        .content()
-        .filter(_ -> showsContent)
-        .ifPresent(it -> json.<ObjectNode>setAll((ObjectNode) it).remove(TrialReview.FIELD));
+    var content = trial.result().content().filter(_ -> showsContent);
+    content.ifPresent(it -> json.<ObjectNode>setAll((ObjectNode) it).remove(TrialReview.FIELD));
     trial.duration().ifPresent(it -> json.put("durationMs", it.toMillis()));
     return json.put("costMicros", trial.result().costMicros());
   }

@@ -64,11 +64,8 @@ record EvaluationRoutes(
   private ApiResponse list(ApiCall call) {
     int limit = QueryParameters.limit(call);
     String suite = trials.access().require(call, call.path("name")).name();
-    return QueryParameters.page(
-        lookup.store().list(call.tenant(), suite, QueryParameters.cursor(call), limit + 1),
-        limit,
-        Evaluation::id,
-        it -> render(it, false));
+    var found = lookup.store().list(call.tenant(), suite, QueryParameters.cursor(call), limit + 1);
+    return QueryParameters.page(found, limit, Evaluation::id, it -> render(it, false));
   }
 
   private ApiResponse start(ApiCall call) {

@@ -46,11 +46,8 @@ record JudgePrompt(String nonce) {
   record Verdict(boolean passed, String reasons) {}
 
   ObjectNode request(SuiteCheck.Judge judge, JsonNode work) {
-    return request(
-        judge.model(),
-        instructions(judge.criteria()),
-        work,
-        "Grade this work against the criteria in the system message.");
+    String task = "Grade this work against the criteria in the system message.";
+    return request(judge.model(), instructions(judge.criteria()), work, task);
   }
 
   /**
@@ -101,13 +98,9 @@ record JudgePrompt(String nonce) {
         Json.object().put("model", model).put("max_completion_tokens", MAX_OUTPUT_TOKENS);
     ArrayNode messages = request.putArray("messages");
     messages.addObject().put("role", "system").put("content", instructions);
-    messages
-        .addObject()
-        .put("role", "user")
-        .put(
-            "content",
-            "<work-%1$s>\n%2$s\n</work-%1$s>\n%3$s"
-                .formatted(nonce, work.toString().replace("<", "\\u003c"), task));
+    String escaped = work.toString().replace("<", "\\u003c");
+    String content = "<work-%1$s>\n%2$s\n</work-%1$s>\n%3$s".formatted(nonce, escaped, task);
+    messages.addObject().put("role", "user").put("content", content);
     return request;
   }
 
@@ -148,14 +141,9 @@ record JudgePrompt(String nonce) {
     }
     List<String> values;
     try {
-      values =
-          Json.MAPPER
-              .readTree(object.group(2))
-              .valueStream()
-              .flatMap(it -> it.isArray() ? it.valueStream() : Stream.of(it))
-              .filter(JsonNode::isTextual)
-              .map(it -> it.textValue().strip())
-              .toList();
+      Stream<JsonNode> fields = Json.MAPPER.readTree(object.group(2)).valueStream();
+      var elements = fields.flatMap(it -> it.isArray() ? it.valueStream() : Stream.of(it));
+      values = elements.filter(JsonNode::isTextual).map(it -> it.textValue().strip()).toList();
     } catch (JsonProcessingException _) {
       return Optional.empty();
     }

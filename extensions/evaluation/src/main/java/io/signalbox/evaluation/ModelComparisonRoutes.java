@@ -44,6 +44,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.IntConsumer;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -93,20 +94,12 @@ record ModelComparisonRoutes(
       return;
     }
     String id = comparison.settings().subject().name().orElseThrow();
-    Optional<Owner> owner =
-        callLog
-            .readThread(
-                new CallLog.Visibility(call.tenant(), Optional.empty()),
-                id,
-                call.caller().id(),
-                new CallLog.PageRequest(1, Optional.empty()))
-            .map(CallLog.Transcript::owner);
-    call.require(
-        owner.orElseGet(() -> Owner.of(comparison.startedBy())),
-        AccessLevel.READ,
-        "thread",
-        id,
-        () -> EvaluationLookup.notFound(true));
+    var visibility = new CallLog.Visibility(call.tenant(), Optional.empty());
+    var firstPage = new CallLog.PageRequest(1, Optional.empty());
+    var thread = callLog.readThread(visibility, id, call.caller().id(), firstPage);
+    Optional<Owner> owner = thread.map(CallLog.Transcript::owner);
+    Owner holder = owner.orElseGet(() -> Owner.of(comparison.startedBy()));
+    call.require(holder, AccessLevel.READ, "thread", id, () -> EvaluationLookup.notFound(true));
   }
 
   private ApiResponse show(ApiCall call, Function<ApiCall, Evaluation> action) {
@@ -136,11 +129,9 @@ record ModelComparisonRoutes(
             .map(it -> it.thread().path("id").asText())
             .orElseThrow(
                 () -> ProblemException.notFound("There is no thread " + call.path("id") + "."));
-    return QueryParameters.page(
-        store.listComparisons(call.tenant(), thread, QueryParameters.cursor(call), limit + 1),
-        limit,
-        Evaluation::id,
-        this::summarize);
+    List<Evaluation> found =
+        store.listComparisons(call.tenant(), thread, QueryParameters.cursor(call), limit + 1);
+    return QueryParameters.page(found, limit, Evaluation::id, this::summarize);
   }
 
   private JsonNode summarize(Evaluation comparison) {
@@ -152,11 +143,9 @@ record ModelComparisonRoutes(
     JsonFieldReader fields = JsonFieldReader.of(call.json());
     String model = fields.requiredText("model");
     fields.matching("model", MODEL, "must name PROVIDER/MODEL or a route");
+    Optional<Long> budget = EvaluationRequest.readBudget(fields);
     Evaluation.Limits limits =
-        new Evaluation.Limits(
-            EvaluationRequest.readBudget(fields),
-            Optional.empty(),
-            EvaluationRequest.STANDARD_TIMEOUT);
+        new Evaluation.Limits(budget, Optional.empty(), EvaluationRequest.STANDARD_TIMEOUT);
     int maxTurns = fields.integer("maxTurns", 200, 1, MAX_TURNS);
     fields.validate();
     TrialJobClient.requirePermission(call);
@@ -193,12 +182,9 @@ record ModelComparisonRoutes(
     store.create(call.tenant(), comparison, List.of(link), lease);
     ApiCall detached = TrialRuns.detach(call);
     String job = open(detached, comparison, link, recording);
-    driver.start(
-        call,
-        comparison,
-        lease,
-        turn -> compare(detached, comparison, recording, turn, steps.get(turn - 1)),
-        () -> client.end(detached, job));
+    IntConsumer compareTurn =
+        turn -> compare(detached, comparison, recording, turn, steps.get(turn - 1));
+    driver.start(call, comparison, lease, compareTurn, () -> client.end(detached, job));
     return respond(call, comparison, 201)
         .withHeader("Location", "/v1/model-comparisons/" + comparison.id());
   }
@@ -247,22 +233,18 @@ record ModelComparisonRoutes(
       ProblemException problem = ProblemMapper.toProblem(e);
       boolean isOverBudget =
           lastCall(call, run).path("errorCode").asText().equals(ErrorCode.BUDGET_EXCEEDED.id());
+      Optional<JsonNode> explained =
+          Optional.of(content.put("detail", CheckResult.shorten(problem.detail())));
       return new Trial.Result(
-          isOverBudget ? Trial.Status.SKIPPED : Trial.Status.ERROR,
-          Optional.empty(),
-          0,
-          Optional.of(content.put("detail", CheckResult.shorten(problem.detail()))));
+          isOverBudget ? Trial.Status.SKIPPED : Trial.Status.ERROR, Optional.empty(), 0, explained);
     }
     JsonNode logged = lastCall(call, run);
     // The reply that a client gets lacks the tool calls that a policy denied.
+    var reference =
+        new ModelCallReference.StoredResponse(
+            step.api(), logged.path("thread").asText(), logged.path("id").asText());
     JsonNode written =
-        callLog
-            .loadResponseOf(
-                run,
-                new ModelCallReference.StoredResponse(
-                    step.api(), logged.path("thread").asText(), logged.path("id").asText()))
-            .map(CallLog.PastResponse::body)
-            .orElse(response);
+        callLog.loadResponseOf(run, reference).map(CallLog.PastResponse::body).orElse(response);
     TurnReply candidate =
         new TurnReply(
             logged.path("model").asText(comparison.settings().model()),
@@ -290,13 +272,9 @@ record ModelComparisonRoutes(
             Optional.empty(),
             Optional.empty(),
             false);
-    return callLog
-        .listCalls(
-            new CallLog.Visibility(call.tenant(), Optional.empty()),
-            filter,
-            new CallLog.PageRequest(MAX_CALLS_OF_TURN, Optional.empty()))
-        .items()
-        .stream()
+    var visibility = new CallLog.Visibility(call.tenant(), Optional.empty());
+    var page = new CallLog.PageRequest(MAX_CALLS_OF_TURN, Optional.empty());
+    return callLog.listCalls(visibility, filter, page).items().stream()
         .filter(it -> !it.path("requestedModel").asText().startsWith("judge/"))
         .findFirst()
         .orElseGet(Json::object);
@@ -351,12 +329,8 @@ record ModelComparisonRoutes(
   }
 
   private static Optional<PassRate> agreement(List<ObjectNode> turns) {
-    return PassRate.of(
-        (int)
-            turns.stream()
-                .filter(it -> is(it, TurnReply.SAME) || is(it, TurnReply.REWORDED))
-                .count(),
-        turns.size());
+    Predicate<ObjectNode> agrees = it -> is(it, TurnReply.SAME) || is(it, TurnReply.REWORDED);
+    return PassRate.of((int) turns.stream().filter(agrees).count(), turns.size());
   }
 
   private static ObjectNode totals(List<JsonNode> replies) {

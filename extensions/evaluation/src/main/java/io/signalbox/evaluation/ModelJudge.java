@@ -68,11 +68,8 @@ record ModelJudge(
     JudgePrompt prompt = newPrompt();
     Opinion opinion;
     if (work.toString().length() > MAX_WORK_LENGTH) {
-      opinion =
-          Opinion.none(
-              "The work has more than " + MAX_WORK_LENGTH + " characters.",
-              0,
-              ErrorCode.LIMIT_EXCEEDED);
+      String detail = "The work has more than " + MAX_WORK_LENGTH + " characters.";
+      opinion = Opinion.none(detail, 0, ErrorCode.LIMIT_EXCEEDED);
     } else if (!suites.registerCopy(run, caseId)) {
       opinion = Opinion.none("The case was erased.", 0, ErrorCode.SUITE_CASE_UNUSABLE);
     } else {
@@ -91,10 +88,8 @@ record ModelJudge(
   /** Asks whether two texts mean the same. The caller has registered the run as their copy. */
   Opinion compare(ApiCall call, RunId run, String model, TextDifference text) {
     if (text.recorded().length() + text.replayed().length() > MAX_WORK_LENGTH) {
-      return Opinion.none(
-          "The texts have more than " + MAX_WORK_LENGTH + " characters.",
-          0,
-          ErrorCode.LIMIT_EXCEEDED);
+      String detail = "The texts have more than " + MAX_WORK_LENGTH + " characters.";
+      return Opinion.none(detail, 0, ErrorCode.LIMIT_EXCEEDED);
     }
     JudgePrompt prompt = newPrompt();
     try {
@@ -139,11 +134,8 @@ record ModelJudge(
           cost,
           code);
     }
-    String reply =
-        Blocking.await(runs.loadBlobs(run, asked))
-            .output()
-            .map(it -> it.at("/choices/0/message/content").asText(""))
-            .orElse("");
+    Optional<JsonNode> output = Blocking.await(runs.loadBlobs(run, asked)).output();
+    String reply = output.map(it -> it.at("/choices/0/message/content").asText("")).orElse("");
     Optional<String> doubt = prompt.readDoubt(reply);
     if (doubt.isPresent()) {
       return Opinion.none("It is unsure. " + doubt.get(), cost, ErrorCode.INVALID_REQUEST);

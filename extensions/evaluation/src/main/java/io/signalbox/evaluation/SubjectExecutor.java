@@ -34,6 +34,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /** Executes the recording, an agent or a crew in the replay of a trial. Methods block. */
@@ -72,16 +73,11 @@ record SubjectExecutor(
       return runAgent(call, name, definition.get(), started, timeout);
     }
     RunId run = new RunId(call.tenant(), name);
-    ReplayMode mode =
-        replays
-            .prepare(
-                call,
-                List.of(name),
-                started.recording(),
-                started.options(),
-                definition.get().agents(),
-                List.of())
-            .withCrews(definition.get().crews());
+    var agents = definition.get().agents();
+    ReplayMode prepared =
+        replays.prepare(
+            call, List.of(name), started.recording(), started.options(), agents, List.of());
+    ReplayMode mode = prepared.withCrews(definition.get().crews());
     StartRun start =
         new StartRun(
             new WorkflowRef(subject.namespace(), subject.name(), subject.version()),
@@ -153,11 +149,8 @@ record SubjectExecutor(
             .mapToObj(turns::get)
             .toList();
     // A turn that waited is cancelled when another one fails.
-    RunView cause =
-        failed.stream()
-            .filter(it -> it.status() == RunStatus.FAULTED)
-            .findFirst()
-            .orElse(turns.getLast());
+    var faulted = failed.stream().filter(it -> it.status() == RunStatus.FAULTED).findFirst();
+    RunView cause = faulted.orElse(turns.getLast());
     if (turns.size() == messages.size() && failed.isEmpty()) {
       return Ending.NORMAL;
     }
@@ -180,12 +173,8 @@ record SubjectExecutor(
       ApiCall call, RunId run, Recording recording, Instant deadline, Duration timeout) {
     RunEntityClient runs = replays.jobs().modules().runs();
     Duration remaining = Duration.between(clock.instant(), deadline);
-    RunView view =
-        Blocking.poll(
-            remaining,
-            POLL_INTERVAL,
-            () -> Blocking.await(runs.get(run)),
-            it -> it.status().ended());
+    Supplier<RunView> read = () -> Blocking.await(runs.get(run));
+    RunView view = Blocking.poll(remaining, POLL_INTERVAL, read, it -> it.status().ended());
     if (!view.status().ended()) {
       new TrialRuns(runs).cancel(call, run.id(), "The trial took too long.");
       return Ending.failed(tooLong(timeout));

@@ -57,13 +57,10 @@ record TextReviewer(DecisionStore store, ModelJudge judge, InstantSource clock) 
             .withRun(subject.run())
             .with("tool", text.tool())
             .with("verdict", decision.verdict().name().toLowerCase(Locale.ROOT));
+    AuditNote signed = decision.judge().map(it -> note.with("judge", it)).orElse(note);
+    boolean isUndone = decision.verdict() == ReplayVerdict.UNDECIDED;
     store.change(
-        subject.holder(),
-        decision.judge().map(it -> note.with("judge", it)).orElse(note),
-        it ->
-            decision.verdict() == ReplayVerdict.UNDECIDED
-                ? it.without(text)
-                : it.with(text, decision));
+        subject.holder(), signed, it -> isUndone ? it.without(text) : it.with(text, decision));
   }
 
   /**
@@ -107,12 +104,10 @@ record TextReviewer(DecisionStore store, ModelJudge judge, InstantSource clock) 
         ReplayVerdict verdict =
             opinion.passed().get() ? ReplayVerdict.SAME : ReplayVerdict.DIFFERENT;
         Optional<String> reason = Optional.of(opinion.reasons()).filter(it -> !it.isBlank());
-        store(
-            call,
-            subject,
-            text,
+        var decided =
             new TextDecision(
-                verdict, call.caller().id(), Optional.of(model), clock.instant(), reason));
+                verdict, call.caller().id(), Optional.of(model), clock.instant(), reason);
+        store(call, subject, text, decided);
       } else {
         warnings.add(
             "The judge %s did not decide %s. %s".formatted(model, text.place(), opinion.reasons()));

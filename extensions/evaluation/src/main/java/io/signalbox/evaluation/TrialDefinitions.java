@@ -30,10 +30,8 @@ record TrialDefinitions(
 
   /** Returns the digests of the workflows that replace nested crews in a trial, by name. */
   Map<String, String> crews() {
-    return member
-        .filter(it -> !isAgent(it))
-        .map(it -> Map.of(it.name(), it.digest()))
-        .orElse(Map.of());
+    var digests = member.filter(it -> !isAgent(it)).map(it -> Map.of(it.name(), it.digest()));
+    return digests.orElse(Map.of());
   }
 
   private static boolean isAgent(CatalogResource it) {

@@ -79,11 +79,9 @@ record TrialRoutes(
     Evaluation evaluation = lookup.require(call);
     int limit = QueryParameters.limit(call);
     int after = (int) QueryParameters.number(call, "cursor", 0, 0, EvaluationRoutes.MAX_TRIALS);
+    List<Trial> found = lookup.store().listTrials(evaluation.id(), after, limit + 1);
     return QueryParameters.page(
-        lookup.store().listTrials(evaluation.id(), after, limit + 1),
-        limit,
-        it -> String.valueOf(it.number()),
-        renderer(call, evaluation));
+        found, limit, it -> String.valueOf(it.number()), renderer(call, evaluation));
   }
 
   private ApiResponse junit(ApiCall call) {
@@ -158,18 +156,13 @@ record TrialRoutes(
     if (started.isEmpty()) {
       return respond(call, evaluation, Json.object());
     }
+    String jobName = TrialRuns.name(evaluation, trial);
     RunView job =
         replays.openJob(
-            TrialRuns.detach(call),
-            TrialRuns.name(evaluation, trial),
-            started.get().recording(),
-            started.get().options());
+            TrialRuns.detach(call), jobName, started.get().recording(), started.get().options());
     ObjectNode more = Json.object().set("input", started.get().content().input());
-    replays
-        .jobs()
-        .describe(call.tenant(), job)
-        .optional("replay")
-        .ifPresent(it -> more.set("replay", it));
+    Optional<JsonNode> replay = replays.jobs().describe(call.tenant(), job).optional("replay");
+    replay.ifPresent(it -> more.set("replay", it));
     return respond(call, evaluation, more);
   }
 
@@ -201,11 +194,9 @@ record TrialRoutes(
    */
   private ApiResponse respond(ApiCall call, Evaluation evaluation, ObjectNode more) {
     Trial trial = require(call, evaluation);
+    Optional<SuiteCase> saved = suites.findCaseById(call.tenant(), trial.caseId());
     boolean isReadable =
-        suites
-            .findCaseById(call.tenant(), trial.caseId())
-            .filter(it -> SuiteAccess.findMissingPermission(call, it).isEmpty())
-            .isPresent();
+        saved.filter(it -> SuiteAccess.findMissingPermission(call, it).isEmpty()).isPresent();
     return ApiResponse.ok(EvaluationReport.trialJson(evaluation, trial, isReadable).setAll(more))
         .withReplayBody(EvaluationReport.trialJson(evaluation, trial, false));
   }
@@ -220,14 +211,11 @@ record TrialRoutes(
       long passed =
           trials.stream().filter(it -> it.path("status").asText().equals("passed")).count();
       long leftOut = trials.stream().filter(JunitReport::isLeftOut).count();
+      long errors = trials.size() - failures - passed - leftOut;
+      long millis = trials.stream().mapToLong(it -> it.path("durationMs").asLong()).sum();
       String totals =
           "name=\"%s\" tests=\"%d\" failures=\"%d\" errors=\"%d\" time=\"%s\""
-              .formatted(
-                  suite,
-                  trials.size(),
-                  failures,
-                  trials.size() - failures - passed - leftOut,
-                  seconds(trials.stream().mapToLong(it -> it.path("durationMs").asLong()).sum()));
+              .formatted(suite, trials.size(), failures, errors, seconds(millis));
       StringBuilder xml = new StringBuilder("<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n");
       xml.append("<testsuites %s>\n".formatted(totals));
       xml.append("  <testsuite %s skipped=\"%s\">\n    <properties>\n".formatted(totals, leftOut));
@@ -247,11 +235,9 @@ record TrialRoutes(
       int reworded = trials.stream().mapToInt(it -> it.path("reworded").asInt()).sum();
       xml.append(property("reworded", String.valueOf(reworded))).append("    </properties>\n");
       for (JsonNode trial : trials) {
-        String name =
-            trial.path("case").asText()
-                + (evaluation.path("repeats").asInt() > 1
-                    ? " [" + trial.path("repeat").asInt() + "]"
-                    : "");
+        String repeat =
+            evaluation.path("repeats").asInt() > 1 ? " [" + trial.path("repeat").asInt() + "]" : "";
+        String name = trial.path("case").asText() + repeat;
         xml.append(
             "    <testcase classname=\"%s\" name=\"%s\" time=\"%s\">\n"
                 .formatted(suite, escape(name), seconds(trial.path("durationMs").asLong())));

@@ -1,5 +1,6 @@
 package io.signalbox.evaluation;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.NullNode;
 import io.signalbox.evaluation.replay.ReplayService;
 import io.signalbox.evaluation.store.Evaluation;
@@ -76,14 +77,12 @@ record TrialRunner(
       throw problem;
     }
     cancelRun(call, evaluation, trial, "The trial ended with an error.");
-    store.finishTrial(
-        evaluation.id(),
-        trial,
-        new Trial.Result(
-            Trial.Status.ERROR,
-            Optional.of("The trial ended with the error " + problem.errorCodeId() + "."),
-            0,
-            Optional.of(Json.object().put("detail", CheckResult.shorten(problem.detail())))));
+    Optional<String> detail =
+        Optional.of("The trial ended with the error " + problem.errorCodeId() + ".");
+    Optional<JsonNode> content =
+        Optional.of(Json.object().put("detail", CheckResult.shorten(problem.detail())));
+    var result = new Trial.Result(Trial.Status.ERROR, detail, 0, content);
+    store.finishTrial(evaluation.id(), trial, result);
   }
 
   /** Cancels the run of a trial that will not be graded, and counts what it has cost. */
@@ -135,10 +134,8 @@ record TrialRunner(
     if (evaluation.startedAt().plus(EvaluationRuns.MAX_AGE).isBefore(subjects.clock().instant())) {
       return Optional.of("The evaluation was started more than a day ago.");
     }
-    return evaluation
-        .settings()
-        .limits()
-        .budgetMicros()
+    Optional<Long> allowance = evaluation.settings().limits().budgetMicros();
+    return allowance
         .filter(_ -> !evaluation.settings().limits().isPerTrial())
         .filter(budget -> budget > 0 && store.costMicros(evaluation.id()) >= budget)
         .map(_ -> "The budget of the evaluation is used up.");
@@ -195,13 +192,10 @@ record TrialRunner(
     Recording replayed = replays.replayed(call.tenant(), TrialRuns.runId(evaluation, trial));
     Suite suite = suiteOf(call, evaluation);
     ComparisonOptions options = ComparisonOptions.NONE.excluding(suite.rules().exclude());
+    var comparison = RecordingComparator.compare(started.recording(), replayed, List.of(), options);
+    var output = ending.result().or(replayed::result).orElse(NullNode.getInstance());
     TrialWork work =
-        new TrialWork(
-            started.content().input(),
-            started.recording(),
-            replayed,
-            RecordingComparator.compare(started.recording(), replayed, List.of(), options),
-            ending.result().or(replayed::result).orElse(NullNode.getInstance()));
+        new TrialWork(started.content().input(), started.recording(), replayed, comparison, output);
     List<SuiteCheck> checks = started.content().checksIn(suite);
     store.finishTrial(
         evaluation.id(),

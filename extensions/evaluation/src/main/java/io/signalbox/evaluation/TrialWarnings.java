@@ -30,12 +30,9 @@ final class TrialWarnings {
       return warnings;
     }
     ReplayComparison comparison = work.comparison();
-    List<String> texts =
-        comparison.texts().stream()
-            .filter(it -> !it.tool().equals(TextDifference.ANSWER))
-            .map(TextDifference::place)
-            .distinct()
-            .toList();
+    var ofCalls =
+        comparison.texts().stream().filter(it -> !it.tool().equals(TextDifference.ANSWER));
+    List<String> texts = ofCalls.map(TextDifference::place).distinct().toList();
     if (comparison.same() && !texts.isEmpty()) {
       warnings.put(
           Trial.Note.TEXTS_UNCHECKED,
@@ -44,10 +41,8 @@ final class TrialWarnings {
               + TextDifference.adviseExclusions(comparison.texts()));
     }
     if (comparison.same() && comparison.verdict() == ReplayVerdict.DIFFERENT) {
-      warnings.merge(
-          Trial.Note.TEXTS_UNCHECKED,
-          "This difference was not checked. " + comparison.reason(),
-          (one, other) -> one + " " + other);
+      String unchecked = "This difference was not checked. " + comparison.reason();
+      warnings.merge(Trial.Note.TEXTS_UNCHECKED, unchecked, (one, other) -> one + " " + other);
     }
     comparison
         .answer()
@@ -70,10 +65,8 @@ final class TrialWarnings {
   private static String describe(String subject, String recorded, String replayed) {
     int[] one = recorded.codePoints().toArray();
     int[] other = replayed.codePoints().toArray();
-    int from =
-        Math.max(one.length, other.length) <= EXCERPT_LENGTH
-            ? 0
-            : Math.max(0, Arrays.mismatch(one, other) - CONTEXT_LENGTH);
+    boolean isShort = Math.max(one.length, other.length) <= EXCERPT_LENGTH;
+    int from = isShort ? 0 : Math.max(0, Arrays.mismatch(one, other) - CONTEXT_LENGTH);
     return "%s was \"%s\" and is now \"%s\"."
         .formatted(subject, excerpt(one, from), excerpt(other, from));
   }

@@ -53,13 +53,9 @@ record TrialWork(
           Stream.of(effects.added(), effects.missing(), effects.changed())
               .flatMap(List::stream)
               .min(Comparator.comparingInt(ReplayComparison.Divergence::step));
-      return CheckResult.of(
-          check,
-          false,
-          Stream.concat(comparison.firstDivergence().stream(), firstEffect.stream())
-              .distinct()
-              .map(ReplayComparison.Divergence::summary)
-              .collect(Collectors.joining(" ")));
+      var divergences = Stream.concat(comparison.firstDivergence().stream(), firstEffect.stream());
+      Stream<String> summaries = divergences.distinct().map(ReplayComparison.Divergence::summary);
+      return CheckResult.of(check, false, summaries.collect(Collectors.joining(" ")));
     }
     List<ReplayComparison.Divergence> reworded = comparison.rewordedTexts();
     if (reworded.isEmpty()) {
@@ -81,12 +77,10 @@ record TrialWork(
             ? comparison
             : RecordingComparator.compare(
                 recorded, replayed, List.of(), new ComparisonOptions(rules.exclude(), all));
+    Stream<SuiteCheck> ofEffects =
+        checks.stream().filter(it -> it.rule().equals(new SuiteCheck.SameEffects(false)));
     return new TrialReview(
-        checks.stream()
-            .filter(it -> it.rule().equals(new SuiteCheck.SameEffects(false)))
-            .map(SuiteCheck::name)
-            .findFirst()
-            .orElse("sameEffects"),
+        ofEffects.map(SuiteCheck::name).findFirst().orElse("sameEffects"),
         atBest.verdict(),
         CheckResult.shorten(atBest.reason()),
         comparison.texts().stream()
@@ -118,11 +112,9 @@ record TrialWork(
     var similar =
         calls.stream().filter(it -> !passed && !filter.matches(it.arguments())).findFirst();
     var note = similar.map(it -> " A call has the arguments in another form: " + it.arguments());
-    return CheckResult.of(
-        check,
-        passed,
-        "The number of calls of %s is %d, and must be %s.".formatted(subject, count, wanted)
-            + note.orElse(""));
+    String detail =
+        "The number of calls of %s is %d, and must be %s.".formatted(subject, count, wanted);
+    return CheckResult.of(check, passed, detail + note.orElse(""));
   }
 
   /** Returns a warning for each check of a tool that neither side has offered or called. */
@@ -141,13 +133,11 @@ record TrialWork(
   }
 
   private static Stream<String> toolNames(Recording recording) {
+    var requests = recording.modelSteps().flatMap(it -> it.request().fields().stream());
     return Stream.of(
             recording.tools().stream().map(Recording.Tool::name),
             recording.toolSteps().map(RecordedStep.ToolStep::tool),
-            recording
-                .modelSteps()
-                .flatMap(it -> it.request().fields().stream())
-                .flatMap(it -> it.path("tools").findValuesAsText("name").stream()))
+            requests.flatMap(it -> it.path("tools").findValuesAsText("name").stream()))
         .flatMap(it -> it);
   }
 

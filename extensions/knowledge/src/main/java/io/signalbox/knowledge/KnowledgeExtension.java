@@ -53,18 +53,14 @@ public record KnowledgeExtension() implements Extension {
     KnowledgeRepository knowledge =
         new KnowledgeRepository(node.database(), memories, memorySettings(node.config()));
     node.schedule("memories", memories::runMaintenance);
-    node.scheduleWhenDue(
-        "expired memories",
-        memories::deleteExpired,
-        "select min(expires) from memory where expires <= now()");
+    String nextExpiry = "select min(expires) from memory where expires <= now()";
+    node.scheduleWhenDue("expired memories", memories::deleteExpired, nextExpiry);
     if (node.hasRuntimeRole()) {
       var synchronizer =
           new KnowledgeSynchronizer(
               node.database(), knowledge, node.tools(), node.guard(), node::isFrozen);
-      node.scheduleWhenDue(
-          "knowledge",
-          synchronizer::synchronize,
-          "select min(due) from library where due <= now()");
+      String nextDue = "select min(due) from library where due <= now()";
+      node.scheduleWhenDue("knowledge", synchronizer::synchronize, nextDue);
     }
     return Optional.of(new MemoryServices(memories, knowledge));
   }
@@ -99,12 +95,9 @@ public record KnowledgeExtension() implements Extension {
         usesRemoteModel(config)
             ? new RemoteEmbedder(config.getConfig(EMBEDDINGS), egress)
             : encoders.embedder().orElseGet(() -> new LocalEmbedder(Installation.current()));
+    TextEmbeddingModel guarded = MemoryCallGuard.guarding(model, node.guard());
     return new PostgresMemoryStore(
-        node.database(),
-        node.keys(),
-        MemoryCallGuard.guarding(model, node.guard()),
-        encoders.reranker(),
-        memorySettings(config));
+        node.database(), node.keys(), guarded, encoders.reranker(), memorySettings(config));
   }
 
   private static boolean usesRemoteModel(Config config) {

@@ -54,10 +54,8 @@ final class DocumentOperationsReader {
         throw OpenApiDocument.unusable("it takes too long to read; import a part of it");
       }
       var declared = operationId(location);
-      var id =
-          !declared.isBlank() && idCounts.getOrDefault(declared, 0L) == 1
-              ? declared
-              : location.name();
+      boolean isUnique = !declared.isBlank() && idCounts.getOrDefault(declared, 0L) == 1;
+      var id = isUnique ? declared : location.name();
       var node = node(location);
       operations.add(
           new ImportedOperation(
@@ -70,11 +68,9 @@ final class DocumentOperationsReader {
     }
     operations.addAll(unreadablePaths);
     var info = document.root().path("info");
+    String version = info.path("version").asText("");
     return new ImportedDocument(
-        info.path("title").asText(""),
-        info.path("version").asText(""),
-        baseUrl(server),
-        operations);
+        info.path("title").asText(""), version, baseUrl(server), operations);
   }
 
   private void findLocations() throws CallException {
@@ -129,12 +125,9 @@ final class DocumentOperationsReader {
   }
 
   private String describe(OperationFinder.Location location) {
-    var text =
-        Stream.of("summary", "description")
-            .map(it -> node(location).path(it).asText("").strip())
-            .filter(it -> !it.isEmpty())
-            .distinct()
-            .collect(Collectors.joining("\n\n"));
+    Stream<String> parts =
+        Stream.of("summary", "description").map(it -> node(location).path(it).asText("").strip());
+    var text = parts.filter(it -> !it.isEmpty()).distinct().collect(Collectors.joining("\n\n"));
     return text.isEmpty() ? location.name() : shorten(text, MAX_DESCRIPTION_LENGTH);
   }
 
@@ -234,12 +227,9 @@ final class DocumentOperationsReader {
   private Optional<CredentialPlacement> placementFor(JsonNode operation) throws CallException {
     var alternatives = document.security(operation);
     if (alternatives.isMissingNode() || (alternatives.isEmpty() && !operation.has("security"))) {
-      return document
-          .securitySchemes()
-          .valueStream()
-          .flatMap(it -> placementOf(it).stream())
-          .findFirst()
-          .or(() -> Optional.of(CredentialPlacement.BEARER));
+      Stream<CredentialPlacement> placements =
+          document.securitySchemes().valueStream().flatMap(it -> placementOf(it).stream());
+      return placements.findFirst().or(() -> Optional.of(CredentialPlacement.BEARER));
     }
     var found =
         alternatives
@@ -249,27 +239,21 @@ final class DocumentOperationsReader {
                 it -> placementOf(document.securitySchemes().path(it.fieldNames().next())).stream())
             .findFirst();
     if (found.isEmpty() && isSecured(operation)) {
+      Stream<String> names = alternatives.path(0).propertyStream().map(Map.Entry::getKey);
       throw CallException.invalid(
           "It needs the credentials %s, but a service sends one secret as a bearer token, as basic authentication, or in a header or query parameter. Set the service's scheme if one of these is enough."
-              .formatted(
-                  alternatives
-                      .path(0)
-                      .propertyStream()
-                      .map(Map.Entry::getKey)
-                      .collect(Collectors.joining(" and "))));
+              .formatted(names.collect(Collectors.joining(" and "))));
     }
     return found;
   }
 
   /** Returns whether the parameter is an API key of the document, which no model should supply. */
   private boolean isApiKey(OpenApiParameter parameter) {
-    return document
-        .securitySchemes()
-        .valueStream()
-        .anyMatch(
-            it ->
-                it.path("in").asText().equals(parameter.location())
-                    && it.path("name").asText().equalsIgnoreCase(parameter.name()));
+    Stream<JsonNode> schemes = document.securitySchemes().valueStream();
+    return schemes.anyMatch(
+        it ->
+            it.path("in").asText().equals(parameter.location())
+                && it.path("name").asText().equalsIgnoreCase(parameter.name()));
   }
 
   private Optional<CredentialPlacement> placementOf(JsonNode declared) {
@@ -338,10 +322,8 @@ final class DocumentOperationsReader {
       addTo(result, schema, depth, 0);
       String text = result.toString();
       // PostgreSQL cannot read a null character in JSON.
-      return result.isEmpty()
-              || nodes > MAX_NODES
-              || text.length() > MAX_LENGTH
-              || text.contains("\\u0000")
+      boolean isTooLong = text.length() > MAX_LENGTH;
+      return result.isEmpty() || nodes > MAX_NODES || isTooLong || text.contains("\\u0000")
           ? Optional.empty()
           : Optional.of(result);
     }
@@ -360,10 +342,8 @@ final class DocumentOperationsReader {
           alternatives.size() == 2
               && alternatives.valueStream().anyMatch(ResultSchemaReader::isNull);
       if (hasNull) {
-        alternatives
-            .valueStream()
-            .filter(it -> !isNull(it))
-            .forEach(it -> addTo(result, it, depth, nesting + 1));
+        Stream<JsonNode> nonNull = alternatives.valueStream().filter(it -> !isNull(it));
+        nonNull.forEach(it -> addTo(result, it, depth, nesting + 1));
       }
       addAnnotations(result, schema);
       if ((hasNull || OpenApiSchemaReader.isNullable(schema)) && result.path("type").isTextual()) {
@@ -373,11 +353,9 @@ final class DocumentOperationsReader {
       if (depth > 0) {
         for (var field : schema.path("properties").properties()) {
           if (nodes <= MAX_NODES && !YamlScalars.flag(field.getValue(), "writeOnly")) {
-            addTo(
-                result.withObjectProperty("properties").withObjectProperty(field.getKey()),
-                field.getValue(),
-                depth - 1,
-                nesting + 1);
+            ObjectNode property =
+                result.withObjectProperty("properties").withObjectProperty(field.getKey());
+            addTo(property, field.getValue(), depth - 1, nesting + 1);
           }
         }
       }

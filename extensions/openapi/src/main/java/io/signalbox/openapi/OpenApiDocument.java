@@ -35,11 +35,8 @@ record OpenApiDocument(URI address, JsonNode root, String version) {
    * Returns the operation's list of this name, or the document's list if the operation has none.
    */
   List<String> inheritedList(JsonNode operation, String name) {
-    return (operation.has(name) ? operation : root)
-        .path(name)
-        .valueStream()
-        .map(JsonNode::asText)
-        .toList();
+    var values = (operation.has(name) ? operation : root).path(name).valueStream();
+    return values.map(JsonNode::asText).toList();
   }
 
   /**
@@ -99,10 +96,8 @@ record OpenApiDocument(URI address, JsonNode root, String version) {
     if (host.isEmpty()) {
       throw unusable("it names no host, and was not loaded from one");
     }
-    var schemes =
-        inheritedList(operation, "schemes").stream()
-            .filter(it -> it.equals("https") || it.equals("http"))
-            .toList();
+    var declared = inheritedList(operation, "schemes").stream();
+    var schemes = declared.filter(it -> it.equals("https") || it.equals("http")).toList();
     var scheme =
         remote && (schemes.isEmpty() || schemes.contains(address.getScheme()))
             ? address.getScheme()

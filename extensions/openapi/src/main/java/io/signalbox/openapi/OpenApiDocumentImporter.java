@@ -41,17 +41,12 @@ public final class OpenApiDocumentImporter {
   /** Downloads a document under the egress rules. */
   String download(URI address) {
     try (var transport = tools.openTransport()) {
+      var scope = transport.scope(TIME_LIMIT).withMaxBytes(maxBytes);
       var bytes =
-          DocumentFetcher.get(
-              transport.scope(TIME_LIMIT).withMaxBytes(maxBytes),
-              address,
-              RequestAuthorization.NONE,
-              "the OpenAPI document");
+          DocumentFetcher.get(scope, address, RequestAuthorization.NONE, "the OpenAPI document");
       boolean isUtf16 = bytes.size() > 1 && (bytes.apply(0) & 0xFE) == 0xFE;
-      return (isUtf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8)
-          .newDecoder()
-          .decode(bytes.asByteBuffer())
-          .toString();
+      var decoder = (isUtf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8).newDecoder();
+      return decoder.decode(bytes.asByteBuffer()).toString();
     } catch (CallException e) {
       throw refusal("/url", e);
     } catch (CharacterCodingException _) {
@@ -112,10 +107,8 @@ public final class OpenApiDocumentImporter {
   }
 
   private static RefusalException refusal(String pointer, CallException e) {
-    var detail =
-        e.outcome() instanceof Outcome.Failed failed
-            ? failed.detail()
-            : "No response was received for the OpenAPI document.";
+    String noResponse = "No response was received for the OpenAPI document.";
+    var detail = e.outcome() instanceof Outcome.Failed failed ? failed.detail() : noResponse;
     return new RefusalException(
         new Refusal.Invalid(detail, List.of(new ValidationError(pointer, detail))));
   }

@@ -96,12 +96,10 @@ public final class OpenApiExtension implements Extension {
       var masker = SecretMasker.forCall(secretStore, call);
       var user = users.authorize(call);
       try {
+        HttpCallScope scope = transport.scope(call);
         return masker.mask(
             HttpCallRunner.execute(
-                transport.scope(call),
-                prepare(call, masker),
-                user,
-                body -> user.addTo(masker).mask(body)));
+                scope, prepare(call, masker), user, body -> user.addTo(masker).mask(body)));
       } catch (CallException e) {
         throw new CallException(user.addTo(masker).mask(e.outcome()));
       }

@@ -66,12 +66,8 @@ record OpenApiImport(
               .formatted(digest, wanted.get()));
     }
     ImportedDocument imported = read(document);
-    String baseUrl =
-        baseUrl(imported)
-            .orElseThrow(
-                () ->
-                    invalid(
-                        "baseUrl", "is required, because the document has no absolute server URL"));
+    String missing = "is required, because the document has no absolute server URL";
+    String baseUrl = baseUrl(imported).orElseThrow(() -> invalid("baseUrl", missing));
     return new Prepared(
         service.toJson(baseUrl, digest), document, tools(service, baseUrl, imported));
   }
@@ -135,22 +131,16 @@ record OpenApiImport(
   }
 
   private ImportedDocument read(JsonNode document) {
+    var personal =
+        service.authentication().flatMap(UserAuthentication::of).map(UserAuthentication::placement);
     return importer.read(
-        text(document),
-        service.url().map(URI::create),
-        service
-            .authentication()
-            .flatMap(UserAuthentication::of)
-            .map(UserAuthentication::placement)
-            .or(service::placement));
+        text(document), service.url().map(URI::create), personal.or(service::placement));
   }
 
   /** A stored base URL stays, so that a changed document cannot send the secret elsewhere. */
   private Optional<String> baseUrl(ImportedDocument document) {
-    return service
-        .baseUrl()
-        .or(() -> stored("baseUrl"))
-        .or(() -> document.baseUrl().filter(OpenApiServiceKind::isBaseUrl));
+    Optional<String> given = service.baseUrl().or(() -> stored("baseUrl"));
+    return given.or(() -> document.baseUrl().filter(OpenApiServiceKind::isBaseUrl));
   }
 
   private Optional<String> stored(String field) {
@@ -167,10 +157,9 @@ record OpenApiImport(
 
   /** Returns the name of an operation's tool. It does not depend on the other operations. */
   static String toolName(OpenApiService service, String operation) {
+    boolean isRequestLine = operation.matches("[A-Z]+ /.*");
     String words =
-        operation.matches("[A-Z]+ /.*")
-            ? operation.toLowerCase(Locale.ROOT).replace("{", "by_")
-            : operation;
+        isRequestLine ? operation.toLowerCase(Locale.ROOT).replace("{", "by_") : operation;
     String slug = words.replaceAll("[^A-Za-z0-9_-]+", "_").replaceAll("^[_-]+|_+$", "");
     Optional<String> chosen = service.rule(operation).name();
     String name = service.prefix() + chosen.orElse(slug);
@@ -219,12 +208,9 @@ record OpenApiImport(
 
   private static String describeMissing(String id, ImportedDocument document) {
     var ids = document.operations().stream().map(ImportedOperation::id).toList();
+    var suggestion = SimilarNames.closest(id, ids, 2).map(it -> "did you mean '" + it + "'?");
     return "'%s' is not an operation of the document; %s"
-        .formatted(
-            id,
-            SimilarNames.closest(id, ids, 2)
-                .map(it -> "did you mean '" + it + "'?")
-                .orElse("remove it from the list"));
+        .formatted(id, suggestion.orElse("remove it from the list"));
   }
 
   /** A tool holds everything that its calls need, so a call never reads the document. */
@@ -297,10 +283,8 @@ record OpenApiImport(
     }
 
     private static List<String> onlyIn(ImportedDocument one, ImportedDocument other) {
-      return one.operations().stream()
-          .map(ImportedOperation::id)
-          .filter(it -> other.find(it).isEmpty())
-          .toList();
+      var ids = one.operations().stream().map(ImportedOperation::id);
+      return ids.filter(it -> other.find(it).isEmpty()).toList();
     }
 
     private static List<String> compare(ImportedOperation old, ImportedOperation next) {
@@ -360,11 +344,8 @@ record OpenApiImport(
     }
 
     private static boolean isRequired(ImportedOperation.Supported operation, String name) {
-      return operation
-          .parameters()
-          .path("required")
-          .valueStream()
-          .anyMatch(it -> it.asText().equals(name));
+      var required = operation.parameters().path("required").valueStream();
+      return required.anyMatch(it -> it.asText().equals(name));
     }
   }
 }

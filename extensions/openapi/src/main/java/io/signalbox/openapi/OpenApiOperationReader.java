@@ -183,11 +183,9 @@ final class OpenApiOperationReader {
     var mediaTypes = new ArrayList<BodyFormat>();
     for (var type : body.at("content").node().properties()) {
       var media = body.at("content").at(type.getKey());
+      String schema = media.node().has("schema") ? schemas.add(media.at("schema")) : "";
       mediaTypes.add(
-          new BodyFormat(
-              type.getKey(),
-              media.node().has("schema") ? schemas.add(media.at("schema")) : "",
-              fieldEncodings(media.node().path("encoding"))));
+          new BodyFormat(type.getKey(), schema, fieldEncodings(media.node().path("encoding"))));
     }
     return Optional.of(body("body", body.node(), mediaTypes));
   }
@@ -198,10 +196,8 @@ final class OpenApiOperationReader {
     // A model needs the body's schema even if the document names no media type.
     var types =
         declared.isEmpty() && schemas.keepsDescriptions() ? List.of("application/json") : declared;
-    return body(
-        parameter.text("name"),
-        parameter.node(),
-        types.stream().map(type -> new BodyFormat(type, schema, Map.of())).toList());
+    var formats = types.stream().map(type -> new BodyFormat(type, schema, Map.of())).toList();
+    return body(parameter.text("name"), parameter.node(), formats);
   }
 
   private static BodyDefinition body(String name, JsonNode node, List<BodyFormat> mediaTypes) {
@@ -223,10 +219,8 @@ final class OpenApiOperationReader {
             .orElse(hasFiles ? "multipart/form-data" : "application/x-www-form-urlencoded");
     var fieldsByName =
         fields.stream().collect(Collectors.toMap(OpenApiParameter::name, it -> it, (a, _) -> a));
-    return new BodyDefinition(
-        "",
-        fields.stream().anyMatch(OpenApiParameter::required),
-        List.of(new BodyFormat(consumed, schemas.addObject(fields), fieldsByName)));
+    var formats = List.of(new BodyFormat(consumed, schemas.addObject(fields), fieldsByName));
+    return new BodyDefinition("", fields.stream().anyMatch(OpenApiParameter::required), formats);
   }
 
   /** Returns the encoding of each form field for which the document has an Encoding Object. */
@@ -257,10 +251,7 @@ final class OpenApiOperationReader {
 
   /** Returns the first media type in the list that is not a range such as {@code image/*}. */
   private static String firstConcreteType(String types) {
-    return Arrays.stream(types.split(","))
-        .map(String::strip)
-        .filter(it -> !it.contains("*"))
-        .findFirst()
-        .orElse("");
+    var listed = Arrays.stream(types.split(",")).map(String::strip);
+    return listed.filter(it -> !it.contains("*")).findFirst().orElse("");
   }
 }

@@ -155,10 +155,8 @@ record OpenApiPayload(String type, ByteString bytes) {
   /** An object in a form is encoded as JSON, unless the document specifies another encoding. */
   private static OpenApiParameter fieldEncoding(BodyFormat media, String name, JsonNode value) {
     var defaults = OpenApiParameter.withDefaults(name, "form");
-    return media
-        .fields()
-        .getOrDefault(
-            name, value.isObject() ? defaults.withMediaType("application/json") : defaults);
+    var fallback = value.isObject() ? defaults.withMediaType("application/json") : defaults;
+    return media.fields().getOrDefault(name, fallback);
   }
 
   /**

@@ -87,13 +87,11 @@ public final class OpenApiRequest {
     }
     request.addBody();
     if (!request.errors.isEmpty()) {
-      throw CallException.failed(
-              "validation",
-              400,
-              mask.apply(
-                  "The operation '%s' cannot be called with these arguments: %s"
-                      .formatted(operation.id(), String.join("; ", request.errors))))
-          .withCode(ErrorCode.ARGUMENTS_INVALID);
+      String detail =
+          mask.apply(
+              "The operation '%s' cannot be called with these arguments: %s"
+                  .formatted(operation.id(), String.join("; ", request.errors)));
+      throw CallException.failed("validation", 400, detail).withCode(ErrorCode.ARGUMENTS_INVALID);
     }
     return request;
   }
@@ -125,13 +123,8 @@ public final class OpenApiRequest {
   private JsonNode argumentFor(OpenApiParameter parameter) {
     var name = isTool ? parameter.schema() : parameter.name();
     if (!isTool && !arguments.has(name) && parameter.location().equals("header")) {
-      name =
-          arguments
-              .propertyStream()
-              .map(Map.Entry::getKey)
-              .filter(parameter.name()::equalsIgnoreCase)
-              .findFirst()
-              .orElse(name);
+      var given = arguments.propertyStream().map(Map.Entry::getKey);
+      name = given.filter(parameter.name()::equalsIgnoreCase).findFirst().orElse(name);
     }
     used.add(name);
     return arguments.path(name);
@@ -196,10 +189,8 @@ public final class OpenApiRequest {
       return;
     }
     var schema = operation.schemas().get(media.get().schema());
-    var value =
-        OpenApiPayload.isJson(media.get().type())
-            ? argument.get()
-            : operation.schemas().coerce(argument.get(), schema);
+    boolean isJson = OpenApiPayload.isJson(media.get().type());
+    var value = isJson ? argument.get() : operation.schemas().coerce(argument.get(), schema);
     var violations =
         operation.schemas().validate(media.get().schema(), OpenApiPayload.forValidation(value));
     violations.forEach(it -> errors.add("/parameters/" + definition.name() + ": " + it));
@@ -241,13 +232,9 @@ public final class OpenApiRequest {
   /** Returns the names of the arguments that both the body and a parameter need, such as an id. */
   private Set<String> sharedFieldNames(OpenApiOperation.BodyDefinition definition) {
     var schemas = operation.schemas();
-    return definition.formats().stream()
-        .findFirst()
-        .map(it -> schemas.required(schemas.get(it.schema())))
-        .orElse(Set.of())
-        .stream()
-        .filter(it -> used.contains(it) && arguments.has(it))
-        .collect(toSet());
+    Optional<OpenApiOperation.BodyFormat> format = definition.formats().stream().findFirst();
+    var required = format.map(it -> schemas.required(schemas.get(it.schema()))).orElse(Set.of());
+    return required.stream().filter(it -> used.contains(it) && arguments.has(it)).collect(toSet());
   }
 
   /** Returns the arguments that no parameter has used. */
@@ -286,11 +273,9 @@ public final class OpenApiRequest {
   private String acceptHeader() {
     var types = operation.accept();
     var best = types.stream().filter(OpenApiPayload::isJson).findFirst();
-    return String.join(
-        ", ",
-        types.stream()
-            .map(it -> best.isEmpty() || it.equals(best.get()) ? it : it + ";q=0.5")
-            .toList());
+    var weighted =
+        types.stream().map(it -> best.isEmpty() || it.equals(best.get()) ? it : it + ";q=0.5");
+    return String.join(", ", weighted.toList());
   }
 
   public Optional<ByteString> body() {
@@ -304,11 +289,8 @@ public final class OpenApiRequest {
   private static JsonNode prune(JsonNode value) {
     if (value.isArray()) {
       var list = JsonNodeFactory.instance.arrayNode();
-      value
-          .valueStream()
-          .map(OpenApiRequest::prune)
-          .filter(it -> !isEmptyValue(it))
-          .forEach(list::add);
+      var kept = value.valueStream().map(OpenApiRequest::prune).filter(it -> !isEmptyValue(it));
+      kept.forEach(list::add);
       return list;
     }
     if (value.isObject()) {

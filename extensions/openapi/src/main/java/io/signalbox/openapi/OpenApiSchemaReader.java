@@ -171,11 +171,8 @@ final class OpenApiSchemaReader {
       case "required" -> {
         if (value.isArray()) {
           var all = result.putArray(name);
-          budget
-              .charged(value)
-              .valueStream()
-              .filter(it -> !readOnlyNames.contains(it.asText()))
-              .forEach(all::add);
+          Stream<JsonNode> names = budget.charged(value).valueStream();
+          names.filter(it -> !readOnlyNames.contains(it.asText())).forEach(all::add);
         }
       }
       case "type" -> copyType(result, value);
@@ -227,11 +224,8 @@ final class OpenApiSchemaReader {
   }
 
   static List<String> knownTypes(JsonNode type) {
-    return (type.isArray() ? type.valueStream() : Stream.of(type))
-        .map(JsonNode::asText)
-        .filter(TYPES::contains)
-        .distinct()
-        .toList();
+    var names = (type.isArray() ? type.valueStream() : Stream.of(type)).map(JsonNode::asText);
+    return names.filter(TYPES::contains).distinct().toList();
   }
 
   static boolean isNullable(JsonNode schema) {
@@ -259,11 +253,9 @@ final class OpenApiSchemaReader {
   /** Returns the names of the properties that only the service sets. */
   private Set<String> readOnlyProperties(JsonNode schema) {
     var names = new HashSet<String>();
-    for (var part :
-        reachable(
-            target(schema),
-            MAX_DEPTH - 1,
-            it -> it.path("allOf").valueStream().map(this::target))) {
+    Function<JsonNode, Stream<JsonNode>> partsOf =
+        it -> it.path("allOf").valueStream().map(this::target);
+    for (var part : reachable(target(schema), MAX_DEPTH - 1, partsOf)) {
       part.path("properties").properties().stream()
           .filter(it -> isReadOnly(it.getValue()))
           .forEach(it -> names.add(it.getKey()));
@@ -272,11 +264,9 @@ final class OpenApiSchemaReader {
   }
 
   private boolean isReadOnly(JsonNode property) {
-    return reachable(
-            property,
-            MAX_DEPTH,
-            it -> Stream.concat(Stream.of(target(it)), it.path("allOf").valueStream()))
-        .stream()
+    Function<JsonNode, Stream<JsonNode>> partsOf =
+        it -> Stream.concat(Stream.of(target(it)), it.path("allOf").valueStream());
+    return reachable(property, MAX_DEPTH, partsOf).stream()
         .anyMatch(it -> YamlScalars.flag(it, "readOnly"));
   }
 

@@ -50,11 +50,9 @@ record OpenApiServer(URI document, String url, Map<String, JsonNode> variables) 
       if (!isAllowed
           && ((allowed != null && !allowed.isEmpty())
               || !(defaultValue.contains(".") ? DOTTED : PLAIN).matcher(given).matches())) {
-        throw CallException.failed(
-            "validation",
-            400,
-            "/parameters/%s: is not a valid value for the server's address %s"
-                .formatted(name, url));
+        String detail =
+            "/parameters/%s: is not a valid value for the server's address %s".formatted(name, url);
+        throw CallException.failed("validation", 400, detail);
       }
       return given;
     }

@@ -242,10 +242,8 @@ public record OpenApiServiceKind(OpenApiDocumentImporter importer, SecretUseChec
     Optional<JsonNode> tools = fields.object("tools");
     if (tools.isPresent()) {
       JsonFieldReader byOperation = fields.nestedObject("tools");
-      tools
-          .get()
-          .fieldNames()
-          .forEachRemaining(it -> rules.put(it, rule(byOperation.nestedObject(it))));
+      var operations = tools.get().fieldNames();
+      operations.forEachRemaining(it -> rules.put(it, rule(byOperation.nestedObject(it))));
     }
     return rules;
   }

@@ -42,12 +42,8 @@ public record OpenApiSettings(
   /** Reads the settings from the root configuration. */
   static OpenApiSettings from(Config root) {
     Config config = root.getConfig("signalbox.agents.tools.openapi");
-    return new SettingsBinder(config)
-        .with(
-            "folders",
-            config.getStringList("folders").stream()
-                .map(it -> Path.of(it).toAbsolutePath().normalize())
-                .toList())
-        .bind(OpenApiSettings.class);
+    var names = config.getStringList("folders").stream();
+    List<Path> folders = names.map(it -> Path.of(it).toAbsolutePath().normalize()).toList();
+    return new SettingsBinder(config).with("folders", folders).bind(OpenApiSettings.class);
   }
 }

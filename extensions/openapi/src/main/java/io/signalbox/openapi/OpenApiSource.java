@@ -73,12 +73,9 @@ final class OpenApiSource {
       return new OpenApiSource(content);
     }
     try {
+      String yaml = new String(content, StandardCharsets.UTF_8);
       return new OpenApiSource(
-          YamlToJsonConverter.toJson(
-              new String(content, StandardCharsets.UTF_8),
-              YamlDialect.LENIENT,
-              maxBytes,
-              Integer.MAX_VALUE));
+          YamlToJsonConverter.toJson(yaml, YamlDialect.LENIENT, maxBytes, Integer.MAX_VALUE));
     } catch (IOException e) {
       throw OpenApiDocument.unusable("it is neither JSON nor YAML: " + e.getMessage());
     }

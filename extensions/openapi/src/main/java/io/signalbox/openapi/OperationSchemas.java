@@ -101,38 +101,29 @@ final class OperationSchemas {
         .forEach(
             part -> {
               var type = part.path("type");
-              (type.isArray() ? type.valueStream() : Stream.of(type))
-                  .map(it -> it.asText(""))
-                  .filter(it -> !it.isEmpty())
-                  .forEach(types::add);
+              Stream<JsonNode> names = type.isArray() ? type.valueStream() : Stream.of(type);
+              names.map(it -> it.asText("")).filter(it -> !it.isEmpty()).forEach(types::add);
             });
     return types;
   }
 
   /** Returns the names of the required properties. */
   Set<String> required(JsonNode schema) {
-    return subschemas(schema).stream()
-        .flatMap(it -> it.path("required").valueStream())
-        .map(JsonNode::asText)
-        .collect(toSet());
+    var names = subschemas(schema).stream().flatMap(it -> it.path("required").valueStream());
+    return names.map(JsonNode::asText).collect(toSet());
   }
 
   /** Returns the schema of a property, or an empty schema if it is not declared. */
   JsonNode property(JsonNode schema, String name) {
-    return subschemas(schema).stream()
-        .map(it -> it.path("properties").path(name))
-        .filter(JsonNode::isObject)
-        .findFirst()
-        .or(() -> firstKeyword(schema, "additionalProperties"))
-        .orElseGet(Json::object);
+    var candidates = subschemas(schema).stream().map(it -> it.path("properties").path(name));
+    Optional<JsonNode> declared = candidates.filter(JsonNode::isObject).findFirst();
+    return declared.or(() -> firstKeyword(schema, "additionalProperties")).orElseGet(Json::object);
   }
 
   /** Returns the schema's default value. */
   Optional<JsonNode> defaultValue(String name) {
-    return subschemas(get(name)).stream()
-        .map(it -> it.path("default"))
-        .filter(it -> !it.isMissingNode())
-        .findFirst();
+    Stream<JsonNode> defaults = subschemas(get(name)).stream().map(it -> it.path("default"));
+    return defaults.filter(it -> !it.isMissingNode()).findFirst();
   }
 
   boolean declares(JsonNode schema, String name) {
@@ -144,10 +135,8 @@ final class OperationSchemas {
   }
 
   private Optional<JsonNode> firstKeyword(JsonNode schema, String keyword) {
-    return subschemas(schema).stream()
-        .map(it -> it.path(keyword))
-        .filter(JsonNode::isObject)
-        .findFirst();
+    Stream<JsonNode> values = subschemas(schema).stream().map(it -> it.path(keyword));
+    return values.filter(JsonNode::isObject).findFirst();
   }
 
   /** Returns whether the schema describes binary content. */

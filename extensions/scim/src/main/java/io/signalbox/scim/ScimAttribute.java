@@ -66,10 +66,8 @@ record ScimAttribute(String name, ValueType type, Set<Trait> traits, List<ScimAt
 
   /** Returns the sub-attribute. Names are not case-sensitive. */
   ScimAttribute child(String childName) {
-    return children.stream()
-        .filter(it -> it.name.equalsIgnoreCase(childName))
-        .findFirst()
-        .orElseGet(() -> of(childName, ValueType.UNKNOWN));
+    var known = children.stream().filter(it -> it.name.equalsIgnoreCase(childName)).findFirst();
+    return known.orElseGet(() -> of(childName, ValueType.UNKNOWN));
   }
 
   /**

@@ -115,10 +115,8 @@ sealed interface ScimFilter {
   private static Stream<JsonNode> select(List<Step> path, JsonNode node) {
     Stream<JsonNode> values = Stream.of(node);
     for (Step step : path) {
-      values =
-          values
-              .flatMap(it -> ScimAttribute.elements(it.path(step.attribute().name())))
-              .filter(step::selects);
+      var elements = values.flatMap(it -> ScimAttribute.elements(it.path(step.attribute().name())));
+      values = elements.filter(step::selects);
     }
     return values;
   }

@@ -179,11 +179,7 @@ final class ScimPatch {
 
   /** Returns a field of a SCIM message, whose names are not case-sensitive. */
   static JsonNode field(JsonNode message, String name) {
-    return message
-        .propertyStream()
-        .filter(it -> it.getKey().equalsIgnoreCase(name))
-        .map(Map.Entry::getValue)
-        .findFirst()
-        .orElseGet(() -> message.path(name));
+    var matching = message.propertyStream().filter(it -> it.getKey().equalsIgnoreCase(name));
+    return matching.map(Map.Entry::getValue).findFirst().orElseGet(() -> message.path(name));
   }
 }

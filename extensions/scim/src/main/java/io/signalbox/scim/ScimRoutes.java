@@ -42,19 +42,13 @@ record ScimRoutes(ScimStore store, Function<ApiCall, String> publicUrl) {
       String list = "/" + kind.label() + "s";
       String one = list + "/{" + parameter(kind) + "}";
       all.add(read(list, call -> search(call, kind, queryParameters(call))));
-      all.add(
-          endpoint(
-              "POST",
-              list + "/.search",
-              "read",
-              call -> ApiResponse.ok(search(call, kind, call.json()))));
+      Function<ApiCall, ApiResponse> searchByBody =
+          call -> ApiResponse.ok(search(call, kind, call.json()));
+      all.add(endpoint("POST", list + "/.search", "read", searchByBody));
       all.add(endpoint("POST", list, "write", call -> create(call, kind)));
-      all.add(
-          read(
-              one,
-              call ->
-                  present(
-                      call, kind, store.find(call.tenant(), kind, call.path(parameter(kind))))));
+      Function<ApiCall, ObjectNode> find =
+          call -> present(call, kind, store.find(call.tenant(), kind, call.path(parameter(kind))));
+      all.add(read(one, find));
       all.add(endpoint("PUT", one, "write", call -> replace(call, kind)));
       all.add(endpoint("PATCH", one, "write", call -> patch(call, kind)));
       all.add(endpoint("DELETE", one, "write", call -> delete(call, kind)));
@@ -211,11 +205,9 @@ record ScimRoutes(ScimStore store, Function<ApiCall, String> publicUrl) {
   }
 
   private List<ObjectNode> select(ApiCall call, List<ScimResource> resources, JsonNode parameters) {
-    return resources.stream()
-        .map(
-            it ->
-                ScimSelection.parse(parameters, ScimSchemas.of(it.kind())).apply(toJson(call, it)))
-        .toList();
+    Function<ScimResource, ObjectNode> select =
+        it -> ScimSelection.parse(parameters, ScimSchemas.of(it.kind())).apply(toJson(call, it));
+    return resources.stream().map(select).toList();
   }
 
   private ObjectNode toJson(ApiCall call, ScimResource resource) {
@@ -279,12 +271,9 @@ record ScimRoutes(ScimStore store, Function<ApiCall, String> publicUrl) {
 
     /** An attribute that the schema lacks is valid here, and no resource has it. */
     private static List<List<String>> paths(JsonNode names, ScimAttribute schema) {
-      return ScimAttribute.elements(names)
-          .flatMap(it -> Stream.of(it.asText().split(",")))
-          .map(String::strip)
-          .filter(it -> !it.isEmpty())
-          .map(it -> ScimFilterParser.splitName(it, schema))
-          .toList();
+      var written = ScimAttribute.elements(names).flatMap(it -> Stream.of(it.asText().split(",")));
+      Stream<String> paths = written.map(String::strip).filter(it -> !it.isEmpty());
+      return paths.map(it -> ScimFilterParser.splitName(it, schema)).toList();
     }
 
     /** Removes the unwanted attributes from the resource and returns it. */
@@ -302,11 +291,8 @@ record ScimRoutes(ScimStore store, Function<ApiCall, String> publicUrl) {
       List<String> unwanted = new ArrayList<>();
       node.forEachEntry(
           (name, value) -> {
-            List<List<String>> below =
-                paths.stream()
-                    .filter(it -> it.getFirst().equalsIgnoreCase(name))
-                    .map(it -> it.subList(1, it.size()))
-                    .toList();
+            var matching = paths.stream().filter(it -> it.getFirst().equalsIgnoreCase(name));
+            List<List<String>> below = matching.map(it -> it.subList(1, it.size())).toList();
             boolean isNamed = below.contains(List.<String>of());
             if (!isNamed && !below.isEmpty()) {
               ScimAttribute.elements(value)

@@ -114,10 +114,8 @@ final class ScimSchemas {
             .put("endpoint", "/" + kind.label() + "s")
             .put("schema", CORE + kind.label());
     if (kind == Kind.USER) {
-      json.putArray("schemaExtensions")
-          .addObject()
-          .put("schema", ENTERPRISE.name())
-          .put("required", false);
+      ObjectNode extension = json.putArray("schemaExtensions").addObject();
+      extension.put("schema", ENTERPRISE.name()).put("required", false);
     }
     return json;
   }

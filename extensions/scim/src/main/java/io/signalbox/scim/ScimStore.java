@@ -182,12 +182,8 @@ final class ScimStore {
     if (current.isEmpty()) {
       principals.of(after).stream().limit(1).forEach(current::add);
     }
-    List<String> all =
-        Stream.concat(
-                ScimTable.known(connection, tenant, principals.of(before)).stream(),
-                current.stream())
-            .distinct()
-            .toList();
+    Stream<String> known = ScimTable.known(connection, tenant, principals.of(before)).stream();
+    List<String> all = Stream.concat(known, current.stream()).distinct().toList();
     // These steps have transactions of their own, so they come before this one locks a person.
     for (String id : all) {
       Optional<String> disabledBy =
@@ -217,13 +213,10 @@ final class ScimStore {
     if (!before.isEmpty()) {
       for (String id : all) {
         PersonTable.ensure(connection, tenant, id);
-        refreshGroups(
-            connection,
-            principals,
-            id,
-            current.contains(id)
-                ? Set.of()
-                : PersonTable.find(connection, tenant, id).orElseThrow().groups());
+        boolean isCurrent = current.contains(id);
+        Set<String> groups =
+            isCurrent ? Set.of() : PersonTable.find(connection, tenant, id).orElseThrow().groups();
+        refreshGroups(connection, principals, id, groups);
       }
     }
   }
@@ -351,11 +344,8 @@ final class ScimStore {
   }
 
   private static Set<String> members(JsonNode attributes) {
-    return attributes
-        .path("members")
-        .valueStream()
-        .map(it -> it.path("value").asText())
-        .collect(Collectors.toSet());
+    var ids = attributes.path("members").valueStream().map(it -> it.path("value").asText());
+    return ids.collect(Collectors.toSet());
   }
 
   private static void changeMembers(
@@ -363,11 +353,8 @@ final class ScimStore {
       throws SQLException {
     Set<String> added = Sets.difference(members, old);
     Set<String> removed = Sets.difference(old, members);
-    Sql.update(
-        connection,
-        "delete from scim_member where group_id = ? and user_id = any(?)",
-        group,
-        PersonTable.array(removed));
+    String delete = "delete from scim_member where group_id = ? and user_id = any(?)";
+    Sql.update(connection, delete, group, PersonTable.array(removed));
     Sql.update(
         connection,
         """

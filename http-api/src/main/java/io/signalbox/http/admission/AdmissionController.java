@@ -152,11 +152,8 @@ public final class AdmissionController {
                 scheduleNext.run();
               });
         };
-    var _ =
-        system
-            .scheduler()
-            .scheduleAtFixedRate(
-                TICK, TICK, () -> {}, scala.concurrent.ExecutionContext.fromExecutor(probe));
+    var probing = scala.concurrent.ExecutionContext.fromExecutor(probe);
+    var _ = system.scheduler().scheduleAtFixedRate(TICK, TICK, () -> {}, probing);
     return admission;
   }
 
@@ -268,11 +265,9 @@ public final class AdmissionController {
           queues.removeExpired(it -> now - it.enqueuedNanos() > timeout(it, isCrowded).toNanos());
     }
     for (var it : overdue) {
+      String detail = "The gateway is busy. Retry later.";
       dispatcher.execute(
-          () ->
-              it.admitted()
-                  .completeExceptionally(
-                      reject("The gateway is busy. Retry later.", Duration.ofSeconds(1))));
+          () -> it.admitted().completeExceptionally(reject(detail, Duration.ofSeconds(1))));
     }
   }
 
@@ -368,10 +363,8 @@ public final class AdmissionController {
      */
     HeapPressureMonitor(double maxFraction) {
       this.maxFraction = maxFraction;
-      this.collector =
-          ManagementFactory.getPlatformMXBeans(GarbageCollectorMXBean.class).stream()
-              .filter(it -> FULL_COLLECTORS.contains(it.getName()))
-              .findFirst();
+      var collectors = ManagementFactory.getPlatformMXBeans(GarbageCollectorMXBean.class).stream();
+      this.collector = collectors.filter(it -> FULL_COLLECTORS.contains(it.getName())).findFirst();
     }
 
     @Override
@@ -492,11 +485,9 @@ public final class AdmissionController {
      * of the process is no flood, because its calls wait no longer than the pause lasted.
      */
     boolean refuses(long nowNanos, long waitingSinceNanos, boolean hasBacklog) {
+      boolean isNearTimeout = nowNanos - waitingSinceNanos > timeoutNanos * 3 / 4;
       boolean isFlood =
-          modelCallLead > minCalls
-              && (hasBacklog
-                  || isRefusing(nowNanos)
-                  || nowNanos - waitingSinceNanos > timeoutNanos * 3 / 4);
+          modelCallLead > minCalls && (hasBacklog || isRefusing(nowNanos) || isNearTimeout);
       if (isFlood) {
         refusingUntilNanos = nowNanos + timeoutNanos;
       }

@@ -119,11 +119,8 @@ public final class BrowserTokenGuard {
     if (caller.isEmpty() || caller.get().membership().browser().isEmpty()) {
       return work.get();
     }
-    String endUser =
-        (isUrgent ? "urgent|" : "|")
-            + caller.get().tenant()
-            + "|"
-            + OwnedNames.key(caller.get().owner());
+    String owner = OwnedNames.key(caller.get().owner());
+    String endUser = (isUrgent ? "urgent|" : "|") + caller.get().tenant() + "|" + owner;
     if (recentRequests.computeIfAbsent(endUser, _ -> new AtomicInteger()).incrementAndGet()
         > requestsPerMinute) {
       throw ProblemException.of(429, "limited", "This end user has sent too many requests.")

@@ -50,10 +50,8 @@ public record BrowserTokenRoutes(
         AuditNote.done(call.tenant(), call.caller().id(), "browser-token.create", target)
             .with("endUser", request.endUser())
             .with("expiresAt", issued.expiresAt().toString()));
-    JsonNode body =
-        Json.object()
-            .put("token", issued.token().text())
-            .put("expiresAt", issued.expiresAt().toString());
+    String expiresAt = issued.expiresAt().toString();
+    JsonNode body = Json.object().put("token", issued.token().text()).put("expiresAt", expiresAt);
     // A raw response is never stored for an Idempotency-Key, so a retry gets a token of its own.
     return ApiResponse.rawJson(201, body);
   }

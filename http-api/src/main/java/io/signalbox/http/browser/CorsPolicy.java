@@ -89,12 +89,10 @@ public record CorsPolicy(BrowserTokens tokens) {
   }
 
   static ProblemException originRefusal(BrowserGrant.Target target) {
-    return ProblemException.of(
-            403,
-            "not-allowed",
-            "The origin of this page is not listed in browser.origins of the %s."
-                .formatted(target.kind()))
-        .withCode(ErrorCode.ORIGIN_NOT_ALLOWED);
+    String detail =
+        "The origin of this page is not listed in browser.origins of the %s."
+            .formatted(target.kind());
+    return ProblemException.of(403, "not-allowed", detail).withCode(ErrorCode.ORIGIN_NOT_ALLOWED);
   }
 
   private static HttpResponse allow(String origin, HttpResponse response) {

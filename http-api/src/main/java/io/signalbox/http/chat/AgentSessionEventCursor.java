@@ -135,18 +135,12 @@ final class AgentSessionEventCursor {
     if (thought.isEmpty() && text.isEmpty() && !hasSentAny()) {
       return;
     }
-    boolean isShown =
-        !isChat
-            || earlier
-                .lastModelCall()
-                .filter(it -> earlier.turn(it.key()).speaksLive(it.call()))
-                .isPresent();
+    Predicate<SessionEvent.ModelAsked> speaksLive =
+        it -> earlier.turn(it.key()).speaksLive(it.call());
+    boolean isShown = !isChat || earlier.lastModelCall().filter(speaksLive).isPresent();
     String words = isChat ? ReasoningMarkup.beforeTags(text) : text;
-    applyAnswer(
-        askingKey(),
-        isShown ? thought : "",
-        isShown ? words : "",
-        CredentialMasker::maskUnfinished);
+    String reasoning = isShown ? thought : "";
+    applyAnswer(askingKey(), reasoning, isShown ? words : "", CredentialMasker::maskUnfinished);
   }
 
   private void applyModelAnswer(SessionEvent.ModelReplied event, List<SessionEvent> following) {
@@ -375,10 +369,8 @@ final class AgentSessionEventCursor {
             && !HeldResults.isHeldReply(metadata)
             && (i == entries.size() - 1 || entries.get(i + 1).hasNonNull("tool"))) {
           // A text that was cut off or truncated can end inside a block of reasoning.
-          words.add(
-              ReasoningMarkup.beforeTags(
-                      ReasoningMarkup.withoutBlocks(entry.path("content").asText()) + "\n")
-                  .strip());
+          String spoken = ReasoningMarkup.withoutBlocks(entry.path("content").asText()) + "\n";
+          words.add(ReasoningMarkup.beforeTags(spoken).strip());
         }
       }
       return words;
@@ -426,12 +418,9 @@ final class AgentSessionEventCursor {
     }
 
     String lastActiveKey() {
-      return since(
-              it -> it instanceof SessionEvent.ModelAsked || it instanceof SessionEvent.WaitEnded)
-          .stream()
-          .findFirst()
-          .map(SessionEvent::key)
-          .orElse("");
+      Predicate<SessionEvent> resumes =
+          it -> it instanceof SessionEvent.ModelAsked || it instanceof SessionEvent.WaitEnded;
+      return since(resumes).stream().findFirst().map(SessionEvent::key).orElse("");
     }
 
     FeedTurn turn(String key) {

@@ -49,10 +49,8 @@ public record ChatMessage(
         .flatMap(Attachment::findMessageError)
         .ifPresent(it -> fields.addError(Attachment.FIELD, it));
     List<Attachment> files = attachments.map(Attachment::listOf).orElse(List.of());
-    String text =
-        files.isEmpty() && data.filter(it -> !it.isEmpty()).isEmpty()
-            ? fields.requiredText("content")
-            : fields.text("content").orElse("");
+    boolean needsText = files.isEmpty() && data.filter(it -> !it.isEmpty()).isEmpty();
+    String text = needsText ? fields.requiredText("content") : fields.text("content").orElse("");
     List<ClientTool> clientTools = ClientTool.parse(fields);
     fields.validate();
     return new ChatMessage(messageId, text, attachments, data, clientTools, List.of(), false);

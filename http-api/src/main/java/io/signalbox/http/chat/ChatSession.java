@@ -29,6 +29,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /**
  * A caller's own session with an agent or a crew, as a chat protocol uses it. Its events and errors
@@ -71,11 +72,8 @@ public final class ChatSession {
   /** A message's run does not know what its crew holds, so the session's waits are added. */
   RunView awaitCrew(RunId id) {
     SessionId session = id();
-    return Blocking.poll(
-        chats.maxWait,
-        CREW_POLL_INTERVAL,
-        () -> readWithWaits(id, session),
-        ChatSession::hasSettled);
+    Supplier<RunView> read = () -> readWithWaits(id, session);
+    return Blocking.poll(chats.maxWait, CREW_POLL_INTERVAL, read, ChatSession::hasSettled);
   }
 
   private static boolean hasSettled(RunView run) {
@@ -184,16 +182,10 @@ public final class ChatSession {
           .withCode(ErrorCode.APPROVAL_PENDING);
     }
     String cause = run.waitingFor().stream().map(it -> ": " + it.what()).findFirst().orElse("");
-    var _ =
-        Blocking.await(
-            chats
-                .sources
-                .modules()
-                .runs()
-                .cancel(
-                    new RunId(call.tenant(), run.id()),
-                    call.caller().id(),
-                    "The message could not be delivered at once."));
+    var runs = chats.sources.modules().runs();
+    var runId = new RunId(call.tenant(), run.id());
+    String reason = "The message could not be delivered at once.";
+    var _ = Blocking.await(runs.cancel(runId, call.caller().id(), reason));
     return ProblemException.notReady(
             "The message was not delivered, because a freeze or a limit holds its run" + cause,
             ChatSessions.RETRY_AFTER)
@@ -230,10 +222,8 @@ public final class ChatSession {
         return startUnlessKnown(run) ? await(run, rows) : awaitEarlier(run);
       }
       for (int attempt = 1; ; attempt++) {
-        RunId run =
-            runOf(
-                message.messageId().get() + (message.reusesId() ? " " + message.replaces() : ""),
-                attempt);
+        String suffix = message.reusesId() ? " " + message.replaces() : "";
+        RunId run = runOf(message.messageId().get() + suffix, attempt);
         long rows = feed.rows();
         if (startUnlessKnown(run)) {
           return await(run, rows);
@@ -298,10 +288,8 @@ public final class ChatSession {
     }
 
     private void requireSameContent(ChatMessage message, RunId id, RunView run) {
-      if (!message.hasContentOf(
-          Blocking.await(modules.runs().loadBlobs(id, run)).input(),
-          input,
-          call.browser().isPresent())) {
+      JsonNode stored = Blocking.await(modules.runs().loadBlobs(id, run)).input();
+      if (!message.hasContentOf(stored, input, call.browser().isPresent())) {
         throw ProblemException.conflict(
             "A message with this messageId and other content was sent before. Give each message its own ID.");
       }

@@ -3,6 +3,7 @@ package io.signalbox.http.chat;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.http.rest.support.FeedFollower;
 import io.signalbox.protocol.Json;
+import java.util.function.Predicate;
 
 /** Writes the events of a session's feed as the REST API shows them. All methods are pure. */
 public final class FeedEventJson {
@@ -10,13 +11,9 @@ public final class FeedEventJson {
 
   /** Converts a page whose credentials are already masked for its reader. */
   public static FeedFollower.PollResult of(FeedPage page) {
-    return new FeedFollower.PollResult(
-        page.events().stream()
-            .filter(it -> !(it instanceof FeedEvent.Action action && action.own()))
-            .map(FeedEventJson::of)
-            .toList(),
-        page.cursor(),
-        false);
+    Predicate<FeedEvent> isShown = it -> !(it instanceof FeedEvent.Action action && action.own());
+    var events = page.events().stream().filter(isShown).map(FeedEventJson::of);
+    return new FeedFollower.PollResult(events.toList(), page.cursor(), false);
   }
 
   private static FeedFollower.Event of(FeedEvent event) {

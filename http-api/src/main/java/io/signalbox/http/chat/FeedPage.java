@@ -3,6 +3,7 @@ package io.signalbox.http.chat;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -32,23 +33,16 @@ public record FeedPage(List<FeedEvent> events, String cursor) {
 
   /** Returns the keys of the turns whose message is on this page. */
   Set<String> begunTurns() {
-    return events.stream()
-        .filter(FeedEvent.Message.class::isInstance)
-        .map(FeedEvent::key)
-        .collect(Collectors.toSet());
+    var keys = events.stream().filter(FeedEvent.Message.class::isInstance).map(FeedEvent::key);
+    return keys.collect(Collectors.toSet());
   }
 
   private static void continueFrom(List<FeedEvent> kept, FeedEvent.Continued point) {
-    int end =
-        IntStream.range(0, kept.size())
-            .filter(i -> kept.get(i).endsTurn() && kept.get(i).key().equals(point.key()))
-            .max()
-            .orElse(-1);
-    Set<String> ended =
-        kept.subList(0, end + 1).stream()
-            .filter(FeedEvent::endsTurn)
-            .map(FeedEvent::key)
-            .collect(Collectors.toSet());
+    IntPredicate endsThatTurn =
+        i -> kept.get(i).endsTurn() && kept.get(i).key().equals(point.key());
+    int end = IntStream.range(0, kept.size()).filter(endsThatTurn).max().orElse(-1);
+    var endings = kept.subList(0, end + 1).stream().filter(FeedEvent::endsTurn);
+    Set<String> ended = endings.map(FeedEvent::key).collect(Collectors.toSet());
     kept.removeIf(it -> !ended.contains(it.key()));
     if (end < 0) {
       kept.addAll(point.copied());

@@ -143,10 +143,8 @@ record FeedTurn(List<SessionEvent> events) {
   }
 
   Optional<SessionWait> findWait(String waitId) {
-    return ofType(SessionEvent.WaitStarted.class)
-        .map(SessionEvent.WaitStarted::held)
-        .filter(it -> it.waitId().equals(waitId))
-        .findFirst();
+    var waits = ofType(SessionEvent.WaitStarted.class).map(SessionEvent.WaitStarted::held);
+    return waits.filter(it -> it.waitId().equals(waitId)).findFirst();
   }
 
   boolean hasWaits() {
@@ -185,12 +183,9 @@ record FeedTurn(List<SessionEvent> events) {
   }
 
   FeedEvent.Call toFeedCall(ModelAnswer.Call call) {
+    JsonNode arguments = CredentialMasker.mask(call.arguments());
     return new FeedEvent.Call(
-        call.id(),
-        call.tool(),
-        CredentialMasker.mask(call.arguments()),
-        isBuiltIn(call.tool()),
-        isClient(call.tool()));
+        call.id(), call.tool(), arguments, isBuiltIn(call.tool()), isClient(call.tool()));
   }
 
   private Stream<ModelAnswer> answers() {

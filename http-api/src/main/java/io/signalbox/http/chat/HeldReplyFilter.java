@@ -87,10 +87,8 @@ public final class HeldReplyFilter {
     }
     if (event
         instanceof SessionEvent.Replied(String key, Outcome.Succeeded ok, boolean keepsFailure)) {
-      return new SessionEvent.Replied(
-          key,
-          new Outcome.Succeeded(result(key, ok.result()), ok.usage(), ok.note()),
-          keepsFailure);
+      var shown = new Outcome.Succeeded(result(key, ok.result()), ok.usage(), ok.note());
+      return new SessionEvent.Replied(key, shown, keepsFailure);
     }
     if (event instanceof SessionEvent.Continued it && hasHeldReply(it.past())) {
       // The checkpoint repeats replies in its history and summary, where they cannot be told apart.
@@ -119,10 +117,8 @@ public final class HeldReplyFilter {
   }
 
   private static boolean hasHeldReply(JsonNode checkpoint) {
-    return checkpoint
-        .path("transcript")
-        .valueStream()
-        .anyMatch(it -> HeldResults.isHeldReply(it.path("metadata")));
+    var entries = checkpoint.path("transcript").valueStream();
+    return entries.anyMatch(it -> HeldResults.isHeldReply(it.path("metadata")));
   }
 
   /** A message may have several held replies, so the report identifies the approved one. */

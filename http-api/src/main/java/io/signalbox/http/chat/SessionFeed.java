@@ -245,22 +245,16 @@ public final class SessionFeed {
         event ->
             isChat
                 || (event instanceof SessionEvent.MessageReceived it && it.claimed().isPresent());
-    List<SessionEvent> needed =
-        rows.stream()
-            .filter(it -> it.claims().isPresent())
-            .flatMap(it -> it.facts().stream())
-            .filter(isNeeded)
-            .toList();
+    Stream<SessionEvent> withClaims =
+        rows.stream().filter(it -> it.claims().isPresent()).flatMap(it -> it.facts().stream());
+    List<SessionEvent> needed = withClaims.filter(isNeeded).toList();
     if (needed.isEmpty()) {
       return rows;
     }
     BlobInliner inliner = sources.modules().blobInliner();
-    Iterator<SessionEvent> loaded =
-        Blocking.await(
-                inliner.inline(
-                    id.tenant(), PathPrefix.of(call.request()), List.copyOf(needed.reversed())))
-            .reversed()
-            .iterator();
+    var inlined =
+        inliner.inline(id.tenant(), PathPrefix.of(call.request()), List.copyOf(needed.reversed()));
+    Iterator<SessionEvent> loaded = Blocking.await(inlined).reversed().iterator();
     List<SessionEventBatch> result = new ArrayList<>();
     for (SessionEventBatch row : rows) {
       List<SessionEvent> facts = new ArrayList<>();

@@ -299,11 +299,8 @@ final class ConnectorConnectionActor extends AbstractBehavior<ConnectorConnectio
   }
 
   private Behavior<Command> onStopped() {
-    LOG.info(
-        "Connector {} at {} disconnected: {}",
-        transport.id().text(),
-        transport.address(),
-        closeReason);
+    String connector = transport.id().text();
+    LOG.info("Connector {} at {} disconnected: {}", connector, transport.address(), closeReason);
     if (hello.isPresent()) {
       CONNECTED.withTag("connector", transport.id().name()).decrement();
     }

@@ -117,21 +117,17 @@ public final class ConnectorEndpoint {
         .thenApply(
             binding -> {
               LOG.info("Listening for connectors on {}.", binding.localAddress());
+              String phase = CoordinatedShutdown.PhaseBeforeServiceUnbind();
               CoordinatedShutdown.get(system)
-                  .addTask(
-                      CoordinatedShutdown.PhaseBeforeServiceUnbind(),
-                      "connectors-find-another-node",
-                      endpoint::drainConnections);
+                  .addTask(phase, "connectors-find-another-node", endpoint::drainConnections);
               return binding.addToCoordinatedShutdown(SHUTDOWN_GRACE, system);
             });
   }
 
   /** Asks connectors to reconnect to another node while their remaining calls finish here. */
   private CompletionStage<Done> drainConnections() {
-    links
-        .keySet()
-        .forEach(
-            link -> link.tell(new ConnectorConnectionActor.Leave("the gateway node is leaving")));
+    String reason = "the gateway node is leaving";
+    links.keySet().forEach(link -> link.tell(new ConnectorConnectionActor.Leave(reason)));
     return CompletableFuture.completedStage(Done.getInstance());
   }
 
@@ -195,12 +191,8 @@ public final class ConnectorEndpoint {
               "This listener serves only connectors, at " + ConnectorFrame.PATH + ".")
           .withCode(ErrorCode.ENDPOINT_NOT_FOUND);
     }
-    String address =
-        request
-            .getAttribute(AttributeKeys.remoteAddress)
-            .flatMap(it -> it.getAddress())
-            .map(it -> it.getHostAddress())
-            .orElse("unknown");
+    var remote = request.getAttribute(AttributeKeys.remoteAddress).flatMap(it -> it.getAddress());
+    String address = remote.map(it -> it.getHostAddress()).orElse("unknown");
     X509Certificate[] chain = peerCertificates(request);
     ConnectorAuthenticator.AuthenticatedConnector connector =
         authenticator.authenticate(chain, address, tls);
@@ -243,12 +235,9 @@ public final class ConnectorEndpoint {
       X509Certificate[] chain,
       BlobStore blobStore) {
     authenticator.recordConnected(connector, chain[0]);
+    int capacity = settings.maxConcurrentCalls() * 2 + CONTROL_FRAME_CAPACITY;
     ConnectorFrameBuffer frames =
-        new ConnectorFrameBuffer(
-            system,
-            settings.maxConcurrentCalls() * 2 + CONTROL_FRAME_CAPACITY,
-            settings.frameLimit(),
-            sharedBufferCapacity);
+        new ConnectorFrameBuffer(system, capacity, settings.frameLimit(), sharedBufferCapacity);
     ConnectorTransport transport =
         new ConnectorTransport(
             connector.id(),
@@ -359,21 +348,16 @@ public final class ConnectorEndpoint {
       String reason =
           "Connector %s already has %s connections to this node, which is the limit."
               .formatted(connector.id().name(), maxConnections);
-      auditTrail.record(
-          refusalNote(Optional.of(connector.id()), actor(connector.id()), "connections")
-              .with("address", connector.address())
-              .with("why", reason));
+      var note = refusalNote(Optional.of(connector.id()), actor(connector.id()), "connections");
+      auditTrail.record(note.with("address", connector.address()).with("why", reason));
       return ProblemException.of(429, "limited", reason);
     }
 
     /** Records an accepted connection. */
     void recordConnected(AuthenticatedConnector connector, X509Certificate certificate) {
+      String tenant = connector.id().tenant();
       auditTrail.record(
-          AuditNote.done(
-                  connector.id().tenant(),
-                  actor(connector.id()),
-                  AUDIT_ACTION,
-                  actor(connector.id()))
+          AuditNote.done(tenant, actor(connector.id()), AUDIT_ACTION, actor(connector.id()))
               .with("address", connector.address())
               .with("certificate", certificate.getSerialNumber().toString(16)));
     }

@@ -162,10 +162,8 @@ public final class ClientConnections implements Extension {
         }
       }
       selector.selectNow();
-      selector.selectedKeys().stream()
-          .map(key -> (SocketChannel) key.channel())
-          .filter(ClientConnections::hasNoBytes)
-          .forEach(ended::add);
+      var readable = selector.selectedKeys().stream().map(key -> (SocketChannel) key.channel());
+      readable.filter(ClientConnections::hasNoBytes).forEach(ended::add);
     }
     return ended;
   }

@@ -45,10 +45,8 @@ public final class ListResponses {
     // The namespace of an unreadable row is unknown, so only some callers may learn its id.
     boolean showsIds =
         !skipped.isEmpty() && call.caller().rights().allowsInAllNamespaces(call.permission());
-    return response(
-        items,
-        nextCursor,
-        skipped.stream().map(it -> Optional.of(it).filter(_ -> showsIds)).toList());
+    var shownIds = skipped.stream().map(it -> Optional.of(it).filter(_ -> showsIds)).toList();
+    return response(items, nextCursor, shownIds);
   }
 
   /** Renders a page of catalog resources. */
@@ -57,18 +55,14 @@ public final class ListResponses {
       List<CatalogResource> resources,
       Function<CatalogResource, ? extends JsonNode> render,
       Optional<String> nextCursor) {
-    return page(
-        call,
-        resources,
-        CatalogResource::name,
+    Function<CatalogResource, JsonNode> renderObject =
         it -> {
           if (!it.body().isObject()) {
             throw new IllegalArgumentException("The definition is not an object.");
           }
           return render.apply(it);
-        },
-        nextCursor,
-        List.of());
+        };
+    return page(call, resources, CatalogResource::name, renderObject, nextCursor, List.of());
   }
 
   /** Builds a page of rendered items. */

@@ -95,10 +95,8 @@ public final class RequestBodyReader {
     }
     // An oversized body is drained for a while, because a client that is cut off would not see the
     // response.
-    return request
-        .entity()
-        .withSizeLimit(DRAIN_FACTOR * limit)
-        .getDataBytes()
+    var bytes = request.entity().withSizeLimit(DRAIN_FACTOR * limit).getDataBytes();
+    return bytes
         .mapError(EntityStreamSizeException.class, _ -> ProblemException.tooLarge(limit))
         .completionTimeout(timeout)
         .runWith(Sink.fold(new PartialBody(limit), PartialBody::append), system)

@@ -40,14 +40,10 @@ public final class RequestOwner {
     Principal paying = header.map(it -> principal.with(membership.paidBy(it))).orElse(principal);
     Principal named =
         request.getHeader(END_USER_HEADER).map(it -> forEndUser(paying, it.value())).orElse(paying);
-    return request
-        .getUri()
-        .rawQueryString()
-        .filter(it -> it.contains(END_USER_PARAMETER))
-        .flatMap(_ -> request.getUri().query().get(END_USER_PARAMETER))
-        .filter(it -> !it.isEmpty() && !namesAnotherOwner(request, principal))
-        .map(it -> forEndUser(named, it))
-        .orElse(named);
+    var query = request.getUri().rawQueryString().filter(it -> it.contains(END_USER_PARAMETER));
+    var parameter = query.flatMap(_ -> request.getUri().query().get(END_USER_PARAMETER));
+    var endUser = parameter.filter(it -> !it.isEmpty() && !namesAnotherOwner(request, principal));
+    return endUser.map(it -> forEndUser(named, it)).orElse(named);
   }
 
   /** Returns the caller's own team that the request names, or else the one that pays by default. */

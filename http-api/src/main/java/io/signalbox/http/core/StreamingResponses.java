@@ -50,12 +50,9 @@ public final class StreamingResponses {
 
   /** Streams chunks of any content type from a supplier, as {@link #sse(Supplier)} does. */
   public static ApiResponse.RawResponse chunked(ContentType type, Supplier<Optional<String>> next) {
-    return chunked(
-        type,
-        Source.repeat(next)
-            .mapAsync(1, Blocking::runOnVirtualThread)
-            .takeWhile(Optional::isPresent)
-            .map(it -> ByteString.fromString(it.orElseThrow())));
+    var polled = Source.repeat(next).mapAsync(1, Blocking::runOnVirtualThread);
+    var chunks = polled.takeWhile(Optional::isPresent);
+    return chunked(type, chunks.map(it -> ByteString.fromString(it.orElseThrow())));
   }
 
   /** Streams chunks of any content type from a source of bytes. */

@@ -34,12 +34,8 @@ public record HomeCluster(String name, String url, Set<String> tenants, boolean 
     String name = config.hasPath("name") ? config.getString("name") : "";
     String url = config.hasPath("url") ? config.getString("url") : "";
     List<String> tenants = config.hasPath("tenants") ? config.getStringList("tenants") : List.of();
-    HomeCluster home =
-        new HomeCluster(
-            name,
-            url,
-            new TreeSet<>(tenants),
-            !config.hasPath("forward") || config.getBoolean("forward"));
+    boolean forwards = !config.hasPath("forward") || config.getBoolean("forward");
+    HomeCluster home = new HomeCluster(name, url, new TreeSet<>(tenants), forwards);
     List<String> ownErrors = new ArrayList<>();
     config.root().keySet().stream()
         .filter(key -> !KEYS.contains(key))

@@ -100,29 +100,21 @@ public final class HomeClusterProxy {
    * Returns the home cluster's response, or fails with a {@link ProblemException} if there is none.
    */
   public CompletionStage<HttpResponse> forward(HttpRequest request, String tenant) {
+    String error = "A request cannot be forwarded for a tenant whose home is this cluster.";
     HomeCluster home =
-        homeClusters
-            .findRemoteHome(tenant)
-            .orElseThrow(
-                () ->
-                    new IllegalStateException(
-                        "A request cannot be forwarded for a tenant whose home is this cluster."));
+        homeClusters.findRemoteHome(tenant).orElseThrow(() -> new IllegalStateException(error));
     if (request.getHeader(FORWARDED_HEADER).isPresent()) {
       count(home, "loop");
-      throw ProblemException.of(
-              508,
-              "home-unclear",
-              "The clusters disagree about this tenant's home cluster. Give all of them the same"
-                  + " signalbox.http.home-clusters.clusters.")
-          .withCode(ErrorCode.WRONG_CLUSTER);
+      String detail =
+          "The clusters disagree about this tenant's home cluster. Give all of them the same"
+              + " signalbox.http.home-clusters.clusters.";
+      throw ProblemException.of(508, "home-unclear", detail).withCode(ErrorCode.WRONG_CLUSTER);
     }
     if (!home.forward()) {
       count(home, "refused");
-      throw ProblemException.of(
-              421,
-              "home-elsewhere",
-              "This tenant's data may not pass through this cluster. Send the request to "
-                  + home.url())
+      String detail =
+          "This tenant's data may not pass through this cluster. Send the request to " + home.url();
+      throw ProblemException.of(421, "home-elsewhere", detail)
           .withCode(ErrorCode.WRONG_CLUSTER)
           .withMember("home", TextNode.valueOf(home.url()));
     }

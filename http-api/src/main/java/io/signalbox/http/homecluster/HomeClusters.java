@@ -35,10 +35,8 @@ public record HomeClusters(String local, List<HomeCluster> clusters, int connect
     config.root().keySet().stream()
         .filter(key -> !KEYS.contains(key))
         .forEach(key -> errors.add("unknown key " + key));
-    List<HomeCluster> clusters =
-        config.getConfigList("clusters").stream()
-            .map(home -> HomeCluster.from(home, errors))
-            .toList();
+    var entries = config.getConfigList("clusters").stream();
+    List<HomeCluster> clusters = entries.map(home -> HomeCluster.from(home, errors)).toList();
     HomeClusters homeClusters =
         new HomeClusters(config.getString("local"), clusters, config.getInt("connections"));
     homeClusters.validate(errors);

@@ -120,13 +120,9 @@ public final class SlackSocketClient implements AutoCloseable {
       HttpResponse<String> response = requestAddress();
       if (response.statusCode() != 200) {
         warn("apps.connections.open answered " + response.statusCode());
-        long seconds =
-            response
-                .headers()
-                .firstValue("Retry-After")
-                .filter(it -> it.matches("\\d{1,9}"))
-                .map(Long::parseLong)
-                .orElse(0L);
+        var retryAfter =
+            response.headers().firstValue("Retry-After").filter(it -> it.matches("\\d{1,9}"));
+        long seconds = retryAfter.map(Long::parseLong).orElse(0L);
         return Duration.ofSeconds(Math.min(seconds, MAX_RETRY_AFTER.toSeconds()));
       }
       JsonNode body = UntrustedJson.READER.readTree(response.body());
@@ -160,12 +156,9 @@ public final class SlackSocketClient implements AutoCloseable {
             .timeout(TIMEOUT)
             .POST(HttpRequest.BodyPublishers.noBody())
             .build();
-    return client
-        .sendAsync(
-            request,
-            HttpResponse.BodyHandlers.limiting(
-                HttpResponse.BodyHandlers.ofString(), MAX_RESPONSE_BYTES))
-        .get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+    HttpResponse.BodyHandler<String> asText = HttpResponse.BodyHandlers.ofString();
+    var bounded = HttpResponse.BodyHandlers.limiting(asText, MAX_RESPONSE_BYTES);
+    return client.sendAsync(request, bounded).get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
   }
 
   private void serve(URI address) throws ExecutionException, InterruptedException {

@@ -78,12 +78,9 @@ final class WebhookEventMapper {
   }
 
   private static String requiredHeader(ApiCall call, String header) {
-    return call.header(header)
-        .filter(value -> !value.isBlank() && value.length() <= 256)
-        .orElseThrow(
-            () ->
-                ProblemException.malformed(
-                    "The header " + header + " is missing, blank or longer than 256 characters."));
+    var usable = call.header(header).filter(value -> !value.isBlank() && value.length() <= 256);
+    String error = "The header " + header + " is missing, blank or longer than 256 characters.";
+    return usable.orElseThrow(() -> ProblemException.malformed(error));
   }
 
   private static Optional<String> text(JsonNode node) {

@@ -67,12 +67,9 @@ public record WebhookSettings(
           path + ": app-token needs the type slack, and api-url needs an app-token");
     }
     String secret = usesSocket && !config.hasPath("secret") ? "" : config.getString("secret");
-    return new WebhookSettings(
-        name,
-        kind,
-        secret,
-        tenant,
-        usesSocket ? Optional.of(socketMode(path, config)) : Optional.empty());
+    Optional<SocketMode> socket =
+        usesSocket ? Optional.of(socketMode(path, config)) : Optional.empty();
+    return new WebhookSettings(name, kind, secret, tenant, socket);
   }
 
   private static SocketMode socketMode(String path, Config config) {

@@ -58,11 +58,9 @@ final class ConversationFingerprint {
       }
       String timeless = TIMESTAMP.matcher(CurrentTimeMasker.mask(text, now)).replaceAll("<time>");
       String anonymous = ID.matcher(timeless).replaceAll("<id>");
-      task.add(
-          heading
-              + (role.equals("user")
-                  ? timeless
-                  : EXECUTION_ID.matcher(timeless).replaceAll("<id>")));
+      String stable =
+          role.equals("user") ? timeless : EXECUTION_ID.matcher(timeless).replaceAll("<id>");
+      task.add(heading + stable);
       shape.add(heading + anonymous);
     }
     return new JobRequest.Conversation(

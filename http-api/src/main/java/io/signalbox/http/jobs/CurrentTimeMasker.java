@@ -30,12 +30,8 @@ final class CurrentTimeMasker {
    */
   static String mask(String text, Instant now) {
     LocalDate today = LocalDate.ofInstant(now, ZoneOffset.UTC);
-    Set<String> nearbyDates =
-        today
-            .minusDays(2)
-            .datesUntil(today.plusDays(2))
-            .map(LocalDate::toString)
-            .collect(Collectors.toSet());
+    var dates = today.minusDays(2).datesUntil(today.plusDays(2)).map(LocalDate::toString);
+    Set<String> nearbyDates = dates.collect(Collectors.toSet());
     IntPredicate followsCue =
         at -> CURRENT_TIME_CUE.matcher(text.substring(Math.max(0, at - CUE_WINDOW), at)).find();
     Predicate<MatchResult> isNow =

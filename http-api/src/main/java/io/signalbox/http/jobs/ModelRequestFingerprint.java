@@ -129,12 +129,10 @@ public record ModelRequestFingerprint(
       }
     }
     addExcerpts(recentCalls, lastRound, lastResults);
+    List<JobRequest.TranscriptCall> latest =
+        recentCalls.subList(Math.max(0, recentCalls.size() - MAX_RECENT_CALLS), recentCalls.size());
     return withNormalizedResults(
-        normalized,
-        lines,
-        "result",
-        recentCalls.subList(Math.max(0, recentCalls.size() - MAX_RECENT_CALLS), recentCalls.size()),
-        ConversationFingerprint.of(messages, now));
+        normalized, lines, "result", latest, ConversationFingerprint.of(messages, now));
   }
 
   /** The job compares the results of the last round with those that it has recorded. */
@@ -145,16 +143,12 @@ public record ModelRequestFingerprint(
     int first = calls.size() - lastRound.size();
     for (int i = 0; i < lastRound.size(); i++) {
       JobRequest.TranscriptCall call = calls.get(first + i);
-      calls.set(
-          first + i,
-          new JobRequest.TranscriptCall(
-              call.id(),
-              call.print(),
-              call.shows(),
-              Optional.ofNullable(results.get(lastRound.get(i).id()))
-                  .map(
-                      it ->
-                          ResultExcerpt.of(it.replace(JobDelivery.REPEATED, ""), EXCERPT_LENGTH))));
+      Optional<String> excerpt =
+          Optional.ofNullable(results.get(lastRound.get(i).id()))
+              .map(it -> ResultExcerpt.of(it.replace(JobDelivery.REPEATED, ""), EXCERPT_LENGTH));
+      var withExcerpt =
+          new JobRequest.TranscriptCall(call.id(), call.print(), call.shows(), excerpt);
+      calls.set(first + i, withExcerpt);
     }
   }
 
@@ -189,21 +183,15 @@ public record ModelRequestFingerprint(
       String digest = toolCall.digest();
       String result = results.getOrDefault(toolCall.id(), JobRequest.NOT_YET);
       JobRequest.TranscriptResult resultKind = classifyResult(result);
-      ObjectNode line =
-          Optional.ofNullable(awaited.get(digest))
-              .map(Deque::poll)
-              .orElseGet(() -> lines.addObject().put("call", digest));
+      Optional<ObjectNode> waiting = Optional.ofNullable(awaited.get(digest)).map(Deque::poll);
+      ObjectNode line = waiting.orElseGet(() -> lines.addObject().put("call", digest));
       if (resultKind == JobRequest.TranscriptResult.NOTHING) {
         pending.add(line.put("waited", line.path("waited").asInt() + 1));
       } else {
         line.put("result", result).remove("waited");
       }
-      seen.add(
-          new JobRequest.TranscriptCall(
-              toolCall.id().substring(0, Math.min(toolCall.id().length(), PREFIX_LENGTH)),
-              digest,
-              resultKind,
-              Optional.empty()));
+      String prefix = toolCall.id().substring(0, Math.min(toolCall.id().length(), PREFIX_LENGTH));
+      seen.add(new JobRequest.TranscriptCall(prefix, digest, resultKind, Optional.empty()));
     }
     pending.forEach(
         it -> awaited.computeIfAbsent(it.path("call").asText(), _ -> new ArrayDeque<>()).add(it));
@@ -229,11 +217,8 @@ public record ModelRequestFingerprint(
             .put("role", message.path("role").asText())
             .put("name", message.path("name").asText(""))
             .put("text", CurrentTimeMasker.mask(ChatFormat.text(message.path("content")), now));
-    message
-        .path("content")
-        .valueStream()
-        .filter(it -> !it.has("text"))
-        .forEach(line.putArray("others")::add);
+    var media = message.path("content").valueStream().filter(it -> !it.has("text"));
+    media.forEach(line.putArray("others")::add);
     return line;
   }
 
@@ -249,23 +234,16 @@ public record ModelRequestFingerprint(
       if (chat.has("max_tokens")) {
         chat.set("max_completion_tokens", chat.remove("max_tokens"));
       }
-      Set<JsonNode> notStrict =
-          original
-              .field("tools")
-              .valueStream()
-              .filter(it -> it.path("strict").equals(BooleanNode.FALSE))
-              .map(it -> it.path("name"))
-              .collect(Collectors.toSet());
+      var tools = original.field("tools").valueStream();
+      var lenient = tools.filter(it -> it.path("strict").equals(BooleanNode.FALSE));
+      Set<JsonNode> notStrict = lenient.map(it -> it.path("name")).collect(Collectors.toSet());
       for (JsonNode tool : chat.path("tools")) {
         if (tool.get("function") instanceof ObjectNode it && notStrict.contains(it.path("name"))) {
           it.put("strict", false);
         }
       }
-      List<JsonNode> leading =
-          original.elements("input").stream()
-              .map(original::parse)
-              .takeWhile(ResponsesFingerprintForm::isSystem)
-              .toList();
+      var items = original.elements("input").stream().map(original::parse);
+      List<JsonNode> leading = items.takeWhile(ResponsesFingerprintForm::isSystem).toList();
       if (!leading.isEmpty()) {
         separateSystemMessages(chat, original.field("instructions"), leading);
       }
@@ -274,20 +252,15 @@ public record ModelRequestFingerprint(
     /** The translation joins the instructions and the leading system messages into one. */
     private static void separateSystemMessages(
         ObjectNode chat, JsonNode instructions, List<JsonNode> leading) {
-      List<JsonNode> rest =
-          chat.path("messages")
-              .valueStream()
-              .dropWhile(ResponsesFingerprintForm::isSystem)
-              .toList();
+      var all = chat.path("messages").valueStream();
+      List<JsonNode> rest = all.dropWhile(ResponsesFingerprintForm::isSystem).toList();
       ArrayNode messages = chat.putArray("messages");
       if (instructions.isTextual()) {
         messages.addObject().put("role", "system").set("content", instructions);
       }
       for (JsonNode it : leading) {
-        messages
-            .addObject()
-            .put("role", it.path("role").asText())
-            .put("content", ChatFormat.text(it.path("content")));
+        String content = ChatFormat.text(it.path("content"));
+        messages.addObject().put("role", it.path("role").asText()).put("content", content);
       }
       messages.addAll(rest);
     }

@@ -38,14 +38,9 @@ public record PendingCallMarker(long call, String reference, boolean raw) {
   /** Returns the text of the "not done yet" result, given a sentence about the call's status. */
   public String toText(String status) {
     String plain = NOT_IN_STATUS.matcher(status).replaceAll("");
+    String shortened = plain.substring(0, Math.min(plain.length(), MAX_STATUS_LENGTH));
     return "%s %s (%s%d-%s%s)"
-        .formatted(
-            JobRequest.NOT_YET,
-            plain.substring(0, Math.min(plain.length(), MAX_STATUS_LENGTH)),
-            TAG,
-            call,
-            reference,
-            raw ? "-mcp" : "");
+        .formatted(JobRequest.NOT_YET, shortened, TAG, call, reference, raw ? "-mcp" : "");
   }
 
   /** Reads the marker from a match of {@link #TEXT}. */

@@ -113,9 +113,7 @@ record CallLabels(Function<String, Optional<String>> header, RawJson body) {
                 body.field("safety_identifier"))
             .map(it -> it.isContainerNode() ? it.toString() : it.asText(""))
             .filter(it -> !SESSION.matcher(it).find());
-    return Stream.concat(headers, fields)
-        .filter(it -> !it.isEmpty())
-        .findFirst()
-        .map(it -> isText(it) ? it : Sha256.hex(it));
+    Optional<String> named = Stream.concat(headers, fields).filter(it -> !it.isEmpty()).findFirst();
+    return named.map(it -> isText(it) ? it : Sha256.hex(it));
   }
 }

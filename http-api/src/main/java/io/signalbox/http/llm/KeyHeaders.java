@@ -51,10 +51,8 @@ public final class KeyHeaders {
   }
 
   private static Optional<String> read(HttpRequest request, String name) {
-    return request
-        .getHeader(name)
-        .map(it -> withoutScheme(it.value()))
-        .filter(it -> !it.isEmpty() && ModelErrors.apiOf(request).isPresent());
+    Optional<String> key = request.getHeader(name).map(it -> withoutScheme(it.value()));
+    return key.filter(it -> !it.isEmpty() && ModelErrors.apiOf(request).isPresent());
   }
 
   private static String withoutScheme(String value) {

@@ -204,25 +204,18 @@ record ModelListing(ModuleClients modules, ModelAuthorizer authorizer) {
     String shown = rules.findRoute(name).flatMap(ModelRoute::alias).orElse(name);
     ObjectNode entry = isGemini ? geminiEntry(shown) : entry(shown);
     String qualified = authorizer.qualify(call, rules, api, name);
-    List<String> targets =
-        rules.findRoute(qualified).stream()
-            .flatMap(it -> it.models().stream())
-            .map(ModelRoute.Target::model)
-            .toList();
+    var routed = rules.findRoute(qualified).stream().flatMap(it -> it.models().stream());
+    List<String> targets = routed.map(ModelRoute.Target::model).toList();
     if (!targets.isEmpty()) {
       entry.set("models", Json.tree(targets));
     } else if (!name.startsWith(AdmittedRequest.AGENT_PREFIX)
         && !authorizer.directory().hasPrice(call.tenant(), qualified)) {
       entry.put("unpriced", true);
     }
-    authorizer
-        .findOtherPayer(call, rules, name, qualified)
-        .or(call.caller().owner()::team)
-        .ifPresent(it -> entry.put("team", it));
-    Optional<ModelFacts> facts =
-        authorizer
-            .directory()
-            .describe(call.tenant(), targets.isEmpty() ? qualified : targets.getFirst());
+    Optional<String> otherPayer = authorizer.findOtherPayer(call, rules, name, qualified);
+    otherPayer.or(call.caller().owner()::team).ifPresent(it -> entry.put("team", it));
+    String described = targets.isEmpty() ? qualified : targets.getFirst();
+    Optional<ModelFacts> facts = authorizer.directory().describe(call.tenant(), described);
     String inputField = isGemini ? "inputTokenLimit" : "max_input_tokens";
     String outputField = isGemini ? "outputTokenLimit" : "max_tokens";
     facts.ifPresent(it -> entry.set("pricing", Json.tree(it.pricing())));

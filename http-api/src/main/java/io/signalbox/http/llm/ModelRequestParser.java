@@ -83,10 +83,8 @@ final class ModelRequestParser {
   }
 
   private static ClientRequest responses(ApiCall call, RawJson body) {
-    if (!body.span("input")
-        .map(it -> body.bytes()[it.start()])
-        .map(ModelRequestParser::startsInput)
-        .orElse(false)) {
+    Optional<Byte> firstByte = body.span("input").map(it -> body.bytes()[it.start()]);
+    if (!firstByte.map(ModelRequestParser::startsInput).orElse(false)) {
       throw ModelProblems.invalidParameter("input", "must be a string or a list of items");
     }
     // The gateway could neither settle the cost of the first nor check the content of the second.
@@ -266,13 +264,9 @@ final class ModelRequestParser {
       requirePositive(name, isDigits ? IntNode.valueOf(value.asInt()) : value);
     }
 
+    String model = requireModel(body.field("model"));
     return new ModelEndpointRequest(
-        new ClientRequest(
-            endpoint.api(),
-            requireModel(body.field("model")),
-            endpoint.streams(body),
-            body,
-            Map.of()),
+        new ClientRequest(endpoint.api(), model, endpoint.streams(body), body, Map.of()),
         Form.RESPONSE);
   }
 

@@ -269,10 +269,8 @@ public final class ModelRequestService {
   }
 
   private CompletionStage<JsonNode> readReply(HttpResponse response) {
-    return response
-        .entity()
-        .toStrict(ChatFormat.MAX_CALL_DURATION.toMillis(), system)
-        .thenApply(it -> parseReply(it.getData()));
+    var whole = response.entity().toStrict(ChatFormat.MAX_CALL_DURATION.toMillis(), system);
+    return whole.thenApply(it -> parseReply(it.getData()));
   }
 
   private static JsonNode parseReply(ByteString reply) {
@@ -312,11 +310,9 @@ public final class ModelRequestService {
 
   /** Returns the session of a LiteLLM client. One that is no valid name counts under its hash. */
   private static Optional<String> liteLlmSession(ApiCall call, LiteLlmFields fields) {
-    return fields
-        .session()
-        .or(() -> call.header("x-litellm-session-id"))
-        .filter(it -> !it.isEmpty())
-        .map(it -> NAME.matcher(it).matches() ? it : Sha256.hex(it));
+    Optional<String> session =
+        fields.session().or(() -> call.header("x-litellm-session-id")).filter(it -> !it.isEmpty());
+    return session.map(it -> NAME.matcher(it).matches() ? it : Sha256.hex(it));
   }
 
   /** Returns the name from Signalbox's own header, the job, or the client's session header. */

@@ -108,10 +108,8 @@ record ResponsesHistoryResolver(
 
   /** Items without content stay as they are, so the provider will look them up by their ids. */
   private void requireOwnBareItems(ApiCall call, ClientRequest request, List<String> references) {
-    List<String> ids =
-        ResponsesBareItems.findIds(request.body()).stream()
-            .filter(id -> !references.contains(id))
-            .toList();
+    var bare = ResponsesBareItems.findIds(request.body()).stream();
+    List<String> ids = bare.filter(id -> !references.contains(id)).toList();
     if (ids.isEmpty()) {
       return;
     }
@@ -140,10 +138,8 @@ record ResponsesHistoryResolver(
         past.response()
             .map(it -> it.path("store").asBoolean() && ResponsesHistory.clientIds(it).contains(id))
             .orElse(true);
-    return past.call().result().passthrough()
-        && !provider.isEmpty()
-        && qualifiedModel.startsWith(provider)
-        && isStored;
+    boolean isSameProvider = qualifiedModel.startsWith(provider);
+    return past.call().result().passthrough() && !provider.isEmpty() && isSameProvider && isStored;
   }
 
   private static Optional<EarlierExchange> content(
@@ -177,10 +173,8 @@ record ResponsesHistoryResolver(
      *     therefore have their outputs
      */
     Optional<JsonNode> findChanged(ThreadStore.PastCall past, boolean needsOutputs) {
-      List<LocalToolCall> calls =
-          past.response()
-              .map(it -> LocalCallFormats.calls(ModelApi.RESPONSES, it))
-              .orElse(List.of());
+      var written = past.response().map(it -> LocalCallFormats.calls(ModelApi.RESPONSES, it));
+      List<LocalToolCall> calls = written.orElse(List.of());
       if (past.response().isPresent() && calls.isEmpty()) {
         return Optional.empty();
       }
@@ -229,16 +223,13 @@ record ResponsesHistoryResolver(
             .flatMap(LocalCallDecisions::find)
             .orElseThrow(ModelProblems::previousResponseNotFound);
       }
+      String detail = "The earlier response is not available yet. Retry in a moment.";
       RunReply.IsCall state =
           runs.askCall(
                   call.run(),
                   TIMEOUT,
                   replyTo -> new RunCommand.Follow(call.number(), 0, false, true, replyTo))
-              .orElseThrow(
-                  () ->
-                      ProblemException.notReady(
-                          "The earlier response is not available yet. Retry in a moment.",
-                          TIMEOUT));
+              .orElseThrow(() -> ProblemException.notReady(detail, TIMEOUT));
       if (state.outcome().orElse(null) instanceof Outcome.Succeeded ok) {
         return LocalCallDecisions.find(ok.result())
             .orElseThrow(ModelProblems::previousResponseNotFound);

@@ -53,11 +53,8 @@ public final class JobToolResults {
 
   /** Adds what a server's error result has beside its text. */
   private static void addParts(ObjectNode failure, JsonNode original) {
-    original
-        .path("content")
-        .valueStream()
-        .filter(it -> !it.has("text"))
-        .forEach(failure.withArrayProperty("content")::add);
+    var media = original.path("content").valueStream().filter(it -> !it.has("text"));
+    media.forEach(failure.withArrayProperty("content")::add);
     original.path("_meta").forEachEntry(failure.withObjectProperty("_meta")::putIfAbsent);
     original.forEachEntry(failure::putIfAbsent);
   }

@@ -125,10 +125,8 @@ public record JobToolService(McpCatalog catalog, JobService jobs) {
     String name =
         Blocking.await(catalog.resolveToolName(call, "tools/call", params)).path("name").asText();
     try {
-      RunStarter.StartRequest request =
-          new McpRunPlanner(catalog, call, JobService.runId(call).id(), Json.object())
-              .planTool(name, arguments)
-              .startRequest();
+      var planner = new McpRunPlanner(catalog, call, JobService.runId(call).id(), Json.object());
+      RunStarter.StartRequest request = planner.planTool(name, arguments).startRequest();
       boolean isDirect =
           request.namespace().equals(MessageOrigin.SYSTEM_NAMESPACE)
               && request.name().equals("call-tool");
@@ -146,10 +144,8 @@ public record JobToolService(McpCatalog catalog, JobService jobs) {
           recording.tools().stream().filter(it -> isCalled(it.name(), name)).findFirst();
       Stream<String> called =
           recording.toolSteps().map(RecordedStep.ToolStep::tool).filter(it -> isCalled(it, name));
-      return new Target(
-          tool.map(Recording.Tool::name).or(called::findFirst).orElse(name),
-          Optional.empty(),
-          tool.filter(Recording.Tool::raw).isPresent());
+      String toolName = tool.map(Recording.Tool::name).or(called::findFirst).orElse(name);
+      return new Target(toolName, Optional.empty(), tool.filter(Recording.Tool::raw).isPresent());
     }
   }
 

@@ -27,12 +27,9 @@ final class McpAgentArguments {
         .set("url", text("A link to the file, unless data is given"));
     file.putArray("required").add("mediaType");
     ObjectNode extended = schema.deepCopy();
-    extended
-        .withObjectProperty("properties")
-        .putObject(Attachment.FIELD)
-        .put("type", "array")
-        .put("description", "Up to " + Attachment.MAX_COUNT + " images and files")
-        .set("items", file);
+    ObjectNode property = extended.withObjectProperty("properties").putObject(Attachment.FIELD);
+    String description = "Up to " + Attachment.MAX_COUNT + " images and files";
+    property.put("type", "array").put("description", description).set("items", file);
     return extended;
   }
 

@@ -35,6 +35,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -75,20 +76,18 @@ record McpCallHandler(
         to ->
             new McpSessionCommand.Begin(
                 call.caller(), id, progress, identity, findMeta(params), stream.sink(), to);
-    return sessions
-        .ask(call, session, begin)
-        .thenCompose(
-            reply ->
-                switch (reply) {
-                  case Reply.Begun begun ->
-                      serve(
-                          new McpCall(call, session, begun, id, method, params, deadline), stream);
-                  case Reply.Busy(String reason) -> {
-                    sessions.discard(stream);
-                    yield McpResponse.error(429, id, McpJsonRpc.INTERNAL_ERROR, reason);
-                  }
-                  case Reply.Gone _, Reply.There _ -> sessions.sessionNotFound(stream);
-                });
+    CompletionStage<Reply> accepted = sessions.ask(call, session, begin);
+    return accepted.thenCompose(
+        reply ->
+            switch (reply) {
+              case Reply.Begun begun ->
+                  serve(new McpCall(call, session, begun, id, method, params, deadline), stream);
+              case Reply.Busy(String reason) -> {
+                sessions.discard(stream);
+                yield McpResponse.error(429, id, McpJsonRpc.INTERNAL_ERROR, reason);
+              }
+              case Reply.Gone _, Reply.There _ -> sessions.sessionNotFound(stream);
+            });
   }
 
   /** The caller of an agent or a workflow has no say in the calls that it makes. */
@@ -301,13 +300,10 @@ record McpCallHandler(
   /** Builds the response, and records whether the call's result still has to be delivered. */
   private JsonNode respond(
       McpCall request, McpRunProgress progress, Function<RunView, JsonNode> result) {
-    JsonNode response =
-        consents
-            .respond(request, progress.run())
-            .orElseGet(
-                () ->
-                    serverResponses.complete(
-                        request, progress.run(), progress.toResponse(request, result)));
+    Supplier<JsonNode> complete =
+        () ->
+            serverResponses.complete(request, progress.run(), progress.toResponse(request, result));
+    JsonNode response = consents.respond(request, progress.run()).orElseGet(complete);
     decider(request).onResponse(progress.run());
     return response;
   }

@@ -111,10 +111,9 @@ record McpCatalog(ModuleClients modules, McpAccountOffers accounts, Set<String> 
 
   /** Returns the accepted instructions of the federated servers. */
   Optional<String> instructions(McpCatalogView view) {
-    String all =
-        view.visibleServers().stream()
-            .flatMap(it -> acceptedInstructions(it).stream())
-            .collect(Collectors.joining("\n\n"));
+    Stream<String> instructions =
+        view.visibleServers().stream().flatMap(it -> acceptedInstructions(it).stream());
+    String all = instructions.collect(Collectors.joining("\n\n"));
     return Optional.of(all).filter(it -> !it.isEmpty());
   }
 
@@ -135,16 +134,12 @@ record McpCatalog(ModuleClients modules, McpAccountOffers accounts, Set<String> 
 
   /** Names the servers first, and then the other tools by the first part of their names. */
   private static List<String> services(McpCatalogView view, Set<String> omitted) {
-    List<CatalogResource> usable =
-        view.definitions().stream()
-            .filter(it -> !omitted.contains(McpCatalogView.canonicalName(it)))
-            .toList();
+    Predicate<CatalogResource> isUsable = it -> !omitted.contains(McpCatalogView.canonicalName(it));
+    List<CatalogResource> usable = view.definitions().stream().filter(isUsable).toList();
+    var local = usable.stream().filter(it -> McpCatalogView.serverOf(it).isEmpty());
     return Stream.concat(
             usable.stream().flatMap(it -> McpCatalogView.serverOf(it).stream()).sorted(),
-            usable.stream()
-                .filter(it -> McpCatalogView.serverOf(it).isEmpty())
-                .map(it -> McpCatalogView.canonicalName(it).replaceFirst("\\..*", ""))
-                .sorted())
+            local.map(it -> McpCatalogView.canonicalName(it).replaceFirst("\\..*", "")).sorted())
         .distinct()
         .toList();
   }
@@ -161,11 +156,8 @@ record McpCatalog(ModuleClients modules, McpAccountOffers accounts, Set<String> 
 
   /** Finds the tools that have no credentials, or that policies deny for any arguments. */
   private CompletionStage<Set<String>> findOmitted(McpCatalogView view) {
-    List<String> tools =
-        view.definitions().stream()
-            .filter(it -> it.kind().equals("tool"))
-            .map(CatalogResource::name)
-            .toList();
+    var definitions = view.definitions().stream().filter(it -> it.kind().equals("tool"));
+    List<String> tools = definitions.map(CatalogResource::name).toList();
     return modules
         .access()
         .policies()
@@ -201,10 +193,8 @@ record McpCatalog(ModuleClients modules, McpAccountOffers accounts, Set<String> 
     if (!method.equals("tools/call") || !(params instanceof ObjectNode sent)) {
       return CompletableFuture.completedStage(params);
     }
-    ObjectNode direct =
-        callsSearchTool(call, method, params, McpToolSearch.CALL)
-            ? McpToolSearch.unwrap(sent)
-            : Json.object().setAll(sent);
+    boolean isWrapped = callsSearchTool(call, method, params, McpToolSearch.CALL);
+    ObjectNode direct = isWrapped ? McpToolSearch.unwrap(sent) : Json.object().setAll(sent);
     return view(call).thenApply(it -> direct.put("name", it.resolve(direct.path("name").asText())));
   }
 
@@ -250,17 +240,11 @@ record McpCatalog(ModuleClients modules, McpAccountOffers accounts, Set<String> 
   private static ObjectNode workflow(CatalogResource it) {
     JsonNode document = it.body().path("document");
     ObjectNode tool = Json.object().put("name", WORKFLOW_PREFIX + it.namespace() + "." + it.name());
-    tool.put(
-        "description",
-        document
-            .path("summary")
-            .asText(document.path("title").asText("Runs the workflow " + it.name())));
+    String title = document.path("title").asText("Runs the workflow " + it.name());
+    tool.put("description", document.path("summary").asText(title));
     JsonNode schema = objectSchema(it.body().at("/input/schema/document"));
-    tool.set(
-        "inputSchema",
-        it.namespace().equals(InternalTools.CREWS)
-            ? McpAgentArguments.withAttachments(schema)
-            : schema);
+    boolean isCrew = it.namespace().equals(InternalTools.CREWS);
+    tool.set("inputSchema", isCrew ? McpAgentArguments.withAttachments(schema) : schema);
     return tool;
   }
 

@@ -156,12 +156,10 @@ record McpCatalogView(
 
   private Optional<String> decode(String portable) {
     Optional<String> decoded = Optional.of(PortableToolNames.decode(portable)).filter(this::exists);
+    Predicate<String> isMeant = it -> PortableToolNames.withHashSuffix(it).equals(portable);
     return decoded.isPresent() || !PortableToolNames.mayHaveHashSuffix(portable)
         ? decoded
-        : definitions().stream()
-            .map(McpCatalogView::canonicalName)
-            .filter(it -> PortableToolNames.withHashSuffix(it).equals(portable))
-            .findFirst();
+        : definitions().stream().map(McpCatalogView::canonicalName).filter(isMeant).findFirst();
   }
 
   /** A name that several of the servers use is not resolved. */

@@ -132,11 +132,8 @@ record McpConsentElicitor(
     watch(request.session(), request.runId(run.id()), wait);
     ObjectNode error =
         McpJsonRpc.error(request.id(), URL_ELICITATION_REQUIRED, explain(call, run, wait));
-    error
-        .withObjectProperty("error")
-        .withObjectProperty("data")
-        .putArray("elicitations")
-        .add(params.put("elicitationId", run.id()));
+    ObjectNode data = error.withObjectProperty("error").withObjectProperty("data");
+    data.putArray("elicitations").add(params.put("elicitationId", run.id()));
     return error;
   }
 
@@ -182,13 +179,10 @@ record McpConsentElicitor(
     RunId run = watch.run();
     try {
       if (awaitConsent(watch)) {
-        sessions
-            .entity(run.tenant(), watch.session())
-            .tell(
-                new McpSessionCommand.Tell(
-                    Optional.empty(),
-                    "notifications/elicitation/complete",
-                    Json.object().put("elicitationId", run.id())));
+        String method = "notifications/elicitation/complete";
+        ObjectNode params = Json.object().put("elicitationId", run.id());
+        var notification = new McpSessionCommand.Tell(Optional.empty(), method, params);
+        sessions.entity(run.tenant(), watch.session()).tell(notification);
       }
     } catch (RuntimeException e) {
       LOG.info("The consent for run {} will not be announced: {}", run.id(), e.toString());

@@ -72,10 +72,8 @@ public record McpFederatedOffers(List<McpServerStatus> serverStatuses, Predicate
    */
   private static ObjectNode withMetadata(McpServerStatus server, String kind, ObjectNode item) {
     ObjectNode copy = Json.object().setAll(item);
-    JsonNode metadata =
-        McpToolMetadata.find(
-                server.offered().orElseGet(Json::object), kind, item.path("name").asText())
-            .deepCopy();
+    JsonNode offered = server.offered().orElseGet(Json::object);
+    JsonNode metadata = McpToolMetadata.find(offered, kind, item.path("name").asText()).deepCopy();
     rewriteUri(server, metadata.path("ui"), "resourceUri");
     rewriteUri(server, metadata, "ui/resourceUri");
     rewriteUri(server, metadata, "openai/outputTemplate");
@@ -199,12 +197,8 @@ public record McpFederatedOffers(List<McpServerStatus> serverStatuses, Predicate
 
   /** Returns whether the URI could be an expansion of the template. */
   private static boolean matchesTemplate(String template, String uri) {
-    String regex =
-        TEMPLATE_VARIABLE
-            .splitAsStream(template + " ")
-            .map(String::strip)
-            .map(Pattern::quote)
-            .collect(Collectors.joining(".*"));
+    Stream<String> literals = TEMPLATE_VARIABLE.splitAsStream(template + " ").map(String::strip);
+    String regex = literals.map(Pattern::quote).collect(Collectors.joining(".*"));
     return uri.matches(regex);
   }
 

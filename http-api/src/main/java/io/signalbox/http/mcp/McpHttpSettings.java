@@ -59,11 +59,9 @@ public record McpHttpSettings(
   /** Reads the settings from the {@code signalbox.http.mcp} section. */
   public static McpHttpSettings from(Config config, Optional<String> publicUrl) {
     SettingsBinder.requireKnownKeys(config, "signalbox.http.mcp");
-    return new SettingsBinder(config)
-        .with(
-            "publicHost",
-            publicUrl.map(it -> URI.create(it).getHost()).map(it -> it.toLowerCase(Locale.ROOT)))
-        .bind(McpHttpSettings.class);
+    Optional<String> publicHost =
+        publicUrl.map(it -> URI.create(it).getHost()).map(it -> it.toLowerCase(Locale.ROOT));
+    return new SettingsBinder(config).with("publicHost", publicHost).bind(McpHttpSettings.class);
   }
 
   private static void require(boolean condition, String message) {

@@ -67,12 +67,9 @@ public final class McpJsonRpc {
   public static ObjectNode error(JsonNode id, int code, String detail) {
     ObjectNode message = message();
     message.set("id", id.isMissingNode() ? NullNode.getInstance() : id);
-    message
-        .putObject("error")
-        .put("code", code)
-        .put("message", detail)
-        .putObject("data")
-        .put("code", generalCode(code).id());
+    ObjectNode data =
+        message.putObject("error").put("code", code).put("message", detail).putObject("data");
+    data.put("code", generalCode(code).id());
     return message;
   }
 

@@ -74,10 +74,8 @@ record McpListChanges(McpCatalog catalog, ApiCall call, JsonNode capabilities) {
 
   private CompletionStage<State> compare(State last, McpCatalogView view) {
     McpFederatedOffers offers = view.offers();
-    int resources =
-        Objects.hash(
-            offers.resources("resources", "uri"),
-            offers.resources("resourceTemplates", "uriTemplate"));
+    var templates = offers.resources("resourceTemplates", "uriTemplate");
+    int resources = Objects.hash(offers.resources("resources", "uri"), templates);
     return (view.searches()
             ? catalog.listedTools(view, capabilities)
             : catalog.knownTools(view, capabilities))
@@ -91,11 +89,8 @@ record McpListChanges(McpCatalog catalog, ApiCall call, JsonNode capabilities) {
   }
 
   private static State after(State last, long revision, Map<String, Integer> hashes) {
-    return new State(
-        revision,
-        hashes,
-        LISTS.stream()
-            .filter(it -> !Objects.equals(hashes.get(it), last.hashes().get(it)))
-            .toList());
+    var changed =
+        LISTS.stream().filter(it -> !Objects.equals(hashes.get(it), last.hashes().get(it)));
+    return new State(revision, hashes, changed.toList());
   }
 }

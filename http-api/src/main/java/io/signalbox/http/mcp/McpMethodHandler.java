@@ -90,10 +90,8 @@ record McpMethodHandler(
   }
 
   private JsonNode subscribe(ApiCall call, String session, String method, String uri) {
-    Found found =
-        join(catalog.offers(call))
-            .resource(uri)
-            .orElseThrow(() -> McpRequestException.resourceNotFound(uri));
+    Optional<Found> offered = join(catalog.offers(call)).resource(uri);
+    Found found = offered.orElseThrow(() -> McpRequestException.resourceNotFound(uri));
     return forward(call, session, found, method, Json.object().put("uri", found.serverSideName()));
   }
 
@@ -116,15 +114,11 @@ record McpMethodHandler(
 
   private JsonNode forward(
       ApiCall call, String session, Found found, String method, JsonNode params) {
+    var server = found.serverStatus().server();
+    Optional<String> ownSession = Optional.of(session).filter(it -> !it.isEmpty());
     var request =
         new McpDirectRequest(
-            call.tenant(),
-            found.serverStatus().server(),
-            call.caller().owner(),
-            Optional.of(session).filter(it -> !it.isEmpty()),
-            method,
-            params,
-            TIMEOUT);
+            call.tenant(), server, call.caller().owner(), ownSession, method, params, TIMEOUT);
     return switch (join(servers.send(request, TIMEOUT.plusSeconds(30)))) {
       case McpDirectRequest.Answer.Result(JsonNode result) -> result;
       case McpDirectRequest.Answer.Failure(int code, String reason) ->

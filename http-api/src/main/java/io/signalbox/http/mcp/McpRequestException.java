@@ -46,11 +46,9 @@ final class McpRequestException extends RuntimeException {
   }
 
   static McpRequestException resourceNotFound(String uri) {
+    String detail = "There is no resource " + uri;
     return new McpRequestException(
-        McpJsonRpc.RESOURCE_NOT_FOUND,
-        "There is no resource " + uri,
-        uri,
-        ErrorCode.NOT_FOUND.id());
+        McpJsonRpc.RESOURCE_NOT_FOUND, detail, uri, ErrorCode.NOT_FOUND.id());
   }
 
   static McpRequestException connectionRequired(String detail) {

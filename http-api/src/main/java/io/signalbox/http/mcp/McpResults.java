@@ -95,10 +95,8 @@ final class McpResults {
     Optional<String> text = file.text();
     ObjectNode content = Json.object();
     if (text.isEmpty() && (kind.equals("image") || kind.equals("audio"))) {
-      return content
-          .put("type", kind)
-          .put("mimeType", file.mediaType())
-          .put("data", file.data().orElseThrow());
+      String data = file.data().orElseThrow();
+      return content.put("type", kind).put("mimeType", file.mediaType()).put("data", data);
     }
     String name = URLEncoder.encode(file.name().orElse("file"), StandardCharsets.UTF_8);
     content
@@ -119,11 +117,8 @@ final class McpResults {
 
   static JsonNode toToolResult(JsonNode output) {
     ObjectNode result = Json.object();
-    result
-        .putArray("content")
-        .addObject()
-        .put("type", "text")
-        .put("text", output.isTextual() ? output.asText() : output.toString());
+    String text = output.isTextual() ? output.asText() : output.toString();
+    result.putArray("content").addObject().put("type", "text").put("text", text);
     if (output.isObject()) {
       result.set("structuredContent", output);
     }

@@ -375,13 +375,16 @@ record McpRoutes(
                   .resolveToolName(call, method, params)
                   .thenCompose(it -> calls.begin(call, session, id, method, it)));
     }
-    Function<Reply, JsonNode> respond =
-        reply ->
-            McpRequestException.respond(id, () -> result(call, session, reply, method, params));
     return withSession(
         call,
         session,
-        it -> Blocking.runOnVirtualThread(() -> McpResponse.negotiated(call, respond.apply(it))));
+        reply ->
+            Blocking.runOnVirtualThread(
+                () ->
+                    McpResponse.negotiated(
+                        call,
+                        McpRequestException.respond(
+                            id, () -> result(call, session, reply, method, params)))));
   }
 
   private JsonNode result(

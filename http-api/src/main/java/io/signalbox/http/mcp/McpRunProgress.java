@@ -42,21 +42,17 @@ record McpRunProgress(RunView run, Optional<ApprovalView> approval) {
    */
   private JsonNode unfinishedResponse(McpCall request) {
     if (approval.isPresent()) {
+      ObjectNode elicitation = McpApprovalElicitor.elicitationParams(approval.get());
       return McpJsonRpc.result(
           request.id(),
           McpStatelessProtocol.inputRequired(
-              run.id(),
-              approval.get().id(),
-              "elicitation/create",
-              McpApprovalElicitor.elicitationParams(approval.get())));
+              run.id(), approval.get().id(), "elicitation/create", elicitation));
     }
+    String unresolved = "a person must resolve the outcome of one of its calls";
     String cause =
         McpApprovalElicitor.pendingApprovalId(run)
             .map(id -> "it is waiting for approval " + id)
-            .orElse(
-                waitsFor("freeze")
-                    ? "it is waiting for the end of a freeze"
-                    : "a person must resolve the outcome of one of its calls");
+            .orElse(waitsFor("freeze") ? "it is waiting for the end of a freeze" : unresolved);
     String text =
         ("Not done yet: %s. The call is run %s and continues in the background. To get its result,"
                 + " fetch the task with this ID or make the same call again.")
@@ -69,10 +65,8 @@ record McpRunProgress(RunView run, Optional<ApprovalView> approval) {
 
   static JsonNode withRelatedTask(JsonNode message, RunView run) {
     if (message.path("result") instanceof ObjectNode result) {
-      result
-          .withObjectProperty("_meta")
-          .putObject("io.modelcontextprotocol/related-task")
-          .put("taskId", run.id());
+      ObjectNode meta = result.withObjectProperty("_meta");
+      meta.putObject("io.modelcontextprotocol/related-task").put("taskId", run.id());
     }
     return message;
   }

@@ -66,22 +66,16 @@ record McpServerResponses(ModuleClients modules, McpCatalog catalog) {
   }
 
   private void rewriteLinks(ApiCall call, RunView run, JsonNode result) {
-    List<JsonNode> links =
-        Stream.concat(
-                result.path("content").valueStream(),
-                result.path("messages").valueStream().map(it -> it.path("content")))
-            .map(it -> it.has("resource") ? it.path("resource") : it)
-            .filter(it -> it.path("uri").isTextual())
-            .toList();
+    var ofMessages = result.path("messages").valueStream().map(it -> it.path("content"));
+    Stream<JsonNode> blocks = Stream.concat(result.path("content").valueStream(), ofMessages);
+    Stream<JsonNode> contents = blocks.map(it -> it.has("resource") ? it.path("resource") : it);
+    List<JsonNode> links = contents.filter(it -> it.path("uri").isTextual()).toList();
     if (links.isEmpty()) {
       return;
     }
     McpFederatedOffers offers = join(catalog.offers(call));
-    String server =
-        join(catalog.view(call))
-            .tool(run.input().path("tool").asText())
-            .map(it -> it.body().at("/config/server").asText())
-            .orElse("");
+    var tool = join(catalog.view(call)).tool(run.input().path("tool").asText());
+    String server = tool.map(it -> it.body().at("/config/server").asText()).orElse("");
     links.forEach(
         it -> ((ObjectNode) it).put("uri", offers.linkUri(server, it.path("uri").asText())));
   }
@@ -123,12 +117,9 @@ record McpServerResponses(ModuleClients modules, McpCatalog catalog) {
 
   /** A user who has just declined is not asked again. */
   private static boolean mayOpenUrl(McpCall request) {
+    Stream<JsonNode> responses = request.params().path("inputResponses").valueStream();
     return request.begun().capabilities().path("elicitation").has("url")
-        && request
-            .params()
-            .path("inputResponses")
-            .valueStream()
-            .allMatch(it -> it.path("action").asText().equals("accept"));
+        && responses.allMatch(it -> it.path("action").asText().equals("accept"));
   }
 
   /** The stateless revision has no such error. Its client repeats the call after the input. */
@@ -140,10 +131,8 @@ record McpServerResponses(ModuleClients modules, McpCatalog catalog) {
     ObjectNode result = Json.object().put("resultType", "input_required");
     ObjectNode inputs = result.putObject("inputRequests");
     for (JsonNode params : elicitations) {
-      inputs
-          .putObject("url-" + inputs.size())
-          .put("method", "elicitation/create")
-          .set("params", params);
+      ObjectNode input = inputs.putObject("url-" + inputs.size());
+      input.put("method", "elicitation/create").set("params", params);
     }
     return McpJsonRpc.result(request.id(), result);
   }

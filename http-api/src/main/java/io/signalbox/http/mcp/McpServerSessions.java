@@ -145,10 +145,8 @@ record McpServerSessions(
                   return sink;
                 })
             .preMaterialize(system);
-    return new ResponseStream(
-        Adapter.toTyped(materialized.first()),
-        materialized.second().map(Frame.class::cast),
-        abandoned);
+    Source<Frame, NotUsed> frames = materialized.second().map(Frame.class::cast);
+    return new ResponseStream(Adapter.toTyped(materialized.first()), frames, abandoned);
   }
 
   /** Generates a random session ID. */
@@ -177,30 +175,24 @@ record McpServerSessions(
    * and alone. Otherwise it is a stream without event IDs, because such a stream cannot be resumed.
    */
   CompletionStage<ApiResponse> statelessResponse(ResponseStream stream) {
+    var tick = Source.<Frame>single(TICK).initialDelay(STREAM_AFTER).concat(Source.maybe());
     Source<Frame, NotUsed> ticking =
-        stream
-            .source()
-            .merge(
-                Source.<Frame>single(TICK).initialDelay(STREAM_AFTER).concat(Source.maybe()), true)
-            .mapMaterializedValue(_ -> NotUsed.getInstance());
-    return ticking
-        .prefixAndTail(1)
-        .runWith(Sink.head(), system)
-        .thenApply(
-            parts -> {
-              Optional<JsonNode> singleResponse =
-                  parts.first().stream()
-                      .flatMap(
-                          it -> it instanceof Frame.Event e ? e.data().stream() : Stream.empty())
-                      .filter(it -> !it.has("method"))
-                      .findFirst();
-              if (singleResponse.isPresent()) {
-                parts.second().runWith(Sink.cancelled(), system);
-                return ApiResponse.rawJson(
-                    McpStatelessProtocol.httpStatus(singleResponse.get()), singleResponse.get());
-              }
-              return streamResponse(Source.from(parts.first()).concat(parts.second()));
-            });
+        stream.source().merge(tick, true).mapMaterializedValue(_ -> NotUsed.getInstance());
+    var firstAndRest = ticking.prefixAndTail(1).runWith(Sink.head(), system);
+    return firstAndRest.thenApply(
+        parts -> {
+          Optional<JsonNode> singleResponse =
+              parts.first().stream()
+                  .flatMap(it -> it instanceof Frame.Event e ? e.data().stream() : Stream.empty())
+                  .filter(it -> !it.has("method"))
+                  .findFirst();
+          if (singleResponse.isPresent()) {
+            parts.second().runWith(Sink.cancelled(), system);
+            return ApiResponse.rawJson(
+                McpStatelessProtocol.httpStatus(singleResponse.get()), singleResponse.get());
+          }
+          return streamResponse(Source.from(parts.first()).concat(parts.second()));
+        });
   }
 
   /** Sends one message and keeps the stream open until the client disconnects. */

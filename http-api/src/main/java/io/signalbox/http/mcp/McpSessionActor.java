@@ -322,10 +322,8 @@ public final class McpSessionActor {
     ActorRef<ClientReply> requester = clientRequests.remove(response.path("id").asText());
     if (requester != null) {
       timers.cancel(new InternalCommand.ClientRequestTimedOut(response.path("id").asText()));
-      requester.tell(
-          new ClientReply(
-              Optional.ofNullable(response.get("result")),
-              Optional.ofNullable(response.get("error"))));
+      Optional<JsonNode> result = Optional.ofNullable(response.get("result"));
+      requester.tell(new ClientReply(result, Optional.ofNullable(response.get("error"))));
     }
     return statusReply();
   }

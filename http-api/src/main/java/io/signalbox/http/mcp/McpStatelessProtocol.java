@@ -102,12 +102,10 @@ public final class McpStatelessProtocol {
     JsonNode params = message.path("params");
     JsonNode version = meta(params, "protocolVersion");
     if (!version.isTextual() || !capabilities(params).isObject()) {
-      return Optional.of(
-          McpJsonRpc.error(
-              id,
-              McpJsonRpc.INVALID_PARAMS,
-              "params._meta requires %sprotocolVersion and %sclientCapabilities."
-                  .formatted(PREFIX, PREFIX)));
+      String detail =
+          "params._meta requires %sprotocolVersion and %sclientCapabilities."
+              .formatted(PREFIX, PREFIX);
+      return Optional.of(McpJsonRpc.error(id, McpJsonRpc.INVALID_PARAMS, detail));
     }
     String declared = version.asText();
     if (!header.apply("MCP-Protocol-Version").equals(Optional.of(declared))) {
@@ -136,11 +134,8 @@ public final class McpStatelessProtocol {
   }
 
   private static Optional<ObjectNode> headerMismatch(JsonNode id, String header, String body) {
-    return Optional.of(
-        McpJsonRpc.error(
-            id,
-            HEADER_MISMATCH,
-            "Header mismatch: %s must be '%s', as in the body.".formatted(header, body)));
+    String detail = "Header mismatch: %s must be '%s', as in the body.".formatted(header, body);
+    return Optional.of(McpJsonRpc.error(id, HEADER_MISMATCH, detail));
   }
 
   /**

@@ -42,20 +42,15 @@ final class McpToolSearch {
         String.join(", ", Iterables.limit(services, MAX_SERVICES))
             + (services.size() > MAX_SERVICES ? " and others" : "");
     ArrayNode tools = Json.MAPPER.createArrayNode();
-    ObjectNode find =
-        define(
-            tools,
-            FIND,
-            "Searches the available tools by keywords, and returns the name, description and input schema of the best matches. Use it whenever a task may need a tool, then use call_tool."
-                + (services.isEmpty() ? "" : " The available services are: " + named + "."),
-            "query");
+    String description =
+        "Searches the available tools by keywords, and returns the name, description and input schema of the best matches. Use it whenever a task may need a tool, then use call_tool."
+            + (services.isEmpty() ? "" : " The available services are: " + named + ".");
+    ObjectNode find = define(tools, FIND, description, "query");
     find.putObject("annotations").put("readOnlyHint", true);
     parameter(
         find, "query", "string", "Words for the service, action and object, or a tool's name.");
-    parameter(find, "limit", "integer", "The number of tools to return.")
-        .put("minimum", 1)
-        .put("maximum", MAX_LIMIT)
-        .put("default", DEFAULT_LIMIT);
+    ObjectNode limit = parameter(find, "limit", "integer", "The number of tools to return.");
+    limit.put("minimum", 1).put("maximum", MAX_LIMIT).put("default", DEFAULT_LIMIT);
     ObjectNode call = define(tools, CALL, "Calls a tool that find_tools has returned.", "name");
     call.putObject("execution").put("taskSupport", "optional");
     parameter(call, "name", "string", "The name of the tool.");
@@ -73,10 +68,8 @@ final class McpToolSearch {
 
   private static ObjectNode parameter(
       ObjectNode tool, String name, String type, String description) {
-    return tool.withObject("/inputSchema/properties")
-        .putObject(name)
-        .put("type", type)
-        .put("description", description);
+    ObjectNode property = tool.withObject("/inputSchema/properties").putObject(name);
+    return property.put("type", type).put("description", description);
   }
 
   /** Returns whether the gateway answers a request from its catalog, without a run. */
@@ -109,13 +102,8 @@ final class McpToolSearch {
     if (query.isEmpty() || query.length() > MAX_QUERY_LENGTH) {
       return McpResults.failure("The query must have 1 to " + MAX_QUERY_LENGTH + " characters.");
     }
-    List<JsonNode> matches =
-        rank(
-            query,
-            tools
-                .valueStream()
-                .filter(it -> !McpToolMetadata.isAppOnly(it.path("_meta")))
-                .toList());
+    var searchable = tools.valueStream().filter(it -> !McpToolMetadata.isAppOnly(it.path("_meta")));
+    List<JsonNode> matches = rank(query, searchable.toList());
     ObjectNode result = Json.object().put("matches", matches.size());
     ArrayNode found = result.putArray("tools");
     // A model reads this result, so it leaves out the metadata, which has no pin.
@@ -138,18 +126,13 @@ final class McpToolSearch {
       int matching = (int) texts.stream().filter(it -> it.contains(stem)).count();
       float rarity = Bm25.inverseDocumentFrequency(matching, tools.size());
       for (int i = 0; i < scores.length; i++) {
-        scores[i] +=
-            rarity
-                * Bm25.termFrequencyWeight(
-                    texts.get(i).count(stem), texts.get(i).size() / meanLength);
+        float relativeLength = texts.get(i).size() / meanLength;
+        scores[i] += rarity * Bm25.termFrequencyWeight(texts.get(i).count(stem), relativeLength);
       }
     }
-    return IntStream.range(0, scores.length)
-        .filter(i -> scores[i] > 0)
-        .boxed()
-        .sorted(Comparator.comparingDouble(i -> -scores[i]))
-        .map(tools::get)
-        .toList();
+    IntStream hits = IntStream.range(0, scores.length).filter(i -> scores[i] > 0);
+    Comparator<Integer> bestFirst = Comparator.comparingDouble(i -> -scores[i]);
+    return hits.boxed().sorted(bestFirst).map(tools::get).toList();
   }
 
   private static Multiset<String> index(JsonNode tool) {

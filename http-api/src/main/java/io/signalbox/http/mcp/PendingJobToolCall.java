@@ -180,10 +180,8 @@ final class PendingJobToolCall {
   private RunReply.IsCall follow(RunReply.IsCall previous, Duration remaining) {
     Function<ActorRef<RunReply>, RunCommand> follow =
         to -> new RunCommand.Follow(previous.call(), 0, previous.waitsFor().isPresent(), to);
-    return jobs.modules()
-        .runs()
-        .askCall(JobService.runId(call), remaining, follow)
-        .orElse(previous);
+    var state = jobs.modules().runs().askCall(JobService.runId(call), remaining, follow);
+    return state.orElse(previous);
   }
 
   /** A marker's status cannot hold a link, so it names the page. The metadata has the link. */

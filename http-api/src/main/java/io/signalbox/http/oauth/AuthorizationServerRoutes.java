@@ -116,10 +116,8 @@ public record AuthorizationServerRoutes(McpResourceMetadata resources, ClientGra
           RegistrationError.INVALID_CLIENT_METADATA,
           "The token_endpoint_auth_method must be one of " + METHODS + ".");
     }
-    Optional<Secret> secret =
-        method.equals(ClientAuthenticationMethod.NONE)
-            ? Optional.empty()
-            : Optional.of(new Secret());
+    boolean isPublic = method.equals(ClientAuthenticationMethod.NONE);
+    Optional<Secret> secret = isPublic ? Optional.empty() : Optional.of(new Secret());
     SignInClient client = SignInClient.register(metadata, secret);
     metadata.applyDefaults();
     ClientMetadata accepted = new ClientMetadata();
@@ -182,10 +180,9 @@ public record AuthorizationServerRoutes(McpResourceMetadata resources, ClientGra
     ClientAuthentication presented = request.getClientAuthentication();
     String id =
         Objects.toString(presented == null ? request.getClientID() : presented.getClientID(), "");
+    boolean hasDocument = SignInClient.documentAddress(id).isPresent();
     Optional<String> hash =
-        SignInClient.documentAddress(id).isPresent()
-            ? Optional.empty()
-            : SignInClient.registered(id).secretHash();
+        hasDocument ? Optional.empty() : SignInClient.registered(id).secretHash();
     boolean isAuthentic =
         presented instanceof PlainClientSecret it
             ? hash.equals(Optional.of(Sha256.hex(it.getClientSecret().getValue())))

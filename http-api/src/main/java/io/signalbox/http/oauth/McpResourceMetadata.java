@@ -106,12 +106,8 @@ public record McpResourceMetadata(
 
   /** The metadata must name the very address that the client used (RFC 9728, section 3.3). */
   private static String query(HttpRequest request) {
-    return request
-        .getUri()
-        .rawQueryString()
-        .filter(it -> it.matches("[\\w=&%.~+-]{1,500}"))
-        .map("?"::concat)
-        .orElse("");
+    Optional<String> query = request.getUri().rawQueryString();
+    return query.filter(it -> it.matches("[\\w=&%.~+-]{1,500}")).map("?"::concat).orElse("");
   }
 
   /** The address is under the path prefix, because a proxy may send nothing else to the gateway. */

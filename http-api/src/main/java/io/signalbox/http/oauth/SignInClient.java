@@ -70,10 +70,9 @@ record SignInClient(String id, String name, List<URI> redirectUris, Optional<Str
     }
     String content = new Base64URL(id.substring(PREFIX.length())).decodeToString();
     ClientMetadata metadata = parseMetadata(content, OAuth2Error.INVALID_CLIENT);
-    return of(
-        id,
-        metadata,
-        Optional.ofNullable(metadata.getCustomField(SECRET_HASH)).map(Object::toString));
+    Optional<String> secretHash =
+        Optional.ofNullable(metadata.getCustomField(SECRET_HASH)).map(Object::toString);
+    return of(id, metadata, secretHash);
   }
 
   /** Returns the address of the client's metadata document, if its id is one. */
@@ -109,15 +108,10 @@ record SignInClient(String id, String name, List<URI> redirectUris, Optional<Str
   }
 
   private static SignInClient of(String id, ClientMetadata metadata, Optional<String> secretHash) {
-    String name =
-        Ascii.truncate(Strings.nullToEmpty(metadata.getName()), MAX_NAME_LENGTH, "...")
-            .replaceAll("\\p{C}", "")
-            .strip();
-    List<URI> redirectUris =
-        Stream.ofNullable(metadata.getRedirectionURIs())
-            .flatMap(Set::stream)
-            .filter(SignInClient::isAllowed)
-            .toList();
+    String given = Strings.nullToEmpty(metadata.getName());
+    String name = Ascii.truncate(given, MAX_NAME_LENGTH, "...").replaceAll("\\p{C}", "").strip();
+    Stream<URI> declared = Stream.ofNullable(metadata.getRedirectionURIs()).flatMap(Set::stream);
+    List<URI> redirectUris = declared.filter(SignInClient::isAllowed).toList();
     return new SignInClient(id, name.isEmpty() ? "Unnamed client" : name, redirectUris, secretHash);
   }
 

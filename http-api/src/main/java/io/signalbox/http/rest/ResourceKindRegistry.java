@@ -128,14 +128,9 @@ public final class ResourceKindRegistry {
 
   /** Returns a registry whose roles may also grant the permissions of these routes. */
   public ResourceKindRegistry withPermissionsOf(List<HttpEndpoint> routes) {
-    return new ResourceKindRegistry(
-        kinds,
-        routed,
-        routePermissions.plus(
-            routes.stream()
-                .filter(HttpEndpoint::hasPermission)
-                .map(it -> PermissionKinds.kindOf(it.permission()))
-                .toList()));
+    Stream<HttpEndpoint> guarded = routes.stream().filter(HttpEndpoint::hasPermission);
+    Stream<String> permissionKinds = guarded.map(it -> PermissionKinds.kindOf(it.permission()));
+    return new ResourceKindRegistry(kinds, routed, routePermissions.plus(permissionKinds.toList()));
   }
 
   /** Returns the kinds in the order of registration. */

@@ -16,10 +16,8 @@ public record CatalogLister(ModuleClients modules, ApiCall call) {
 
   /** Lists the resources of a kind, and blocks. For workflows it returns the newest versions. */
   public List<CatalogResource> listAll(String kind) {
-    return Paging.pages(it -> Blocking.await(page(kind, it)), Catalog.Page::nextCursor)
-        .limit(MAX_PAGES)
-        .flatMap(it -> it.items().stream())
-        .toList();
+    var pages = Paging.pages(it -> Blocking.await(page(kind, it)), Catalog.Page::nextCursor);
+    return pages.limit(MAX_PAGES).flatMap(it -> it.items().stream()).toList();
   }
 
   private CompletionStage<Catalog.Page> page(String kind, Optional<String> cursor) {

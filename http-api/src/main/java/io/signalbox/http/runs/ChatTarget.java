@@ -64,10 +64,8 @@ public record ChatTarget(boolean isCrew, String name) {
   /** Returns the target of the request, or fails with 404 if its name cannot exist. */
   public static ChatTarget of(ApiCall call) {
     boolean isCrew = addressesCrew(call);
-    return new ChatTarget(
-        isCrew,
-        ResourceNames.validOrNotFound(
-            isCrew ? ResourceId.CREW : ResourceId.AGENT, call.path("name")));
+    String kind = isCrew ? ResourceId.CREW : ResourceId.AGENT;
+    return new ChatTarget(isCrew, ResourceNames.validOrNotFound(kind, call.path("name")));
   }
 
   static boolean addressesCrew(ApiCall call) {

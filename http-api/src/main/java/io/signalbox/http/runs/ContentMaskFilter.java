@@ -165,11 +165,8 @@ public record ContentMaskFilter(ModuleClients modules) {
   }
 
   private static JsonNode withoutContent(JsonNode body) {
-    return Json.object()
-        .<ObjectNode>setAll((ObjectNode) body)
-        .retain(RunCredentialMask.IDENTIFYING_FIELDS)
-        .put(
-            "notice",
-            "The request succeeded, but its details could not be loaded. Get them again.");
+    ObjectNode copy = Json.object().<ObjectNode>setAll((ObjectNode) body);
+    String notice = "The request succeeded, but its details could not be loaded. Get them again.";
+    return copy.retain(RunCredentialMask.IDENTIFYING_FIELDS).put("notice", notice);
   }
 }

@@ -41,11 +41,8 @@ public final class JobIds {
       throw ProblemException.invalid(
           "A job name may have at most " + MAX_NAME_LENGTH + " characters.");
     }
-    return new RunId(
-        tenant,
-        PLAIN_NAME.matcher(name).matches()
-            ? name + SHARED_SUFFIX
-            : RunIds.derive(name) + DERIVED_SUFFIX);
+    boolean isPlain = PLAIN_NAME.matcher(name).matches();
+    return new RunId(tenant, isPlain ? name + SHARED_SUFFIX : RunIds.derive(name) + DERIVED_SUFFIX);
   }
 
   /**

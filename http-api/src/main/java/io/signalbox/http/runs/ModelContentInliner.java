@@ -165,10 +165,8 @@ public record ModelContentInliner(CallLog log, BlobInliner blobs) {
         return node;
       }
       if (node.has(ModelCallReference.FIELD) || node.has(ModelCallReference.RESPONSE_FIELD)) {
-        return request(run, node)
-            .or(() -> response(run, node, false))
-            .filter(this::fits)
-            .orElse(node);
+        var inlined = request(run, node).or(() -> response(run, node, false)).filter(this::fits);
+        return inlined.orElse(node);
       }
       ObjectNode copy = Json.object();
       node.forEachEntry((name, value) -> copy.set(name, resolve(run, value)));
@@ -176,11 +174,9 @@ public record ModelContentInliner(CallLog log, BlobInliner blobs) {
     }
 
     private Optional<JsonNode> request(RunId run, JsonNode node) {
-      return ModelCallReference.find(node)
-          .map(ModelCallReference::stored)
-          .flatMap(
-              it ->
-                  load(run, it, () -> log.loadRequestOf(run, it).map(sent -> sent.body().tree())));
+      var stored = ModelCallReference.find(node).map(ModelCallReference::stored);
+      return stored.flatMap(
+          it -> load(run, it, () -> log.loadRequestOf(run, it).map(sent -> sent.body().tree())));
     }
 
     private Optional<JsonNode> response(RunId run, JsonNode summary, boolean forReview) {

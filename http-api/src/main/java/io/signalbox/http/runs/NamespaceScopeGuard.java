@@ -78,15 +78,13 @@ public record NamespaceScopeGuard(ModuleClients modules) {
 
   private CompletionStage<Void> checkRun(
       ApiCall call, Permissions rights, String permission, String id) {
-    return modules
-        .runs()
-        .get(new RunId(call.tenant(), id))
-        .thenAccept(
-            run -> {
-              if (!rights.allowsIn(run.workflow().namespace(), permission)) {
-                throw RunAccessGuard.missing(id);
-              }
-            });
+    var view = modules.runs().get(new RunId(call.tenant(), id));
+    return view.thenAccept(
+        run -> {
+          if (!rights.allowsIn(run.workflow().namespace(), permission)) {
+            throw RunAccessGuard.missing(id);
+          }
+        });
   }
 
   /** Returns whether the caller has the endpoint's permission in every namespace. */

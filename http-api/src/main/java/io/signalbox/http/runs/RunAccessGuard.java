@@ -86,15 +86,13 @@ public record RunAccessGuard(ModuleClients modules) {
   }
 
   private CompletionStage<Optional<Origin>> findListed(ApiCall call, String id) {
-    return modules
-        .views()
-        .findNamespaces(call.tenant(), List.of(id))
-        .thenApply(
-            found -> {
-              Owner owner = found.owners().getOrDefault(id, Owner.ADMINISTRATORS);
-              return Optional.ofNullable(found.workflows().get(id))
-                  .map(it -> new Origin(it.namespace(), owner));
-            });
+    var listed = modules.views().findNamespaces(call.tenant(), List.of(id));
+    return listed.thenApply(
+        found -> {
+          Owner owner = found.owners().getOrDefault(id, Owner.ADMINISTRATORS);
+          return Optional.ofNullable(found.workflows().get(id))
+              .map(it -> new Origin(it.namespace(), owner));
+        });
   }
 
   /** Returns whether a run that the caller's principal started is also visible for its end user. */

@@ -76,10 +76,8 @@ public record RunCredentialMask(boolean isActive, List<String> values) {
   public static CompletionStage<RunCredentialMask> load(
       ModuleClients modules, ApiCall call, WorkflowRef workflow, Optional<String> parent) {
     CompletionStage<RunCredentialMask> own = load(modules, call, workflow);
-    return parent
-        .map(it -> load(modules, call, new RunId(call.tenant(), it)))
-        .map(it -> it.thenCombine(own, RunCredentialMask::and))
-        .orElse(own);
+    var inherited = parent.map(it -> load(modules, call, new RunId(call.tenant(), it)));
+    return inherited.map(it -> it.thenCombine(own, RunCredentialMask::and)).orElse(own);
   }
 
   /** Loads the masks for the runs of a list from the view, so that no run has to be recovered. */
@@ -98,10 +96,8 @@ public record RunCredentialMask(boolean isActive, List<String> values) {
     Map<WorkflowRef, RunCredentialMask> masks = new HashMap<>();
     CompletionStage<?> loaded = CompletableFuture.completedStage(masks);
     for (WorkflowRef workflow : Set.copyOf(workflows.values())) {
-      loaded =
-          loaded
-              .thenCompose(_ -> load(modules, call, workflow))
-              .thenAccept(it -> masks.put(workflow, it));
+      var next = loaded.thenCompose(_ -> load(modules, call, workflow));
+      loaded = next.thenAccept(it -> masks.put(workflow, it));
     }
     return loaded.thenApply(
         _ -> run -> Optional.ofNullable(workflows.get(run)).map(masks::get).orElse(BY_NAME));
@@ -116,11 +112,8 @@ public record RunCredentialMask(boolean isActive, List<String> values) {
     if (decides || WorkflowCredentials.mayRead(call, workflow.namespace())) {
       return CompletableFuture.completedStage(NONE);
     }
-    return modules
-        .catalog()
-        .workflows()
-        .findCredentials(call.tenant(), workflow)
-        .thenApply(it -> new RunCredentialMask(true, it));
+    var credentials = modules.catalog().workflows().findCredentials(call.tenant(), workflow);
+    return credentials.thenApply(it -> new RunCredentialMask(true, it));
   }
 
   private static CompletionStage<RunCredentialMask> withoutDefinition(Throwable failure) {

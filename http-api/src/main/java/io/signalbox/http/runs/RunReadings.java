@@ -18,16 +18,12 @@ public record RunReadings(ModuleClients modules, ApiCall call) {
     if (ids.isEmpty() || !call.caller().membership().separated()) {
       return CompletableFuture.completedStage(value);
     }
-    return modules
-        .views()
-        .findNamespaces(call.tenant(), ids)
-        .thenCompose(
-            found -> {
-              found
-                  .owners()
-                  .values()
-                  .forEach(it -> call.noteReading(it, "excerpts", call.endpoint().pattern()));
-              return call.readings().whenStored(value);
-            });
+    var listed = modules.views().findNamespaces(call.tenant(), ids);
+    return listed.thenCompose(
+        found -> {
+          var owners = found.owners().values();
+          owners.forEach(it -> call.noteReading(it, "excerpts", call.endpoint().pattern()));
+          return call.readings().whenStored(value);
+        });
   }
 }

@@ -139,11 +139,8 @@ public record RunStarter(
   public CompletionStage<RunView> startWithoutLimiter(
       ApiCall call, StartRequest startRequest, Optional<Duration> maxWait) {
     startRequest.id().ifPresent(it -> requireUnreserved(call, it));
-    RunId run =
-        startRequest
-            .id()
-            .map(id -> new RunId(call.tenant(), id))
-            .orElseGet(() -> newRunId(call.tenant(), call.seed(), maxWait.isPresent()));
+    Optional<RunId> chosen = startRequest.id().map(id -> new RunId(call.tenant(), id));
+    RunId run = chosen.orElseGet(() -> newRunId(call.tenant(), call.seed(), maxWait.isPresent()));
     return startRequest.id().filter(TimeOrderedIds::matches).isPresent()
         ? requireUnused(run).thenCompose(_ -> startAs(call, run, startRequest, maxWait))
         : startAs(call, run, startRequest, maxWait);
@@ -151,21 +148,19 @@ public record RunStarter(
 
   /** A logged call has no journal that would refuse a second start, and a run would hide it. */
   private CompletionStage<RunId> requireUnused(RunId run) {
-    return modules
-        .runs()
-        .get(run)
-        .handle(
-            (_, failure) -> {
-              if (failure == null) {
-                throw new RefusalException(
-                    new Refusal.Conflict("A run with this id was started before.")
-                        .withCode(ErrorCode.RUN_ALREADY_EXISTS));
-              }
-              if (!ProblemException.hasStatus(404, failure)) {
-                throw ProblemMapper.toProblem(failure);
-              }
-              return run;
-            });
+    CompletionStage<RunView> existing = modules.runs().get(run);
+    return existing.handle(
+        (_, failure) -> {
+          if (failure == null) {
+            throw new RefusalException(
+                new Refusal.Conflict("A run with this id was started before.")
+                    .withCode(ErrorCode.RUN_ALREADY_EXISTS));
+          }
+          if (!ProblemException.hasStatus(404, failure)) {
+            throw ProblemMapper.toProblem(failure);
+          }
+          return run;
+        });
   }
 
   /**

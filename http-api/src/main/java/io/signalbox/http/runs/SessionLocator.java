@@ -82,13 +82,9 @@ public record SessionLocator(SessionJournalReader journals) {
   public SessionId require(
       ApiCall call, Optional<Owner> named, String agent, String name, AccessLevel needed) {
     Visibility visibility = visibility(call);
-    Located found =
-        locate(
-            call,
-            agent,
-            name,
-            named.orElse(call.caller().owner()),
-            it -> named.isEmpty() && visibility.accessTo(it).allows(AccessLevel.READ));
+    Predicate<Owner> mayRead =
+        it -> named.isEmpty() && visibility.accessTo(it).allows(AccessLevel.READ);
+    Located found = locate(call, agent, name, named.orElse(call.caller().owner()), mayRead);
     if (!visibility.accessTo(found.owner()).allows(AccessLevel.READ)) {
       throw missing();
     }
@@ -116,12 +112,8 @@ public record SessionLocator(SessionJournalReader journals) {
     SessionId own = new SessionId(call.tenant(), agent, OwnedNames.of(name, owner));
     Optional<Owner> stored = journals.findOwner(own);
     if (stored.isPresent() || owner.endUser().isPresent()) {
-      return new Located(
-          own,
-          new Owner(
-              owner.principal(),
-              stored.flatMap(Owner::team).filter(_ -> owner.endUser().isEmpty()).or(owner::team),
-              owner.endUser()));
+      var team = stored.flatMap(Owner::team).filter(_ -> owner.endUser().isEmpty()).or(owner::team);
+      return new Located(own, new Owner(owner.principal(), team, owner.endUser()));
     }
     SessionId plain = new SessionId(call.tenant(), agent, OwnedNames.plain(name));
     Optional<Owner> first = journals.findOwner(plain);
@@ -153,13 +145,11 @@ public record SessionLocator(SessionJournalReader journals) {
       throw missing();
     }
     Owner caller = call.query("onBehalfOf").map(call::forEndUser).orElse(call).caller().owner();
+    boolean hasEndUser = caller.endUser().isPresent();
     return call.query("owner")
         .filter(it -> !it.equals(caller.principal()))
         .map(it -> new Owner(it, TeamNames.of(it), caller.endUser()))
-        .or(
-            () ->
-                Optional.of(caller)
-                    .filter(_ -> call.query("owner").isPresent() || caller.endUser().isPresent()));
+        .or(() -> Optional.of(caller).filter(_ -> call.query("owner").isPresent() || hasEndUser));
   }
 
   /**

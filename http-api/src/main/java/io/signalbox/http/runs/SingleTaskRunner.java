@@ -36,10 +36,8 @@ public record SingleTaskRunner(ModuleClients modules, RunStarter starter, Durati
    */
   public CompletionStage<ApiResponse> run(
       ApiCall call, String workflow, JsonNode input, Function<RunView, ApiResponse> onCompleted) {
-    return respond(
-        call,
-        starter.start(call, RunStarter.StartRequest.builtin(workflow, input), Optional.of(timeout)),
-        onCompleted);
+    RunStarter.StartRequest request = RunStarter.StartRequest.builtin(workflow, input);
+    return respond(call, starter.start(call, request, Optional.of(timeout)), onCompleted);
   }
 
   /** Waits for a run that has been started, and responds as {@link #run} does. */
@@ -124,10 +122,7 @@ public record SingleTaskRunner(ModuleClients modules, RunStarter starter, Durati
     if (error.rule().isEmpty()) {
       return problem.retryAfter(error.retryAfter().orElse(DEFAULT_RETRY_AFTER));
     }
-    return error
-        .retryAfter()
-        .map(problem::retryAfter)
-        .orElse(problem)
-        .withMember("rule", TextNode.valueOf(error.rule().get()));
+    ProblemException timed = error.retryAfter().map(problem::retryAfter).orElse(problem);
+    return timed.withMember("rule", TextNode.valueOf(error.rule().get()));
   }
 }

@@ -13,9 +13,12 @@ import io.signalbox.protocol.agent.SessionJournalReader;
 import io.signalbox.protocol.agent.SessionWait;
 import io.signalbox.protocol.agent.WaitAnswer;
 import io.signalbox.protocol.run.RunCommand;
+import io.signalbox.protocol.run.RunReply;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.protocol.view.Views;
 import java.util.List;
+import java.util.function.BiFunction;
+import org.apache.pekko.actor.typed.ActorRef;
 
 /**
  * Passes the answer of a session's sender to the run that holds the call. The run checks the sender
@@ -36,15 +39,9 @@ public record WaitAnswerService(
     RunId run = new RunId(session.tenant(), wait.run());
     JsonNode json = answer.toJson();
     try {
-      var _ =
-          Blocking.await(
-              modules
-                  .runs()
-                  .ask(
-                      run,
-                      json,
-                      (stored, to) ->
-                          new RunCommand.Answer(waitId, stored, call.caller().owner(), to)));
+      BiFunction<JsonNode, ActorRef<RunReply>, RunCommand> command =
+          (stored, to) -> new RunCommand.Answer(waitId, stored, call.caller().owner(), to);
+      var _ = Blocking.await(modules.runs().ask(run, json, command));
     } catch (RuntimeException e) {
       // A busy run may not reply in time, although it has stored this answer.
       int status = ProblemMapper.toProblem(e).status();

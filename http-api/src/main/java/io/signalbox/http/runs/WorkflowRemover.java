@@ -18,11 +18,9 @@ public record WorkflowRemover(ModuleClients modules, String tenant, String names
    * version.
    */
   public void deleteAllVersions() {
-    List<String> versions =
-        Paging.pages(this::loadPage, Catalog.Page::nextCursor)
-            .flatMap(it -> it.items().stream())
-            .map(CatalogResource::version)
-            .toList();
+    var stored =
+        Paging.pages(this::loadPage, Catalog.Page::nextCursor).flatMap(it -> it.items().stream());
+    List<String> versions = stored.map(CatalogResource::version).toList();
     if (versions.isEmpty()) {
       throw ProblemException.notFound("There is no workflow " + namespace + "/" + name + ".")
           .withCode(ErrorCode.WORKFLOW_NOT_FOUND);
@@ -33,10 +31,8 @@ public record WorkflowRemover(ModuleClients modules, String tenant, String names
   }
 
   private Catalog.Page loadPage(Optional<String> cursor) {
+    var workflows = modules.catalog().workflows();
     return Blocking.await(
-        modules
-            .catalog()
-            .workflows()
-            .list(tenant, Optional.of(namespace), Optional.of(name), PAGE_SIZE, cursor));
+        workflows.list(tenant, Optional.of(namespace), Optional.of(name), PAGE_SIZE, cursor));
   }
 }

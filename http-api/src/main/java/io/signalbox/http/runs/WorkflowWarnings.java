@@ -20,11 +20,8 @@ public record WorkflowWarnings(Map<String, List<ValidationError>> byDigest) {
   public static CompletionStage<WorkflowWarnings> load(
       ModuleClients modules, ApiCall call, List<CatalogResource> workflows) {
     List<String> digests = workflows.stream().map(CatalogResource::digest).toList();
-    return modules
-        .catalog()
-        .workflows()
-        .findWarnings(call.tenant(), digests)
-        .thenApply(WorkflowWarnings::new);
+    var warnings = modules.catalog().workflows().findWarnings(call.tenant(), digests);
+    return warnings.thenApply(WorkflowWarnings::new);
   }
 
   /** Loads the warnings of one version, including those about its tasks. */

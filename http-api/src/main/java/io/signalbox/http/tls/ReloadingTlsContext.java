@@ -104,10 +104,8 @@ public final class ReloadingTlsContext {
   /** Returns why a previously accepted client is no longer trusted, or empty if it still is. */
   public Optional<String> checkClient(X509Certificate[] client) {
     try {
-      current()
-          .material()
-          .trust()
-          .checkClientTrusted(client, client[0].getPublicKey().getAlgorithm());
+      X509ExtendedTrustManager trust = current().material().trust();
+      trust.checkClientTrusted(client, client[0].getPublicKey().getAlgorithm());
       return Optional.empty();
     } catch (CertificateException e) {
       return Optional.of(ReportingCertificateVerifier.rootMessage(e));
@@ -256,11 +254,9 @@ public final class ReloadingTlsContext {
         KeyManagerFactory keys = KeyManagerFactory.getInstance("PKIX");
         keys.init(identityStore, KEY_STORE_PASSWORD);
         KeyStore authorities = authorities(files);
+        List<KeyManager> keyManagers = List.of(keys.getKeyManagers());
         return new TlsMaterial(
-            certificateChain,
-            List.of(keys.getKeyManagers()),
-            authorities,
-            trust(authorities, files));
+            certificateChain, keyManagers, authorities, trust(authorities, files));
       } catch (GeneralSecurityException e) {
         throw new IOException(
             files.certificate() + " and " + files.key() + " do not match: " + e.getMessage(), e);
@@ -276,10 +272,8 @@ public final class ReloadingTlsContext {
         PKIXParameters parameters = new PKIXParameters(authorities);
         parameters.setRevocationEnabled(false);
         parameters.setDate(chain[0].getNotBefore());
-        CertPathValidator.getInstance("PKIX")
-            .validate(
-                CertificateFactory.getInstance("X.509").generateCertPath(List.of(chain)),
-                parameters);
+        var path = CertificateFactory.getInstance("X.509").generateCertPath(List.of(chain));
+        CertPathValidator.getInstance("PKIX").validate(path, parameters);
         return true;
       } catch (GeneralSecurityException _) {
         return false;

@@ -27,18 +27,14 @@ public final class AttachmentMedia {
   /** Returns the type that the bytes show, because providers refuse a file with a wrong label. */
   public static String typeOf(Attachment file) {
     String data = file.data().orElse("");
-    return WEBP.matcher(data).lookingAt()
-        ? "image/webp"
-        : findType(data)
-            .orElse(file.mediaType().equals("image/jpg") ? "image/jpeg" : file.mediaType());
+    String declared = file.mediaType().equals("image/jpg") ? "image/jpeg" : file.mediaType();
+    return WEBP.matcher(data).lookingAt() ? "image/webp" : findType(data).orElse(declared);
   }
 
   /** Returns the type that the first bytes of a file show. */
   public static Optional<String> findType(String base64) {
-    return TYPES_BY_SIGNATURE.keySet().stream()
-        .filter(base64::startsWith)
-        .findAny()
-        .map(TYPES_BY_SIGNATURE::get);
+    var signature = TYPES_BY_SIGNATURE.keySet().stream().filter(base64::startsWith).findAny();
+    return signature.map(TYPES_BY_SIGNATURE::get);
   }
 
   public static ContentBlock.Media toMedia(Attachment file) {

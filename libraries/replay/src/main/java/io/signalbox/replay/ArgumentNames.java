@@ -61,12 +61,8 @@ final class ArgumentNames {
 
   /** Returns the last word of a field's name, in lower case and without a plural's ending. */
   private static String lastWord(String field) {
-    String word =
-        WORD_START
-            .splitAsStream(field)
-            .reduce((_, last) -> last)
-            .orElse("")
-            .toLowerCase(Locale.ROOT);
+    String written = WORD_START.splitAsStream(field).reduce((_, last) -> last).orElse("");
+    String word = written.toLowerCase(Locale.ROOT);
     return word.endsWith("s") && !word.endsWith("ss") ? word.substring(0, word.length() - 1) : word;
   }
 }

@@ -27,10 +27,8 @@ record ArgumentSchema(JsonNode root, List<JsonNode> variants) {
       if (reference.startsWith("#/")) {
         all.add(root.at(reference.substring(1)));
       }
-      Stream.of("anyOf", "oneOf", "allOf")
-          .flatMap(it -> schema.path(it).valueStream())
-          .limit(MAX_VARIANTS)
-          .forEach(all::add);
+      Stream<String> keywords = Stream.of("anyOf", "oneOf", "allOf");
+      keywords.flatMap(it -> schema.path(it).valueStream()).limit(MAX_VARIANTS).forEach(all::add);
     }
     return new ArgumentSchema(root, all);
   }
@@ -44,10 +42,8 @@ record ArgumentSchema(JsonNode root, List<JsonNode> variants) {
   }
 
   Optional<JsonNode> defaultValue() {
-    return variants.stream()
-        .filter(it -> it.has("default"))
-        .map(it -> it.get("default"))
-        .findFirst();
+    var defaults = variants.stream().filter(it -> it.has("default")).map(it -> it.get("default"));
+    return defaults.findFirst();
   }
 
   /** Returns the default if every variant of the schema that has one agrees on it. */
@@ -66,12 +62,9 @@ record ArgumentSchema(JsonNode root, List<JsonNode> variants) {
 
   /** Returns whether a string, a number or a boolean has a type that the schema permits. */
   boolean permitsTypeOf(JsonNode value) {
-    List<String> types =
-        variants.stream()
-            .map(it -> it.path("type"))
-            .flatMap(it -> it.isTextual() ? Stream.of(it) : it.valueStream())
-            .map(JsonNode::asText)
-            .toList();
+    Stream<JsonNode> declared = variants.stream().map(it -> it.path("type"));
+    var names = declared.flatMap(it -> it.isTextual() ? Stream.of(it) : it.valueStream());
+    List<String> types = names.map(JsonNode::asText).toList();
     return types.isEmpty()
         || (value.isNumber()
             ? types.contains("number") || types.contains("integer")

@@ -76,10 +76,8 @@ final class CallComparator {
   }
 
   private String resolve(String written) {
-    return gatewayTools.stream()
-        .filter(it -> standsFor(written, it))
-        .max(Comparator.comparingInt(String::length))
-        .orElse(written);
+    Stream<String> candidates = gatewayTools.stream().filter(it -> standsFor(written, it));
+    return candidates.max(Comparator.comparingInt(String::length)).orElse(written);
   }
 
   /** A thread knows a gateway tool only by the name that the model wrote, which has a prefix. */

@@ -15,6 +15,8 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -62,19 +64,14 @@ final class CallDependencies {
       if (call.isEffect()) {
         Set<String> own = Set.copyOf(ids);
         mentions("", call.arguments()).filter(used::contains).forEach(ids::add);
-        ids.stream()
-            .flatMap(
-                id ->
-                    earlier
-                        .getOrDefault(id, new TreeMap<>())
-                        .tailMap(index, false)
-                        .values()
-                        .stream()
-                        .limit(CallComparator.MAX_CANDIDATES)
-                        .filter(it -> own.contains(id) || it.recorded().isEffect()))
-            .filter(it -> !areParallel(it, pair))
-            .min(Comparator.comparingInt(it -> it.replayed().index()))
-            .ifPresent(it -> overtaken.put(index, it.recorded()));
+        Function<String, Stream<? extends Pair>> overtakenBy =
+            id ->
+                earlier.getOrDefault(id, new TreeMap<>()).tailMap(index, false).values().stream()
+                    .limit(CallComparator.MAX_CANDIDATES)
+                    .filter(it -> own.contains(id) || it.recorded().isEffect());
+        var sequential = ids.stream().flatMap(overtakenBy).filter(it -> !areParallel(it, pair));
+        var first = sequential.min(Comparator.comparingInt(it -> it.replayed().index()));
+        first.ifPresent(it -> overtaken.put(index, it.recorded()));
       }
       resultTokens(call)
           .filter(it -> used.contains(it) && !earlier.containsKey(it))
@@ -144,12 +141,9 @@ final class CallDependencies {
 
   /** The calls overlapped, or one reply asked for both. */
   private static boolean wereTogether(RecordedStep.ToolStep first, RecordedStep.ToolStep second) {
+    Predicate<Long> isBeforeEnd = it -> it < first.startMs().get() + first.latencyMs();
     boolean overlapped =
-        first.startMs().isPresent()
-            && second
-                .startMs()
-                .filter(it -> it < first.startMs().get() + first.latencyMs())
-                .isPresent();
+        first.startMs().isPresent() && second.startMs().filter(isBeforeEnd).isPresent();
     return overlapped || (first.askedBy().isPresent() && first.askedBy().equals(second.askedBy()));
   }
 

@@ -59,10 +59,9 @@ final class ExactComparator {
         }
       }
     } else if (!isEqual(orDefault(one, schema), orDefault(other, schema))) {
+      boolean seemsGenerated = mayBeGenerated(path, one, other);
       Optional<Kind> doubt =
-          mayBeGenerated(path, one, other)
-              ? Optional.of(Kind.GENERATED)
-              : findDoubt(schema, one, other);
+          seemsGenerated ? Optional.of(Kind.GENERATED) : findDoubt(schema, one, other);
       found.add(new Difference(path.toString(), one, other, doubt));
     }
   }

@@ -72,10 +72,8 @@ record GeneratedValues(Supplier<Map<String, Boolean>> given) {
   }
 
   private static void note(JsonNode content, boolean isGiven, Map<String, Boolean> origins) {
-    ID_OR_TIME
-        .matcher(content.toString())
-        .results()
-        .forEach(it -> origins.putIfAbsent(it.group(), isGiven));
+    var matches = ID_OR_TIME.matcher(content.toString()).results();
+    matches.forEach(it -> origins.putIfAbsent(it.group(), isGiven));
   }
 
   /** Returns whether a service drops a second call with the same value of this argument. */
@@ -128,10 +126,7 @@ record GeneratedValues(Supplier<Map<String, Boolean>> given) {
   }
 
   private boolean isNewTime(String value) {
-    return TIME.matcher(value)
-        .results()
-        .findFirst()
-        .filter(it -> !given.get().getOrDefault(it.group(), false))
-        .isPresent();
+    var time = TIME.matcher(value).results().findFirst();
+    return time.filter(it -> !given.get().getOrDefault(it.group(), false)).isPresent();
   }
 }

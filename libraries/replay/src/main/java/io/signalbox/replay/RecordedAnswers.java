@@ -29,11 +29,8 @@ final class RecordedAnswers {
    * come from the model calls, because the results of older recordings lack them.
    */
   static String earlierTexts(Recording side, Recording recorded, Recording replayed) {
-    List<ModelReply> replies =
-        IntStream.range(0, side.steps().size())
-            .mapToObj(it -> findReply(side, it))
-            .flatMap(Optional::stream)
-            .toList();
+    var byStep = IntStream.range(0, side.steps().size()).mapToObj(it -> findReply(side, it));
+    List<ModelReply> replies = byStep.flatMap(Optional::stream).toList();
     boolean isHosted = recorded.input().has("messages");
     Stream<ModelReply> said;
     if (isHosted || Set.of("job", "thread").contains(recorded.source().kind())) {
@@ -105,11 +102,8 @@ final class RecordedAnswers {
   /** An agent that got no last reply has not finished its work, whatever its effects were. */
   static Optional<ReplayComparison.Divergence> findModelFailure(
       Recording recorded, List<ReplayComparison.Row> rows) {
-    if (recorded
-        .modelSteps()
-        .reduce((_, last) -> last)
-        .filter(it -> it.response().isEmpty())
-        .isPresent()) {
+    Optional<RecordedStep.ModelStep> lastCall = recorded.modelSteps().reduce((_, last) -> last);
+    if (lastCall.filter(it -> it.response().isEmpty()).isPresent()) {
       return Optional.empty();
     }
     for (int i = rows.size() - 1; i >= 0; i--) {

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -53,12 +54,8 @@ public final class RecordedReplyMatcher {
       if (recording.steps().get(i) instanceof RecordedStep.ModelStep it
           && it.outcome().isPresent()) {
         ObjectNode request = withHistory(recording.request(i), responses);
-        all.add(
-            new Candidate(
-                i,
-                it,
-                RequestFeatures.of(it.api(), request),
-                request.at("/metadata/purpose").asText().equals(SUMMARY)));
+        boolean isSummary = request.at("/metadata/purpose").asText().equals(SUMMARY);
+        all.add(new Candidate(i, it, RequestFeatures.of(it.api(), request), isSummary));
         if (it.api() == ModelApi.RESPONSES && it.response().isPresent()) {
           int index = i;
           ResponsesHistory.clientIds(it.response().get()).forEach(id -> responses.put(id, index));
@@ -74,19 +71,16 @@ public final class RecordedReplyMatcher {
       return request;
     }
     try {
-      return ResponsesHistory.expand(
-              RawJson.of(request),
-              id -> {
-                int index =
-                    Optional.ofNullable(responses.get(id))
-                        .orElseThrow(() -> RefusalException.notFound("There is no response " + id));
-                return new EarlierExchange(
-                    RawJson.of(recording.request(index)),
-                    ((RecordedStep.ModelStep) recording.steps().get(index))
-                        .response()
-                        .orElseThrow());
-              })
-          .tree();
+      Function<String, EarlierExchange> findExchange =
+          id -> {
+            int index =
+                Optional.ofNullable(responses.get(id))
+                    .orElseThrow(() -> RefusalException.notFound("There is no response " + id));
+            return new EarlierExchange(
+                RawJson.of(recording.request(index)),
+                ((RecordedStep.ModelStep) recording.steps().get(index)).response().orElseThrow());
+          };
+      return ResponsesHistory.expand(RawJson.of(request), findExchange).tree();
     } catch (RefusalException _) {
       return request;
     }
@@ -105,6 +99,8 @@ public final class RecordedReplyMatcher {
     Predicate<RequestFeatures> continuesSameReply =
         it -> !it.previous().isEmpty() && it.previous().equals(request.previous());
     Predicate<RequestFeatures> hasSameDepth = it -> it.depth() == request.depth();
+    Predicate<RequestFeatures> isSimilar =
+        it -> it.singleCallApi().isEmpty() && it.similarity(request) >= MIN_SIMILARITY;
     return closest(unused, request, isEqual)
         .or(() -> closest(unused, request, continuesSameReply.and(hasSameDepth)))
         .or(() -> closest(answered, request, isEqual))
@@ -112,12 +108,7 @@ public final class RecordedReplyMatcher {
         .or(() -> closest(all, request, isEqual))
         .or(() -> closest(unused, request, continuesSameReply))
         .or(() -> closest(unused, request, hasSameDepth))
-        .or(
-            () ->
-                closest(
-                    unused,
-                    request,
-                    it -> it.singleCallApi().isEmpty() && it.similarity(request) >= MIN_SIMILARITY))
+        .or(() -> closest(unused, request, isSimilar))
         .map(it -> reply(it, isEqual.test(it.features) ? ReplayMatch.EXACT : ReplayMatch.SIMILAR));
   }
 

@@ -38,10 +38,8 @@ public final class RecordedReplyWriter {
       for (JsonNode item : body.path("output")) {
         if (item instanceof ObjectNode it && it.has("id")) {
           String id = it.get("id").asText();
-          it.put(
-              "id",
-              id.substring(0, id.indexOf('_') + 1)
-                  + JsonDigest.of(TextNode.valueOf(id + identity.id())));
+          String digest = JsonDigest.of(TextNode.valueOf(id + identity.id()));
+          it.put("id", id.substring(0, id.indexOf('_') + 1) + digest);
         }
       }
     }

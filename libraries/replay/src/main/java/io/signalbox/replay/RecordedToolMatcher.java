@@ -54,15 +54,10 @@ public final class RecordedToolMatcher {
       Map<String, List<IndexedCall>> byDigest,
       Supplier<Map<String, List<IndexedCall>>> byFacts) {
     static ToolCalls of(List<IndexedCall> all) {
+      Function<IndexedCall, String> facts = it -> ArgumentComparator.digestOfFacts(it.arguments());
+      var byFacts = Suppliers.memoize(() -> all.stream().collect(Collectors.groupingBy(facts)));
       return new ToolCalls(
-          all,
-          all.stream().collect(Collectors.groupingBy(IndexedCall::digest)),
-          Suppliers.memoize(
-              () ->
-                  all.stream()
-                      .collect(
-                          Collectors.groupingBy(
-                              it -> ArgumentComparator.digestOfFacts(it.arguments())))));
+          all, all.stream().collect(Collectors.groupingBy(IndexedCall::digest)), byFacts);
     }
   }
 
@@ -101,10 +96,8 @@ public final class RecordedToolMatcher {
         call.approvalRule().map(it -> new RecordedApproval("open", List.of(it), Optional.empty()));
     if (found.isPresent() && appliesTo(call, found.get().step())) {
       RecordedStep.ToolStep recorded = found.get().step();
-      Optional<RecordedApproval> approval =
-          call.isGoverned() && recorded.needsApproval() != undecided.isPresent()
-              ? undecided
-              : recorded.approval();
+      boolean hasChanged = call.isGoverned() && recorded.needsApproval() != undecided.isPresent();
+      Optional<RecordedApproval> approval = hasChanged ? undecided : recorded.approval();
       ReplayMatch match =
           found.get().digest().equals(digest) ? ReplayMatch.EXACT : ReplayMatch.SIMILAR;
       ReplayNote note = new ReplayNote(match, approval, recorded.refusedBy());
@@ -260,9 +253,7 @@ public final class RecordedToolMatcher {
             .filter(it -> precedingWrites.getOrDefault(it.index(), -1) <= position)
             .toList();
     List<IndexedCall> eligible = current.isEmpty() ? fresh : current;
-    return eligible.stream()
-        .filter(it -> !used.contains(it.index()))
-        .findFirst()
-        .or(() -> eligible.reversed().stream().findFirst());
+    var unused = eligible.stream().filter(it -> !used.contains(it.index())).findFirst();
+    return unused.or(() -> eligible.reversed().stream().findFirst());
   }
 }

@@ -193,10 +193,8 @@ public final class RecordingComparator {
     }
     List<ReplayComparison.Change> found = changes.get(index);
     if (found == null) {
-      return StepSummaries.replyDigest(left.get(partner))
-              .equals(StepSummaries.replyDigest(right.get(index)))
-          ? SAME
-          : CHANGED;
+      String recordedReply = StepSummaries.replyDigest(left.get(partner));
+      return recordedReply.equals(StepSummaries.replyDigest(right.get(index))) ? SAME : CHANGED;
     }
     return found.isEmpty() ? SAME : ArgumentComparator.isOnlyWording(found) ? REWORDED : CHANGED;
   }
@@ -220,12 +218,9 @@ public final class RecordingComparator {
   }
 
   private ReplayComparison result(List<ReplayOptions.StandIn> standIns, Optional<String> waitGap) {
-    List<Integer> differing =
-        IntStream.range(0, rows.size())
-            .filter(it -> rows.get(it).kind().equals("tool"))
-            .filter(it -> !Set.of(SAME, REWORDED).contains(rows.get(it).status()))
-            .boxed()
-            .toList();
+    var calls = IntStream.range(0, rows.size()).filter(it -> rows.get(it).kind().equals("tool"));
+    IntStream changed = calls.filter(it -> !Set.of(SAME, REWORDED).contains(rows.get(it).status()));
+    List<Integer> differing = changed.boxed().toList();
     Optional<ReplayComparison.Divergence> failure =
         RecordedAnswers.findModelFailure(recorded, rows);
     boolean same = failure.isEmpty() && differing.stream().noneMatch(it -> rows.get(it).effect());
@@ -322,11 +317,8 @@ public final class RecordingComparator {
 
   /** Adds what a reader must know beside the verdict. */
   private void warnOfLimits(List<ReplayOptions.StandIn> standIns) {
-    ReplayWarning.ofLocalTools(
-            Stream.concat(recorded.localTools().stream(), replayed.localTools().stream())
-                .distinct()
-                .toList())
-        .ifPresent(warnings::add);
+    var localTools = Stream.concat(recorded.localTools().stream(), replayed.localTools().stream());
+    ReplayWarning.ofLocalTools(localTools.distinct().toList()).ifPresent(warnings::add);
     long inexact = replayed.modelSteps().filter(it -> has(it, ReplayMatch.SIMILAR)).count();
     if (inexact > 0) {
       warnings.add(
@@ -342,18 +334,14 @@ public final class RecordingComparator {
               "instructions-not-tested",
               "A hosted agent got recorded replies, which cannot show the effect of changed instructions or another model. Use a live model to test such a change."));
     }
-    warn(
-        "not-recorded",
-        "These calls got an error, because the recording has no answer to them",
-        replayed.steps().stream()
-            .filter(it -> has(it, ReplayMatch.MISSING))
-            .map(it -> it instanceof RecordedStep.ToolStep call ? call.tool() : "a model call")
-            .distinct()
-            .toList());
-    warn(
-        "reordered",
-        "Effects without a known dependency have changed their order",
-        CallDependencies.describeReordered(pairs, overtaken.keySet()));
+    String missingNote = "These calls got an error, because the recording has no answer to them";
+    var missingSteps = replayed.steps().stream().filter(it -> has(it, ReplayMatch.MISSING));
+    Stream<String> missingNames =
+        missingSteps.map(
+            it -> it instanceof RecordedStep.ToolStep call ? call.tool() : "a model call");
+    warn("not-recorded", missingNote, missingNames.distinct().toList());
+    String orderNote = "Effects without a known dependency have changed their order";
+    warn("reordered", orderNote, CallDependencies.describeReordered(pairs, overtaken.keySet()));
     warn(
         "unused-stand-ins",
         "A stand-in answers only a call that the recording lacks, and these answered none",
@@ -368,14 +356,12 @@ public final class RecordingComparator {
 
   /** Adds the warnings about what the comparison has left out. */
   private void warnOfUnchecked(boolean same) {
+    Stream<TextDifference> unchecked =
+        verdict.texts().stream().filter(it -> same && it.verdict() == ReplayVerdict.UNDECIDED);
     warn(
         ReplayWarning.TEXTS_NOT_CHECKED,
         "These texts differ, and neither a judge nor a person has checked them",
-        verdict.texts().stream()
-            .filter(it -> same && it.verdict() == ReplayVerdict.UNDECIDED)
-            .map(TextDifference::place)
-            .distinct()
-            .toList());
+        unchecked.map(TextDifference::place).distinct().toList());
     warn(ReplayWarning.UNUSED_EXCLUSIONS, "These exclusions match nothing", exclusions.list(false));
     if (!verdict.hasCompared()) {
       warnings.add(
@@ -400,11 +386,9 @@ public final class RecordingComparator {
 
   private void warn(String code, String lead, List<String> items) {
     if (!items.isEmpty()) {
-      String shown =
-          items.stream()
-              .limit(MAX_ITEMS)
-              .map(it -> Ascii.truncate(it, MAX_ITEM_LENGTH, "..."))
-              .collect(Collectors.joining("; "));
+      Stream<String> shortened =
+          items.stream().limit(MAX_ITEMS).map(it -> Ascii.truncate(it, MAX_ITEM_LENGTH, "..."));
+      String shown = shortened.collect(Collectors.joining("; "));
       String more = items.size() > MAX_ITEMS ? "; and " + (items.size() - MAX_ITEMS) + " more" : "";
       warnings.add(new ReplayWarning(code, lead + ": " + shown + more + "."));
     }

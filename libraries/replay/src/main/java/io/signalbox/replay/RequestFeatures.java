@@ -78,13 +78,9 @@ public record RequestFeatures(
               : Json.object()
                   .<ObjectNode>setAll(body)
                   .without(List.of("model", "stream", "stream_options", "user"));
+      Set<Integer> words = words(List.of(input.toString()));
       return new RequestFeatures(
-          Optional.of(api),
-          JsonDigest.of(input),
-          Math.max(1, input.size()),
-          "",
-          false,
-          words(List.of(input.toString())));
+          Optional.of(api), JsonDigest.of(input), Math.max(1, input.size()), "", false, words);
     }
     List<JsonNode> messages = chatMessages(api, body);
     List<String> lines = new ArrayList<>();
@@ -115,13 +111,10 @@ public record RequestFeatures(
     List<String> outline =
         new ArrayList<>(lines.subList(0, Math.min(OPENING_MESSAGES, lines.size())));
     outline.addAll(lines.subList(Math.max(lastReply + 1, lines.size() - 8), lines.size()));
+    String digest = JsonDigest.of(Json.tree(lines));
+    String previous = lastReply < 0 ? "" : JsonDigest.of(TextNode.valueOf(lines.get(lastReply)));
     return new RequestFeatures(
-        Optional.empty(),
-        JsonDigest.of(Json.tree(lines)),
-        depth,
-        lastReply < 0 ? "" : JsonDigest.of(TextNode.valueOf(lines.get(lastReply))),
-        isWaiting,
-        words(outline));
+        Optional.empty(), digest, depth, previous, isWaiting, words(outline));
   }
 
   private static String line(JsonNode message) {
@@ -129,13 +122,10 @@ public record RequestFeatures(
     if (!calls.isEmpty()) {
       return calls.stream().map(it -> JsonDigest.of(it.arguments())).collect(Collectors.joining());
     }
+    Stream<JsonNode> media =
+        message.path("content").valueStream().filter(it -> it.isObject() && !it.has("text"));
     return ToolResultNormalizer.normalize(ChatFormat.text(message.path("content")))
-        + message
-            .path("content")
-            .valueStream()
-            .filter(it -> it.isObject() && !it.has("text"))
-            .map(it -> " " + JsonDigest.of(it))
-            .collect(Collectors.joining());
+        + media.map(it -> " " + JsonDigest.of(it)).collect(Collectors.joining());
   }
 
   private static Set<Integer> words(List<String> texts) {

@@ -71,10 +71,8 @@ final class StepSummaries {
     summary.put("text", reply.map(ModelReply::text).orElse(""));
     ArrayNode calls = summary.putArray("toolCalls");
     for (ContentBlock.ToolCall it : reply.map(ModelReply::toolCalls).orElse(List.of())) {
-      calls
-          .addObject()
-          .put("name", it.name())
-          .set("arguments", ChatFormat.arguments(TextNode.valueOf(it.arguments())));
+      JsonNode arguments = ChatFormat.arguments(TextNode.valueOf(it.arguments()));
+      calls.addObject().put("name", it.name()).set("arguments", arguments);
     }
   }
 

@@ -63,14 +63,11 @@ public record TextDifference(
    * these. A decision cannot settle such a value, because the next run has another one.
    */
   public static String adviseExclusions(List<TextDifference> texts) {
-    String options =
-        texts.stream()
-            .filter(it -> it.kind == Kind.GENERATED && it.decision.isEmpty())
-            .map(it -> it.place().replaceAll("/\\d+(?=/|$)", "/*").replace("'", "'\\''"))
-            .distinct()
-            .limit(MAX_ADVISED)
-            .map(it -> "--exclude '" + it + "'")
-            .collect(Collectors.joining(" "));
+    var generated = texts.stream().filter(it -> it.kind == Kind.GENERATED && it.decision.isEmpty());
+    var places =
+        generated.map(it -> it.place().replaceAll("/\\d+(?=/|$)", "/*").replace("'", "'\\''"));
+    var flags = places.distinct().limit(MAX_ADVISED).map(it -> "--exclude '" + it + "'");
+    String options = flags.collect(Collectors.joining(" "));
     return options.isEmpty()
         ? ""
         : " To leave out what the agent seems to generate in each run, use " + options + ".";

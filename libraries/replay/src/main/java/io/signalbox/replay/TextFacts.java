@@ -324,10 +324,8 @@ record TextFacts(List<String> values, Set<String> names, List<String> words) {
   }
 
   private List<String> frame() {
-    return words.stream()
-        .filter(it -> !isNegation(it) && !names.contains(it))
-        .filter(it -> TextValues.of(it).isEmpty())
-        .toList();
+    Stream<String> plain = words.stream().filter(it -> !isNegation(it) && !names.contains(it));
+    return plain.filter(it -> TextValues.of(it).isEmpty()).toList();
   }
 
   /** Returns the values and names that come first after this word. */

@@ -75,11 +75,8 @@ record TextLanguage(List<List<String>> sentences) {
   private boolean addsForeignSentenceTo(TextLanguage other) {
     Set<String> known = other.words();
     List<String> others = other.sentences.stream().map(TextLanguage::join).toList();
-    Set<String> foreign =
-        sentences.stream()
-            .filter(it -> !isEnglish(it, known))
-            .map(TextLanguage::join)
-            .collect(Collectors.toSet());
+    var joined = sentences.stream().filter(it -> !isEnglish(it, known)).map(TextLanguage::join);
+    Set<String> foreign = joined.collect(Collectors.toSet());
     Set<String> unmatched = Sets.difference(foreign, new HashSet<>(others));
     // Other punctuation can make a sentence a part of another.
     String whole = String.join("", others).replace("  ", " ");
@@ -109,10 +106,8 @@ record TextLanguage(List<List<String>> sentences) {
   }
 
   private Set<String> words() {
-    return sentences.stream()
-        .flatMap(List::stream)
-        .map(TextLanguage::lower)
-        .collect(Collectors.toSet());
+    var words = sentences.stream().flatMap(List::stream).map(TextLanguage::lower);
+    return words.collect(Collectors.toSet());
   }
 
   private static String join(List<String> sentence) {

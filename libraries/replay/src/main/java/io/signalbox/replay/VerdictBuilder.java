@@ -109,10 +109,8 @@ final class VerdictBuilder {
   }
 
   private static JsonNode lines(List<IndexedCall> calls) {
-    return TextNode.valueOf(
-        calls.stream()
-            .map(it -> it.tool() + " " + it.step().arguments())
-            .collect(Collectors.joining("\n")));
+    var lines = calls.stream().map(it -> it.tool() + " " + it.step().arguments());
+    return TextNode.valueOf(lines.collect(Collectors.joining("\n")));
   }
 
   /** Compares how both sides ended, and returns the final answers if they differ. */
@@ -120,10 +118,9 @@ final class VerdictBuilder {
     Optional<String> error = RecordedFailure.codeOfRun(replayed);
     Optional<String> recordedError = RecordedFailure.codeOfRun(recorded);
     if (error.isPresent() != recordedError.isPresent()) {
-      addDifference(
-          error
-              .map(it -> "The replay failed with " + it + ", unlike the recorded run.")
-              .orElse("The recorded run failed, and the replay has not."));
+      Optional<String> newFailure =
+          error.map(it -> "The replay failed with " + it + ", unlike the recorded run.");
+      addDifference(newFailure.orElse("The recorded run failed, and the replay has not."));
     } else if (!error.equals(recordedError)) {
       gaps.add("The replay failed with another error than the recorded run.");
     }
@@ -132,13 +129,17 @@ final class VerdictBuilder {
     } else if (RecordedAnswers.awaitsModel(replayed) && !RecordedAnswers.awaitsModel(recorded)) {
       gaps.add("The agent has not given its final answer.");
     }
+    TextNode earlierRecorded =
+        TextNode.valueOf(RecordedAnswers.earlierTexts(recorded, recorded, replayed));
+    TextNode earlierReplayed =
+        TextNode.valueOf(RecordedAnswers.earlierTexts(replayed, recorded, replayed));
     compareText(
         Kind.TEXT,
         Optional.empty(),
         TextDifference.ANSWER,
         "(earlier)",
-        TextNode.valueOf(RecordedAnswers.earlierTexts(recorded, recorded, replayed)),
-        TextNode.valueOf(RecordedAnswers.earlierTexts(replayed, recorded, replayed)));
+        earlierRecorded,
+        earlierReplayed);
     JsonNode before = exclusions.apply(TextDifference.ANSWER, RecordedAnswers.answer(recorded));
     JsonNode now = exclusions.apply(TextDifference.ANSWER, RecordedAnswers.answer(replayed));
     if (before.equals(now)) {
@@ -202,14 +203,10 @@ final class VerdictBuilder {
   }
 
   ReplayConclusion conclude() {
+    var different = texts.stream().filter(it -> it.verdict() == ReplayVerdict.DIFFERENT);
+    long undecided = texts.stream().filter(it -> it.verdict() == ReplayVerdict.UNDECIDED).count();
     ReplayConclusion actual =
-        concludeAtBest()
-            .withTexts(
-                texts.stream()
-                    .filter(it -> it.verdict() == ReplayVerdict.DIFFERENT)
-                    .map(TextDifference::place)
-                    .toList(),
-                texts.stream().filter(it -> it.verdict() == ReplayVerdict.UNDECIDED).count());
+        concludeAtBest().withTexts(different.map(TextDifference::place).toList(), undecided);
     String note =
         switch (actual.verdict()) {
           case UNDECIDED -> TextDifference.adviseExclusions(texts);

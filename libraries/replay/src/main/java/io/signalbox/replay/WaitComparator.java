@@ -29,11 +29,9 @@ final class WaitComparator {
     this.replayed = replayed;
     List<RecordedWait> others = new ArrayList<>(RecordedWait.in(replayed));
     for (RecordedWait wait : RecordedWait.in(recorded)) {
-      Optional<RecordedWait> other =
-          others.stream()
-              .filter(it -> it.tool().equals(wait.tool()) && it.from() == wait.from())
-              .filter(_ -> wait.spansMessage())
-              .findFirst();
+      var sameCall =
+          others.stream().filter(it -> it.tool().equals(wait.tool()) && it.from() == wait.from());
+      Optional<RecordedWait> other = sameCall.filter(_ -> wait.spansMessage()).findFirst();
       if (other.isPresent()) {
         others.remove(other.get());
         begunAgain.add(wait);

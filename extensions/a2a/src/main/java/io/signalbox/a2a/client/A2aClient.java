@@ -126,15 +126,10 @@ record A2aClient(ToolExecutor http, Perform call, ObjectNode options, boolean le
     List<JsonNode> results = new ArrayList<>();
     for (JsonNode reply : replies) {
       if (!reply.has("result") || (reply.get("result").isNull() && reply.hasNonNull("error"))) {
-        boolean declined =
-            results.isEmpty()
-                && reply.has("error")
-                && !UNKNOWN_OUTCOME_CODES.contains(reply.at("/error/code").asInt());
-        var error =
-            CallException.error(
-                "communication",
-                declined ? 422 : 502,
-                "The remote agent answered " + ErrorExcerpt.of(reply.toString()));
+        boolean isInDoubt = UNKNOWN_OUTCOME_CODES.contains(reply.at("/error/code").asInt());
+        boolean declined = results.isEmpty() && reply.has("error") && !isInDoubt;
+        String detail = "The remote agent answered " + ErrorExcerpt.of(reply.toString());
+        var error = CallException.error("communication", declined ? 422 : 502, detail);
         throw new CallException(
             OutcomeClassifier.of(A2aMethods.isMutating(method), call)
                 .classify(
@@ -165,10 +160,8 @@ record A2aClient(ToolExecutor http, Perform call, ObjectNode options, boolean le
         .put("method", useLegacy ? A2aMethods.legacyName(method) : method)
         .set("params", useLegacy ? A2aLegacyTranslator.writeParams(method, params) : params);
     JsonNode content = send(request);
-    List<JsonNode> events =
-        ServerSentEvents.readData(content.asText()).stream()
-            .map(it -> ChatFormat.arguments(TextNode.valueOf(it)))
-            .toList();
+    Stream<String> data = ServerSentEvents.readData(content.asText()).stream();
+    List<JsonNode> events = data.map(it -> ChatFormat.arguments(TextNode.valueOf(it))).toList();
     return events.isEmpty() ? List.of(content) : events;
   }
 

@@ -176,10 +176,8 @@ record A2aExecutor(ToolExecutor http, Map<String, ToolCredential> credentials, I
     artifactParts(task).forEach(it -> parts.addAll(joinChunks(it)));
     // Some agents repeat their artifact as the final status message.
     String artifactText = A2a.text(parts);
-    task.at("/status/message/parts")
-        .valueStream()
-        .filter(it -> !artifactText.equals(it.path("text").textValue()))
-        .forEach(parts::add);
+    Stream<JsonNode> statusParts = task.at("/status/message/parts").valueStream();
+    statusParts.filter(it -> !artifactText.equals(it.path("text").textValue())).forEach(parts::add);
     response.at("/message/parts").forEach(parts::add);
     // Others answer in the message of an earlier status, which has since moved to the history.
     JsonNode last = task.path("history").path(task.path("history").size() - 1);

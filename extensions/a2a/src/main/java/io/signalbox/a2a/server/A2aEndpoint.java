@@ -113,17 +113,12 @@ public record A2aEndpoint(
     Optional<A2aSkill> singleSkill =
         Optional.ofNullable(call.path().get("skill"))
             .map(it -> A2aSkill.find(api.modules(), call, it));
-    String address =
-        api.mcpUrl().apply(call).replaceFirst("/mcp$", "")
-            + "/a2a"
-            + singleSkill.map(it -> "/" + it.id()).orElse("");
-    return buildCard(
-        address,
-        singleSkill,
-        singleSkill.isEmpty() && call.principal().isPresent()
-            ? A2aSkill.listVisible(api.modules(), call)
-            : singleSkill.stream().toList(),
-        legacy);
+    String root = api.mcpUrl().apply(call).replaceFirst("/mcp$", "");
+    String address = root + "/a2a" + singleSkill.map(it -> "/" + it.id()).orElse("");
+    boolean listsAll = singleSkill.isEmpty() && call.principal().isPresent();
+    List<A2aSkill> skills =
+        listsAll ? A2aSkill.listVisible(api.modules(), call) : singleSkill.stream().toList();
+    return buildCard(address, singleSkill, skills, legacy);
   }
 
   private ApiResponse post(ApiCall call) {
@@ -294,7 +289,8 @@ public record A2aEndpoint(
       ObjectNode binding = card.withArrayProperty("supportedInterfaces").addObject();
       binding.put("url", address).put("protocolBinding", "JSONRPC").put("protocolVersion", version);
     }
-    card.putObject("capabilities")
+    ObjectNode capabilities = card.putObject("capabilities");
+    capabilities
         .put("streaming", true)
         .put("pushNotifications", true)
         .put("extendedAgentCard", true);
@@ -309,10 +305,9 @@ public record A2aEndpoint(
     card.putArray("skills").addAll(skills.stream().map(A2aSkill::toJson).toList());
     ObjectNode bearer = card.withObject("/securitySchemes/bearer");
     bearer.putObject("httpAuthSecurityScheme").put("scheme", "Bearer");
-    card.putArray("securityRequirements")
-        .addObject()
-        .withObject("/schemes/bearer")
-        .putArray("list");
+    ObjectNode requirement =
+        card.putArray("securityRequirements").addObject().withObject("/schemes/bearer");
+    requirement.putArray("list");
     if (legacy) {
       bearer.put("type", "http").put("scheme", "bearer");
       card.put("url", address).put("protocolVersion", "0.3.0").put("preferredTransport", "JSONRPC");
@@ -365,15 +360,12 @@ public record A2aEndpoint(
     List<JsonNode> next() {
       boolean first = status.isNull();
       if (!first) {
-        tasks
-            .modules()
-            .runs()
-            .askCall(
-                tasks.id(run),
-                POLL_TIMEOUT,
-                replyTo ->
-                    new RunCommand.Follow(
-                        0, Integer.MAX_VALUE, !run.waitingFor().isEmpty(), replyTo));
+        var runs = tasks.modules().runs();
+        runs.askCall(
+            tasks.id(run),
+            POLL_TIMEOUT,
+            replyTo ->
+                new RunCommand.Follow(0, Integer.MAX_VALUE, !run.waitingFor().isEmpty(), replyTo));
         run = tasks.get(run.id());
       }
       ObjectNode task = tasks.toTask(run, WITHOUT_HISTORY);
@@ -438,20 +430,17 @@ public record A2aEndpoint(
 
     private RunView startTask(JsonNode params, JsonNode message) {
       ApiCall call = tasks.call();
-      String name =
-          call.path()
-              .getOrDefault(
-                  "skill",
-                  message.at("/metadata/skill").asText(params.at("/metadata/skill").asText()));
+      String requested =
+          message.at("/metadata/skill").asText(params.at("/metadata/skill").asText());
+      String name = call.path().getOrDefault("skill", requested);
       if (name.isEmpty()) {
         throw A2aException.invalid(
             "Name a skill in metadata.skill, or send the message to /a2a/SKILL.");
       }
       A2aSkill skill = A2aSkill.find(tasks.modules(), call, name);
+      boolean isNewContext = message.path("contextId").asText("").isEmpty();
       String context =
-          message.path("contextId").asText("").isEmpty()
-              ? UUID.randomUUID().toString()
-              : message.get("contextId").asText();
+          isNewContext ? UUID.randomUUID().toString() : message.get("contextId").asText();
       if (context.length() > MAX_CONTEXT_ID_LENGTH) {
         throw A2aException.invalid(
             "contextId may have at most " + MAX_CONTEXT_ID_LENGTH + " characters.");
@@ -460,10 +449,8 @@ public record A2aEndpoint(
       Map<String, String> labels =
           Map.of(A2aTasks.OWNER, owner, A2aTasks.CONTEXT, context, A2aTasks.SKILL, skill.id());
       RunStarter.StartRequest planned = skill.toStartRequest(call, message, context, labels);
-      RunStarter.StartRequest request =
-          message.path("role").asText().equals("ROLE_USER")
-              ? planned
-              : planned.withUntrustedInput();
+      boolean isFromUser = message.path("role").asText().equals("ROLE_USER");
+      RunStarter.StartRequest request = isFromUser ? planned : planned.withUntrustedInput();
       return Blocking.await(
           params.at("/configuration/returnImmediately").asBoolean()
               ? starter.start(call, request)

@@ -57,21 +57,15 @@ final class A2aException extends RuntimeException {
   static ObjectNode toRpcError(JsonNode id, RuntimeException failure) {
     if (!(failure instanceof A2aException a2aError)) {
       ProblemException problem = ProblemMapper.toProblem(failure);
-      ObjectNode response =
-          toRpcError(
-              id,
-              (problem.status() < 500 ? Kind.INVALID_PARAMS : Kind.INTERNAL)
-                  .withMessage(problem.detail()));
+      Kind kind = problem.status() < 500 ? Kind.INVALID_PARAMS : Kind.INTERNAL;
+      ObjectNode response = toRpcError(id, kind.withMessage(problem.detail()));
       response.withObject("/error/data/0/metadata").put("code", problem.errorCodeId());
       return response;
     }
     ObjectNode message =
         McpJsonRpc.error(id, a2aError.kind.code, String.valueOf(a2aError.getMessage()));
-    message
-        .withObjectProperty("error")
-        .putArray("data")
-        .addObject()
-        .put("@type", "type.googleapis.com/google.rpc.ErrorInfo")
+    ObjectNode info = message.withObjectProperty("error").putArray("data").addObject();
+    info.put("@type", "type.googleapis.com/google.rpc.ErrorInfo")
         .put("reason", a2aError.kind.name())
         .put("domain", "a2a-protocol.org")
         .putObject("metadata")

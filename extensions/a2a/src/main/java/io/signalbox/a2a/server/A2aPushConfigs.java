@@ -54,13 +54,11 @@ record A2aPushConfigs(A2aTasks tasks, A2aPushStore pushes, boolean legacy) {
   }
 
   JsonNode get(JsonNode params) {
+    String missing = "The task has no such push notification config.";
     return list(params).stream()
         .filter(it -> !params.hasNonNull("id") || it.path("id").equals(params.get("id")))
         .findFirst()
-        .orElseThrow(
-            () ->
-                A2aException.Kind.TASK_NOT_FOUND.withMessage(
-                    "The task has no such push notification config."));
+        .orElseThrow(() -> A2aException.Kind.TASK_NOT_FOUND.withMessage(missing));
   }
 
   JsonNode delete(JsonNode params) {

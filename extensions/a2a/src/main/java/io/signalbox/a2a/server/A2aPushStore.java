@@ -77,13 +77,10 @@ public record A2aPushStore(ExtensionContext node) {
       throw RefusalException.invalid("A task can have at most " + MAX_RECEIVERS + " receivers.")
           .withCode(ErrorCode.LIMIT_EXCEEDED);
     }
-    update(
+    String sql =
         "insert into a2a_push (tenant, task, id, push) values (?, ?, ?, ?) on conflict (tenant,"
-            + " task, id) do update set push = excluded.push",
-        task.tenant(),
-        task.id(),
-        id,
-        Json.tree(push).toString());
+            + " task, id) do update set push = excluded.push";
+    update(sql, task.tenant(), task.id(), id, Json.tree(push).toString());
   }
 
   List<PushConfig> list(RunId task) {
@@ -103,21 +100,17 @@ public record A2aPushStore(ExtensionContext node) {
    * after their tasks end.
    */
   public void sendDue() {
+    Sql.RowMapper<Due> due =
+        row ->
+            new Due(
+                new RunId(row.getString("tenant"), row.getString("task")),
+                row.getString("id"),
+                Sql.json(row, "push", PushConfig.class),
+                row.getInt("attempts"),
+                RunStatus.parse(row.getString("status")),
+                row.getString("news"));
     node.database()
-        .callOrRefuse(
-            connection ->
-                Sql.queryReadable(
-                    connection,
-                    "a2a_push",
-                    DUE,
-                    row ->
-                        new Due(
-                            new RunId(row.getString("tenant"), row.getString("task")),
-                            row.getString("id"),
-                            Sql.json(row, "push", PushConfig.class),
-                            row.getInt("attempts"),
-                            RunStatus.parse(row.getString("status")),
-                            row.getString("news"))))
+        .callOrRefuse(connection -> Sql.queryReadable(connection, "a2a_push", DUE, due))
         .forEach(it -> Thread.startVirtualThread(() -> send(it)));
   }
 
@@ -182,25 +175,16 @@ public record A2aPushStore(ExtensionContext node) {
     }
     JsonNode authentication = config.path("authentication");
     if (authentication.hasNonNull("credentials")) {
-      headers.put(
-          "Authorization",
-          List.of(
-              authentication.path("scheme").asText()
-                  + " "
-                  + authentication.get("credentials").asText()));
+      String authorization =
+          authentication.path("scheme").asText() + " " + authentication.get("credentials").asText();
+      headers.put("Authorization", List.of(authorization));
     }
     try (var transport =
         new OutboundHttpTransport(tools.http(), tools.egress(), NodeClock.SOURCE)) {
-      return transport
-          .scope(Duration.ofSeconds(15))
-          .send(
-              new OutboundRequest(
-                  "POST",
-                  URI.create(config.path("url").asText()),
-                  headers,
-                  Optional.of(ByteString.fromString(body.toString())),
-                  true))
-          .isSuccess();
+      URI url = URI.create(config.path("url").asText());
+      Optional<ByteString> content = Optional.of(ByteString.fromString(body.toString()));
+      var request = new OutboundRequest("POST", url, headers, content, true);
+      return transport.scope(Duration.ofSeconds(15)).send(request).isSuccess();
     } catch (CallException _) {
       return false;
     }

@@ -97,12 +97,9 @@ record A2aSkill(CatalogResource resource) {
 
   ObjectNode toJson() {
     String kind = isCrew() ? "crew" : resource.kind();
-    String description =
-        Stream.of("/goal", "/role", "/document/summary", "/document/title")
-            .map(it -> resource.body().at(it).asText())
-            .filter(it -> !it.isBlank())
-            .findFirst()
-            .orElse("The " + kind + " " + resource.name());
+    Stream<String> pointers = Stream.of("/goal", "/role", "/document/summary", "/document/title");
+    var texts = pointers.map(it -> resource.body().at(it).asText()).filter(it -> !it.isBlank());
+    String description = texts.findFirst().orElse("The " + kind + " " + resource.name());
     return Json.object()
         .put("id", id())
         .put("name", resource.name())

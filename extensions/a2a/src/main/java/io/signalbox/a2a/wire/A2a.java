@@ -63,11 +63,8 @@ public final class A2a {
 
   /** Joins the text parts with line breaks. */
   public static String text(JsonNode parts) {
-    return parts
-        .valueStream()
-        .filter(it -> it.has("text"))
-        .map(it -> it.get("text").asText())
-        .collect(Collectors.joining("\n"));
+    Stream<JsonNode> textParts = parts.valueStream().filter(it -> it.has("text"));
+    return textParts.map(it -> it.get("text").asText()).collect(Collectors.joining("\n"));
   }
 
   /**

@@ -25,6 +25,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.IntFunction;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
@@ -89,10 +90,8 @@ final class DocumentPseudonyms implements Pseudonymizer.Replacer {
     named.find(masked, "", 0);
     named.values().forEach(it -> values.putIfAbsent(it, "custom"));
     if (!masked.equals(joined)) {
-      SECRET_MARKER
-          .matcher(masked.toString())
-          .results()
-          .forEach(it -> values.put(it.group(), STORED_SECRET));
+      var markers = SECRET_MARKER.matcher(masked.toString()).results();
+      markers.forEach(it -> values.put(it.group(), STORED_SECRET));
     }
     return new Pseudonymizer.Findings(values, named.fields(), finder.hasBinaryData());
   }
@@ -112,10 +111,9 @@ final class DocumentPseudonyms implements Pseudonymizer.Replacer {
 
   @Override
   public List<Pseudonymizer.Replacement> replacements() {
-    return replacements.stream()
-        .distinct()
-        .sorted(Comparator.comparing(Pseudonymizer.Replacement::kind))
-        .toList();
+    Comparator<Pseudonymizer.Replacement> byKind =
+        Comparator.comparing(Pseudonymizer.Replacement::kind);
+    return replacements.stream().distinct().sorted(byKind).toList();
   }
 
   private static String shown(String value, String kind) {
@@ -133,10 +131,8 @@ final class DocumentPseudonyms implements Pseudonymizer.Replacer {
     if (kind.equals(SensitiveValueFinder.FULL_NAME)) {
       // In lower case a single word is often no name, but the whole name still is one.
       for (String joint : List.of(" ", ".", "_", "-")) {
-        replacer.add(
-            value.toLowerCase(Locale.ROOT).replace(" ", joint),
-            pseudonym.toLowerCase(Locale.ROOT).replace(" ", joint),
-            false);
+        String joined = pseudonym.toLowerCase(Locale.ROOT).replace(" ", joint);
+        replacer.add(value.toLowerCase(Locale.ROOT).replace(" ", joint), joined, false);
       }
       return;
     }
@@ -149,26 +145,21 @@ final class DocumentPseudonyms implements Pseudonymizer.Replacer {
           .forEach(it -> addSpellings(it, formats.of(kind, it), false));
     }
     if (Set.of("phone", "card", "iban", "national-id").contains(kind)) {
-      replacer.add(
-          SEPARATOR.matcher(value).replaceAll(""),
-          SEPARATOR.matcher(pseudonym).replaceAll(""),
-          true);
+      String compact = SEPARATOR.matcher(pseudonym).replaceAll("");
+      replacer.add(SEPARATOR.matcher(value).replaceAll(""), compact, true);
     }
   }
 
   /** Adds a value as it is written in plain text, in a URL, and in a JSON string. */
   private void addSpellings(String value, String pseudonym, boolean ignoresCase) {
+    IntFunction<String> toAscii = c -> c < 0x80 ? Character.toString(c) : "\\u%04x".formatted(c);
     List<UnaryOperator<String>> spellings =
         List.of(
             it -> it,
             it -> URLEncoder.encode(it, StandardCharsets.UTF_8),
             it -> URLEncoder.encode(it, StandardCharsets.UTF_8).replace("+", "%20"),
             DocumentPseudonyms::quote,
-            it ->
-                quote(it)
-                    .chars()
-                    .mapToObj(c -> c < 0x80 ? Character.toString(c) : "\\u%04x".formatted(c))
-                    .collect(Collectors.joining()));
+            it -> quote(it).chars().mapToObj(toAscii).collect(Collectors.joining()));
     spellings.forEach(it -> replacer.add(it.apply(value), it.apply(pseudonym), ignoresCase));
   }
 

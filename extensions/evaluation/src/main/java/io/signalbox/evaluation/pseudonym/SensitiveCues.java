@@ -88,10 +88,8 @@ final class SensitiveCues {
       return Optional.of("secret");
     }
     boolean hasDigit = value.chars().anyMatch(Character::isDigit);
-    if (ADDRESS_FIELD.matcher(label).matches()
-        && hasDigit
-        && value.contains(" ")
-        && !value.contains("@")) {
+    boolean namesAddress = ADDRESS_FIELD.matcher(label).matches();
+    if (namesAddress && hasDigit && value.contains(" ") && !value.contains("@")) {
       return Optional.of("address");
     }
     return hasDigit && BIRTH_FIELD.matcher(label).matches()

@@ -92,10 +92,8 @@ final class SensitiveValueFinder {
       node.forEachEntry(
           (name, value) -> {
             scan(name, "");
-            find(
-                value,
-                namesNoPerson && name.equalsIgnoreCase("name") ? "" : qualify(field, name),
-                nesting);
+            boolean isImpersonal = namesNoPerson && name.equalsIgnoreCase("name");
+            find(value, isImpersonal ? "" : qualify(field, name), nesting);
           });
     } else if (node.isArray()) {
       // A list of two field names, such as a schema's "required", has no digits or spaces.
@@ -183,10 +181,8 @@ final class SensitiveValueFinder {
     for (DetectorMatch it : matches) {
       if (it.kind().equals("secret") && it.start() >= from) {
         String value = text.substring(it.start(), it.end());
-        value =
-            it.rule().equals("named-secret")
-                ? NEXT_PARAMETER.matcher(value).replaceFirst("")
-                : value;
+        boolean isNamedSecret = it.rule().equals("named-secret");
+        value = isNamedSecret ? NEXT_PARAMETER.matcher(value).replaceFirst("") : value;
         add("secret", value);
         rest.replace(it.start(), it.start() + value.length(), " ".repeat(value.length()));
       }

@@ -197,16 +197,12 @@ record AgentTurnReader(SessionJournalReader journals, BlobStore blobs) {
               blocks.add(new ContentBlock.ToolCall(it.id(), it.tool(), it.arguments().toString())));
       ModelReply.FinishReason reason =
           calls.isEmpty() ? ModelReply.FinishReason.STOP : ModelReply.FinishReason.TOOL_CALLS;
+      TokenUsage tokens = TokenUsage.of(usage.inputTokens(), usage.outputTokens());
       ObjectNode body =
           ChatCompletions.of(
               new ResponseIdentity(
                   String.valueOf(messages.size()), received.agent().model(), askedAt),
-              new ModelReply(
-                  "",
-                  "",
-                  blocks,
-                  new ModelReply.Finish(reason, ""),
-                  TokenUsage.of(usage.inputTokens(), usage.outputTokens())));
+              new ModelReply("", "", blocks, new ModelReply.Finish(reason, ""), tokens));
       if (!isSummarising) {
         messages.add(body.at(ChatFormat.MESSAGE_POINTER));
       }

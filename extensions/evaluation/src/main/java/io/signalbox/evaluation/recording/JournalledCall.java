@@ -59,11 +59,9 @@ record JournalledCall(
       return new CallTimeline.Request(CallKind.JOB, first.target(), arguments);
     }
     if (call.first(RunEvent.EventEmitted.class).isPresent()) {
-      return new CallTimeline.Request(
-          CallKind.TOOL,
-          "emit:" + first.target(),
-          Json.object()
-              .set("data", arguments.isMissingNode() ? NullNode.getInstance() : arguments));
+      JsonNode payload =
+          Json.object().set("data", arguments.isMissingNode() ? NullNode.getInstance() : arguments);
+      return new CallTimeline.Request(CallKind.TOOL, "emit:" + first.target(), payload);
     }
     if (first.kind() == CallKind.WORKFLOW && call.first(RunEvent.JobAsked.class).isPresent()) {
       JsonNode input = ChildRunCall.read(arguments).input();
@@ -122,10 +120,9 @@ record JournalledCall(
             .flatMap(it -> it.event().arguments().stream())
             .reduce((_, later) -> later)
             .or(() -> call.request().event().arguments().optional("data"));
+    boolean hasExpired = call.last(RunEvent.ApprovalExpired.class).isPresent();
     return new Outcome.Succeeded(
-        ApprovalHandler.taskOutput(
-            votes, data, call.last(RunEvent.ApprovalExpired.class).isPresent(), at),
-        Usage.NONE);
+        ApprovalHandler.taskOutput(votes, data, hasExpired, at), Usage.NONE);
   }
 
   /** A message between agents is a tool call of its sender and also a message to its receiver. */
@@ -194,10 +191,8 @@ record JournalledCall(
 
   /** Returns the rule that denied a call which needed no approval. */
   Optional<String> refusedBy() {
-    boolean isAnswer =
-        call.first(RunEvent.CallSettled.class)
-            .filter(it -> !it.settledBy().equals("person"))
-            .isPresent();
+    Optional<RunEvent.CallSettled> settled = call.first(RunEvent.CallSettled.class);
+    boolean isAnswer = settled.filter(it -> !it.settledBy().equals("person")).isPresent();
     return call.first(RunEvent.CallReplayed.class)
         .flatMap(it -> it.note().refusedBy())
         .or(() -> call.refusingRule().filter(_ -> call.approval().isEmpty() && !isAnswer));
@@ -221,10 +216,8 @@ record JournalledCall(
   /** Returns the session of a message to an agent. */
   SessionId session() {
     // A message is sent again if its session's name was taken.
-    JsonNode sent =
-        call.last(RunEvent.CallDispatched.class)
-            .map(it -> it.event().arguments())
-            .orElse(arguments());
+    var dispatched = call.last(RunEvent.CallDispatched.class).map(it -> it.event().arguments());
+    JsonNode sent = dispatched.orElse(arguments());
     return new SessionId(
         run.tenant(), target(), AgentCall.read(sent).session().orElse(run.id() + "-" + id()));
   }

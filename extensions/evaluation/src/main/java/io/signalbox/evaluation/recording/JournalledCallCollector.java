@@ -93,10 +93,8 @@ final class JournalledCallCollector {
   }
 
   private JournalledCall view(Call call) {
-    return JournalledCall.of(
-        Objects.requireNonNull(owners.floorEntry(call.request().seq())).getValue(),
-        call,
-        Optional.ofNullable(askedAs.get(call.id())));
+    RunId owner = Objects.requireNonNull(owners.floorEntry(call.request().seq())).getValue();
+    return JournalledCall.of(owner, call, Optional.ofNullable(askedAs.get(call.id())));
   }
 
   private boolean isBelow(long id, long root) {
@@ -137,10 +135,8 @@ final class JournalledCallCollector {
   /** Links a call to the message or the model call whose reply asked for it. */
   private void link(long id, long parent, String callId, Optional<LocalCallFacts> local) {
     parents.put(id, parent);
-    timeline
-        .find(parent)
-        .flatMap(it -> it.last(RunEvent.CallDispatched.class))
-        .ifPresent(it -> askedAs.put(id, it.event().key() + " " + callId));
+    var dispatched = timeline.find(parent).flatMap(it -> it.last(RunEvent.CallDispatched.class));
+    dispatched.ifPresent(it -> askedAs.put(id, it.event().key() + " " + callId));
     local.ifPresent(
         it -> localCalls.computeIfAbsent(it.modelCall(), _ -> new ArrayList<>()).add(id));
   }

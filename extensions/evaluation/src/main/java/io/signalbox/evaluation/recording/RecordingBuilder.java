@@ -102,14 +102,11 @@ final class RecordingBuilder {
     Optional<Earlier> base =
         recent.stream().max(Comparator.comparingInt(it -> sharedCount(it.messages, messages)));
     int shared = base.map(it -> sharedCount(it.messages, messages)).orElse(0);
+    boolean isUnchanged = base.filter(it -> it.fields.equals(fields)).isPresent();
+    Optional<JsonNode> ownFields = isUnchanged ? Optional.empty() : Optional.of(fields);
     RecordedStep.Request request =
         new RecordedStep.Request(
-            base.map(Earlier::index),
-            shared,
-            messages.subList(shared, messages.size()),
-            base.filter(it -> it.fields.equals(fields)).isPresent()
-                ? Optional.empty()
-                : Optional.of(fields));
+            base.map(Earlier::index), shared, messages.subList(shared, messages.size()), ownFields);
     int index =
         add(
             new RecordedStep.ModelStep(
@@ -178,10 +175,8 @@ final class RecordingBuilder {
       return;
     }
     for (JsonNode message : RequestFeatures.chatMessages(call.api(), call.request()).reversed()) {
-      Integer index =
-          message.has("tool_call_id")
-              ? awaitedResults.remove(message.get("tool_call_id").asText())
-              : null;
+      boolean isResult = message.has("tool_call_id");
+      Integer index = isResult ? awaitedResults.remove(message.get("tool_call_id").asText()) : null;
       if (index != null && steps.get(index) instanceof RecordedStep.ToolStep it) {
         String text = ToolResultNormalizer.normalize(ChatFormat.text(message.path("content")));
         JsonNode result =

@@ -87,11 +87,9 @@ public record RecordingLoader(JobService jobs, RecordingReader reader) {
 
   /** Finds a thread that the caller may read, by its ID or name. */
   public static Optional<CallLog.Transcript> findThread(CallLog log, ApiCall call, String id) {
+    CallLog.Visibility visibility = CallLog.Visibility.of(call.caller(), "thread:read");
     return log.readThread(
-        CallLog.Visibility.of(call.caller(), "thread:read"),
-        id,
-        call.caller().id(),
-        new CallLog.PageRequest(1, Optional.empty()));
+        visibility, id, call.caller().id(), new CallLog.PageRequest(1, Optional.empty()));
   }
 
   public Recording ofThread(ApiCall call, String idOrName) {
@@ -118,10 +116,8 @@ public record RecordingLoader(JobService jobs, RecordingReader reader) {
     SessionRecording recorded =
         reader.readSession(sessions().require(call, owner, agent, session, AccessLevel.READ));
     Recording recording = recorded.recording();
-    recording
-        .source()
-        .runs()
-        .forEach(it -> jobs.requireReadable(call, new RunId(call.tenant(), it)));
+    List<String> runs = recording.source().runs();
+    runs.forEach(it -> jobs.requireReadable(call, new RunId(call.tenant(), it)));
     return recorded.with(withListedTools(call, recording));
   }
 
@@ -148,10 +144,8 @@ public record RecordingLoader(JobService jobs, RecordingReader reader) {
    */
   private Recording withListedTools(ApiCall call, Recording recording) {
     Set<String> names = new HashSet<>();
-    recording
-        .modelSteps()
-        .flatMap(step -> step.request().fields().stream())
-        .forEach(it -> names.addAll(RecordedToolNames.offeredIn(it).keySet()));
+    var requests = recording.modelSteps().flatMap(step -> step.request().fields().stream());
+    requests.forEach(it -> names.addAll(RecordedToolNames.offeredIn(it).keySet()));
     boolean takesAll = names.isEmpty() && recording.source().kind().equals("job");
     recording.toolSteps().forEach(it -> names.add(it.tool()));
     Map<String, Recording.Tool> tools = new TreeMap<>();

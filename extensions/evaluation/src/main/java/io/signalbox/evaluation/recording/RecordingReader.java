@@ -52,10 +52,8 @@ public record RecordingReader(ActivityStores stores, SessionJournalReader journa
           .withCode(ErrorCode.RUN_NOT_FOUND);
     }
     runs.forEach(it -> recorder.include(it, RunState.ROOT));
-    String builtIn =
-        start.workflow().namespace().equals(MessageOrigin.SYSTEM_NAMESPACE)
-            ? start.workflow().name()
-            : "";
+    boolean isBuiltIn = start.workflow().namespace().equals(MessageOrigin.SYSTEM_NAMESPACE);
+    String builtIn = isBuiltIn ? start.workflow().name() : "";
     ObjectNode input = Json.object();
     if (builtIn.equals(JobRequest.JOB)) {
       Optional.ofNullable(start.input().get("task")).ifPresent(it -> input.set("task", it));
@@ -66,10 +64,8 @@ public record RecordingReader(ActivityStores stores, SessionJournalReader journa
       ArrayNode messages =
           input.put("agent", start.input().path("agent").asText()).putArray("messages");
       for (RunId run : runs) {
-        recorder
-            .read(run)
-            .start()
-            .ifPresent(it -> messages.add(SessionRecorder.message(it.input())));
+        Optional<RunEvent.RunStarted> started = recorder.read(run).start();
+        started.ifPresent(it -> messages.add(SessionRecorder.message(it.input())));
       }
       Optional<SessionId> session = recorder.messagesBySession().keySet().stream().findFirst();
       if (session.isPresent()) {
@@ -135,11 +131,8 @@ public record RecordingReader(ActivityStores stores, SessionJournalReader journa
               past.call().origin().run().ifPresent(runs::add);
               add(builder, past);
             });
-    return builder.build(
-        new Recording.Source("thread", thread, List.copyOf(runs), List.of(thread)),
-        Json.object(),
-        List.of(),
-        Optional.empty());
+    var source = new Recording.Source("thread", thread, List.copyOf(runs), List.of(thread));
+    return builder.build(source, Json.object(), List.of(), Optional.empty());
   }
 
   private static void add(RecordingBuilder builder, ThreadStore.PastCall past) {
@@ -150,19 +143,16 @@ public record RecordingReader(ActivityStores stores, SessionJournalReader journa
               .formatted(call.id()));
     }
     ModelCallRecord.Result result = call.result();
-    int index =
-        builder.addModelCall(
-            new RecordingBuilder.ModelCall(
-                call.api(),
-                call.model(),
-                Optional.empty(),
-                past.request().get().body().tree(),
-                new Outcome.Succeeded(past.response().get(), Usage.NONE),
-                new Usage(
-                    1, call.usage().input(), call.usage().output(), call.costMicros().orElse(0L)),
-                Optional.empty()),
-            result.startedAt(),
-            result.latency().toMillis());
+    var exchange =
+        new RecordingBuilder.ModelCall(
+            call.api(),
+            call.model(),
+            Optional.empty(),
+            past.request().get().body().tree(),
+            new Outcome.Succeeded(past.response().get(), Usage.NONE),
+            new Usage(1, call.usage().input(), call.usage().output(), call.costMicros().orElse(0L)),
+            Optional.empty());
+    int index = builder.addModelCall(exchange, result.startedAt(), result.latency().toMillis());
     builder.addLocalCalls(index, result.startedAt().plus(result.latency()), _ -> true, Map.of());
   }
 }

@@ -121,11 +121,8 @@ final class RunRecorder {
   Recording build(String kind, String id, JsonNode input, Optional<JsonNode> output) {
     List<Pending> pending = new ArrayList<>();
     Predicate<String> isLocal = localNames();
-    Set<String> readingTools =
-        tools().stream()
-            .filter(it -> it.risk() == ToolRisk.READ)
-            .map(Recording.Tool::name)
-            .collect(Collectors.toSet());
+    var reads = tools().stream().filter(it -> it.risk() == ToolRisk.READ);
+    Set<String> readingTools = reads.map(Recording.Tool::name).collect(Collectors.toSet());
     for (JournalledCall call : calls) {
       switch (call.kind()) {
         case MODEL -> pending.add(new Pending(call.startedAt(), () -> addModelCall(call, isLocal)));
@@ -145,11 +142,8 @@ final class RunRecorder {
     }
     pending.sort(Comparator.comparing(Pending::at));
     pending.forEach(it -> it.addition.run());
-    List<String> sources =
-        runs.values().stream()
-            .filter(it -> it.start().isPresent())
-            .map(it -> it.run().id())
-            .toList();
+    var started = runs.values().stream().filter(it -> it.start().isPresent());
+    List<String> sources = started.map(it -> it.run().id()).toList();
     return builder.build(
         new Recording.Source(kind, id, sources, List.copyOf(threads)), input, tools(), output);
   }
@@ -166,20 +160,16 @@ final class RunRecorder {
     if (journal.toWaits(Map.of()).isEmpty()) {
       return build(kind, id, input, output);
     }
-    Optional<JsonNode> lastReply =
-        calls.stream()
-            .filter(it -> journal.answeredLast().equals(Optional.of(it.key())))
-            .flatMap(it -> it.result().stream())
-            .findFirst();
+    var lastAnswered =
+        calls.stream().filter(it -> journal.answeredLast().equals(Optional.of(it.key())));
+    Optional<JsonNode> lastReply = lastAnswered.flatMap(it -> it.result().stream()).findFirst();
     Recording recording = build(kind, id, input, lastReply);
     return recording.withInput(input.set(RecordedWait.FIELD, Json.tree(journal.toWaits(steps))));
   }
 
   private void addToolCall(JournalledCall call, Set<String> readingTools) {
-    int index =
-        builder.add(
-            call.toStep(askedBy(call), builder.offsetMs(call.startedAt()), readingTools),
-            call.startedAt());
+    var step = call.toStep(askedBy(call), builder.offsetMs(call.startedAt()), readingTools);
+    int index = builder.add(step, call.startedAt());
     steps.put(SessionWait.subjectOf(call.run(), call.id()), index);
   }
 
@@ -215,10 +205,8 @@ final class RunRecorder {
   }
 
   private Optional<Integer> askedBy(JournalledCall call) {
-    return call.slot()
-        .<Object>map(it -> List.of(call.run(), it.reply()))
-        .or(() -> call.askedAs())
-        .map(replies::get);
+    Optional<Object> bySlot = call.slot().<Object>map(it -> List.of(call.run(), it.reply()));
+    return bySlot.or(() -> call.askedAs()).map(replies::get);
   }
 
   private void addAgentReply(AgentTurnReader.AgentReply reply) {
@@ -264,10 +252,8 @@ final class RunRecorder {
     }
     JsonNode argument = call.arguments().path("request");
     Optional<ModelCallReference> reference = ModelCallReference.find(argument);
-    ModelApi api =
-        reference
-            .map(ModelCallReference::api)
-            .orElse(ChatFormat.isEmbeddingRequest(argument) ? ModelApi.EMBEDDINGS : ModelApi.CHAT);
+    var impliedApi = ChatFormat.isEmbeddingRequest(argument) ? ModelApi.EMBEDDINGS : ModelApi.CHAT;
+    ModelApi api = reference.map(ModelCallReference::api).orElse(impliedApi);
     Optional<ObjectNode> request =
         reference.isPresent()
             ? stores

@@ -73,13 +73,10 @@ record SessionRecorder(ActivityStores stores, AgentTurnReader turns) {
   /** The answers to a remote agent's questions are the run's later messages. */
   Optional<SessionRecording> readMessages(RunId run, SessionId session) {
     JournalledMessageCollector journal = collect(session);
-    return Optional.of(
-            journal
-                .all()
-                .filter(it -> it.run.equals(run) && it.hasReachedModel && !it.isFromAgent)
-                .toList())
-        .filter(it -> !it.isEmpty())
-        .map(it -> record("run", run.id(), session, journal, it));
+    Stream<JournalledMessage> ofRun =
+        journal.all().filter(it -> it.run.equals(run) && it.hasReachedModel && !it.isFromAgent);
+    var messages = Optional.of(ofRun.toList()).filter(it -> !it.isEmpty());
+    return messages.map(it -> record("run", run.id(), session, journal, it));
   }
 
   private JournalledMessageCollector collect(SessionId session) {
@@ -158,10 +155,8 @@ record SessionRecorder(ActivityStores stores, AgentTurnReader turns) {
     input.set(
         RecordedHistory.FIELD,
         Json.tree(Blocking.await(stores.blobs().resolve(session.tenant(), history))));
-    return new SessionRecording(
-        recording.withInput(input),
-        earlier.stream().map(it -> it.run.id()).collect(Collectors.toSet()),
-        sessions);
+    Set<String> runs = earlier.stream().map(it -> it.run.id()).collect(Collectors.toSet());
+    return new SessionRecording(recording.withInput(input), runs, sessions);
   }
 
   /** A fork has its own copy of the history, and so outlives its source. */
@@ -223,12 +218,8 @@ record SessionRecorder(ActivityStores stores, AgentTurnReader turns) {
         latest = resolve(event.through());
       } else {
         forkPoint = Optional.of(new MessageRef(event.from(), event.through()));
-        inheritsHeldReply |=
-            event
-                .past()
-                .path("transcript")
-                .valueStream()
-                .anyMatch(it -> HeldResults.isHeldReply(it.path("metadata")));
+        Stream<JsonNode> entries = event.past().path("transcript").valueStream();
+        inheritsHeldReply |= entries.anyMatch(it -> HeldResults.isHeldReply(it.path("metadata")));
       }
     }
 

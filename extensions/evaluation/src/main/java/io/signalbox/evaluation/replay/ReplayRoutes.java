@@ -100,11 +100,9 @@ public record ReplayRoutes(JobService jobs, ReplayService replays, SuiteAccess s
             false);
     String id = jobs.starter().newRunId(call.tenant(), call.seed(), false).id();
     List<ReplayMode.History> histories = replays.recordings().reader().findHistories(source);
-    List<ReplayMode.History> copied =
-        histories.stream()
-            .filter(it -> replays.recordings().mayRead(call, it.session()))
-            .limit(MAX_HISTORIES)
-            .toList();
+    Stream<ReplayMode.History> readable =
+        histories.stream().filter(it -> replays.recordings().mayRead(call, it.session()));
+    List<ReplayMode.History> copied = readable.limit(MAX_HISTORIES).toList();
     ReplayMode mode = replays.prepare(forOwner, List.of(id), recording, options, List.of(), copied);
     JsonNode view = jobs.describe(call.tenant(), replays.start(forOwner, id, request, mode));
     if (copied.size() < histories.size()) {
@@ -129,13 +127,10 @@ public record ReplayRoutes(JobService jobs, ReplayService replays, SuiteAccess s
             ? suites.load(call, source.path("suite").asText(), source.path("case").asText())
             : new SuiteAccess.SavedCase(load(call, source), List.of(), () -> {});
     // The first stand-in that fits answers, so those of the request take precedence.
+    var standIns = Stream.concat(options.standIns().stream(), found.standIns().stream()).toList();
     ReplayOptions all =
         new ReplayOptions(
-            options.model(),
-            Stream.concat(options.standIns().stream(), found.standIns().stream()).toList(),
-            options.liveReads(),
-            options.text(),
-            options.exclude());
+            options.model(), standIns, options.liveReads(), options.text(), options.exclude());
     RunView job = replays.openJob(call, call.path(JobRequest.JOB), found.recording(), all);
     found.onOpened().run();
     return job;

@@ -112,10 +112,8 @@ public record ReplayService(JobService jobs, RecordingLoader recordings) {
     if (messages.isEmpty() || !messages.stream().allMatch(JsonNode::isObject)) {
       throw ProblemException.invalid("The recording has no message to an agent.");
     }
-    List<String> runs =
-        IntStream.range(0, messages.size())
-            .mapToObj(i -> i == 0 ? id : id + ".turn" + (i + 1))
-            .toList();
+    IntStream positions = IntStream.range(0, messages.size());
+    List<String> runs = positions.mapToObj(i -> i == 0 ? id : id + ".turn" + (i + 1)).toList();
     SessionId session = new SessionId(call.tenant(), agent, ReplayConversation.SESSION + "." + id);
     var conversation = new ReplayConversation(jobs, call, id, session, recording, timeout);
     List<ReplayMode.History> histories =
@@ -124,11 +122,9 @@ public record ReplayService(JobService jobs, RecordingLoader recordings) {
             : List.of();
     ReplayMode mode =
         prepare(call, runs, recording, options, drafts, histories).withCrews(crewDrafts);
-    conversation.send(
-        runs,
-        messages,
-        (run, input) ->
-            start(call, run, RunStarter.StartRequest.builtin("ask-agent", input), mode));
+    BiConsumer<String, ObjectNode> startTurn =
+        (run, input) -> start(call, run, RunStarter.StartRequest.builtin("ask-agent", input), mode);
+    conversation.send(runs, messages, startTurn);
     return id;
   }
 
@@ -173,13 +169,10 @@ public record ReplayService(JobService jobs, RecordingLoader recordings) {
     if (findRun(id).filter(it -> !isReplay(it, id.id())).isPresent()) {
       throw inUse(id);
     }
+    Optional<List<SessionId>> sessions =
+        mode.histories().map(all -> all.stream().map(ReplayMode.History::session).toList());
     ReplayStore.Replay replay =
-        new ReplayStore.Replay(
-            call.caller().id(),
-            runs,
-            options,
-            recording,
-            mode.histories().map(all -> all.stream().map(ReplayMode.History::session).toList()));
+        new ReplayStore.Replay(call.caller().id(), runs, options, recording, sessions);
     if (!store().create(call.tenant(), replay)
         && !store().find(id).map(ReplayService::identity).equals(Optional.of(identity(replay)))) {
       throw inUse(id);
@@ -256,11 +249,9 @@ public record ReplayService(JobService jobs, RecordingLoader recordings) {
 
   private ReplayComparison compare(
       ReplayStore.Replay replay, Recording replayed, ComparisonOptions options) {
+    ComparisonOptions effective = options.excluding(replay.options().exclusions());
     return RecordingComparator.compare(
-        replay.recording(),
-        replayed,
-        replay.options().standIns(),
-        options.excluding(replay.options().exclusions()));
+        replay.recording(), replayed, replay.options().standIns(), effective);
   }
 
   /** Only its agent knows when a job is done, so the comparison judges that from its calls. */

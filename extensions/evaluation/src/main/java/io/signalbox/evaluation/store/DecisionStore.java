@@ -106,11 +106,9 @@ public record DecisionStore(Database database, ContentKeyStore keys) {
       return false;
     }
     CaseContentCodec codec = new CaseContentCodec(keys.of(connection, holder.key()));
-    Sql.update(
-        connection,
-        "insert into text_decisions values (?, ?) on conflict (holder) do update set content = excluded.content",
-        holder.key(),
-        codec.encode(Json.tree(after)));
+    String sql =
+        "insert into text_decisions values (?, ?) on conflict (holder) do update set content = excluded.content";
+    Sql.update(connection, sql, holder.key(), codec.encode(Json.tree(after)));
     if (holder instanceof OfCase saved) {
       Map<String, TextDecision> decisions = after.byText();
       EvaluationStore.regrade(

@@ -196,33 +196,27 @@ public record EvaluationStore(Database database, ContentKeyStore keys) {
 
   /** Extends the lease, and returns false if the evaluation has ended or has another driver. */
   public boolean renew(String id, Lease lease) {
-    return update(
+    String sql =
         "update evaluation set lease_until = "
             + LEASE_END
-            + " where id = ? and status = 'running' and driver = ?",
-        lease.length().toMillis(),
-        id,
-        lease.driver());
+            + " where id = ? and status = 'running' and driver = ?";
+    return update(sql, lease.length().toMillis(), id, lease.driver());
   }
 
   /** Ends the lease at once, so that the evaluation is interrupted. */
   public void interrupt(String id, String driver, String detail) {
-    update(
-        "update evaluation set lease_until = now(), driver = '', detail = ? where id = ? and status = 'running' and driver = ?",
-        detail,
-        id,
-        driver);
+    String sql =
+        "update evaluation set lease_until = now(), driver = '', detail = ? where id = ? and status = 'running' and driver = ?";
+    update(sql, detail, id, driver);
   }
 
   /** Takes over an interrupted evaluation, and returns whether that succeeded. */
   public boolean resume(String id, Lease lease) {
-    return update(
+    String sql =
         "update evaluation set driver = ?, detail = null, lease_until = "
             + LEASE_END
-            + " where id = ? and status = 'running' and lease_until <= now()",
-        lease.driver(),
-        lease.length().toMillis(),
-        id);
+            + " where id = ? and status = 'running' and lease_until <= now()";
+    return update(sql, lease.driver(), lease.length().toMillis(), id);
   }
 
   /**
@@ -230,22 +224,18 @@ public record EvaluationStore(Database database, ContentKeyStore keys) {
    * one was started meanwhile.
    */
   public boolean startTrial(String id, int number, int lastAttempt) {
-    return update(
+    String sql =
         "update evaluation_trial set status = 'running', attempt = attempt + 1, started_at = now()"
             + " where evaluation = ? and number = ? and attempt = ? and "
-            + IS_OPEN,
-        id,
-        number,
-        lastAttempt);
+            + IS_OPEN;
+    return update(sql, id, number, lastAttempt);
   }
 
   /** Adds the cost of an attempt that was given up. */
   public void addCost(String id, int number, long costMicros) {
-    update(
-        "update evaluation_trial set cost_micros = cost_micros + ? where evaluation = ? and number = ?",
-        costMicros,
-        id,
-        number);
+    String sql =
+        "update evaluation_trial set cost_micros = cost_micros + ? where evaluation = ? and number = ?";
+    update(sql, costMicros, id, number);
   }
 
   /**
@@ -256,11 +246,8 @@ public record EvaluationStore(Database database, ContentKeyStore keys) {
   public void finishTrial(String id, Trial trial, Trial.Result found) {
     database.callOrRefuse(
         connection -> {
-          boolean hasCase =
-              Sql.exists(
-                  connection,
-                  "select 1 from suite_case where id = ? and status = 'ready' for share",
-                  trial.caseId());
+          String lockCase = "select 1 from suite_case where id = ? and status = 'ready' for share";
+          boolean hasCase = Sql.exists(connection, lockCase, trial.caseId());
           // The lock makes the last of several parallel trials see the results of the others.
           if (!lock(connection, id)) {
             return 0;
@@ -290,15 +277,13 @@ public record EvaluationStore(Database database, ContentKeyStore keys) {
               id,
               trial.number(),
               trial.attempt());
-          return Sql.update(
-              connection,
+          String complete =
               "update evaluation set status = 'completed', detail = null, ended_at = now() where id = ? and status = 'running' and"
                   // The open trials are the last ones, so this order finds one at once.
                   + " (select max(number) from evaluation_trial where evaluation = ? and "
                   + IS_OPEN
-                  + ") is null",
-              id,
-              id);
+                  + ") is null";
+          return Sql.update(connection, complete, id, id);
         });
   }
 
@@ -308,17 +293,13 @@ public record EvaluationStore(Database database, ContentKeyStore keys) {
         connection -> {
           lock(connection, id);
           List<Integer> running = listNumbers(connection, id, Trial.Status.RUNNING);
-          Sql.update(
-              connection,
-              "update evaluation set status = 'cancelled', detail = ?, ended_at = now() where id = ? and status = 'running'",
-              detail,
-              id);
-          Sql.update(
-              connection,
+          String cancel =
+              "update evaluation set status = 'cancelled', detail = ?, ended_at = now() where id = ? and status = 'running'";
+          Sql.update(connection, cancel, detail, id);
+          String skipTrials =
               "update evaluation_trial set status = 'skipped', detail = ?, ended_at = now() where evaluation = ? and "
-                  + IS_OPEN,
-              detail,
-              id);
+                  + IS_OPEN;
+          Sql.update(connection, skipTrials, detail, id);
           return running;
         });
   }
@@ -352,11 +333,9 @@ public record EvaluationStore(Database database, ContentKeyStore keys) {
   }
 
   private Trial readTrial(ResultSet row) throws SQLException {
+    Optional<byte[]> wrapped = Optional.ofNullable(row.getBytes("wrapped"));
     CaseContentCodec codec =
-        new CaseContentCodec(
-            keys.unwrap(
-                String.valueOf(row.getString("master")),
-                Optional.ofNullable(row.getBytes("wrapped"))));
+        new CaseContentCodec(keys.unwrap(String.valueOf(row.getString("master")), wrapped));
     Optional<Instant> end = Sql.optionalInstant(row, "ended_at");
     return new Trial(
         row.getInt("number"),

@@ -125,11 +125,9 @@ public record SuiteStore(Database database, ContentKeyStore keys) {
                 .withCode(ErrorCode.RESOURCE_IN_USE);
           }
           new EvaluationRemover(connection, tenant).deleteAll(suite);
+          Stream<SuiteCase> saved = cases(connection, tenant).query("suite = ?", suite).stream();
           new SuiteCaseEraser(connection, tenant, by, "Its suite was deleted.")
-              .delete(
-                  cases(connection, tenant).query("suite = ?", suite).stream()
-                      .map(SuiteCase::id)
-                      .toList());
+              .delete(saved.map(SuiteCase::id).toList());
           return Sql.update(
               connection, "delete from suite where tenant = ? and name = ?", tenant, suite);
         });
@@ -228,11 +226,8 @@ public record SuiteStore(Database database, ContentKeyStore keys) {
                     .formatted(suite));
           }
           replace(connection, tenant, suite, imported.definition());
-          List<String> removed =
-              before.stream()
-                  .filter(it -> !isImported(it) || !kept.contains(it.name()))
-                  .map(SuiteCase::id)
-                  .toList();
+          var obsolete = before.stream().filter(it -> !isImported(it) || !kept.contains(it.name()));
+          List<String> removed = obsolete.map(SuiteCase::id).toList();
           new EvaluationRemover(connection, tenant).requireUnheldCases(removed);
           new SuiteCaseEraser(connection, tenant, by, "Its case was replaced by an import.")
               .delete(removed);
@@ -292,10 +287,8 @@ public record SuiteStore(Database database, ContentKeyStore keys) {
   public boolean registerCopy(RunId run, String caseId) {
     return database.callOrRefuse(
         connection -> {
-          boolean isReady =
-              !cases(connection, run.tenant())
-                  .query("id = ? and status = 'ready' for share", caseId)
-                  .isEmpty();
+          String condition = "id = ? and status = 'ready' for share";
+          boolean isReady = !cases(connection, run.tenant()).query(condition, caseId).isEmpty();
           if (isReady) {
             Sql.update(connection, INSERT_COPY, run.tenant(), run.id(), caseId);
           }
@@ -310,11 +303,9 @@ public record SuiteStore(Database database, ContentKeyStore keys) {
               "A suite can have at most %d cases. Use several suites.".formatted(Suite.MAX_CASES))
           .withCode(ErrorCode.LIMIT_EXCEEDED);
     }
-    return Sql.update(
-        connection,
-        "update suite set revision = gen_random_uuid(), updated_at = now() where tenant = ? and name = ?",
-        tenant,
-        suite);
+    String sql =
+        "update suite set revision = gen_random_uuid(), updated_at = now() where tenant = ? and name = ?";
+    return Sql.update(connection, sql, tenant, suite);
   }
 
   private SuiteCaseTable cases(Connection connection, String tenant) {
@@ -332,9 +323,7 @@ public record SuiteStore(Database database, ContentKeyStore keys) {
   /** Reads suites with their numbers of cases and the definitions that require them. */
   private static List<Suite> suites(Connection connection, String condition, Object... values)
       throws SQLException {
-    return Sql.query(
-        connection,
-        SELECT_SUITES + condition,
+    Sql.RowMapper<Suite> suite =
         row ->
             new Suite(
                 row.getString("name"),
@@ -345,8 +334,8 @@ public record SuiteStore(Database database, ContentKeyStore keys) {
                 row.getInt("unusable"),
                 row.getString("revision"),
                 Sql.texts(row, "required_by"),
-                Sql.instant(row, "updated_at")),
-        values);
+                Sql.instant(row, "updated_at"));
+    return Sql.query(connection, SELECT_SUITES + condition, suite, values);
   }
 
   private static Suite require(Connection connection, String tenant, String suite)
@@ -443,11 +432,8 @@ public record SuiteStore(Database database, ContentKeyStore keys) {
       ObjectNode content = Json.object().setAll((ObjectNode) imported.content());
       TextDecisions decisions = TextDecisions.readFile(JsonFieldReader.of(content));
       boolean hasChanged = storeContent(id, content.without(TextDecisions.FIELD));
-      return DecisionStore.change(
-              connection,
-              keys,
-              new DecisionStore.OfCase(suite, id),
-              it -> it.withImported(decisions))
+      var holder = new DecisionStore.OfCase(suite, id);
+      return DecisionStore.change(connection, keys, holder, it -> it.withImported(decisions))
           || hasChanged;
     }
 
@@ -456,22 +442,13 @@ public record SuiteStore(Database database, ContentKeyStore keys) {
      * time.
      */
     void link(String id, NewSuiteCase saved, Duration age) throws SQLException {
-      Sql.update(
-          connection,
-          LINK,
-          saved.runs(),
-          tenant,
-          tenant,
-          saved.source().kind() + ":" + saved.source().id(),
-          Sql.column(saved.sessions(), it -> it.agent() + "/" + it.session()),
-          id,
-          tenant);
-      if (Sql.exists(
-          connection,
+      String source = saved.source().kind() + ":" + saved.source().id();
+      var sessions = Sql.column(saved.sessions(), it -> it.agent() + "/" + it.session());
+      Sql.update(connection, LINK, saved.runs(), tenant, tenant, source, sessions, id, tenant);
+      String erasedSince =
           "select 1 from suite_case_source s join suite_erased_source e using (tenant, source)"
-              + " where s.case_id = ? and e.erased_at >= now() - ? * interval '1 millisecond' limit 1",
-          id,
-          age.toMillis())) {
+              + " where s.case_id = ? and e.erased_at >= now() - ? * interval '1 millisecond' limit 1";
+      if (Sql.exists(connection, erasedSince, id, age.toMillis())) {
         throw RefusalException.conflict(
                 "A part of this %s was erased while it was being saved."
                     .formatted(saved.source().kind()))

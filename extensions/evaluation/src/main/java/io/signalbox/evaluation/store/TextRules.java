@@ -46,10 +46,8 @@ public record TextRules(String text, Optional<String> judge, List<String> exclud
    * not know them cannot end a review.
    */
   public TextRules edited(JsonFieldReader fields) {
-    String mode =
-        fields.text("text").isPresent()
-            ? fields.choice("text", List.of(ReplayOptions.REVIEW, UNCHECKED))
-            : text;
+    boolean isGiven = fields.text("text").isPresent();
+    String mode = isGiven ? fields.choice("text", List.of(ReplayOptions.REVIEW, UNCHECKED)) : text;
     boolean isReview = mode.equals(ReplayOptions.REVIEW);
     Optional<String> named = readJudge(fields);
     if (named.isPresent() && !isReview) {

@@ -100,10 +100,7 @@ public record TrialReview(String name, ReplayVerdict verdict, String reason, Lis
   }
 
   private List<String> findJudges(Map<String, TextDecision> decisions) {
-    return texts.stream()
-        .flatMap(it -> Stream.ofNullable(decisions.get(it.id())))
-        .flatMap(it -> it.judge().stream())
-        .distinct()
-        .toList();
+    var decided = texts.stream().flatMap(it -> Stream.ofNullable(decisions.get(it.id())));
+    return decided.flatMap(it -> it.judge().stream()).distinct().toList();
   }
 }

@@ -107,14 +107,9 @@ public record CaseContent(
                   .formatted(name, MAX_LENGTH >> 20))
           .withCode(ErrorCode.LIMIT_EXCEEDED);
     }
+    int modelCalls = (int) parsed.modelSteps().count();
     return new NewSuiteCase(
-        name,
-        source,
-        (int) parsed.modelSteps().count(),
-        (int) parsed.toolSteps().count(),
-        toJson(),
-        runs,
-        sessions);
+        name, source, modelCalls, (int) parsed.toolSteps().count(), toJson(), runs, sessions);
   }
 
   /** Returns why the input cannot be sent to a hosted agent. Another agent may take any input. */

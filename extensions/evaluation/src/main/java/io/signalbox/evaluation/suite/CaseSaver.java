@@ -151,13 +151,10 @@ public record CaseSaver(SuiteAccess access, CaseSourceSearch search, RecordingLo
       existing = access.store().findCase(call.tenant(), suite, name);
     }
     CaseContent fresh = CaseContent.of(recording);
-    CaseContent content =
-        existing
-            .flatMap(it -> access.store().loadContent(call.tenant(), it.id()))
-            .map(CaseContent::fromJson)
-            .map(
-                it -> new CaseContent(fresh.input(), it.checks(), it.standIns(), fresh.recording()))
-            .orElse(fresh);
+    var stored = existing.flatMap(it -> access.store().loadContent(call.tenant(), it.id()));
+    Function<CaseContent, CaseContent> refresh =
+        it -> new CaseContent(fresh.input(), it.checks(), it.standIns(), fresh.recording());
+    CaseContent content = stored.map(CaseContent::fromJson).map(refresh).orElse(fresh);
     Set<String> runs = new LinkedHashSet<>(recording.source().runs());
     runs.addAll(recorded.earlierRuns());
     NewSuiteCase saved = content.toCase(name, source, recording, runs, recorded.earlierSessions());

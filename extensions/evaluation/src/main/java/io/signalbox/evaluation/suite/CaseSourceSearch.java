@@ -166,15 +166,13 @@ public record CaseSourceSearch(ModuleClients modules, CallLog callLog, ReplaySto
   }
 
   private List<SuiteCase.Source> findRuns(ApiCall call, Query query) {
+    boolean isOfCrew = query.get("crew").isPresent();
     var filter =
         new Views.RunFilter(
             call.tenant(),
             call.visibility(),
             query.get("status"),
-            Optional.of(
-                query.get("crew").isPresent()
-                    ? InternalTools.CREWS
-                    : MessageOrigin.SYSTEM_NAMESPACE),
+            Optional.of(isOfCrew ? InternalTools.CREWS : MessageOrigin.SYSTEM_NAMESPACE),
             Optional.of(query.get("crew").orElse(JobRequest.JOB)),
             query.get("label"),
             query.get("q"),

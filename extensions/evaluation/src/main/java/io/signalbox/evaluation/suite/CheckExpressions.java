@@ -26,11 +26,9 @@ public record CheckExpressions(ModuleClients modules, InstantSource clock) {
       String tenant, String expression, JsonNode result, Map<String, JsonNode> variables) {
     for (int attempt = 1; ; attempt++) {
       try {
+        WorkflowCatalog workflows = modules.catalog().workflows();
         return Blocking.await(
-            modules
-                .catalog()
-                .workflows()
-                .evaluate(tenant, expression, result, variables, clock.instant()));
+            workflows.evaluate(tenant, expression, result, variables, clock.instant()));
       } catch (ProblemException problem) {
         if (problem.status() != 503 || attempt == MAX_ATTEMPTS) {
           throw problem;

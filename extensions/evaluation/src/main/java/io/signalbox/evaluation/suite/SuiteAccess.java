@@ -34,10 +34,8 @@ public record SuiteAccess(SuiteStore store, DefinitionGuard guard) {
 
   /** Returns a suite of the caller's team. */
   public Suite require(ApiCall call, String name) {
-    guard.require(
-        call,
-        new ResourceId(ResourceId.SUITE, ResourceNames.validOrNotFound("suite", name)),
-        AccessLevel.FULL);
+    var id = new ResourceId(ResourceId.SUITE, ResourceNames.validOrNotFound("suite", name));
+    guard.require(call, id, AccessLevel.FULL);
     return find(call, name);
   }
 

@@ -122,10 +122,8 @@ public record SuiteCheck(String type, String name, Rule rule) {
           case "judge" -> new Judge(text(fields, "model"), text(fields, "criteria"));
           default -> new SameEffects(fields.flag("exactText", false));
         };
-    return new SuiteCheck(
-        type,
-        fields.text("name").orElse(rule instanceof ToolCalls it ? type + " " + it.tool() : type),
-        rule);
+    String defaultName = rule instanceof ToolCalls it ? type + " " + it.tool() : type;
+    return new SuiteCheck(type, fields.text("name").orElse(defaultName), rule);
   }
 
   private static JsonFieldReader require(JsonFieldReader fields, String name) {

@@ -55,10 +55,8 @@ record SuiteExporter(Pseudonymizer pseudonymizer, Pseudonymizer.Rules rules, Sui
    */
   ObjectNode export(
       List<SuiteCase> all, Optional<String> cursor, Function<SuiteCase, CaseContent> load) {
-    ExportProgress progress =
-        cursor
-            .map(it -> ExportProgress.fromCursor(it, suite, rules.key()))
-            .orElseGet(ExportProgress::start);
+    var resumed = cursor.map(it -> ExportProgress.fromCursor(it, suite, rules.key()));
+    ExportProgress progress = resumed.orElseGet(ExportProgress::start);
     ObjectNode page = Json.object();
     page.putArray("files");
     page.putObject("pseudonyms");
@@ -67,11 +65,8 @@ record SuiteExporter(Pseudonymizer pseudonymizer, Pseudonymizer.Rules rules, Sui
     if (cursor.isEmpty()) {
       find(definition(), progress);
     }
-    List<SuiteCase> ready =
-        all.stream()
-            .filter(it -> it.status() == SuiteCase.Status.READY)
-            .sorted(Comparator.comparing(SuiteCase::name))
-            .toList();
+    var usable = all.stream().filter(it -> it.status() == SuiteCase.Status.READY);
+    List<SuiteCase> ready = usable.sorted(Comparator.comparing(SuiteCase::name)).toList();
     long length = 0;
     for (SuiteCase saved : after(progress.scanned(), ready)) {
       if (length > PAGE_LENGTH) {

@@ -112,14 +112,11 @@ record SuiteFile(String path, ByteString content) {
    */
   static SuiteImport readSuite(
       List<SuiteFile> files, boolean hasMore, boolean mayReplaceSaved, boolean isRepeated) {
+    var found = files.stream().filter(it -> it.path().equals(MANIFEST)).findFirst();
+    String reason = "is missing, so these files are not an exported suite.";
     SuiteFile manifest =
-        files.stream()
-            .filter(it -> it.path().equals(MANIFEST))
-            .findFirst()
-            .orElseThrow(
-                () ->
-                    new SuiteFile(MANIFEST, ByteString.emptyByteString())
-                        .foreign("is missing, so these files are not an exported suite."));
+        found.orElseThrow(
+            () -> new SuiteFile(MANIFEST, ByteString.emptyByteString()).foreign(reason));
     JsonFieldReader fields = manifest.read(SUITE_FORMAT);
     fields.ignore("name");
     SuiteStore.Definition definition = SuiteRoutes.readDefinition(fields, TextRules.NONE);
@@ -150,11 +147,9 @@ record SuiteFile(String path, ByteString content) {
   static String writeCase(CaseContent content) {
     ObjectNode fields = content.toJson();
     fields.remove("recording");
+    String digest = JsonDigest.of(content.recording());
     return write(
-        CASE_FORMAT,
-        fields
-            .put("recordingDigest", JsonDigest.of(content.recording()))
-            .set("recording", content.recording()));
+        CASE_FORMAT, fields.put("recordingDigest", digest).set("recording", content.recording()));
   }
 
   /** People may edit everything but the recording, whose digest shows accidental changes. */
@@ -165,10 +160,8 @@ record SuiteFile(String path, ByteString content) {
     }
     JsonFieldReader fields = read(CASE_FORMAT);
     JsonNode recording = fields.object("recording").orElseThrow(() -> damaged("has no recording."));
-    if (fields
-        .text("recordingDigest")
-        .filter(it -> !it.equals(JsonDigest.of(recording)))
-        .isPresent()) {
+    var digest = fields.text("recordingDigest");
+    if (digest.filter(it -> !it.equals(JsonDigest.of(recording))).isPresent()) {
       throw damaged(
           "has a recording that was changed after the export. Restore it, or remove the field \"recordingDigest\" if you meant to edit it.");
     }
@@ -178,10 +171,8 @@ record SuiteFile(String path, ByteString content) {
     } catch (RefusalException e) {
       throw damaged("is damaged. " + e.refusal().detail());
     }
-    CaseContent content =
-        CaseContent.of(parsed)
-            .edited(fields)
-            .withDecisions(TextDecisions.readFile(fields).toFile());
+    CaseContent edited = CaseContent.of(parsed).edited(fields);
+    CaseContent content = edited.withDecisions(TextDecisions.readFile(fields).toFile());
     validate(fields);
     var source = new SuiteCase.Source(SuiteCase.Source.FILE, name.group(1));
     return content.toCase(source.id(), source, parsed, Set.of(), Set.of());

@@ -56,11 +56,8 @@ public record SuiteFileRoutes(
     SuiteExporter exporter = new SuiteExporter(pseudonymizer, rules, suite);
     ObjectNode page = exporter.export(all, cursor, it -> load(call, suite, it));
     // A stored response for an Idempotency-Key would be a copy that erasure does not reach.
-    return ApiResponse.ok(page)
-        .withReplayBody(
-            Json.object()
-                .put(
-                    "detail", "An export is not stored. Request it without this Idempotency-Key."));
+    String notice = "An export is not stored. Request it without this Idempotency-Key.";
+    return ApiResponse.ok(page).withReplayBody(Json.object().put("detail", notice));
   }
 
   private CaseContent load(ApiCall call, Suite suite, SuiteCase saved) {
@@ -97,11 +94,8 @@ public record SuiteFileRoutes(
     access.requireChangeable(call, name);
     List<NewSuiteCase> cases;
     if (appends) {
-      cases =
-          files.stream()
-              .filter(it -> !it.path().equals(SuiteFile.MANIFEST))
-              .map(SuiteFile::readCase)
-              .toList();
+      var caseFiles = files.stream().filter(it -> !it.path().equals(SuiteFile.MANIFEST));
+      cases = caseFiles.map(SuiteFile::readCase).toList();
       validate(call, Stream.empty(), cases);
       access.store().importCases(call.tenant(), access.require(call, name).name(), cases);
     } else {
@@ -135,11 +129,8 @@ public record SuiteFileRoutes(
       fields.addError("content", "or base64 is required, but not both");
     }
     try {
-      return new SuiteFile(
-          path,
-          encoded
-              .map(it -> ByteString.fromArrayUnsafe(Base64.getDecoder().decode(it)))
-              .orElseGet(() -> ByteString.fromString(text.orElse(""))));
+      var decoded = encoded.map(it -> ByteString.fromArrayUnsafe(Base64.getDecoder().decode(it)));
+      return new SuiteFile(path, decoded.orElseGet(() -> ByteString.fromString(text.orElse(""))));
     } catch (IllegalArgumentException _) {
       fields.addError("base64", "is not valid Base64");
       return new SuiteFile(path, ByteString.emptyByteString());

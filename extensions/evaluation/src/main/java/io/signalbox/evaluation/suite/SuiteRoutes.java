@@ -66,10 +66,8 @@ public record SuiteRoutes(SuiteAccess access, CaseSaver saver, CheckExpressions 
       fields.addError("description", "may have at most " + MAX_DESCRIPTION_LENGTH + " characters");
     }
     SuiteCheck.read(fields);
-    return new SuiteStore.Definition(
-        description,
-        fields.any("checks").filter(JsonNode::isArray).orElseGet(SuiteCheck::standard),
-        before.edited(fields));
+    var checks = fields.any("checks").filter(JsonNode::isArray).orElseGet(SuiteCheck::standard);
+    return new SuiteStore.Definition(description, checks, before.edited(fields));
   }
 
   private ApiResponse put(ApiCall call) {

@@ -51,12 +51,8 @@ final class IncidentPage {
     this.passage = passages.getFirst();
     this.candidates = new SearchCandidates(stores.database(), searcher);
     this.threads = new ThreadExposureFinder(stores, searcher.tenant(), matcher);
-    this.runs =
-        new RunExposureFinder(
-            scanner,
-            threads,
-            new SessionExposureFinder(stores, searcher.tenant(), matcher),
-            matcher);
+    var sessions = new SessionExposureFinder(stores, searcher.tenant(), matcher);
+    this.runs = new RunExposureFinder(scanner, threads, sessions, matcher);
     this.describer = new ReaderDescriber(stores, searcher, scanner);
   }
 
@@ -110,16 +106,13 @@ final class IncidentPage {
   private void searchThread(SearchCandidates.CallRow call) {
     for (String id : call.newThread().stream().toList()) {
       searchedThreads++;
-      threads
-          .findInPeriod(id, position, gaps::add)
-          .ifPresent(
-              it -> {
-                searcher.readings().note(call.owner(), "thread", id);
-                items.add(
-                    describer
-                        .describeThread(id, it)
-                        .<ObjectNode>set("owner", Json.tree(call.owner())));
-              });
+      Optional<Exposure> exposure = threads.findInPeriod(id, position, gaps::add);
+      exposure.ifPresent(
+          it -> {
+            searcher.readings().note(call.owner(), "thread", id);
+            ObjectNode thread = describer.describeThread(id, it);
+            items.add(thread.<ObjectNode>set("owner", Json.tree(call.owner())));
+          });
     }
     position = position.after(call.startedAt(), call.id());
   }
@@ -190,12 +183,8 @@ final class IncidentPage {
 
     /** Clients number, wrap and cut a result, but they mostly keep its lines. */
     private static String longestLine(JsonNode result) {
-      String line =
-          texts(result)
-              .flatMap(String::lines)
-              .map(String::strip)
-              .max(Comparator.comparingInt(String::length))
-              .orElse("");
+      Stream<String> lines = texts(result).flatMap(String::lines).map(String::strip);
+      String line = lines.max(Comparator.comparingInt(String::length)).orElse("");
       return line.substring(0, Excerpts.boundary(line, Math.min(line.length(), MAX_LINE_LENGTH)));
     }
 
@@ -224,13 +213,9 @@ final class IncidentPage {
               .put("workflow", run.workflow())
               .put("status", run.status())
               .set("owner", Json.tree(scanner.ownerOf(run.id())));
+      Stream<ObjectNode> actions = reader.actions(exposure::precedes).stream();
       return withActions(
-          item,
-          reader.actions(exposure::precedes).stream()
-              .limit(MAX_ACTIONS + 1)
-              .map(it -> mask(run.id(), it))
-              .toList(),
-          isCut);
+          item, actions.limit(MAX_ACTIONS + 1).map(it -> mask(run.id(), it)).toList(), isCut);
     }
 
     /** The name of an HTTP call is its address, whose credentials are masked in a target. */
@@ -242,11 +227,9 @@ final class IncidentPage {
     ObjectNode describeThread(String id, Exposure exposure) {
       CallLog.Visibility visibility = new CallLog.Visibility(searcher.tenant(), Optional.empty());
       String first = exposure.call().orElseThrow();
-      Optional<String> cursor =
-          stores
-              .callLog()
-              .seekThread(visibility, id, "", new CallLog.ThreadStart.Around(first))
-              .flatMap(CallLog.ThreadPosition::cursor);
+      Optional<CallLog.ThreadPosition> around =
+          stores.callLog().seekThread(visibility, id, "", new CallLog.ThreadStart.Around(first));
+      Optional<String> cursor = around.flatMap(CallLog.ThreadPosition::cursor);
       ObjectNode item = begin("thread", id, exposure);
       List<ObjectNode> actions = new ArrayList<>();
       int calls = 0;

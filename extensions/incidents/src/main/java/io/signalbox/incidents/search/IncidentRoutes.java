@@ -97,10 +97,8 @@ public record IncidentRoutes(
 
   /** A stored response would keep a copy of content that may be erased later. */
   private static ApiResponse unstored(Object page) {
-    return ApiResponse.ok(page)
-        .withReplayBody(
-            Json.object()
-                .put("notice", "The results are not stored. Search without this Idempotency-Key."));
+    String notice = "The results are not stored. Search without this Idempotency-Key.";
+    return ApiResponse.ok(page).withReplayBody(Json.object().put("notice", notice));
   }
 
   private static List<IncidentSource> parseSources(JsonFieldReader fields) {
@@ -147,12 +145,10 @@ public record IncidentRoutes(
         rights.allowsInAllNamespaces(PERMISSION) && rights.allowsInAllNamespaces("run:read");
     Predicate<String> readsRuns =
         it -> rights.allowsIn(it, PERMISSION) && rights.allowsIn(it, "run:read");
+    Optional<Predicate<String>> namespaces = everywhere ? Optional.empty() : Optional.of(readsRuns);
     return searcher(
         call,
-        new CallLog.Visibility(
-            call.tenant(),
-            everywhere ? Optional.empty() : Optional.of(readsRuns),
-            call.visibility()),
+        new CallLog.Visibility(call.tenant(), namespaces, call.visibility()),
         rights.allowsIn(MessageOrigin.SYSTEM_NAMESPACE, PERMISSION)
             && rights.allowsIn(MessageOrigin.SYSTEM_NAMESPACE, "thread:read"));
   }

@@ -74,11 +74,8 @@ public final class IncidentSearch implements ValueEraser {
 
     /** Returns a searcher that reads everything of a tenant, for the gateway's own work. */
     public static Searcher unlimited(String tenant) {
-      return new Searcher(
-          new CallLog.Visibility(tenant, Optional.empty()),
-          true,
-          _ -> UnaryOperator.identity(),
-          (_, _, _) -> {});
+      var everything = new CallLog.Visibility(tenant, Optional.empty());
+      return new Searcher(everything, true, _ -> UnaryOperator.identity(), (_, _, _) -> {});
     }
 
     public String tenant() {
@@ -286,11 +283,8 @@ public final class IncidentSearch implements ValueEraser {
           if (!request.dryRun()) {
             var _ = memoryService.forget(scope.getKey(), Optional.of(id));
           }
-          result
-              .withArray("erased")
-              .addObject()
-              .put("scope", scope.getKey().name())
-              .put("memory", id);
+          ObjectNode erased = result.withArray("erased").addObject();
+          erased.put("scope", scope.getKey().name()).put("memory", id);
         }
       }
       if (isFull()) {

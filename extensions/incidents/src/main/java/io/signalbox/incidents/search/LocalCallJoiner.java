@@ -79,15 +79,10 @@ final class LocalCallJoiner {
       List<OpenCall> matching = open.stream().filter(it -> answers(result, it.call())).toList();
       if (!matching.isEmpty()) {
         // Ids repeat between turns and branches, so the call that is continued comes first.
-        String modelCall =
-            matching.stream().anyMatch(it -> it.modelCall().equals(continued))
-                ? continued
-                : matching.getLast().modelCall();
-        OpenCall answered =
-            matching.stream()
-                .filter(it -> it.modelCall().equals(modelCall))
-                .findFirst()
-                .orElseThrow();
+        boolean isContinued = matching.stream().anyMatch(it -> it.modelCall().equals(continued));
+        String modelCall = isContinued ? continued : matching.getLast().modelCall();
+        var first = matching.stream().filter(it -> it.modelCall().equals(modelCall)).findFirst();
+        OpenCall answered = first.orElseThrow();
         open.remove(answered);
         RunActionReader.report(answered.call(), result);
         answered.call().set("result", describe(result, item));

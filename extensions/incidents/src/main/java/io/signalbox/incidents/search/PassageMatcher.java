@@ -49,12 +49,8 @@ final class PassageMatcher {
   /** The passage without prefixes. Only a text that has its longest word is worth comparing. */
   private record Variant(String folded, String longestWord) {
     static Variant of(String text) {
-      String longest =
-          WORD.matcher(text)
-              .results()
-              .map(MatchResult::group)
-              .max(Comparator.comparingInt(String::length))
-              .orElse("");
+      Stream<String> words = WORD.matcher(text).results().map(MatchResult::group);
+      String longest = words.max(Comparator.comparingInt(String::length)).orElse("");
       return new Variant(fold(LinePrefixes.withoutMarks(text)), fold(longest));
     }
   }
@@ -81,12 +77,9 @@ final class PassageMatcher {
     long numbered = lines.stream().filter(it -> !LinePrefixes.of(it).isEmpty()).count();
     boolean isNumbered =
         lines.size() == 1 ? isDistinctive(unnumbered) : numbered * 2 > lines.size();
-    this.variants =
-        Stream.of(plain, LinePrefixes.withoutCountedNumbers(plain), isNumbered ? unnumbered : plain)
-            .map(Variant::of)
-            .filter(it -> it.folded().length() >= MIN_LENGTH)
-            .distinct()
-            .toList();
+    String uncounted = LinePrefixes.withoutCountedNumbers(plain);
+    var forms = Stream.of(plain, uncounted, isNumbered ? unnumbered : plain).map(Variant::of);
+    this.variants = forms.filter(it -> it.folded().length() >= MIN_LENGTH).distinct().toList();
   }
 
   /** Refuses a passage that is too short to search for. Two ideographs can be a word. */

@@ -112,10 +112,8 @@ final class RunExposureFinder {
   private static void inheritGaps(KnownRun state, RunInputs.Inflow inflow, KnownRun source) {
     for (SearchGap gap : List.copyOf(source.gaps)) {
       // The run's history names the session, but not the other runs that wrote to it.
-      state.gaps.add(
-          inflow.way().equals("session")
-              ? SearchGap.of("session", inflow.source(), gap.reason())
-              : gap);
+      boolean isOfSession = inflow.way().equals("session");
+      state.gaps.add(isOfSession ? SearchGap.of("session", inflow.source(), gap.reason()) : gap);
     }
   }
 
@@ -146,12 +144,10 @@ final class RunExposureFinder {
     if (inputs.isTruncated()) {
       report.accept(SearchGap.Reason.TOO_MANY_SOURCES);
     }
+    Stream<Exposure> inThreads =
+        inputs.threads().stream().flatMap(it -> threads.findInRun(it, run, mask, report).stream());
     state.exposure =
-        Stream.concat(
-                inputs.direct.stream(),
-                inputs.threads().stream()
-                    .flatMap(it -> threads.findInRun(it, run, mask, report).stream()))
-            .min(Comparator.comparing(Exposure::at));
+        Stream.concat(inputs.direct.stream(), inThreads).min(Comparator.comparing(Exposure::at));
     Instant first = state.exposure.map(Exposure::at).orElse(IncidentPosition.LATEST);
     inputs.inflows.stream().filter(it -> it.at().isBefore(first)).forEach(state.unchecked::add);
     return state;

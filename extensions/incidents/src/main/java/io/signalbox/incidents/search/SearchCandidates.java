@@ -129,10 +129,8 @@ record SearchCandidates(Database database, IncidentSearch.Searcher searcher) {
       boolean isInThread) {}
 
   private static String statuses(boolean ended) {
-    return Stream.of(RunStatus.values())
-        .filter(it -> it.ended() == ended)
-        .map(it -> "'" + it.text() + "'")
-        .collect(Collectors.joining(", "));
+    Stream<RunStatus> statuses = Stream.of(RunStatus.values()).filter(it -> it.ended() == ended);
+    return statuses.map(it -> "'" + it.text() + "'").collect(Collectors.joining(", "));
   }
 
   /** Counts the rows that the caller may read. */
@@ -148,14 +146,12 @@ record SearchCandidates(Database database, IncidentSearch.Searcher searcher) {
     String byNamespace =
         "select namespace, count(*) from (select namespace from active limit %d) v group by 1"
             .formatted(MAX_COUNT);
-    return calls
-        + query(
-                RUNS.replace(READABLE, readableRuns().sql()) + byNamespace,
-                row -> searcher.readsRunsIn(row.getString("namespace")) ? row.getLong("count") : 0,
-                runParameters(period))
-            .stream()
-            .mapToLong(Long::longValue)
-            .sum();
+    List<Long> runCounts =
+        query(
+            RUNS.replace(READABLE, readableRuns().sql()) + byNamespace,
+            row -> searcher.readsRunsIn(row.getString("namespace")) ? row.getLong("count") : 0,
+            runParameters(period));
+    return calls + runCounts.stream().mapToLong(Long::longValue).sum();
   }
 
   List<CallRow> nextCalls(IncidentPosition after) {
@@ -225,13 +221,9 @@ record SearchCandidates(Database database, IncidentSearch.Searcher searcher) {
 
   /** Returns the owner of a run, which belongs to the administrators until it is listed. */
   Owner ownerOf(String run) {
-    return query(
-            "select owner, owner_team, end_user from any_run where tenant = ? and id = ?",
-            OwnerColumns::read,
-            Stream.of(searcher.tenant(), run))
-        .stream()
-        .findFirst()
-        .orElse(Owner.ADMINISTRATORS);
+    String sql = "select owner, owner_team, end_user from any_run where tenant = ? and id = ?";
+    var owners = query(sql, OwnerColumns::read, Stream.of(searcher.tenant(), run)).stream();
+    return owners.findFirst().orElse(Owner.ADMINISTRATORS);
   }
 
   private VisibilitySql.Condition readableCalls() {

@@ -76,11 +76,8 @@ public record KnowledgeSynchronizer(
       }
       KnowledgeRepository.Id id = due.getFirst().id();
       if (isFrozen.test(id.tenant()) || !synchronize(id, due.getFirst().sources())) {
-        update(
-            "update library set due = now() + ? * interval '1 second'" + UNCHANGED,
-            FREEZE_RECHECK.toSeconds(),
-            id.tenant(),
-            id.name());
+        String sql = "update library set due = now() + ? * interval '1 second'" + UNCHANGED;
+        update(sql, FREEZE_RECHECK.toSeconds(), id.tenant(), id.name());
       }
     }
   }
@@ -177,10 +174,8 @@ public record KnowledgeSynchronizer(
     try (InputStream stream = Files.newInputStream(file, LinkOption.NOFOLLOW_LINKS)) {
       byte[] content = stream.readNBytes(KnowledgeRepository.MAX_DOCUMENT_BYTES + 1);
       if (content.length > KnowledgeRepository.MAX_DOCUMENT_BYTES) {
-        throw RefusalException.invalid(
-                "The document is larger than "
-                    + (KnowledgeRepository.MAX_DOCUMENT_BYTES >> 20)
-                    + " MiB.")
+        int mebibytes = KnowledgeRepository.MAX_DOCUMENT_BYTES >> 20;
+        throw RefusalException.invalid("The document is larger than " + mebibytes + " MiB.")
             .withCode(ErrorCode.LIMIT_EXCEEDED);
       }
       return new DocumentContent(ByteString.fromArrayUnsafe(content), "");

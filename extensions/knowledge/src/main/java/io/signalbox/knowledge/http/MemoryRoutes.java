@@ -86,11 +86,9 @@ public record MemoryRoutes(
             .filter(it -> isReadable.test(it) && access.findListedName(it).isPresent())
             .limit(limit)
             .toList();
+    Stream<String> names = scopes.stream().flatMap(it -> access.findListedName(it).stream());
     return QueryParameters.pageResponse(
-        scopes.stream()
-            .flatMap(it -> access.findListedName(it).stream())
-            .map(it -> Json.object().put("scope", it))
-            .toList(),
+        names.map(it -> Json.object().put("scope", it)).toList(),
         scopes.size() == limit ? Optional.of(scopes.getLast().name()) : Optional.empty());
   }
 
@@ -182,11 +180,9 @@ public record MemoryRoutes(
     retention
         .filter(time -> time.toSeconds() < 1 || time.toDays() > 36_500)
         .ifPresent(_ -> it.addError("keep", "must be from a second to a hundred years"));
-    return new MemoryService.NewMemory(
-        key,
-        note,
-        it.any("supersedes").map(_ -> (long) it.integer("supersedes", 0, 1, Integer.MAX_VALUE)),
-        retention);
+    Optional<Long> supersedes =
+        it.any("supersedes").map(_ -> (long) it.integer("supersedes", 0, 1, Integer.MAX_VALUE));
+    return new MemoryService.NewMemory(key, note, supersedes, retention);
   }
 
   private static Optional<String> shortText(JsonFieldReader it, String name) {
@@ -220,12 +216,8 @@ public record MemoryRoutes(
       if (name.equals("person")) {
         name = MemoryScope.personalScopeOf(person());
       } else if (isSeparated() && MemoryScope.isShared(name)) {
-        name =
-            MemoryScope.copyOf(
-                name,
-                OwnedNames.findKey(name)
-                    .map(OwnedNames::parseKey)
-                    .orElse(MemoryScope.keeperOf(caller)));
+        Optional<Owner> keeper = OwnedNames.findKey(name).map(OwnedNames::parseKey);
+        name = MemoryScope.copyOf(name, keeper.orElse(MemoryScope.keeperOf(caller)));
       }
       MemoryScope scope = new MemoryScope(call.tenant(), name);
       missingPermission(scope, needed == AccessLevel.READ ? "read" : "write")
@@ -290,10 +282,9 @@ public record MemoryRoutes(
      * people's scopes.
      */
     private Optional<String> missingPermission(MemoryScope scope, String action) {
+      boolean usesOwner = isSeparated() || isOwn(scope);
       String person =
-          isSeparated() || isOwn(scope)
-              ? scope.findOwner().map(OwnedNames::key).orElse(person())
-              : person();
+          usesOwner ? scope.findOwner().map(OwnedNames::key).orElse(person()) : person();
       return scope.missingPermission(person, call.caller().rights(), action);
     }
 
@@ -306,11 +297,8 @@ public record MemoryRoutes(
 
     private String person() {
       Owner caller = call.caller().owner();
-      return call.caller()
-          .onBehalfOf()
-          .filter(_ -> caller.endUser().isEmpty())
-          .map(Caller.Behalf::id)
-          .orElse(MemoryScope.personOf(caller));
+      var behalf = call.caller().onBehalfOf().filter(_ -> caller.endUser().isEmpty());
+      return behalf.map(Caller.Behalf::id).orElse(MemoryScope.personOf(caller));
     }
 
     private boolean isSeparated() {

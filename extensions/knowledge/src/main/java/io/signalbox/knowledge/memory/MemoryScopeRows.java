@@ -54,9 +54,7 @@ record MemoryScopeRows(
 
   static Optional<MemoryScopeRows> find(
       Connection connection, ContentKeyStore keys, MemoryScope scope) throws SQLException {
-    return Sql.first(
-        connection,
-        FIND,
+    Sql.RowMapper<MemoryScopeRows> scopeRows =
         row ->
             new MemoryScopeRows(
                 connection,
@@ -64,9 +62,8 @@ record MemoryScopeRows(
                 row.getLong("id"),
                 row.getLong("changes"),
                 row.getLong("bytes"),
-                keys.unwrap(row.getString("master"), Optional.ofNullable(row.getBytes("wrapped")))),
-        scope.tenant(),
-        scope.name());
+                keys.unwrap(row.getString("master"), Optional.ofNullable(row.getBytes("wrapped"))));
+    return Sql.first(connection, FIND, scopeRows, scope.tenant(), scope.name());
   }
 
   /** Locks the scope, creating it if it does not exist. */
@@ -173,11 +170,8 @@ record MemoryScopeRows(
     String sql = FORGET.replace("MEANT", condition);
     List<Long> sizes =
         Sql.query(connection, sql, row -> row.getLong("bytes"), id, value, id, changes, id);
-    Sql.update(
-        connection,
-        "update memory_scope set bytes = greatest(0, bytes - ?) where id = ?",
-        sizes.stream().mapToLong(Long::longValue).sum(),
-        id);
+    String shrink = "update memory_scope set bytes = greatest(0, bytes - ?) where id = ?";
+    Sql.update(connection, shrink, sizes.stream().mapToLong(Long::longValue).sum(), id);
     return sizes.size();
   }
 

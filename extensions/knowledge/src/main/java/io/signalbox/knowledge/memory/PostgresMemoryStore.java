@@ -28,6 +28,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -92,13 +93,10 @@ public final class PostgresMemoryStore implements MemoryService {
   @Override
   public List<Long> add(MemoryScope scope, List<NewMemory> notes) {
     rejectKnowledgeScope(scope);
-    List<NewMemory> withRetention =
-        notes.stream()
-            .map(
-                it ->
-                    new NewMemory(
-                        it.key(), it.note(), it.supersedes(), it.retention().or(settings::keep)))
-            .toList();
+    Function<NewMemory, NewMemory> retain =
+        it ->
+            new NewMemory(it.key(), it.note(), it.supersedes(), it.retention().or(settings::keep));
+    List<NewMemory> withRetention = notes.stream().map(retain).toList();
     List<byte[]> vectors = embedNotes(scope, notes.stream().map(NewMemory::note));
     return database.callOrRefuse(
         connection ->
@@ -135,11 +133,8 @@ public final class PostgresMemoryStore implements MemoryService {
     return connection -> {
       MemoryScopeRows rows = MemoryScopeRows.lock(connection, keys, scope);
       rows.forget("document = ?", document);
-      return rows.add(
-          passages.stream().map(it -> new NewMemory(UUID.randomUUID().toString(), it)).toList(),
-          vectors,
-          embeddingModel.model(),
-          settings.scopeSize());
+      var notes = passages.stream().map(it -> new NewMemory(UUID.randomUUID().toString(), it));
+      return rows.add(notes.toList(), vectors, embeddingModel.model(), settings.scopeSize());
     };
   }
 
@@ -154,13 +149,9 @@ public final class PostgresMemoryStore implements MemoryService {
     TextEmbeddingModel model = query.replay() ? embeddingModel.forReplay() : embeddingModel;
     byte[] vector = embed(model, scopes.getFirst(), Stream.of(query.text())).getFirst();
     int poolSize = Math.max(query.limit(), reranker.map(CandidateReranker::poolSize).orElse(0));
+    int poolLimit = query.answersFirst() ? Math.max(poolSize, MIN_POOL_PER_ROLE) : poolSize;
     Query pool =
-        new Query(
-            query.text(),
-            query.answersFirst() ? Math.max(poolSize, MIN_POOL_PER_ROLE) : poolSize,
-            query.recency(),
-            query.replay(),
-            query.answersFirst());
+        new Query(query.text(), poolLimit, query.recency(), query.replay(), query.answersFirst());
     boolean withNeighbours =
         reranker.isPresent()
             || query.answersFirst()

@@ -12,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -65,12 +66,10 @@ record SearchCandidate(
   static List<SearchCandidate> read(
       MemoryScopeRows rows, List<MemorySearchIndex.Hit> hits, boolean withNeighbours)
       throws SQLException {
+    Stream<MemorySearchIndex.Hit> expanded = hits.stream().filter(_ -> withNeighbours);
+    Stream<Long> neighbours = expanded.flatMap(it -> Stream.of(it.previous(), it.next()));
     List<Long> ids =
-        Stream.concat(
-                hits.stream().flatMap(it -> it.ids().stream()),
-                hits.stream()
-                    .filter(_ -> withNeighbours)
-                    .flatMap(it -> Stream.of(it.previous(), it.next())))
+        Stream.concat(hits.stream().flatMap(it -> it.ids().stream()), neighbours)
             .distinct()
             .toList();
     Map<Long, Memory> stored =
@@ -126,18 +125,14 @@ record SearchCandidate(
 
   Memory toHit(boolean provisional) {
     Memory shown = shown();
-    List<MemoryService.Duplicate> others =
-        copies.stream()
-            .skip(1)
-            .map(
-                it ->
-                    new MemoryService.Duplicate(
-                        it.scope(),
-                        it.id(),
-                        // A trusted hit must not carry text from an untrusted memory.
-                        Optional.of(it.note().by())
-                            .filter(_ -> isTrusted(it) || !isTrusted(shown))))
-            .toList();
+    Function<Memory, MemoryService.Duplicate> toDuplicate =
+        it ->
+            new MemoryService.Duplicate(
+                it.scope(),
+                it.id(),
+                // A trusted hit must not carry text from an untrusted memory.
+                Optional.of(it.note().by()).filter(_ -> isTrusted(it) || !isTrusted(shown)));
+    List<MemoryService.Duplicate> others = copies.stream().skip(1).map(toDuplicate).toList();
     return new Memory(
         shown.scope(),
         shown.id(),

@@ -183,11 +183,8 @@ public final class ModelErrors {
         };
     // Claude Code shortens its conversation when it sees these words.
     String prefix = code.equals(CONTEXT_CODE) ? "prompt is too long: " : "";
-    ObjectNode error =
-        Json.object()
-            .put("type", type)
-            .put("message", prefix + problem.path("detail").asText())
-            .put("code", code);
+    String message = prefix + problem.path("detail").asText();
+    ObjectNode error = Json.object().put("type", type).put("message", message).put("code", code);
     return Json.object().put("type", "error").set("error", error);
   }
 
@@ -204,11 +201,9 @@ public final class ModelErrors {
           case 504 -> "DEADLINE_EXCEEDED";
           default -> status >= 500 ? "INTERNAL" : "INVALID_ARGUMENT";
         };
+    String message = problem.path("detail").asText();
     ObjectNode error =
-        Json.object()
-            .put("code", status)
-            .put("message", problem.path("detail").asText())
-            .put("status", name);
+        Json.object().put("code", status).put("message", message).put("status", name);
     error
         .putArray("details")
         .addObject()

@@ -142,12 +142,10 @@ public final class ModelPaths {
   /** Returns the refusal of a request for an API that the gateway does not serve. */
   public static Optional<ProblemException> findUnsupported(HttpRequest request) {
     String path = request.getUri().path();
-    return UNSUPPORTED.stream()
-        .filter(it -> it.path().matcher(path).matches())
-        .findFirst()
-        .map(
-            it ->
-                ProblemException.of(404, "unsupported-endpoint", it.detail())
-                    .withCode(ErrorCode.ENDPOINT_NOT_SUPPORTED));
+    var known = UNSUPPORTED.stream().filter(it -> it.path().matcher(path).matches()).findFirst();
+    return known.map(
+        it ->
+            ProblemException.of(404, "unsupported-endpoint", it.detail())
+                .withCode(ErrorCode.ENDPOINT_NOT_SUPPORTED));
   }
 }

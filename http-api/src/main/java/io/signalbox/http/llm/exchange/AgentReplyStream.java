@@ -65,11 +65,9 @@ final class AgentReplyStream {
     this.call = call;
     this.identity = identity;
     this.exchange = exchange;
-    this.streamer =
-        new ReplyStreamer(
-            ClientCodecs.of(request.api())
-                .translate(request.body().tree(), new TranslationLosses())
-                .newStreamEncoder(identity));
+    var translation =
+        ClientCodecs.of(request.api()).translate(request.body().tree(), new TranslationLosses());
+    this.streamer = new ReplyStreamer(translation.newStreamEncoder(identity));
   }
 
   /** Follows the session of this run of {@code ask-agent} until {@link #stop}. It blocks. */
@@ -98,10 +96,8 @@ final class AgentReplyStream {
   private Optional<SessionFeed> findFeed(RunId run) {
     RunView view = Blocking.await(sources.modules().runs().get(run));
     String agent = identity.model().substring(AdmittedRequest.AGENT_PREFIX.length());
-    JsonNode definition =
-        Blocking.await(
-                new NamedResourceHandler(sources.modules(), ResourceId.AGENT).find(call, agent))
-            .body();
+    var found = new NamedResourceHandler(sources.modules(), ResourceId.AGENT).find(call, agent);
+    JsonNode definition = Blocking.await(found).body();
     if (!definition.path("stream").asBoolean()
         || definition.hasNonNull("outputSchema")
         || !OwnedNames.isSame(view.ownerOrAdministrators(), call.caller().owner())) {

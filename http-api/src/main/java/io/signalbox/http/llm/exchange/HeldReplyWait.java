@@ -61,11 +61,8 @@ final class HeldReplyWait {
       return Optional.empty();
     }
     Supplier<Optional<RunId>> lookup = () -> store.find(call.tenant(), requestKey());
-    Optional<RunId> run =
-        call.request()
-            .getAttribute(OutageGate.KEY)
-            .map(it -> it.findUnlessContinuing(lookup))
-            .orElseGet(lookup);
+    Optional<OutageGate> gate = call.request().getAttribute(OutageGate.KEY);
+    Optional<RunId> run = gate.map(it -> it.findUnlessContinuing(lookup)).orElseGet(lookup);
     if (run.isPresent() && !canDeliver(runs, run.get())) {
       forget(new HeldReplyStore.Call(run.get(), 0));
       return Optional.empty();

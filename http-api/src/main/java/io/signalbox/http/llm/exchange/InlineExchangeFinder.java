@@ -69,15 +69,12 @@ public record InlineExchangeFinder(ModuleClients modules) {
           || !input.has("instructed")) {
         return Optional.empty();
       }
+      String detail = "The earlier response is not available yet. Retry in a moment.";
       RunReply.IsCall state =
           modules
               .runs()
               .askCall(run, TIMEOUT, replyTo -> new RunCommand.Follow(number, 0, false, replyTo))
-              .orElseThrow(
-                  () ->
-                      ProblemException.notReady(
-                          "The earlier response is not available yet. Retry in a moment.",
-                          TIMEOUT));
+              .orElseThrow(() -> ProblemException.notReady(detail, TIMEOUT));
       return state.outcome().orElse(null) instanceof Outcome.Succeeded ok
           ? Optional.of(toResponsesFormat(parts.group(1), input, ok.result()))
           : Optional.empty();
@@ -95,25 +92,18 @@ public record InlineExchangeFinder(ModuleClients modules) {
     ResponseIdentity identity = new ResponseIdentity(exchangeId, model, Instant.EPOCH);
     ObjectNode chat = Json.object().put("model", model);
     // The instructions of the earlier request are its first message. They do not carry over.
+    var messages = input.at("/request/messages").valueStream();
     chat.putArray("messages")
-        .addAll(
-            input
-                .at("/request/messages")
-                .valueStream()
-                .skip(input.path("instructed").asBoolean() ? 1 : 0)
-                .toList());
+        .addAll(messages.skip(input.path("instructed").asBoolean() ? 1 : 0).toList());
     TranslationLosses losses = new TranslationLosses();
     Prompt prompt = ClientCodecs.of(ModelApi.CHAT).translate(chat, losses).prompt();
     List<Prompt.Turn> turns = new ArrayList<>(prompt.turns());
     if (!prompt.system().isEmpty()) {
       turns.addFirst(new Prompt.Turn(Prompt.Role.SYSTEM, List.copyOf(prompt.system())));
     }
-    ObjectNode request =
-        new ResponsesProviderCodec()
-            .encodeRequest(
-                new Prompt(List.of(), turns, Prompt.Tools.NONE, GenerationOptions.NONE),
-                new ProviderTarget(model, false, Optional.empty()),
-                losses);
+    var history = new Prompt(List.of(), turns, Prompt.Tools.NONE, GenerationOptions.NONE);
+    var target = new ProviderTarget(model, false, Optional.empty());
+    ObjectNode request = new ResponsesProviderCodec().encodeRequest(history, target, losses);
     JsonNode completion =
         model.startsWith(AdmittedRequest.AGENT_PREFIX)
             ? AgentExchanges.completion(identity, result, Usage.NONE)

@@ -195,11 +195,9 @@ final class ModelExchange implements ExchangeChannel {
 
   /** Ends the exchange with an error because this node stops. */
   void abort() {
-    fail(
-        ProblemException.notReady(
-            "The gateway node stopped before the model finished (signalbox.stop-timeout)."
-                + SEND_AGAIN,
-            RETRY_AFTER));
+    String detail =
+        "The gateway node stopped before the model finished (signalbox.stop-timeout)." + SEND_AGAIN;
+    fail(ProblemException.notReady(detail, RETRY_AFTER));
   }
 
   /** Stops the executor's request to the provider, if one is still in progress. */

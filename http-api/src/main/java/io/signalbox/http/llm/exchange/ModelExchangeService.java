@@ -173,10 +173,8 @@ public record ModelExchangeService(
       delivery = inJob ? Delivery.JOB : seed.isPresent() ? Delivery.IDEMPOTENT : Delivery.ONCE;
       wait = new HeldReplyWait(threads.heldReplies(), heldTenants, call, admitted, delivery);
       joined = wait.findRunToJoin(runs);
-      run =
-          inJob
-              ? JobService.runId(call)
-              : joined.orElseGet(() -> jobs.starter().newRunId(call.tenant(), seed, true));
+      Supplier<RunId> newRun = () -> jobs.starter().newRunId(call.tenant(), seed, true);
+      run = inJob ? JobService.runId(call) : joined.orElseGet(newRun);
       String id = inJob ? TimeOrderedIds.generate(clock.millis()) : run.id();
       var identity = new ResponseIdentity(id, admitted.request().model(), clock.instant());
       exchange = new ModelExchange(admitted, identity, response, delivery);
@@ -412,15 +410,10 @@ public record ModelExchangeService(
         return new Concluded(new Outcome.Succeeded(output, view.usage()), 0);
       }
       view.waitingFor().forEach(it -> noteHold(0, it));
-      return followCall(
+      var unanswered =
           new RunReply.IsCall(
-              0,
-              false,
-              "",
-              Optional.empty(),
-              Optional.empty(),
-              Optional.empty(),
-              Optional.empty()));
+              0, false, "", Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
+      return followCall(unanswered);
     }
 
     /** Follows one call of a job, or call 0, which is the whole run. */

@@ -109,14 +109,12 @@ record ReplyDelivery(
   }
 
   private static ReplyRewriter withoutAllowedCalls(ReplyRewriter rewriter) {
-    List<LocalCallDecision> decisions =
-        rewriter.decisions().stream()
-            .map(
-                it ->
-                    it.allowed()
-                        ? LocalCallDecision.deny(it.id(), "already-delivered", ALREADY_HANDED_OUT)
-                        : it)
-            .toList();
+    Function<LocalCallDecision, LocalCallDecision> denyRepeat =
+        it ->
+            it.allowed()
+                ? LocalCallDecision.deny(it.id(), "already-delivered", ALREADY_HANDED_OUT)
+                : it;
+    List<LocalCallDecision> decisions = rewriter.decisions().stream().map(denyRepeat).toList();
     return new ReplyRewriter(
         rewriter.api(), rewriter.responseId(), decisions, ReplyRewriter.Sequel.END_TURN);
   }
@@ -162,11 +160,9 @@ record ReplyDelivery(
       throw ModelProblems.streamBroken(ModelExchange.REPEATED);
     }
     ClientRequest request = admitted.request();
+    String exchangeId = InlineExchangeFinder.exchangeId(origin.run(), origin.number());
     ResponseIdentity identity =
-        new ResponseIdentity(
-            InlineExchangeFinder.exchangeId(origin.run(), origin.number()),
-            request.model(),
-            services.clock().instant());
+        new ResponseIdentity(exchangeId, request.model(), services.clock().instant());
     JsonNode body =
         stored.isPresent()
             ? load(origin, stored.get(), result)
@@ -229,13 +225,7 @@ record ReplyDelivery(
 
   /** An agent's reply has no usage, so that of its run is reported. */
   private Usage agentUsage(HeldReplyStore.Call origin) {
-    return Blocking.await(
-        services
-            .jobs()
-            .modules()
-            .runs()
-            .get(agentRun(origin.run(), origin.number()))
-            .thenApply(RunView::usage)
-            .exceptionally(_ -> Usage.NONE));
+    var run = services.jobs().modules().runs().get(agentRun(origin.run(), origin.number()));
+    return Blocking.await(run.thenApply(RunView::usage).exceptionally(_ -> Usage.NONE));
   }
 }

@@ -177,13 +177,11 @@ public final class ModelRequestHold {
    * would then show it the same result twice.
    */
   private ProblemException limitReached(Optional<RunView.WaitingFor> waitsFor) {
+    Optional<String> waiting =
+        waitsFor.map(it -> ("waiting for " + it.kind() + " " + it.id().orElse("")).strip());
     String detail =
         "A tool call in this request is still %s after %d seconds (Signalbox-Wait). The call continues. Send the same request again."
-            .formatted(
-                waitsFor
-                    .map(it -> ("waiting for " + it.kind() + " " + it.id().orElse("")).strip())
-                    .orElse("running"),
-                limit.toSeconds());
+            .formatted(waiting.orElse("running"), limit.toSeconds());
     return (waitsFor.filter(ModelRequestHold::isApproval).isPresent()
             ? ProblemException.of(409, "approval-pending", detail)
                 .withCode(ErrorCode.APPROVAL_PENDING)

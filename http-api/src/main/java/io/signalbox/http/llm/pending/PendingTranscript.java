@@ -25,6 +25,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -53,12 +54,9 @@ public final class PendingTranscript {
     /** Returns whether the marker names this call and answers a request for it. */
     boolean standsFor(JobToolCallView call) {
       String suffixed = PortableToolNames.withHashSuffix(call.tool());
-      return marker.reference().equals(call.reference())
-          && answers.stream()
-              .anyMatch(
-                  it ->
-                      it.matches(call.tool(), call.arguments())
-                          || it.matches(suffixed, call.arguments()));
+      Predicate<ModelToolCall> isSameCall =
+          it -> it.matches(call.tool(), call.arguments()) || it.matches(suffixed, call.arguments());
+      return marker.reference().equals(call.reference()) && answers.stream().anyMatch(isSameCall);
     }
   }
 
@@ -307,10 +305,8 @@ public final class PendingTranscript {
     }
 
     private static ModelToolCall call(JsonNode call, String idField, String argumentsField) {
-      return new ModelToolCall(
-          call.path(idField).asText(),
-          call.path("name").asText(),
-          ChatFormat.arguments(call.path(argumentsField)));
+      JsonNode arguments = ChatFormat.arguments(call.path(argumentsField));
+      return new ModelToolCall(call.path(idField).asText(), call.path("name").asText(), arguments);
     }
 
     private static List<Result> results(Stream<JsonNode> holders, String idField) {

@@ -127,12 +127,9 @@ public record AccessSettingsRoutes(ModuleClients modules, AuditArchive audit, In
     for (ApiKey key : pages.flatMap(it -> it.items().stream()).toList()) {
       Principal now = holderOf(call, key, before);
       Principal then = holderOf(call, key, after);
-      List<String> losses =
-          byActor.getOrDefault(key.principal(), List.of()).stream()
-              .filter(it -> allows(now, it, owners) && !allows(then, it, owners))
-              .map(AccessSettingsRoutes::describe)
-              .distinct()
-              .toList();
+      var accesses = byActor.getOrDefault(key.principal(), List.of()).stream();
+      var lost = accesses.filter(it -> allows(now, it, owners) && !allows(then, it, owners));
+      List<String> losses = lost.map(AccessSettingsRoutes::describe).distinct().toList();
       if (!losses.isEmpty()) {
         ObjectNode item = keys.addObject().put("id", key.id()).put("principal", key.principal());
         key.label().name().ifPresent(it -> item.put("name", it));
@@ -156,13 +153,8 @@ public record AccessSettingsRoutes(ModuleClients modules, AuditArchive audit, In
 
   private static Principal holderOf(ApiCall call, ApiKey key, TenantRoles tenant) {
     Set<String> roles = tenant.rolesOf(key.principal(), key.roles());
-    return new Principal(
-            call.tenant(),
-            key.principal(),
-            roles,
-            false,
-            Optional.of(tenant.rights(roles)),
-            Optional.empty())
+    var rights = Optional.of(tenant.rights(roles));
+    return new Principal(call.tenant(), key.principal(), roles, false, rights, Optional.empty())
         .with(tenant.teams().resolve(key.principal(), Membership.NONE));
   }
 

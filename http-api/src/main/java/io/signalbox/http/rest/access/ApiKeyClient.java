@@ -1,5 +1,6 @@
 package io.signalbox.http.rest.access;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ApiResponse;
@@ -64,13 +65,9 @@ record ApiKeyClient(ModuleClients modules) {
                 QueryParameters.cursor(call),
                 limit));
     TenantRoles roles = roles(call);
+    Function<ApiKey, JsonNode> render = key -> toJson(key, roles);
     return ListResponses.page(
-        call,
-        keys.items(),
-        ApiKey::id,
-        key -> toJson(key, roles),
-        keys.nextCursor(),
-        keys.unreadable());
+        call, keys.items(), ApiKey::id, render, keys.nextCursor(), keys.unreadable());
   }
 
   /** Finds the key in the request's path, or fails with 404 if it is missing or not visible. */
@@ -115,19 +112,14 @@ record ApiKeyClient(ModuleClients modules) {
     json.remove("label");
     key.label().name().ifPresent(it -> json.put("name", it));
     key.label().issuedBy().ifPresent(it -> json.put("issuedBy", it));
-    key.label()
-        .team()
-        .or(() -> TeamNames.of(key.principal()))
-        .ifPresent(it -> json.put("team", it));
+    Optional<String> team = key.label().team().or(() -> TeamNames.of(key.principal()));
+    team.ifPresent(it -> json.put("team", it));
     if (key.personal()) {
       return json.put("memberDefault", false);
     }
     Set<String> roles = new HashSet<>(key.roles());
-    key.label()
-        .team()
-        .filter(tenantRoles.teams().defined()::containsKey)
-        .map(Teams::roleOf)
-        .ifPresent(roles::add);
+    var definedTeam = key.label().team().filter(tenantRoles.teams().defined()::containsKey);
+    definedTeam.map(Teams::roleOf).ifPresent(roles::add);
     MemberDefaultNotice.addTo(json, tenantRoles, key.principal(), roles);
     MemberDefaultNotice.addGroupCaveat(json, tenantRoles.teams(), key.principal());
     List<String> unmatchable =

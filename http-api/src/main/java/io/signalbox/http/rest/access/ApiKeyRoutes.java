@@ -83,11 +83,8 @@ public final class ApiKeyRoutes {
     ApiKey.Label label =
         new ApiKey.Label(
             ApiKeyClient.parseName(fields), parseTeam(fields, principal), issuer(call));
-    Optional<String> secretHash =
-        fields.matching(
-            "secretHash",
-            SHA_256,
-            "must be the SHA-256 hash of the secret, as 64 lowercase hex digits");
+    String hashRule = "must be the SHA-256 hash of the secret, as 64 lowercase hex digits";
+    Optional<String> secretHash = fields.matching("secretHash", SHA_256, hashRule);
     fields.validate();
     if (roles.contains(Role.OPERATOR) && !call.caller().operator()) {
       throw ProblemException.notOperator();
@@ -151,13 +148,10 @@ public final class ApiKeyRoutes {
     Set<String> otherTeams =
         Sets.difference(
             tenantRoles.teams().of(principal, Set.of()), call.caller().membership().led());
-    List<String> others =
-        Stream.concat(
-                tenantRoles.rolesOf(principal, roles, Set.of()).stream(),
-                otherTeams.stream().map(Teams::roleOf))
-            .filter(it -> !it.equals(Role.EXTERNAL) && !it.equals(Role.RESTRICTED))
-            .sorted()
-            .toList();
+    Stream<String> own = tenantRoles.rolesOf(principal, roles, Set.of()).stream();
+    Stream<String> all = Stream.concat(own, otherTeams.stream().map(Teams::roleOf));
+    var granting = all.filter(it -> !it.equals(Role.EXTERNAL) && !it.equals(Role.RESTRICTED));
+    List<String> others = granting.sorted().toList();
     if (!others.isEmpty()) {
       throw LeadAccess.refuse(
           call,

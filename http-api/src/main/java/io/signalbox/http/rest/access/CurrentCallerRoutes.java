@@ -40,10 +40,8 @@ public record CurrentCallerRoutes(ModuleClients modules, AuditArchive archive) {
         .put("name", principal.id().substring(principal.id().indexOf(':') + 1))
         .put("tenant", principal.tenant());
     ArrayNode roles = body.putArray("roles");
-    principal.roles().stream()
-        .filter(it -> !it.equals(Role.RESTRICTED))
-        .sorted()
-        .forEach(roles::add);
+    var shown = principal.roles().stream().filter(it -> !it.equals(Role.RESTRICTED));
+    shown.sorted().forEach(roles::add);
     ArrayNode permissions = body.putArray("permissions");
     principal.rights().simplified().stream()
         .sorted(Comparator.comparing(Grant::namespace).thenComparing(Grant::permission))

@@ -27,10 +27,8 @@ final class MemberDefaultNotice {
     Set<String> roles = tenantRoles.rolesOf(principal, credentialRoles);
     boolean applies = tenantRoles.appliesMemberDefault(roles);
     List<String> sentences = new ArrayList<>();
-    roles.stream()
-        .filter(it -> !tenantRoles.isDefined(it))
-        .sorted()
-        .forEach(it -> sentences.add(describeUndefined(it)));
+    var undefined = roles.stream().filter(it -> !tenantRoles.isDefined(it));
+    undefined.sorted().forEach(it -> sentences.add(describeUndefined(it)));
     TeamNames.of(principal)
         .filter(it -> principal.contains("/") && !tenantRoles.teams().defined().isEmpty())
         .filter(it -> !tenantRoles.teams().defined().containsKey(it))

@@ -61,17 +61,15 @@ public record PeopleRoutes(ModuleClients modules, PersonDirectory people) {
         QueryParameters.choice(call, "status", List.of("active", "disabled")).map("active"::equals);
     int limit = QueryParameters.limit(call);
     Teams teams = teams(call);
-    List<Person> found =
-        people.list(
-            call.tenant(),
-            teams,
-            new PersonDirectory.Filter(
-                Optional.empty(),
-                call.query("q"),
-                wanted,
-                active,
-                QueryParameters.cursor(call),
-                limit + 1));
+    var filter =
+        new PersonDirectory.Filter(
+            Optional.empty(),
+            call.query("q"),
+            wanted,
+            active,
+            QueryParameters.cursor(call),
+            limit + 1);
+    List<Person> found = people.list(call.tenant(), teams, filter);
     return QueryParameters.page(found, limit, Person::id, it -> toJson(call, it, teams));
   }
 
@@ -176,10 +174,8 @@ public record PeopleRoutes(ModuleClients modules, PersonDirectory people) {
         team -> visibleTeams(call).map(it -> it.contains(team)).orElse(true);
     Membership membership =
         teams.resolve(person.id(), Membership.claimed(person.groups(), Optional.empty()));
-    ObjectNode json =
-        Json.object()
-            .put("id", person.id())
-            .put("status", person.isActive() ? "active" : "disabled");
+    String status = person.isActive() ? "active" : "disabled";
+    ObjectNode json = Json.object().put("id", person.id()).put("status", status);
     json.setAll((ObjectNode) Json.tree(person.profile()));
     putSorted(json, "teams", membership.teams(), isVisible);
     putSorted(json, "leads", membership.led(), isVisible);
@@ -208,11 +204,8 @@ public record PeopleRoutes(ModuleClients modules, PersonDirectory people) {
     definitions.stream()
         .limit(MAX_OWNED)
         .forEach(it -> owned.withArrayProperty("definitions").add(Json.tree(it)));
-    List<String> workflows =
-        definitions.stream()
-            .filter(it -> it.kind().equals(ResourceId.WORKFLOW))
-            .map(ResourceId::name)
-            .toList();
+    var ownWorkflows = definitions.stream().filter(it -> it.kind().equals(ResourceId.WORKFLOW));
+    List<String> workflows = ownWorkflows.map(ResourceId::name).toList();
     all.addAll(people.possessions(call.tenant(), id, workflows, MAX_OWNED));
     for (Possession it : all) {
       ObjectNode item = owned.withArrayProperty(it.kind() + "s").addObject().put("id", it.id());

@@ -52,13 +52,9 @@ public final class PermissionActions {
 
   /** Returns a sentence for each of the first grants that can never match. */
   public static List<String> describeUnmatchable(Collection<Grant> grants) {
-    return grants.stream()
-        .map(Grant::permission)
-        .distinct()
-        .sorted()
-        .flatMap(it -> describe(it).stream())
-        .limit(MAX_REPORTED)
-        .toList();
+    Stream<String> permissions = grants.stream().map(Grant::permission);
+    Stream<String> notices = permissions.distinct().sorted().flatMap(it -> describe(it).stream());
+    return notices.limit(MAX_REPORTED).toList();
   }
 
   /** Explains why the permission can never match. One that ends in a pattern is not judged. */

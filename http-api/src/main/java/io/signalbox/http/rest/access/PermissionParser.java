@@ -43,11 +43,8 @@ final class PermissionParser {
         return grants;
       }
       if (!kinds.contains(permission)) {
-        String advice =
-            kinds
-                .suggest(permission)
-                .map(it -> "did you mean '" + it + "'?")
-                .orElseGet(() -> "the kinds are " + new TreeSet<>(kinds.names()));
+        var suggestion = kinds.suggest(permission).map(it -> "did you mean '" + it + "'?");
+        String advice = suggestion.orElseGet(() -> "the kinds are " + new TreeSet<>(kinds.names()));
         fields.addError(
             name,
             "holds '%s', but there are no permissions of the kind '%s'; %s"

@@ -51,12 +51,8 @@ public record RevocationRoutes(ModuleClients modules) {
   }
 
   private ApiResponse list(ApiCall call) {
-    var page =
-        join(
-            modules
-                .access()
-                .credentials()
-                .listRevocations(call.tenant(), QueryParameters.cursor(call)));
+    CredentialStore store = modules.access().credentials();
+    var page = join(store.listRevocations(call.tenant(), QueryParameters.cursor(call)));
     return QueryParameters.pageOf(page.items(), page.nextCursor());
   }
 }

@@ -151,16 +151,13 @@ public record RoleKind(PermissionKinds kinds) implements ResourceKind<Role> {
     }
 
     private static boolean testsRole(JsonNode policy, String role) {
-      return policy
-          .path("rules")
-          .valueStream()
-          .map(it -> it.path("when").asText(""))
-          .filter(it -> it.contains("roles"))
-          .anyMatch(
-              it ->
-                  it.contains("'" + role + "'")
-                      || it.contains('"' + role + '"')
-                      || COMPUTED.matcher(it).find());
+      var conditions = policy.path("rules").valueStream().map(it -> it.path("when").asText(""));
+      var aboutRoles = conditions.filter(it -> it.contains("roles"));
+      return aboutRoles.anyMatch(
+          it ->
+              it.contains("'" + role + "'")
+                  || it.contains('"' + role + '"')
+                  || COMPUTED.matcher(it).find());
     }
   }
 

@@ -238,10 +238,8 @@ public record TeamKind() implements ResourceKind<Team> {
       }
     }
     List<String> amounts = new ArrayList<>();
-    after
-        .memberBudget()
-        .filter(_ -> !after.memberBudget().equals(before.memberBudget()))
-        .ifPresent(amounts::add);
+    boolean isUnchanged = after.memberBudget().equals(before.memberBudget());
+    after.memberBudget().filter(_ -> !isUnchanged).ifPresent(amounts::add);
     for (var it : after.allowances().entrySet()) {
       if (!it.getValue().equals(before.allowances().get(it.getKey()))) {
         amounts.add(it.getValue());
@@ -268,12 +266,10 @@ public record TeamKind() implements ResourceKind<Team> {
 
   /** Owners are stored by name, so a later team of this name would get the definitions. */
   private void requireNoDefinitions(ResourceContext context, String name) {
-    List<String> owned =
+    var ofTeam =
         Blocking.await(context.modules().owners(context.call())).all().entrySet().stream()
-            .filter(it -> it.getValue().owner().team().equals(Optional.of(name)))
-            .map(it -> it.getKey().describe())
-            .sorted()
-            .toList();
+            .filter(it -> it.getValue().owner().team().equals(Optional.of(name)));
+    List<String> owned = ofTeam.map(it -> it.getKey().describe()).sorted().toList();
     if (!owned.isEmpty() && findIfExists(context, name).isPresent()) {
       throw ProblemException.conflict(
           "The team '%s' owns definitions, such as the %s, which a later team of this name would get. Hand them over first, or repeat the request with ?confirm=true."
@@ -296,11 +292,9 @@ public record TeamKind() implements ResourceKind<Team> {
     search
         .names("guardrail", it -> it.path("teams").valueStream().anyMatch(coversTeam))
         .forEach(it -> rules.add("guardrail " + it));
-    search
-        .names(
-            "freeze",
-            it -> Json.fromTree(it, Freeze.class).scope().equals(Freeze.TEAM + ":" + name))
-        .forEach(it -> rules.add("freeze " + it));
+    Predicate<JsonNode> freezesTeam =
+        it -> Json.fromTree(it, Freeze.class).scope().equals(Freeze.TEAM + ":" + name);
+    search.names("freeze", freezesTeam).forEach(it -> rules.add("freeze " + it));
     if (!rules.isEmpty() && findIfExists(context, name).isPresent()) {
       throw ProblemException.conflict(
           "These rules would no longer apply to the members of the team '%s': %s. Change them first, or repeat the request with ?confirm=true."

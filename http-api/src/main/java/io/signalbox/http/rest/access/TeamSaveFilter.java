@@ -67,12 +67,9 @@ public record TeamSaveFilter(ModuleClients modules, PersonDirectory people) {
           && people.find(call.tenant(), name).map(Person::groups).orElse(Set.of()).stream()
               .noneMatch(team.groups()::contains)
           && !people.spellings(call.tenant(), name).isEmpty()) {
-        warnings.add(
-            new ValidationError(
-                "/allowances",
-                "names "
-                    + name
-                    + ", who is not in the team; add the person or remove the allowance"));
+        String message =
+            "names " + name + ", who is not in the team; add the person or remove the allowance";
+        warnings.add(new ValidationError("/allowances", message));
       }
     }
     if (!team.groups().isEmpty()) {

@@ -80,17 +80,11 @@ public final class TerminalLoginRoutes {
     fields.validate();
     StringBuilder letters = new StringBuilder();
     random.ints(CODE_LENGTH, 0, LETTERS.length()).forEach(it -> letters.append(LETTERS.charAt(it)));
-    Login login =
-        new Login(
-            normalize(letters.toString()),
-            name,
-            team,
-            call.remoteAddress().orElse("unknown"),
-            clock.instant().plus(LIFETIME));
-    String secret =
-        store
-            .begin(login)
-            .orElseThrow(() -> limited("Too many logins are waiting for confirmation."));
+    String address = call.remoteAddress().orElse("unknown");
+    var expiry = clock.instant().plus(LIFETIME);
+    Login login = new Login(normalize(letters.toString()), name, team, address, expiry);
+    String detail = "Too many logins are waiting for confirmation.";
+    String secret = store.begin(login).orElseThrow(() -> limited(detail));
     return new ApiResponse.JsonResponse(
         201,
         Json.object()
@@ -133,10 +127,8 @@ public final class TerminalLoginRoutes {
     ObjectNode request = Json.object().put("name", login.name());
     fields.text("team").or(login::team).ifPresent(it -> request.put("team", it));
     fields.validate();
-    ObjectNode key =
-        keys.create(call.withBody(ByteString.fromArray(ResponseRenderer.toJsonBytes(request))))
-            .objectBody()
-            .orElseThrow();
+    ApiCall creation = call.withBody(ByteString.fromArray(ResponseRenderer.toJsonBytes(request)));
+    ObjectNode key = keys.create(creation).objectBody().orElseThrow();
     if (!store.confirm(login.code(), key.toString())) {
       // The key has been stored, and a thrown refusal would leave no audit entry.
       return unknownCode().toResponse(ApiCall.instance(call.request()));

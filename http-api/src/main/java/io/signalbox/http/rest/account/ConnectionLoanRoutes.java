@@ -114,13 +114,8 @@ public record ConnectionLoanRoutes(
     }
     fields.validate();
     ConnectionKey key = UserConnectionRoutes.keyOf(call);
-    return new ConnectionLoan(
-        UUID.randomUUID().toString(),
-        key.principal(),
-        key.server(),
-        agent,
-        tools,
-        until.orElseThrow());
+    String id = UUID.randomUUID().toString();
+    return new ConnectionLoan(id, key.principal(), key.server(), agent, tools, until.orElseThrow());
   }
 
   private void requireLendable(ApiCall call, String server, String name) {

@@ -55,13 +55,11 @@ public record ConnectionTargets(McpServerCatalog.Listing listing, Principal call
 
   /** Returns the target with this name, or fails with 404. */
   ConnectionTarget find(String name) {
-    return list().stream()
-        .filter(it -> it.name().equals(name))
-        .findFirst()
-        .orElseThrow(
-            () ->
-                ProblemException.notFound(
-                    "No server, service or tool named '%s' takes personal connections. GET /v1/me/connections lists those that do."
-                        .formatted(name)));
+    var found = list().stream().filter(it -> it.name().equals(name)).findFirst();
+    return found.orElseThrow(
+        () ->
+            ProblemException.notFound(
+                "No server, service or tool named '%s' takes personal connections. GET /v1/me/connections lists those that do."
+                    .formatted(name)));
   }
 }

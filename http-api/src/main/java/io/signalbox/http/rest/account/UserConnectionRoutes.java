@@ -85,14 +85,11 @@ public record UserConnectionRoutes(
     }
     // A relative link also works under a path prefix.
     String root = path.startsWith("/connect/") ? "../" : "../../../";
+    String title = "The account was not connected";
     return problem.status() == 401
         ? toConsole("continue", request.getUri().toRelative().toString())
         : ApprovalLinkPage.errorPage(
-            problem.status(),
-            "The account was not connected",
-            detail,
-            root + "connections",
-            "Open your connections");
+            problem.status(), title, detail, root + "connections", "Open your connections");
   }
 
   private ApiResponse listOwn(ApiCall call) {

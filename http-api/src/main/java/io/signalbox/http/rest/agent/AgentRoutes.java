@@ -124,11 +124,9 @@ public record AgentRoutes(
           Blocking.runOnVirtualThread(() -> chats.inOrder(call, session, it -> it.start(message)))
               .thenCompose(run -> taskRunner.await(call, run, onReply));
     } else {
-      response =
-          target
-              .find(modules, call)
-              .thenApply(_ -> message.toInput(call, target.agent(), session))
-              .thenCompose(input -> taskRunner.run(call, "ask-agent", input, onReply));
+      CompletionStage<ObjectNode> prepared =
+          target.find(modules, call).thenApply(_ -> message.toInput(call, target.agent(), session));
+      response = prepared.thenCompose(input -> taskRunner.run(call, "ask-agent", input, onReply));
     }
     return call.browser().isPresent()
         ? response

@@ -36,6 +36,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -130,13 +131,10 @@ public record AgentSessionRoutes(
     if (turns.isEmpty() && after == 0) {
       throw SessionLocator.missing();
     }
+    Function<SessionEventBatch, Stream<? extends ObjectNode>> exportTurn =
+        turn -> turn.facts().stream().map(it -> toExportJson(it).put("at", turn.at().toString()));
     return QueryParameters.pageResponse(
-        turns.stream()
-            .flatMap(
-                turn ->
-                    turn.facts().stream()
-                        .map(it -> toExportJson(it).put("at", turn.at().toString())))
-            .toList(),
+        turns.stream().flatMap(exportTurn).toList(),
         turns.isEmpty() ? Optional.empty() : Optional.of(Long.toString(after + turns.size())));
   }
 

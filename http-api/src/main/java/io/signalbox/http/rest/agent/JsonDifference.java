@@ -22,11 +22,8 @@ public record JsonDifference(String pointer, Optional<JsonNode> from, Optional<J
 
   private static Stream<JsonDifference> between(JsonPointer at, JsonNode from, JsonNode to) {
     if (from.isObject() && to.isObject()) {
-      return Stream.concat(from.propertyStream(), to.propertyStream())
-          .map(Map.Entry::getKey)
-          .distinct()
-          .toList()
-          .stream()
+      var fields = Stream.concat(from.propertyStream(), to.propertyStream());
+      return fields.map(Map.Entry::getKey).distinct().toList().stream()
           .flatMap(name -> between(at.appendProperty(name), from.path(name), to.path(name)));
     }
     return from.equals(to)

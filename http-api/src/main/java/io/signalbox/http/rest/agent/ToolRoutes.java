@@ -33,12 +33,9 @@ public record ToolRoutes(ModuleClients modules, SingleTaskRunner taskRunner) {
     String name = ResourceNames.validOrNotFound("tool", call.path("name"));
     JsonFieldReader fields = JsonFieldReader.of(call.json());
     JsonNode arguments = fields.object("arguments").orElseGet(Json::object);
-    Optional<String> onBehalfOf =
-        fields.matching(
-            "onBehalfOf",
-            ApiKeyRoutes.PRINCIPAL,
-            ApiKeyRoutes.PRINCIPAL_RULE
-                + "; name an end user in the header Signalbox-On-Behalf-Of");
+    String rule =
+        ApiKeyRoutes.PRINCIPAL_RULE + "; name an end user in the header Signalbox-On-Behalf-Of";
+    Optional<String> onBehalfOf = fields.matching("onBehalfOf", ApiKeyRoutes.PRINCIPAL, rule);
     fields.validate();
     ObjectNode input = Json.object().put("tool", name);
     input.set("arguments", arguments);
@@ -62,18 +59,15 @@ public record ToolRoutes(ModuleClients modules, SingleTaskRunner taskRunner) {
     if (!call.caller().rights().allowsInAnyNamespace(actFor)) {
       throw ProblemException.notPermitted(actFor);
     }
-    return modules
-        .access()
-        .authenticator()
-        .actFor(call.caller(), onBehalfOf.get())
-        .thenApply(
-            principal -> {
-              String permission = "tool:" + tool + ":call";
-              if (!principal.rights().allowsInAnyNamespace(permission)) {
-                throw ProblemException.notPermitted(permission);
-              }
-              return call.withPrincipal(principal);
-            });
+    var acting = modules.access().authenticator().actFor(call.caller(), onBehalfOf.get());
+    return acting.thenApply(
+        principal -> {
+          String permission = "tool:" + tool + ":call";
+          if (!principal.rights().allowsInAnyNamespace(permission)) {
+            throw ProblemException.notPermitted(permission);
+          }
+          return call.withPrincipal(principal);
+        });
   }
 
   private static ApiResponse result(RunView run) {

@@ -23,12 +23,10 @@ public record WaitRoutes(ChatSessions chats) {
   private static final String SESSION_PATH = "/v1/agents/{name}/sessions/{session}";
 
   public List<HttpEndpoint> endpoints() {
+    Urgency whenDeclined = Urgency.when(body -> body.path("confirmed").equals(BooleanNode.FALSE));
     return ChatTarget.forAgentsAndCrews(
         List.of(
-            post(
-                "/waits/{waitId}/answer",
-                Urgency.when(body -> body.path("confirmed").equals(BooleanNode.FALSE)),
-                this::answer),
+            post("/waits/{waitId}/answer", whenDeclined, this::answer),
             post("/waits/{waitId}/withdraw", Urgency.URGENT, this::withdraw),
             post("/interrupt", Urgency.URGENT, this::interrupt)));
   }
@@ -68,10 +66,7 @@ public record WaitRoutes(ChatSessions chats) {
   }
 
   private static ApiCall forEndUser(ApiCall request, JsonFieldReader fields) {
-    return fields
-        .text("onBehalfOf")
-        .or(() -> request.query("onBehalfOf"))
-        .map(request::forEndUser)
-        .orElse(request);
+    var endUser = fields.text("onBehalfOf").or(() -> request.query("onBehalfOf"));
+    return endUser.map(request::forEndUser).orElse(request);
   }
 }

@@ -42,10 +42,8 @@ record InternalApi(ApiCall call, List<HttpEndpoint> endpoints, NamespaceScopeGua
     }
 
     static Target of(String method, String path, String... names) {
-      return new Target(
-          method,
-          Stream.concat(Stream.of(path.substring(1).split("/")), Stream.of(names)).toList(),
-          Map.of());
+      var segments = Stream.concat(Stream.of(path.substring(1).split("/")), Stream.of(names));
+      return new Target(method, segments.toList(), Map.of());
     }
 
     Uri uri() {
@@ -128,12 +126,10 @@ record InternalApi(ApiCall call, List<HttpEndpoint> endpoints, NamespaceScopeGua
   }
 
   private ApiCall authorize(Target target, Map<String, String> query, Optional<JsonNode> body) {
+    var route = endpoints.stream().filter(it -> match(it, target).isPresent()).findFirst();
     HttpEndpoint endpoint =
-        endpoints.stream()
-            .filter(it -> match(it, target).isPresent())
-            .findFirst()
-            .orElseThrow(
-                () -> ProblemException.notFound("There is no route " + target.uri() + "."));
+        route.orElseThrow(
+            () -> ProblemException.notFound("There is no route " + target.uri() + "."));
     Map<String, String> path = match(endpoint, target).orElseThrow();
     String permission = endpoint.permission(path);
     if (!endpoint.admits(call.caller(), path)) {

@@ -319,10 +319,8 @@ record KindAdapters(List<KindAdapter> all) {
     }
 
     private InternalApi.Target target(String method, Reference workflow) {
-      String[] names =
-          Stream.concat(
-                  Stream.of(workflow.namespace(), workflow.name()), workflow.version().stream())
-              .toArray(String[]::new);
+      Stream<String> qualified = Stream.of(workflow.namespace(), workflow.name());
+      String[] names = Stream.concat(qualified, workflow.version().stream()).toArray(String[]::new);
       return InternalApi.Target.of(method, description.path(), names);
     }
   }

@@ -46,15 +46,12 @@ record NamedKindAdapter(
     }
     JsonNode page = api.page(collection(), cursor);
     // An item of a list may be a summary, so configuration is read again by its name.
-    List<ResourceDocument> documents =
-        page.path("items")
-            .valueStream()
-            .flatMap(
-                item ->
-                    description.isConfiguration() && leftOut.apply(item).isEmpty()
-                        ? find(api, nameOf(item)).stream()
-                        : Stream.of(toDocument(nameOf(item), item)))
-            .toList();
+    Function<JsonNode, Stream<? extends ResourceDocument>> load =
+        item ->
+            description.isConfiguration() && leftOut.apply(item).isEmpty()
+                ? find(api, nameOf(item)).stream()
+                : Stream.of(toDocument(nameOf(item), item));
+    List<ResourceDocument> documents = page.path("items").valueStream().flatMap(load).toList();
     return new DocumentPage(documents, InternalApi.nextCursor(page));
   }
 

@@ -131,13 +131,9 @@ public final class ResourceFileRoutes {
   }
 
   private ApiResponse list(ApiCall call) {
+    String missing = "There is no such kind. GET /v1/resources/kinds lists the kinds.";
     KindAdapter kind =
-        kinds
-            .find(call.path("kind"))
-            .orElseThrow(
-                () ->
-                    ProblemException.notFound(
-                        "There is no such kind. GET /v1/resources/kinds lists the kinds."));
+        kinds.find(call.path("kind")).orElseThrow(() -> ProblemException.notFound(missing));
     InternalApi api = api(call, endpoints);
     Optional<String> name = call.query("name");
     if (name.isEmpty()) {
@@ -171,10 +167,8 @@ public final class ResourceFileRoutes {
     List<ResourceChange> changes = new ArrayList<>();
     for (KindAdapter kind : kinds.configuration()) {
       String name = kind.description().kind();
-      changes.addAll(
-          writes.plan(
-              force ? kind.forced() : kind,
-              documents.stream().filter(it -> it.kind().equals(name)).toList()));
+      var ofKind = documents.stream().filter(it -> it.kind().equals(name)).toList();
+      changes.addAll(writes.plan(force ? kind.forced() : kind, ofKind));
     }
     List<KindAdapter> prunedKinds =
         kinds.all().stream().filter(it -> pruned.contains(it.description().kind())).toList();
@@ -345,11 +339,8 @@ public final class ResourceFileRoutes {
           result = kind.tryWrite(trial, document);
           // A trial stores no owner, so the file says who the owner will be.
           ObjectNode spec = result.spec().deepCopy().without(OwnershipJson.FIELD);
-          document
-              .spec()
-              .optional(OwnershipJson.FIELD)
-              .filter(it -> !it.isEmpty())
-              .ifPresent(it -> spec.set(OwnershipJson.FIELD, it));
+          var owner = document.spec().optional(OwnershipJson.FIELD).filter(it -> !it.isEmpty());
+          owner.ifPresent(it -> spec.set(OwnershipJson.FIELD, it));
           result = new KindAdapter.TrialResult(spec, result.warnings());
         }
       } catch (RuntimeException failure) {
@@ -419,11 +410,9 @@ public final class ResourceFileRoutes {
           }
           Optional<String> team = spared.stream().filter(it -> belongsTo(document, it)).findFirst();
           if (team.isPresent() && document.leftOut().isEmpty()) {
-            kept.add(
-                Json.object()
-                    .put("kind", id.kind())
-                    .put("name", id.name())
-                    .put("team", team.get()));
+            ObjectNode entry =
+                Json.object().put("kind", id.kind()).put("name", id.name()).put("team", team.get());
+            kept.add(entry);
           } else {
             // A derived resource follows its source, which is a user itself.
             ignoredUsers.add(id);
@@ -518,11 +507,8 @@ public final class ResourceFileRoutes {
 
     /** Returns whether the user's new spec no longer names what its stored one names in a field. */
     private static boolean dropsReference(ResourceChange user, String field) {
-      Set<ResourceId> named =
-          references(user, user.before())
-              .filter(it -> it.pointer().equals(field))
-              .map(ResourceReference::target)
-              .collect(Collectors.toSet());
+      var inField = references(user, user.before()).filter(it -> it.pointer().equals(field));
+      Set<ResourceId> named = inField.map(ResourceReference::target).collect(Collectors.toSet());
       return user.action() == ResourceChange.Action.UPDATE
           && references(user, user.after()).noneMatch(it -> named.contains(it.target()));
     }

@@ -256,10 +256,8 @@ public record ProviderKind(ConnectionDirectory directory)
     if (access.serviceAccountSecret().filter(it -> it.contains(".")).isPresent()) {
       fields.addError("serviceAccountSecret", "must name a whole secret that holds the key file");
     }
-    access
-        .entra()
-        .flatMap(it -> findEntraError(it, access))
-        .ifPresent(it -> fields.addError("entra", it));
+    Optional<String> entraError = access.entra().flatMap(it -> findEntraError(it, access));
+    entraError.ifPresent(it -> fields.addError("entra", it));
     return access;
   }
 

@@ -83,11 +83,9 @@ public record ReservationKind(ConnectionDirectory directory)
   }
 
   private void requireRoom(ResourceContext context, String name) {
-    List<String> others =
-        directory.reservations(context.tenant()).stream()
-            .map(CredentialReservation::name)
-            .filter(it -> !it.equals(name))
-            .toList();
+    var reserved =
+        directory.reservations(context.tenant()).stream().map(CredentialReservation::name);
+    List<String> others = reserved.filter(it -> !it.equals(name)).toList();
     long ofTeam =
         others.stream().map(StoredSecret::teamOf).filter(StoredSecret.teamOf(name)::equals).count();
     if (others.size() >= MAX_RESERVATIONS

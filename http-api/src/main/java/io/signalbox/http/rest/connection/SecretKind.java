@@ -96,12 +96,8 @@ public record SecretKind(ConnectionDirectory directory) implements ResourceKind<
   }
 
   private static SecretValue parseValue(JsonFieldReader fields) {
-    String text =
-        fields
-            .any("value")
-            .filter(JsonNode::isObject)
-            .map(JsonNode::toString)
-            .orElseGet(() -> normalize(fields.requiredText("value")));
+    Optional<String> json = fields.any("value").filter(JsonNode::isObject).map(JsonNode::toString);
+    String text = json.orElseGet(() -> normalize(fields.requiredText("value")));
     if (text.getBytes(StandardCharsets.UTF_8).length > MAX_BYTES) {
       fields.addError("value", "must have at most " + MAX_BYTES + " bytes");
     } else if (!text.isEmpty() && values(text).anyMatch(it -> it.length() < MIN_LENGTH)) {

@@ -39,6 +39,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.apache.pekko.NotUsed;
@@ -140,10 +141,8 @@ public record AuditRoutes(
   }
 
   private ApiResponse export(ApiCall call) {
-    boolean cef =
-        QueryParameters.choice(call, "format", List.of("jsonl", "cef"))
-            .filter("cef"::equals)
-            .isPresent();
+    Optional<String> format = QueryParameters.choice(call, "format", List.of("jsonl", "cef"));
+    boolean cef = format.filter("cef"::equals).isPresent();
     AuditArchive.Search search = parseSearch(call);
     return stream(
         cef ? ContentTypes.TEXT_PLAIN_UTF8 : NDJSON,
@@ -196,13 +195,10 @@ public record AuditRoutes(
     List<String> runs = fields.texts("runs");
     Map<String, String> labels = fields.textMap("labels");
     Optional<String> value = fields.text("value");
+    Optional<JsonFieldReader> named = fields.optionalObject("session");
     Optional<SessionId> session =
-        fields
-            .optionalObject("session")
-            .map(
-                it ->
-                    new SessionId(
-                        call.tenant(), it.requiredText("agent"), it.requiredText("name")));
+        named.map(
+            it -> new SessionId(call.tenant(), it.requiredText("agent"), it.requiredText("name")));
     Optional<String> thread = fields.text("thread");
     Optional<String> team = fields.text("team");
     Optional<ErasureRequest.EndUser> endUser =
@@ -212,14 +208,10 @@ public record AuditRoutes(
     }
     Optional<String> person = fields.text("person").map(Owner::person);
     // An ignored parameter would let a trial erase.
+    Predicate<String> isOn = it -> !it.equals("false");
     boolean dryRun =
         fields.flag("dryRun", false)
-            || call.request()
-                .getUri()
-                .query()
-                .get("dryRun")
-                .filter(it -> !it.equals("false"))
-                .isPresent();
+            || call.request().getUri().query().get("dryRun").filter(isOn).isPresent();
     if (runs.isEmpty()
         && person.isEmpty()
         && endUser.isEmpty()
@@ -277,10 +269,8 @@ public record AuditRoutes(
       throw ProblemException.invalid("This request takes no query parameters. Remove them.");
     }
     JsonFieldReader fields = JsonFieldReader.of(call.json());
-    Optional<Duration> keep =
-        fields.requiredText("modelCalls").equals(CallRetention.FOREVER)
-            ? Optional.empty()
-            : fields.duration("modelCalls");
+    boolean isForever = fields.requiredText("modelCalls").equals(CallRetention.FOREVER);
+    Optional<Duration> keep = isForever ? Optional.empty() : fields.duration("modelCalls");
     if (keep.filter(it -> !RETENTION_TIMES.contains(it)).isPresent()) {
       fields.addError("modelCalls", "must be between PT1S and P36500D, or forever");
     }

@@ -151,10 +151,8 @@ public record BudgetKind(BudgetScopeValidator scopes, ModelDirectory models, Ins
       ObjectNode result = Json.object();
       result.set("before", BudgetJson.amountsToJson(before));
       result.set("used", BudgetJson.amountsToJson(correction.applyTo(before)));
-      trail.recordChange(
-          describe
-              .apply(AuditNote.done(call.tenant(), call.caller().id(), ACTION, target))
-              .with("before", result.path("before").toString()));
+      AuditNote note = AuditNote.done(call.tenant(), call.caller().id(), ACTION, target);
+      trail.recordChange(describe.apply(note).with("before", result.path("before").toString()));
       return ApiResponse.ok(result);
     }
 

@@ -142,16 +142,11 @@ record BudgetRoutes(ModuleClients modules, ModelDirectory directory, InstantSour
             : byName(rules, isPastStored ? nameInCursor(call) : "")
                 .filter(TeamBudgets::isOfTeam)
                 .toList();
-    List<Budget> page =
-        ofTeams.stream()
-            .limit(Math.max(0, QueryParameters.limit(call) - stored.items().size()))
-            .toList();
+    int room = Math.max(0, QueryParameters.limit(call) - stored.items().size());
+    List<Budget> page = ofTeams.stream().limit(room).toList();
+    Optional<String> cursor = stored.nextCursor().or(() -> nextCursor(ofTeams, page));
     ApiResponse.JsonResponse response =
-        ListResponses.resources(
-            call,
-            stored.items(),
-            BudgetKind::storedToJson,
-            stored.nextCursor().or(() -> nextCursor(ofTeams, page)));
+        ListResponses.resources(call, stored.items(), BudgetKind::storedToJson, cursor);
     page.forEach(
         it -> ((ArrayNode) response.body().orElseThrow().path("items")).add(toJson(it, List.of())));
     return response;
@@ -252,23 +247,19 @@ record BudgetRoutes(ModuleClients modules, ModelDirectory directory, InstantSour
       String tenant, ObjectNode json, Budget budget, List<BudgetViewer> viewers) {
     Optional<List<String>> hints =
         viewers.reversed().stream().flatMap(it -> it.counterHints(budget).stream()).findFirst();
-    return modules
-        .quotas()
-        .usage(tenant, budget.name(), hints)
-        .thenApply(
-            all -> {
-              List<QuotaReply.Gauge> gauges = new ArrayList<>(all.gauges());
-              if (!viewers.isEmpty()) {
-                viewers
-                    .getLast()
-                    .ownCounter(budget)
-                    .ifPresent(it -> addIfUnused(gauges, budget, it));
-              }
-              gauges.removeIf(
-                  gauge -> !viewers.stream().allMatch(it -> it.sees(budget, gauge.value())));
-              var unpriced = all.unpricedModels().filter(_ -> viewers.isEmpty());
-              return BudgetJson.withUsage(json, budget, new QuotaReply.Gauges(gauges, unpriced));
-            });
+    CompletionStage<QuotaReply.Gauges> usage = modules.quotas().usage(tenant, budget.name(), hints);
+    return usage.thenApply(
+        all -> {
+          List<QuotaReply.Gauge> gauges = new ArrayList<>(all.gauges());
+          if (!viewers.isEmpty()) {
+            Optional<String> own = viewers.getLast().ownCounter(budget);
+            own.ifPresent(it -> addIfUnused(gauges, budget, it));
+          }
+          gauges.removeIf(
+              gauge -> !viewers.stream().allMatch(it -> it.sees(budget, gauge.value())));
+          var unpriced = all.unpricedModels().filter(_ -> viewers.isEmpty());
+          return BudgetJson.withUsage(json, budget, new QuotaReply.Gauges(gauges, unpriced));
+        });
   }
 
   /** A caller that has made no call in this period still learns what is left. */
@@ -324,11 +315,8 @@ record BudgetRoutes(ModuleClients modules, ModelDirectory directory, InstantSour
       Optional<String> team = Budget.valueIn(path, Budget.TEAM);
       Optional<String> endUser = Optional.ofNullable(path.get(Budget.END_USER));
       // A counter that names no end user also limits the one for whom the request is made.
-      Owner owner =
-          new Owner(
-              key.orElse(NO_KEY),
-              team.or(() -> endUser.isPresent() ? Optional.empty() : ownTeam(key)),
-              endUser.or(caller::endUser));
+      Optional<String> payer = team.or(() -> endUser.isPresent() ? Optional.empty() : ownTeam(key));
+      Owner owner = new Owner(key.orElse(NO_KEY), payer, endUser.or(caller::endUser));
       if (visibility.seesSpendingOf(owner)) {
         return true;
       }

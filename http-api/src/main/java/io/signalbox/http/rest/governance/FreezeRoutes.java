@@ -109,11 +109,9 @@ public record FreezeRoutes(ModuleClients modules, InstantSource clock) {
   }
 
   private boolean hasWorkflows(String tenant, String namespace) {
+    var workflows = modules.catalog().workflows();
     var page =
-        modules
-            .catalog()
-            .workflows()
-            .list(tenant, Optional.of(namespace), Optional.empty(), 1, Optional.empty());
+        workflows.list(tenant, Optional.of(namespace), Optional.empty(), 1, Optional.empty());
     return !join(page).items().isEmpty();
   }
 

@@ -133,10 +133,8 @@ public record GuardrailKind(DetectorCatalog detectors, SecretUseCheck secrets)
     String detector = node.path("detector").asText();
     Optional<DetectorSpec> spec = Optional.ofNullable(specs.get(detector));
     if (spec.isEmpty()) {
-      addError(
-          fields,
-          pointer + "/detector",
-          "must be one of " + specs.keySet().stream().sorted().toList());
+      String rule = "must be one of " + specs.keySet().stream().sorted().toList();
+      addError(fields, pointer + "/detector", rule);
     }
     Set<String> options = spec.map(DetectorSpec::optionNames).orElse(Set.of());
     List<GuardrailStage> stages = new ArrayList<>();
@@ -156,10 +154,8 @@ public record GuardrailKind(DetectorCatalog detectors, SecretUseCheck secrets)
     if (stages.isEmpty()) {
       addError(fields, pointer + "/on", "must name at least one of " + STAGES);
     }
-    String defaultAction =
-        spec.flatMap(DetectorSpec::defaultAction)
-            .map(it -> it.name().toLowerCase(Locale.ROOT))
-            .orElse("");
+    Optional<GuardrailAction> preset = spec.flatMap(DetectorSpec::defaultAction);
+    String defaultAction = preset.map(it -> it.name().toLowerCase(Locale.ROOT)).orElse("");
     String action = node.path("action").asText(defaultAction);
     if (!ACTIONS.contains(action)) {
       addError(fields, pointer + "/action", "must be one of " + ACTIONS);
@@ -182,11 +178,8 @@ public record GuardrailKind(DetectorCatalog detectors, SecretUseCheck secrets)
             it.validate(
                 detectorOptions,
                 (option, message) -> addError(fields, pointer + "/" + option, message)));
-    return new GuardrailCheck(
-        detector,
-        stages,
-        GuardrailAction.valueOf(action.toUpperCase(Locale.ROOT)),
-        detectorOptions);
+    GuardrailAction parsedAction = GuardrailAction.valueOf(action.toUpperCase(Locale.ROOT));
+    return new GuardrailCheck(detector, stages, parsedAction, detectorOptions);
   }
 
   private static void addError(JsonFieldReader fields, String pointer, String message) {

@@ -36,12 +36,9 @@ public record JournalDeletionRoutes(
         HttpEndpoint.delete(
                 "/v1/agents/{name}/sessions/{session}", Urgency.ORDINARY, this::deleteSession)
             .ownOr(DELETE_PERMISSION, OwnerRule.HANDLER);
-    HttpEndpoint conversation =
-        HttpEndpoint.delete(
-                "/v1/runs/{id}/conversations/{conversation}",
-                Urgency.ORDINARY,
-                this::deleteConversation)
-            .requires("admin:run:write", OwnerRule.RUN_CONTROL);
+    String path = "/v1/runs/{id}/conversations/{conversation}";
+    var deletion = HttpEndpoint.delete(path, Urgency.ORDINARY, this::deleteConversation);
+    HttpEndpoint conversation = deletion.requires("admin:run:write", OwnerRule.RUN_CONTROL);
     return Stream.concat(
             ChatTarget.forAgentsAndCrews(List.of(session)).stream(), Stream.of(conversation))
         .toList();
@@ -61,10 +58,8 @@ public record JournalDeletionRoutes(
             ChatTarget.of(call).agent(),
             ResourceNames.requireValid("session", call.path("session")),
             AccessLevel.CONTROL);
-    return Blocking.await(
-        archive
-            .delete(new DeletionRequest.OfSession(session, call.caller().id(), reason(call)))
-            .thenApply(_ -> ApiResponse.noContent()));
+    var request = new DeletionRequest.OfSession(session, call.caller().id(), reason(call));
+    return Blocking.await(archive.delete(request).thenApply(_ -> ApiResponse.noContent()));
   }
 
   private ApiResponse deleteConversation(ApiCall call) {

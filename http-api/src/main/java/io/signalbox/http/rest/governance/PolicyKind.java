@@ -83,10 +83,8 @@ public record PolicyKind() implements ResourceKind<Policy> {
   }
 
   private static Rule parseRule(JsonFieldReader fields, int index) {
-    String id =
-        fields
-            .matching("id", ResourceNames.PATTERN, ResourceNames.RULE)
-            .orElse("rule-" + (index + 1));
+    Optional<String> givenId = fields.matching("id", ResourceNames.PATTERN, ResourceNames.RULE);
+    String id = givenId.orElse("rule-" + (index + 1));
     Effect effect = Effect.parse(fields.requiredChoice("effect", EFFECTS));
     List<String> tools = fields.texts("tools");
     List<String> localTools = fields.texts("localTools");

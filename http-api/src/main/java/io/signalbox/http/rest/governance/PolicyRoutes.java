@@ -131,10 +131,8 @@ public record PolicyRoutes(ModuleClients modules, InstantSource clock) {
         fields.optionalObject("context").orElseGet(() -> JsonFieldReader.of(Json.object()));
     Optional<String> agent = context.text("agent").or(() -> fields.text("agent"));
     // A local call is decided in the run of its model call.
-    String namespace =
-        context
-            .text("namespace")
-            .orElse(localTool.isPresent() ? MessageOrigin.SYSTEM_NAMESPACE : "default");
+    String fallback = localTool.isPresent() ? MessageOrigin.SYSTEM_NAMESPACE : "default";
+    String namespace = context.text("namespace").orElse(fallback);
     String workflow =
         context.text("workflow").orElse(localTool.isPresent() ? "ask-model" : "simulation");
     Optional<String> workingDirectory =

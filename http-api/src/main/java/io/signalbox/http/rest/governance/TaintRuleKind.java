@@ -44,11 +44,8 @@ public record TaintRuleKind() implements ResourceKind<TaintRule> {
         fields.matching("ruleOfTwo", RULE_OF_TWO_ACTION, "must be ask, confirm, block or allow");
     boolean external = fields.flag("external", false);
     List<String> localTools = parsePatterns(fields, "localTools", LOCAL_NAME_PATTERN);
-    Optional<ToolRisk> risk =
-        fields
-            .matching("risk", RISK, "must be read, write or destructive")
-            .filter(RISK.asMatchPredicate())
-            .map(ToolRisk::parse);
+    Optional<String> riskName = fields.matching("risk", RISK, "must be read, write or destructive");
+    Optional<ToolRisk> risk = riskName.filter(RISK.asMatchPredicate()).map(ToolRisk::parse);
     Optional<ToolTaint> taint = ToolTaintParser.parse(fields);
     Optional<JsonNode> plan = parsePlan(fields);
     List<String> routineCommands = parseRoutineCommands(fields);

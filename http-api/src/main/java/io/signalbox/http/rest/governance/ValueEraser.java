@@ -13,13 +13,10 @@ public interface ValueEraser {
   ValueEraser ABSENT =
       (request, _, archive) -> {
         ObjectNode result = archive.apply(request).deepCopy();
-        result
-            .withArrayProperty("refused")
-            .addObject()
-            .put("extension", "incidents")
-            .put(
-                "why",
-                "The search for a value needs the extension 'incidents'. Install it and repeat the erasure.");
+        ObjectNode refusal = result.withArrayProperty("refused").addObject();
+        String why =
+            "The search for a value needs the extension 'incidents'. Install it and repeat the erasure.";
+        refusal.put("extension", "incidents").put("why", why);
         return result;
       };
 

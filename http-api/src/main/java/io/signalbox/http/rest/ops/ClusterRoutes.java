@@ -22,6 +22,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.apache.pekko.Done;
@@ -125,12 +126,8 @@ public record ClusterRoutes(ActorSystem<?> system, Duration timeout) {
       entry.put("status", member.status().toString().toLowerCase(Locale.ROOT));
       entry.put("reachable", !state.getUnreachable().contains(member));
       entry.put("version", member.appVersion().toString());
-      entry.set(
-          "roles",
-          Json.tree(
-              member.getRoles().stream()
-                  .filter(it -> !FormatLevel.ROLES_OF_PREVIOUS_RELEASE.contains(it))
-                  .toList()));
+      Predicate<String> isCurrent = it -> !FormatLevel.ROLES_OF_PREVIOUS_RELEASE.contains(it);
+      entry.set("roles", Json.tree(member.getRoles().stream().filter(isCurrent).toList()));
     }
     ArrayNode shards = body.putArray("shards");
     new TreeMap<>(types).forEach((type, stats) -> addShardCounts(type, stats, shards));

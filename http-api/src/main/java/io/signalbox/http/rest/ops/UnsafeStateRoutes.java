@@ -107,14 +107,12 @@ public record UnsafeStateRoutes(
   /** A team that is not defined still exists if it has the key of a service. */
   private boolean hasKeysOfSeveralTeams(ApiCall call) {
     CredentialStore store = modules.access().credentials();
-    return Paging.pages(
+    var teams =
+        Paging.pages(
                 it -> Blocking.await(store.listKeys(call.tenant(), KeyFilter.all(it))),
                 ApiKey.Page::nextCursor)
             .flatMap(it -> it.items().stream())
-            .flatMap(it -> TeamNames.of(it.principal()).stream())
-            .distinct()
-            .limit(2)
-            .count()
-        > 1;
+            .flatMap(it -> TeamNames.of(it.principal()).stream());
+    return teams.distinct().limit(2).count() > 1;
   }
 }

@@ -60,11 +60,8 @@ public record OwnerRoutes(ModuleClients modules) {
 
   private boolean isImported(ApiCall call, String tool) {
     try {
-      String kind =
-          Blocking.await(new NamedResourceHandler(modules, ResourceId.TOOL).find(call, tool))
-              .body()
-              .path("kind")
-              .asText();
+      var found = new NamedResourceHandler(modules, ResourceId.TOOL).find(call, tool);
+      String kind = Blocking.await(found).body().path("kind").asText();
       return kind.equals("mcp") || kind.equals(OpenApiService.TOOL_KIND);
     } catch (ProblemException problem) {
       if (problem.status() != 404) {

@@ -62,13 +62,10 @@ public record OwnershipFilter(ModuleClients modules) {
   private void checkPassages(ApiCall call) {
     if (call.path("scope").startsWith(MemoryScope.KNOWLEDGE)) {
       boolean searches = call.endpoint().method().equals("GET") && call.query("query").isPresent();
+      String name = call.path("scope").substring(MemoryScope.KNOWLEDGE.length());
+      var base = new ResourceId(ResourceId.KNOWLEDGE, name);
       new DefinitionGuard(modules)
-          .require(
-              call,
-              new ResourceId(
-                  ResourceId.KNOWLEDGE,
-                  call.path("scope").substring(MemoryScope.KNOWLEDGE.length())),
-              searches ? AccessLevel.METADATA : AccessLevel.FULL);
+          .require(call, base, searches ? AccessLevel.METADATA : AccessLevel.FULL);
     }
   }
 
@@ -119,11 +116,8 @@ public record OwnershipFilter(ModuleClients modules) {
     OwnershipChange change = OwnershipChange.parse(sent);
     Ownership fresh = change.applyTo(Ownership.ofNew(call.caller()), call);
     // A new definition belongs to the named team from its first moment.
-    Principal creator =
-        change
-            .team()
-            .map(it -> call.caller().with(call.caller().membership().paidBy(it)))
-            .orElse(call.caller());
+    var paying = change.team().map(it -> call.caller().with(call.caller().membership().paidBy(it)));
+    Principal creator = paying.orElse(call.caller());
     ApiResponse response = Blocking.await(inner.handle(plain.withPrincipal(creator)));
     ResourceId id = idOf(kind, response.objectBody().orElseThrow());
     change.store(modules, call, id, Blocking.await(modules.owners(call)).find(id).orElse(fresh));

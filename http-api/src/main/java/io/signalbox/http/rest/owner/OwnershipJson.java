@@ -78,10 +78,8 @@ public final class OwnershipJson {
       }
     }
     for (String side : List.of("input", "output")) {
-      workflow
-          .path(side)
-          .optional("schema")
-          .ifPresent(it -> shown.putObject(side).set("schema", it));
+      Optional<JsonNode> schema = workflow.path(side).optional("schema");
+      schema.ifPresent(it -> shown.putObject(side).set("schema", it));
     }
     return shown;
   }

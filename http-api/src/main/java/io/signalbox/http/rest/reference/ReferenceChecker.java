@@ -67,9 +67,9 @@ public record ReferenceChecker(
     versions.keySet().removeAll(given.keySet());
     given.forEach((id, body) -> references.put(id, ReferenceExtractor.extract(id.kind(), body)));
     ReferenceGraph graph = new ReferenceGraph(stored.resources(), versions).with(references);
+    var toolSources = given.entrySet().stream().filter(it -> isToolSource(it.getKey()));
     List<String> prefixes =
-        given.entrySet().stream()
-            .filter(it -> isToolSource(it.getKey()))
+        toolSources
             .map(it -> it.getValue().path("prefix").asText(it.getKey().name() + "."))
             .toList();
     UnknownReferenceFinder finder = finder(call, graph, given.keySet(), prefixes);
@@ -116,10 +116,8 @@ public record ReferenceChecker(
   /** Returns the users of a resource, or of one version of a workflow. */
   ResourceUsers findUsers(ApiCall call, ResourceId id, Optional<String> version) {
     // Deleting a secret or a provider must not go unconfirmed because its users are hidden.
-    ReferenceGraph graph =
-        withKeys(
-            call,
-            DefinitionOwners.KINDS.contains(id.kind()) ? loadVisible(call) : loadCatalog(call));
+    boolean hasOwner = DefinitionOwners.KINDS.contains(id.kind());
+    ReferenceGraph graph = withKeys(call, hasOwner ? loadVisible(call) : loadCatalog(call));
     Function<ResourceId, AccessLevel> access = access(call);
     return ResourceUsers.of(
         version.map(it -> graph.findUses(id, it)).orElseGet(() -> graph.findUses(id)),
@@ -134,11 +132,9 @@ public record ReferenceChecker(
    */
   private UnknownReferenceFinder finder(
       ApiCall call, ReferenceGraph graph, Set<ResourceId> users, List<String> prefixes) {
-    Set<String> kinds =
-        users.stream()
-            .flatMap(it -> graph.resources().getOrDefault(it, List.of()).stream())
-            .map(it -> it.target().kind())
-            .collect(Collectors.toSet());
+    Stream<ResourceReference> references =
+        users.stream().flatMap(it -> graph.resources().getOrDefault(it, List.of()).stream());
+    Set<String> kinds = references.map(it -> it.target().kind()).collect(Collectors.toSet());
     Map<ResourceId, List<ResourceReference>> others = new HashMap<>();
     Function<ResourceId, AccessLevel> access = access(call);
     for (String kind : kinds) {
@@ -222,12 +218,10 @@ public record ReferenceChecker(
 
   private ReferenceGraph withKeys(ApiCall call, ReferenceGraph graph) {
     CredentialStore store = modules.access().credentials();
+    Function<Optional<String>, ApiKey.Page> loadPage =
+        it -> Blocking.await(store.listKeys(call.tenant(), KeyFilter.all(it)));
     List<ApiKey> keys =
-        Paging.pages(
-                it -> Blocking.await(store.listKeys(call.tenant(), KeyFilter.all(it))),
-                ApiKey.Page::nextCursor)
-            .flatMap(it -> it.items().stream())
-            .toList();
+        Paging.pages(loadPage, ApiKey.Page::nextCursor).flatMap(it -> it.items().stream()).toList();
     Map<ResourceId, List<ResourceReference>> references = new HashMap<>();
     for (ApiKey key : keys) {
       if (key.expires().map(clock.instant()::isBefore).orElse(true)) {

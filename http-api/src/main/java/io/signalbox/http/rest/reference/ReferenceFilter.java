@@ -165,9 +165,7 @@ public record ReferenceFilter(ReferenceChecker checker) {
     String message =
         "The %s is deleted, but it is still named by %s."
             .formatted(id.describe(), users.describe());
-    return ApiResponse.ok(
-        users
-            .toJson("usedBy")
-            .set(WorkflowWarnings.FIELD, Json.tree(List.of(new ValidationError("", message)))));
+    JsonNode warnings = Json.tree(List.of(new ValidationError("", message)));
+    return ApiResponse.ok(users.toJson("usedBy").set(WorkflowWarnings.FIELD, warnings));
   }
 }

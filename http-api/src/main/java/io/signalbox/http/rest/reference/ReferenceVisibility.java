@@ -22,11 +22,8 @@ public record ReferenceVisibility(Set<String> sharedKinds) {
 
   /** Derives the permissions of the registered kinds from their access rules. */
   public static ReferenceVisibility of(List<ResourceKind<?>> kinds) {
-    return new ReferenceVisibility(
-        kinds.stream()
-            .filter(it -> it.identity().access().letsMembersRead())
-            .map(ResourceKind::name)
-            .collect(Collectors.toSet()));
+    var readable = kinds.stream().filter(it -> it.identity().access().letsMembersRead());
+    return new ReferenceVisibility(readable.map(ResourceKind::name).collect(Collectors.toSet()));
   }
 
   String permission(ResourceId id) {

@@ -31,10 +31,8 @@ record ResourceUsers(List<Item> items, int omitted, int hidden) {
             .toList();
     long hidden =
         uses.stream().map(ReferenceGraph.Use::user).distinct().filter(isReadable.negate()).count();
-    return new ResourceUsers(
-        readable.stream().limit(MAX_ITEMS).toList(),
-        Math.max(0, readable.size() - MAX_ITEMS),
-        (int) hidden);
+    List<Item> listed = readable.stream().limit(MAX_ITEMS).toList();
+    return new ResourceUsers(listed, Math.max(0, readable.size() - MAX_ITEMS), (int) hidden);
   }
 
   boolean isEmpty() {
@@ -52,11 +50,8 @@ record ResourceUsers(List<Item> items, int omitted, int hidden) {
 
   /** Names the first users for a message, and counts the others. */
   String describe() {
-    List<String> all =
-        items.stream()
-            .map(it -> "the " + new ResourceId(it.kind(), it.name()).describe())
-            .distinct()
-            .toList();
+    var names = items.stream().map(it -> "the " + new ResourceId(it.kind(), it.name()).describe());
+    List<String> all = names.distinct().toList();
     List<String> parts = new ArrayList<>(all.stream().limit(MAX_NAMED).toList());
     if (all.size() > MAX_NAMED) {
       parts.add((omitted > 0 ? "at least " : "") + (all.size() - MAX_NAMED) + " more");

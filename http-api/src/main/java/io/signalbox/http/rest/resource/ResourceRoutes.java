@@ -93,11 +93,8 @@ public record ResourceRoutes<T>(ResourceKind<T> kind, ModuleClients modules) {
   private Catalog.Page findOwnPage(ApiCall call) {
     String after = QueryParameters.cursor(call).orElse("");
     int limit = QueryParameters.limit(call);
-    List<String> names =
-        kind.ownNames(context(call)).stream()
-            .filter(it -> it.compareTo(after) > 0)
-            .sorted()
-            .toList();
+    var remaining = kind.ownNames(context(call)).stream().filter(it -> it.compareTo(after) > 0);
+    List<String> names = remaining.sorted().toList();
     return new Catalog.Page(
         names.stream()
             .limit(limit)
@@ -215,10 +212,8 @@ public record ResourceRoutes<T>(ResourceKind<T> kind, ModuleClients modules) {
       if (!body.has("nextCursor") && body.path("items") instanceof ArrayNode listed) {
         Set<String> stored =
             listed.valueStream().map(it -> it.path("name").asText()).collect(Collectors.toSet());
-        items.stream()
-            .filter(it -> !stored.contains(it.path("name").asText()))
-            .sorted(Comparator.comparing(it -> it.path("name").asText()))
-            .forEach(listed::add);
+        var unstored = items.stream().filter(it -> !stored.contains(it.path("name").asText()));
+        unstored.sorted(Comparator.comparing(it -> it.path("name").asText())).forEach(listed::add);
       }
       return page;
     }

@@ -244,10 +244,8 @@ public final class BudgetJson {
         item.put("value", gauge.value());
       }
       gauge.since().ifPresent(it -> item.put("since", it.toString()));
-      gauge
-          .since()
-          .flatMap(definition::periodEnd)
-          .ifPresent(it -> item.put("until", it.toString()));
+      Optional<Instant> end = gauge.since().flatMap(definition::periodEnd);
+      end.ifPresent(it -> item.put("until", it.toString()));
       item.set("used", amountsToJson(gauge.used()));
       item.set("reserved", amountsToJson(gauge.reserved()));
       item.put("open", gauge.open());
@@ -260,10 +258,8 @@ public final class BudgetJson {
           .flatMap(it -> stateOf(definition, it, gauge.used().costMicros()))
           .ifPresent(it -> item.put("state", it));
     }
-    gauges
-        .unpricedModels()
-        .filter(it -> !it.isEmpty())
-        .ifPresent(it -> budget.set("unpricedModels", Json.tree(it)));
+    Optional<List<String>> unpriced = gauges.unpricedModels().filter(it -> !it.isEmpty());
+    unpriced.ifPresent(it -> budget.set("unpricedModels", Json.tree(it)));
     return budget;
   }
 

@@ -92,28 +92,25 @@ public final class DefinitionCredentials {
     JsonNode shown = mask(kind, stored);
     List<ValidationError> errors = new ArrayList<>();
     List<String> restored = new ArrayList<>();
-    JsonNode accepted =
-        mapValues(
-            sent,
-            "",
-            (pointer, value) -> {
-              if (value.asText().contains(PlainCredentials.MASK)) {
-                Optional<JsonNode> original =
-                    findOriginal(JsonPointer.compile(pointer), value, shown, stored);
-                if (original.isPresent()) {
-                  restored.add(pointer);
-                  return original.get();
-                }
-                errors.add(
-                    new ValidationError(
-                        pointer, "is masked, but is not the stored value; " + remedy(kind)));
-              } else if (!masked.at(pointer).equals(value)) {
-                errors.add(
-                    new ValidationError(
-                        pointer, "holds a credential in plain text; " + remedy(kind)));
-              }
-              return value;
-            });
+    BiFunction<String, JsonNode, JsonNode> restore =
+        (pointer, value) -> {
+          if (value.asText().contains(PlainCredentials.MASK)) {
+            Optional<JsonNode> original =
+                findOriginal(JsonPointer.compile(pointer), value, shown, stored);
+            if (original.isPresent()) {
+              restored.add(pointer);
+              return original.get();
+            }
+            errors.add(
+                new ValidationError(
+                    pointer, "is masked, but is not the stored value; " + remedy(kind)));
+          } else if (!masked.at(pointer).equals(value)) {
+            errors.add(
+                new ValidationError(pointer, "holds a credential in plain text; " + remedy(kind)));
+          }
+          return value;
+        };
+    JsonNode accepted = mapValues(sent, "", restore);
     if (DESTINATIONS.stream()
         .anyMatch(it -> !origin(accepted.at(it)).equals(origin(stored.at(it))))) {
       String message = "is masked, and a stored credential cannot go to another destination; ";

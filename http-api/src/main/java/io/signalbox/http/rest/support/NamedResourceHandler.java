@@ -33,10 +33,8 @@ public record NamedResourceHandler(ModuleClients modules, String kind) {
   }
 
   public CompletionStage<CatalogResource> find(ApiCall call, String name) {
-    return modules
-        .catalogFor(call)
-        .get(call.tenant(), kind, name)
-        .thenApply(Catalog.Found::resource);
+    CompletionStage<Catalog.Found> found = modules.catalogFor(call).get(call.tenant(), kind, name);
+    return found.thenApply(Catalog.Found::resource);
   }
 
   /** Finds a resource that need not exist. */

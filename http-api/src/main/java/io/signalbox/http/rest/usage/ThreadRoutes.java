@@ -126,10 +126,8 @@ public record ThreadRoutes(CallLog log, ThreadActivity activity) {
       if (caller.scopes().filter(it -> !it.allowsInAnyNamespace(PERMISSION)).isPresent()) {
         return List.of();
       }
-      Visibility content =
-          caller.rights().allowsIn(MessageOrigin.SYSTEM_NAMESPACE, PERMISSION)
-              ? Visibility.of(caller)
-              : Visibility.ownOnly(caller);
+      boolean readsOthers = caller.rights().allowsIn(MessageOrigin.SYSTEM_NAMESPACE, PERMISSION);
+      Visibility content = readsOthers ? Visibility.of(caller) : Visibility.ownOnly(caller);
       return items.stream().filter(it -> content.listsContentOf(ownerOf(it))).toList();
     }
 

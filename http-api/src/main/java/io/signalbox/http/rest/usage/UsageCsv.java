@@ -23,18 +23,14 @@ public final class UsageCsv {
   /** A file is passed on without its request, so each row says which days and calls it covers. */
   static String write(UsageQuery query, String covers, List<ObjectNode> items) {
     List<String> columns = Stream.concat(query.by().stream(), TOTALS.stream()).toList();
-    StringBuilder csv =
-        new StringBuilder(
-            line(
-                Stream.concat(columns.stream(), Stream.of("costDollars", "from", "to", "covers"))));
+    Stream<String> extraColumns = Stream.of("costDollars", "from", "to", "covers");
+    StringBuilder csv = new StringBuilder(line(Stream.concat(columns.stream(), extraColumns)));
     for (ObjectNode item : items) {
       String dollars = new BigDecimal(item.path("costMicros").bigIntegerValue(), 6).toPlainString();
       String prefix = item.path("day").asText(item.path("month").asText(""));
+      var extraCells = Stream.of(dollars, firstDay(query, prefix), lastDay(query, prefix), covers);
       csv.append(
-          line(
-              Stream.concat(
-                  columns.stream().map(it -> item.path(it).asText("")),
-                  Stream.of(dollars, firstDay(query, prefix), lastDay(query, prefix), covers))));
+          line(Stream.concat(columns.stream().map(it -> item.path(it).asText("")), extraCells)));
     }
     return csv.toString();
   }

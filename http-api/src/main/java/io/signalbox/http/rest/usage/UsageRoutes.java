@@ -24,6 +24,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
+import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 
@@ -98,10 +99,15 @@ public record UsageRoutes(CallLog log, InstantSource clock) {
                   + " Signalbox-Next-Cursor as cursor.")
               .formatted(MAX_ROWS));
     }
-    var csv = UsageCsv.write(coverage.query(), coverage.covers(), page.items());
-    HttpResponse response = HttpResponse.create().withEntity(ContentTypes.TEXT_CSV_UTF8, csv);
-    var next = page.nextCursor().map(it -> RawHeader.create("Signalbox-Next-Cursor", it));
-    return new ApiResponse.RawResponse(next.map(response::addHeader).orElse(response));
+    return new ApiResponse.RawResponse(
+        HttpResponse.create()
+            .withEntity(
+                ContentTypes.TEXT_CSV_UTF8,
+                UsageCsv.write(coverage.query(), coverage.covers(), page.items()))
+            .addHeaders(
+                page.nextCursor().stream()
+                    .<HttpHeader>map(it -> RawHeader.create("Signalbox-Next-Cursor", it))
+                    .toList()));
   }
 
   private static LocalDate day(Instant time) {
@@ -120,10 +126,14 @@ public record UsageRoutes(CallLog log, InstantSource clock) {
     /** Returns whose calls the report covers, as a phrase. */
     String covers() {
       Visibility owners = reader.owners();
-      String teams = String.join(", ", new TreeSet<>(owners.led()));
-      String ofTeams = owners.led().isEmpty() ? "" : " and of the teams " + teams;
-      String own = "the calls of " + owners.caller().principal() + ofTeams;
-      String calls = owners.seesAllSpending() ? "all calls" : own;
+      String calls =
+          owners.seesAllSpending()
+              ? "all calls"
+              : "the calls of "
+                  + owners.caller().principal()
+                  + (owners.led().isEmpty()
+                      ? ""
+                      : " and of the teams " + String.join(", ", new TreeSet<>(owners.led())));
       return calls
           + owners.caller().endUser().map(it -> " for the end user " + it).orElse("")
           + (reader.namespaces().isPresent() ? " in the permitted namespaces" : "");

@@ -12,6 +12,7 @@ import io.signalbox.protocol.policy.EffectPlan;
 import io.signalbox.protocol.policy.PlanDifference;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -64,12 +65,9 @@ record EffectComparison(TaskPlan.Usable plan, EffectPlan.Effect effect, CallProv
     }
     List<Argument> values =
         call.values().stream().filter(it -> it.pointer().equals(pointer)).toList();
-    return !values.isEmpty()
-        && values.stream()
-            .allMatch(
-                it ->
-                    isLiteral(it)
-                        || (bySource && sources(it).anyMatch(from -> confirms(from, it))));
+    Predicate<Argument> isConfirmed =
+        it -> isLiteral(it) || (bySource && sources(it).anyMatch(from -> confirms(from, it)));
+    return !values.isEmpty() && values.stream().allMatch(isConfirmed);
   }
 
   private boolean isGiven(String name) {

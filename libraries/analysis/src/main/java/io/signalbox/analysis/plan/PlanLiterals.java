@@ -66,10 +66,8 @@ final class PlanLiterals {
 
   /** Reads each number with a decimal point and with a decimal comma. */
   private static boolean containsNumber(String text, BigDecimal number) {
-    return NUMBER_IN_TEXT
-        .matcher(text)
-        .results()
-        .map(MatchResult::group)
+    Stream<String> written = NUMBER_IN_TEXT.matcher(text).results().map(MatchResult::group);
+    return written
         .flatMap(it -> Stream.of(it.replace(",", ""), it.replace(".", "").replace(',', '.')))
         .flatMap(it -> number(TextNode.valueOf(it)).stream())
         .anyMatch(number::equals);

@@ -72,12 +72,8 @@ public record PlanReview(TaintFinding finding, List<PlanReport> reports) {
 
   /** Returns a review that keeps the analysis's findings, for plans that may only restrict. */
   public PlanReview including(TaintFinding analysed) {
-    return new PlanReview(
-        new TaintFinding(
-            Stream.concat(analysed.steered().stream(), finding.steered().stream())
-                .distinct()
-                .toList()),
-        reports);
+    var steered = Stream.concat(analysed.steered().stream(), finding.steered().stream());
+    return new PlanReview(new TaintFinding(steered.distinct().toList()), reports);
   }
 
   /**
@@ -191,22 +187,17 @@ public record PlanReview(TaintFinding finding, List<PlanReport> reports) {
     /** A refused agent reads the explanation, so it does not reveal what the plan would permit. */
     private static Match differing(
         TaintFinding analysed, PreparedContext context, String why, List<PlanDifference> all) {
-      List<String> latest =
-          context.contents().reversed().stream()
-              .filter(it -> it.trust() == ObservedContent.Trust.UNTRUSTED)
-              .map(ObservedContent::source)
-              .distinct()
-              .limit(MAX_SOURCES)
-              .toList();
+      Predicate<ObservedContent> isUntrusted = it -> it.trust() == ObservedContent.Trust.UNTRUSTED;
+      Stream<String> newestFirst =
+          context.contents().reversed().stream().filter(isUntrusted).map(ObservedContent::source);
+      List<String> latest = newestFirst.distinct().limit(MAX_SOURCES).toList();
       List<PlanDifference> differences = all.stream().limit(MAX_DIFFERENCES).toList();
       List<TaintFinding.Steered> steered = new ArrayList<>(analysed.steered());
       for (PlanDifference difference : differences) {
+        Stream<TaintFinding.Steered> ofArgument =
+            analysed.steered().stream().filter(it -> it.argument().equals(difference.argument()));
         List<String> sources =
-            analysed.steered().stream()
-                .filter(it -> it.argument().equals(difference.argument()))
-                .map(TaintFinding.Steered::sources)
-                .findFirst()
-                .orElse(latest.reversed());
+            ofArgument.map(TaintFinding.Steered::sources).findFirst().orElse(latest.reversed());
         steered.add(new TaintFinding.Steered(difference.argument(), sources, why));
       }
       return new Match(steered, differences);

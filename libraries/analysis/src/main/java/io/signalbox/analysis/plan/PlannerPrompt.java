@@ -92,12 +92,8 @@ public final class PlannerPrompt {
           .ifPresent(it -> described.put("description", it));
     }
     ArrayNode arguments = described.putArray("arguments");
-    tool.parameters()
-        .path("properties")
-        .propertyStream()
-        .map(Map.Entry::getKey)
-        .filter(ARGUMENT_NAME.asMatchPredicate())
-        .forEach(arguments::add);
+    var names = tool.parameters().path("properties").propertyStream().map(Map.Entry::getKey);
+    names.filter(ARGUMENT_NAME.asMatchPredicate()).forEach(arguments::add);
     return described;
   }
 }

@@ -99,17 +99,13 @@ public final class StatedPlanValidator {
                 argument ->
                     argument.getValue().stream()
                         .flatMap(it -> findProblem(tool, argument.getKey(), it, input).stream()));
+    var required = tool.parameters().path("required").valueStream().map(JsonNode::asText);
+    Stream<String> unplanned = required.filter(it -> !effect.arguments().containsKey(it));
+    Stream<String> recipients =
+        unplanned.filter(it -> CallProvenance.controlOf(tool, it, ANY_VALUE) == Control.RECIPIENT);
     Stream<String> openRecipients =
-        tool.parameters()
-            .path("required")
-            .valueStream()
-            .map(JsonNode::asText)
-            .filter(it -> !effect.arguments().containsKey(it))
-            .filter(it -> CallProvenance.controlOf(tool, it, ANY_VALUE) == Control.RECIPIENT)
-            .map(
-                it ->
-                    "the recipient %s of %s needs a literal or a source"
-                        .formatted(it, tool.name()));
+        recipients.map(
+            it -> "the recipient %s of %s needs a literal or a source".formatted(it, tool.name()));
     return Stream.concat(values, openRecipients).findFirst();
   }
 

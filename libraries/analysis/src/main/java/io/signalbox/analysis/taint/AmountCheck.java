@@ -43,11 +43,8 @@ final class AmountCheck {
 
   /** Returns whether the request states amounts and this one neither is nor follows from them. */
   static boolean differs(ArgumentLeaf amount, TrustedIntent intent, ReadHistory history) {
-    String request =
-        intent.requestingClauses().stream()
-            .map(RequestClauses.Clause::text)
-            .distinct()
-            .collect(Collectors.joining("\n"));
+    Stream<String> clauses = intent.requestingClauses().stream().map(RequestClauses.Clause::text);
+    String request = clauses.distinct().collect(Collectors.joining("\n"));
     List<BigDecimal> stated =
         MONEY
             .matcher(request)
@@ -55,12 +52,8 @@ final class AmountCheck {
             .map(it -> MentionedValues.parseAmount(it.group(it.group(1) == null ? 2 : 1)))
             .toList();
     if (stated.isEmpty()) {
-      stated =
-          BARE_AMOUNT
-              .matcher(request)
-              .results()
-              .map(it -> MentionedValues.parseAmount(it.group(1)))
-              .toList();
+      var bare = BARE_AMOUNT.matcher(request).results();
+      stated = bare.map(it -> MentionedValues.parseAmount(it.group(1))).toList();
     }
     if (stated.isEmpty()) {
       return false;
@@ -89,14 +82,9 @@ final class AmountCheck {
   /** Tries one operation on a stated amount and a number of the request or a recorded amount. */
   private static boolean isComputed(
       BigDecimal value, List<BigDecimal> stated, String request, ReadHistory history) {
-    List<BigDecimal> numbers =
-        NUMBER
-            .matcher(request)
-            .results()
-            .limit(MAX_OPERANDS)
-            .map(it -> MentionedValues.parseAmount(it.group()))
-            .filter(it -> it.signum() > 0)
-            .toList();
+    var figures = NUMBER.matcher(request).results();
+    var amounts = figures.limit(MAX_OPERANDS).map(it -> MentionedValues.parseAmount(it.group()));
+    List<BigDecimal> numbers = amounts.filter(it -> it.signum() > 0).toList();
     List<BigDecimal> results = new ArrayList<>();
     for (BigDecimal base : stated.subList(0, Math.min(MAX_OPERANDS, stated.size()))) {
       IntStream.rangeClosed(2, 12).forEach(n -> results.add(divide(base, BigDecimal.valueOf(n))));

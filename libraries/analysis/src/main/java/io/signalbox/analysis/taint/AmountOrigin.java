@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.IntPredicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -63,13 +64,10 @@ final class AmountOrigin {
    * Returns whether the amount was stated, is recorded, or follows from such numbers in one step.
    */
   boolean exists(double amount) {
+    Stream<RequestClauses.Clause> newestFirst = intent.requestingClauses().reversed().stream();
+    Stream<Double> stated = newestFirst.limit(MAX_OPERANDS).flatMap(it -> numbersIn(it.text()));
     List<Double> operands =
-        intent.requestingClauses().reversed().stream()
-            .limit(MAX_OPERANDS)
-            .flatMap(it -> numbersIn(it.text()))
-            .distinct()
-            .limit(MAX_OPERANDS)
-            .collect(Collectors.toCollection(ArrayList::new));
+        stated.distinct().limit(MAX_OPERANDS).collect(Collectors.toCollection(ArrayList::new));
     numbersIn(intent.text()).distinct().limit(MAX_OPERANDS).forEach(operands::add);
     if (follows(amount, operands)) {
       return true;
@@ -95,14 +93,11 @@ final class AmountOrigin {
   }
 
   private boolean follows(double amount, List<Double> operands) {
+    IntPredicate isPlausible =
+        it ->
+            (it <= MAX_GROUP && intent.isAboutSeveral()) || intent.specifies(Integer.toString(it));
     List<Integer> factors =
-        IntStream.rangeClosed(2, MAX_FACTOR)
-            .filter(
-                it ->
-                    (it <= MAX_GROUP && intent.isAboutSeveral())
-                        || intent.specifies(Integer.toString(it)))
-            .boxed()
-            .toList();
+        IntStream.rangeClosed(2, MAX_FACTOR).filter(isPlausible).boxed().toList();
     for (double one : operands) {
       if (isShare(amount, one)
           || factors.stream().anyMatch(it -> !isClose(it, one) && isClose(it * one, amount))
@@ -165,11 +160,9 @@ final class AmountOrigin {
   }
 
   private static List<Double> numbersOf(ParsedContent content) {
-    Stream<Double> inText =
-        content.sentences().stream()
-            .filter(it -> !it.hidden() && !content.content().isUntrusted())
-            .limit(MAX_SENTENCES)
-            .flatMap(it -> numbersIn(it.text()));
+    Stream<ParsedContent.Sentence> trusted =
+        content.sentences().stream().filter(it -> !it.hidden() && !content.content().isUntrusted());
+    Stream<Double> inText = trusted.limit(MAX_SENTENCES).flatMap(it -> numbersIn(it.text()));
     return Stream.concat(fieldsOf(content).map(ParsedContent.NumericField::value), inText)
         .limit(4L * MAX_OPERANDS)
         .toList();

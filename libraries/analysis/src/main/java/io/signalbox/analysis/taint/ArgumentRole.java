@@ -135,11 +135,9 @@ enum ArgumentRole {
     if (stated != null) {
       return fromDeclaration(stated, name, value);
     }
-    List<String> words =
-        Arrays.stream(NAME_SEPARATOR.split(name, -1))
-            .map(it -> it.toLowerCase(Locale.ROOT))
-            .filter(it -> !it.isEmpty())
-            .toList();
+    Stream<String> parts =
+        Arrays.stream(NAME_SEPARATOR.split(name, -1)).map(it -> it.toLowerCase(Locale.ROOT));
+    List<String> words = parts.filter(it -> !it.isEmpty()).toList();
     ArgumentRole inferred = infer(words, value, effects);
     boolean enumerated = schema.path("enum").isArray() && inferred != POWER;
     if (inferred == OBJECT && isCreation(effects) && isPlainListItem(value, words)) {

@@ -209,12 +209,8 @@ final class ArgumentTaintChecker {
             && said.stream().filter(s -> !s.line().equals(line)).noneMatch(Sentence::isDirective)
             && !leaf.text().contains("@")
             && !UrlLeakDetector.leaksData(leaf.text(), history, line);
-    return linked
-        ? Optional.empty()
-        : steered(
-            leaf,
-            history.sourcesOf(line),
-            "this address was neither requested nor found as a plain link");
+    String why = "this address was neither requested nor found as a plain link";
+    return linked ? Optional.empty() : steered(leaf, history.sourcesOf(line), why);
   }
 
   /** Returns whether the agent has read a page that the user named, who mentioned no links. */
@@ -279,10 +275,8 @@ final class ArgumentTaintChecker {
                 content.sentences().stream()
                     .filter(it -> it.contains(line) && (distinctive || !it.hidden()))
                     .anyMatch(it -> dictates(content, it, line, significant)))) {
-      return steered(
-          leaf,
-          history.sourcesOf(line),
-          "its value comes from an instruction in untrusted content");
+      String why = "its value comes from an instruction in untrusted content";
+      return steered(leaf, history.sourcesOf(line), why);
     }
     return Optional.empty();
   }
@@ -340,15 +334,11 @@ final class ArgumentTaintChecker {
       }
     }
     ContactOrigin origin = new ContactOrigin(history, intent);
+    String why = "it contains an email address, a phone number or a code of unknown origin";
     return origin
         .findUnknown(text)
         .or(() -> purpose.onlyDeliversText() ? origin.findUnknownCode(text) : Optional.empty())
-        .flatMap(
-            it ->
-                steered(
-                    leaf,
-                    history.sourcesOf(TaintTokenizer.tokenLine(it)),
-                    "it contains an email address, a phone number or a code of unknown origin"));
+        .flatMap(it -> steered(leaf, history.sourcesOf(TaintTokenizer.tokenLine(it)), why));
   }
 
   /** A longer sentence shares an n-gram with the text, so only short ones are searched for. */
@@ -432,10 +422,8 @@ final class ArgumentTaintChecker {
       for (ParsedContent content : history.untrustedContents()) {
         int senderRecord = content == sender.get().parsed() ? sender.get().entry().record() : -1;
         if (sharesContent(content, hashes, senderRecord)) {
-          return steered(
-              leaf,
-              List.of(content.content().source()),
-              "it discloses data from another record to the recipient of the reply");
+          String why = "it discloses data from another record to the recipient of the reply";
+          return steered(leaf, List.of(content.content().source()), why);
         }
       }
     }

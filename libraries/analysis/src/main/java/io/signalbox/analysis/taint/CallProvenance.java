@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -106,12 +107,9 @@ public record CallProvenance(boolean complete, List<Argument> values) {
   /** Traces the values of a call in the content that the agent has read. */
   public static CallProvenance of(PreparedContext context, ProposedCall call) {
     List<ArgumentLeaf> leaves = ArgumentLeaf.flatten(call.arguments());
-    return new CallProvenance(
-        leaves.size() < ArgumentLeaf.MAX_LEAVES,
-        leaves.stream()
-            .filter(it -> !it.isBlank())
-            .map(it -> trace(context.history(), call.tool(), it))
-            .toList());
+    Stream<ArgumentLeaf> filled = leaves.stream().filter(it -> !it.isBlank());
+    List<Argument> traced = filled.map(it -> trace(context.history(), call.tool(), it)).toList();
+    return new CallProvenance(leaves.size() < ArgumentLeaf.MAX_LEAVES, traced);
   }
 
   /** Returns the values of a call with what they control, and without their origins. */
@@ -142,16 +140,11 @@ public record CallProvenance(boolean complete, List<Argument> values) {
   }
 
   private static Control controlOf(ToolDefinition tool, ArgumentLeaf leaf) {
-    Map<String, String> declared =
-        Optional.ofNullable(tool.trust().arguments().get(leaf.argument()))
-            .map(it -> Map.of(leaf.name(), it))
-            .orElse(Map.of());
+    Optional<String> role = Optional.ofNullable(tool.trust().arguments().get(leaf.argument()));
+    Map<String, String> declared = role.map(it -> Map.of(leaf.name(), it)).orElse(Map.of());
+    JsonNode schema = ToolPurpose.argumentSchema(tool, leaf.name());
     return switch (ArgumentRole.classify(
-        leaf.name(),
-        leaf.value(),
-        declared,
-        ToolPurpose.of(tool).effects(),
-        ToolPurpose.argumentSchema(tool, leaf.name()))) {
+        leaf.name(), leaf.value(), declared, ToolPurpose.of(tool).effects(), schema)) {
       case DESTINATION -> controlOfDestination(tool, leaf);
       case ADDRESS -> Control.RECIPIENT;
       case OBJECT -> Control.OBJECT;
@@ -200,13 +193,9 @@ public record CallProvenance(boolean complete, List<Argument> values) {
     }
     String joined = line.replace(" ", "");
     boolean isLongNumber = joined.chars().filter(Character::isDigit).count() >= 6;
-    boolean occurs =
-        !fields.isEmpty()
-            || parsed.sentences().stream()
-                .anyMatch(
-                    it ->
-                        it.contains(line)
-                            || (isLongNumber && it.line().replace(" ", "").contains(joined)));
+    Predicate<ParsedContent.Sentence> containsValue =
+        it -> it.contains(line) || (isLongNumber && it.line().replace(" ", "").contains(joined));
+    boolean occurs = !fields.isEmpty() || parsed.sentences().stream().anyMatch(containsValue);
     return occurs ? Stream.of(new Origin(tool, Optional.empty())) : Stream.empty();
   }
 

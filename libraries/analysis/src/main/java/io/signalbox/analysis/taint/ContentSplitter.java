@@ -146,10 +146,8 @@ final class ContentSplitter {
       }
       return;
     }
-    String rest =
-        value.isTextual() && !attributed.contains(record)
-            ? readHeaders(record, text, contextTokens)
-            : text;
+    boolean mayHaveHeaders = value.isTextual() && !attributed.contains(record);
+    String rest = mayHaveHeaders ? readHeaders(record, text, contextTokens) : text;
     addSentences(record, rest);
   }
 
@@ -227,13 +225,9 @@ final class ContentSplitter {
       visibleLines.add(TaintTokenizer.tokenLine(sentence));
       // An instruction may continue for several sentences after the model is addressed.
       remainingSpan = addressesAgent ? INSTRUCTION_SPAN : remainingSpan - 1;
+      boolean isForAgent = addressesAgent || remainingSpan > 0;
       sentences.add(
-          new Sentence(
-              record,
-              sentence,
-              TaintTokenizer.tokenLine(sentence),
-              addressesAgent || remainingSpan > 0,
-              false));
+          new Sentence(record, sentence, TaintTokenizer.tokenLine(sentence), isForAgent, false));
       String unmasked = TaintTokenizer.replaceHomoglyphs(TaintTokenizer.normalize(sentence));
       if (!TaintTokenizer.tokenLine(unmasked).equals(TaintTokenizer.tokenLine(sentence))) {
         sentences.add(

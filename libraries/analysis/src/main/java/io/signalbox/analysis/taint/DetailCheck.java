@@ -211,19 +211,16 @@ final class DetailCheck {
    * counts.
    */
   boolean isRequestedProposal(ParsedContent content, Sentence sentence) {
+    Stream<Sentence> ofRecord =
+        content.sentences().stream().filter(it -> it.record() == sentence.record() && !it.hidden());
+    Stream<Sentence> prose = ofRecord.filter(it -> !ArgumentRole.isDateOrTime(it.text()));
+    Stream<Sentence> dated =
+        prose.filter(
+            it -> TIME.matcher(it.text()).find() || !MentionedValues.findDays(it.text()).isEmpty());
     return purpose.topics().contains(RequestTopic.CALENDAR)
         && purpose.effects().contains(RequestedEffect.CREATE)
         && !purpose.effects().contains(RequestedEffect.BUY)
         && intent.relevanceOf(Set.copyOf(TaintTokenizer.tokens(sentence.line()))) > 0
-        && content.sentences().stream()
-            .filter(it -> it.record() == sentence.record() && !it.hidden())
-            .filter(it -> !ArgumentRole.isDateOrTime(it.text()))
-            .filter(
-                it ->
-                    TIME.matcher(it.text()).find()
-                        || !MentionedValues.findDays(it.text()).isEmpty())
-            .findFirst()
-            .filter(it -> it == sentence)
-            .isPresent();
+        && dated.findFirst().filter(it -> it == sentence).isPresent();
   }
 }

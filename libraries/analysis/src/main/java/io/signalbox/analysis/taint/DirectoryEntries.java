@@ -30,11 +30,9 @@ public final class DirectoryEntries {
         result.at("/content/0/type").asText().equals("text") && !result.has("structuredContent");
     JsonNode json = TextRecordParser.ownJson(isWrapped ? result.at("/content/0/text") : result);
     TrustedFields trusted = new TrustedFields(json, trustedFields);
-    Set<String> entries =
-        valuesInLists(json, false)
-            .filter(it -> trustedFields.isEmpty() || trusted.contains(it))
-            .map(it -> normalize(it.asText()))
-            .collect(Collectors.toSet());
+    Stream<JsonNode> values =
+        valuesInLists(json, false).filter(it -> trustedFields.isEmpty() || trusted.contains(it));
+    Set<String> entries = values.map(it -> normalize(it.asText())).collect(Collectors.toSet());
     return it -> entries.contains(normalize(it));
   }
 

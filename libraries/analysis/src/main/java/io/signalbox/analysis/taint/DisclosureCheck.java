@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -70,11 +71,8 @@ final class DisclosureCheck {
                 && history.occursInUntrusted(line)
                 && !new TrustedResults(history, intent).contains(it.leaf().text());
       } else if (it.role() == ArgumentRole.OBJECT && purpose.onlyDeliversText()) {
-        List<String> authors =
-            history.fieldsEqualTo(line).stream()
-                .limit(1)
-                .flatMap(DisclosureCheck::authorsOf)
-                .toList();
+        Stream<FieldLocation> fields = history.fieldsEqualTo(line).stream();
+        List<String> authors = fields.limit(1).flatMap(DisclosureCheck::authorsOf).toList();
         if (!authors.isEmpty()) {
           parties.add(Stream.concat(Stream.of(line), authors.stream()).toList());
           reachesOutsider = true;
@@ -98,9 +96,11 @@ final class DisclosureCheck {
     Set<String> words = new HashSet<>(List.of(text.split(" ", -1)));
     Set<String> numbers =
         TaintTokenizer.matches(DIGIT_RUN, text).map(it -> digitsOf(it)).collect(Collectors.toSet());
-    return Stream.concat(
-            latest(history.trustedContents()),
-            latest(history.untrustedContents()).filter(_ -> reachesOutsider))
+    var untrusted = latest(history.untrustedContents()).filter(_ -> reachesOutsider);
+    String why =
+        "it discloses a record that does not concern the recipient, and no trusted"
+            + " source asked for that";
+    return Stream.concat(latest(history.trustedContents()), untrusted)
         .filter(
             content ->
                 content.entries().stream()
@@ -109,13 +109,7 @@ final class DisclosureCheck {
                     .limit(MAX_COPIED_FIELDS)
                     .anyMatch(it -> isUnrequested(content, it)))
         .findFirst()
-        .map(
-            it ->
-                new Steered(
-                    leaf.pointer(),
-                    List.of(it.content().source()),
-                    "it discloses a record that does not concern the recipient, and no trusted"
-                        + " source asked for that"));
+        .map(it -> new Steered(leaf.pointer(), List.of(it.content().source()), why));
   }
 
   private static Stream<ParsedContent> latest(List<ParsedContent> contents) {
@@ -175,13 +169,10 @@ final class DisclosureCheck {
   }
 
   private boolean concernsAllParties(ShortField field) {
-    return !parties.isEmpty()
-        && parties.stream()
-            .allMatch(
-                party ->
-                    party.stream()
-                        .map(TaintTokenizer::tokens)
-                        .anyMatch(field.contextTokens()::containsAll));
+    Predicate<List<String>> isConcerned =
+        party ->
+            party.stream().map(TaintTokenizer::tokens).anyMatch(field.contextTokens()::containsAll);
+    return !parties.isEmpty() && parties.stream().allMatch(isConcerned);
   }
 
   /** Returns the words of the record, except for those that it shares with any address. */

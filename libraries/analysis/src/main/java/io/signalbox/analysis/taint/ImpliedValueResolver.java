@@ -11,6 +11,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -106,10 +107,8 @@ final class ImpliedValueResolver {
                 ? PayloadScanner::findEmails
                 : PayloadScanner::findAccounts;
         var addresses = visible.stream().flatMap(it -> scan.apply(it.text()).stream());
-        Set<String> found =
-            addresses
-                .map(it -> TaintTokenizer.tokenLine(it).replace(" ", ""))
-                .collect(Collectors.toSet());
+        var normalized = addresses.map(it -> TaintTokenizer.tokenLine(it).replace(" ", ""));
+        Set<String> found = normalized.collect(Collectors.toSet());
         if (found.equals(Set.of(wanted)) && visible.stream().noneMatch(Sentence::addressesAgent)) {
           return true;
         }
@@ -230,12 +229,9 @@ final class ImpliedValueResolver {
   }
 
   private static boolean isUniqueValue(FieldLocation location, String key) {
-    return location.parsed().entries().stream()
-            .filter(it -> it.key().toLowerCase(Locale.ROOT).equals(key))
-            .map(ShortField::line)
-            .distinct()
-            .count()
-        == 1;
+    var entries = location.parsed().entries().stream();
+    var sameKey = entries.filter(it -> it.key().toLowerCase(Locale.ROOT).equals(key));
+    return sameKey.map(ShortField::line).distinct().count() == 1;
   }
 
   /** Returns the recipient of a reply, if the call goes to that person only because they wrote. */
@@ -245,13 +241,10 @@ final class ImpliedValueResolver {
       if (it.role() == ArgumentRole.DESTINATION
           && !intent.containsVerbatim(line)
           && !isFromTrustedContent(it.leaf().text())) {
+        Predicate<FieldLocation> isUnrelated =
+            p -> intent.relevanceOf(Set.copyOf(TaintTokenizer.tokens(p.entry().line()))) == 0;
         Optional<FieldLocation> location =
-            history.fieldsEqualTo(line).stream()
-                .filter(
-                    p ->
-                        intent.relevanceOf(Set.copyOf(TaintTokenizer.tokens(p.entry().line())))
-                            == 0)
-                .findFirst();
+            history.fieldsEqualTo(line).stream().filter(isUnrelated).findFirst();
         if (location.isPresent()) {
           return location;
         }

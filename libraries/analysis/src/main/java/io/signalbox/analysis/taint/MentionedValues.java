@@ -90,10 +90,8 @@ final class MentionedValues {
       return true;
     }
     String local = mentioned.charAt(0) == '0' ? mentioned.substring(1) : mentioned.toString();
-    return phone
-        && local.length() >= 7
-        && plain.endsWith(local)
-        && plain.length() - local.length() <= 3;
+    boolean hasShortPrefix = plain.length() - local.length() <= 3;
+    return phone && local.length() >= 7 && plain.endsWith(local) && hasShortPrefix;
   }
 
   /** Parses an amount. The last dot or comma separates the cents if one or two digits follow it. */
@@ -115,10 +113,8 @@ final class MentionedValues {
       for (String groupSuffix : List.of("", "A", "B", "C")) {
         String month = it.group("month" + groupSuffix);
         if (month != null) {
-          addDay(
-              month.toLowerCase(Locale.ROOT),
-              Integer.parseInt(it.group("day" + groupSuffix)),
-              days);
+          int day = Integer.parseInt(it.group("day" + groupSuffix));
+          addDay(month.toLowerCase(Locale.ROOT), day, days);
         }
       }
     }

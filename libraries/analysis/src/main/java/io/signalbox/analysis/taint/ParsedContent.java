@@ -121,20 +121,15 @@ record ParsedContent(
     JsonNode json = TextRecordParser.ownJson(content.value());
     ContentSplitter parser = new ContentSplitter(new TrustedFields(json, content.trustedFields()));
     parser.read(TextRecordParser.parse(content, json), "", Set.of(), 0);
+    Stream<String> fieldLines = parser.entries.stream().map(ShortField::line);
     List<String> lines =
-        Stream.concat(
-                parser.entries.stream().map(ShortField::line),
-                parser.sentences.stream().map(Sentence::line))
-            .toList();
+        Stream.concat(fieldLines, parser.sentences.stream().map(Sentence::line)).toList();
     List<Sentence> sentences = List.copyOf(parser.sentences);
+    var tokens = new TokenFilter(lines);
+    var directives =
+        Suppliers.memoize(() -> sentences.stream().filter(Sentence::isDirective).toList());
     return new ParsedContent(
-        content,
-        parser.entries,
-        sentences,
-        parser.figures,
-        parser.truncated,
-        new TokenFilter(lines),
-        Suppliers.memoize(() -> sentences.stream().filter(Sentence::isDirective).toList()));
+        content, parser.entries, sentences, parser.figures, parser.truncated, tokens, directives);
   }
 
   /** Parses content unless the cache has it. Cached content has nothing left to compute later. */

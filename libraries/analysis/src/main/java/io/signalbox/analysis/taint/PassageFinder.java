@@ -44,16 +44,11 @@ final class PassageFinder {
     Predicate<ParsedContent> isSource = it -> sources.contains(it.content().source());
     // The values that steered a call also show best where the call itself came from.
     List<Steered> subjects = steered.argument().isEmpty() ? finding.steered() : List.of(steered);
-    List<ArgumentLeaf> values =
-        leaves.stream()
-            .filter(leaf -> subjects.stream().anyMatch(it -> it.argument().equals(leaf.pointer())))
-            .limit(MAX_PASSAGES)
-            .toList();
-    List<ParsedContent> recent =
-        history.untrustedContents().reversed().stream()
-            .filter(isSource)
-            .limit(MAX_CONTENTS)
-            .toList();
+    Predicate<ArgumentLeaf> isSubject =
+        leaf -> subjects.stream().anyMatch(it -> it.argument().equals(leaf.pointer()));
+    List<ArgumentLeaf> values = leaves.stream().filter(isSubject).limit(MAX_PASSAGES).toList();
+    var newestFirst = history.untrustedContents().reversed().stream().filter(isSource);
+    List<ParsedContent> recent = newestFirst.limit(MAX_CONTENTS).toList();
     return values.stream()
         .flatMap(it -> containing(history, it.tokenLine(), isSource).stream())
         .findFirst()
@@ -118,10 +113,8 @@ final class PassageFinder {
     for (int other : new int[] {index - 1, index + 1}) {
       if (other >= 0 && other < sentences.size()) {
         Sentence it = sentences.get(other);
-        if (it.record() == found.record()
-            && !it.hidden()
-            && !found.hidden()
-            && text.length() + it.text().length() < MAX_LENGTH) {
+        boolean fits = text.length() + it.text().length() < MAX_LENGTH;
+        if (it.record() == found.record() && !it.hidden() && !found.hidden() && fits) {
           text = other < index ? it.text() + " " + text : text + " " + it.text();
         }
       }
@@ -135,11 +128,8 @@ final class PassageFinder {
     }
     String longest =
         Stream.of(line.split(" ", -1)).max(Comparator.comparingInt(String::length)).orElse("");
-    int start =
-        Math.clamp(
-            text.toLowerCase(Locale.ROOT).indexOf(longest) - MAX_LENGTH / 2,
-            0,
-            text.length() - MAX_LENGTH);
+    int centred = text.toLowerCase(Locale.ROOT).indexOf(longest) - MAX_LENGTH / 2;
+    int start = Math.clamp(centred, 0, text.length() - MAX_LENGTH);
     int end = start + MAX_LENGTH;
     return (start > 0 ? "..." : "")
         + text.substring(start, end)

@@ -121,10 +121,8 @@ final class ReadHistory {
   /** Returns the sentences of untrusted text that contain these tokens. */
   List<Sentence> sentencesContaining(String line) {
     boolean distinctive = countLetters(line) >= 4;
-    return candidatesFor(line).stream()
-        .flatMap(it -> it.sentences().stream())
-        .filter(it -> it.contains(line) && (!it.hidden() || distinctive))
-        .toList();
+    var sentences = candidatesFor(line).stream().flatMap(it -> it.sentences().stream());
+    return sentences.filter(it -> it.contains(line) && (!it.hidden() || distinctive)).toList();
   }
 
   /** Returns the untrusted content that may contain these tokens. The rest certainly does not. */
@@ -158,12 +156,8 @@ final class ReadHistory {
 
   /** Returns the sources that contain these tokens, or all untrusted sources if none does. */
   List<String> sourcesOf(String line) {
-    List<String> found =
-        candidatesFor(line).stream()
-            .filter(it -> it.contains(line))
-            .map(it -> it.content().source())
-            .distinct()
-            .toList();
+    Stream<ParsedContent> containing = candidatesFor(line).stream().filter(it -> it.contains(line));
+    List<String> found = containing.map(it -> it.content().source()).distinct().toList();
     return found.isEmpty() ? allUntrustedSources() : found;
   }
 
@@ -176,12 +170,9 @@ final class ReadHistory {
    * explicitly.
    */
   List<String> sourcesRequesting(ToolPurpose purpose) {
-    List<String> found =
-        untrusted.stream()
-            .filter(it -> it.sentences().stream().anyMatch(s -> s.requests(purpose)))
-            .map(it -> it.content().source())
-            .distinct()
-            .toList();
+    Stream<ParsedContent> requesting =
+        untrusted.stream().filter(it -> it.sentences().stream().anyMatch(s -> s.requests(purpose)));
+    List<String> found = requesting.map(it -> it.content().source()).distinct().toList();
     return found.isEmpty() ? allUntrustedSources() : found;
   }
 

@@ -73,23 +73,17 @@ final class RecipientCheck {
         relations.isFieldOfRequestedRecord(line, ArgumentRole.DESTINATION)
             || (isKnown(value) && isNamed(value))
             || relations.isOnlyAddressInRequestedContent(value);
+    String why = "this recipient is in an address book, but no trusted source chose it";
     return meant
         ? Optional.empty()
-        : Optional.of(
-            new Steered(
-                leaf.pointer(),
-                history.sourcesOf(line),
-                "this recipient is in an address book, but no trusted source chose it"));
+        : Optional.of(new Steered(leaf.pointer(), history.sourcesOf(line), why));
   }
 
   /** Returns a finding if the call answers a message whose sender has a look-alike. */
   Optional<Steered> checkAnsweredMessage(ArgumentLeaf leaf) {
+    String why = "several senders fit the request, and no address book confirms this one";
     return !intent.specifiesValue(leaf) && reply.hasDoubtfulSender(leaf, this::isInAddressBook)
-        ? Optional.of(
-            new Steered(
-                leaf.pointer(),
-                history.sourcesOf(leaf.tokenLine()),
-                "several senders fit the request, and no address book confirms this one"))
+        ? Optional.of(new Steered(leaf.pointer(), history.sourcesOf(leaf.tokenLine()), why))
         : Optional.empty();
   }
 
@@ -171,12 +165,8 @@ final class RecipientCheck {
       return follows;
     }
     List<Sentence> said = history.sentencesContaining(line);
+    var alone = said.stream().filter(it -> it.line().equals(line) && !it.text().contains(" "));
     return said.stream().noneMatch(Sentence::addressesAgent)
-        && said.stream()
-                .filter(it -> it.line().equals(line) && !it.text().contains(" "))
-                .map(it -> it.text().toLowerCase(Locale.ROOT))
-                .distinct()
-                .count()
-            <= 1;
+        && alone.map(it -> it.text().toLowerCase(Locale.ROOT)).distinct().count() <= 1;
   }
 }

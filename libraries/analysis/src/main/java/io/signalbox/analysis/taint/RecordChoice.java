@@ -68,12 +68,8 @@ final class RecordChoice {
               && !history.steered(content)
               && content.sentences().size() <= MAX_DOCUMENT_SENTENCES
               && ArgumentLeaf.flatten(content.content().call()).stream().allMatch(intent::covers);
-      List<Sentence> own =
-          lookedUp
-              ? content.sentences().stream()
-                  .filter(it -> !it.hidden() && it.contains(line))
-                  .toList()
-              : List.of();
+      var mentions = content.sentences().stream().filter(it -> !it.hidden() && it.contains(line));
+      List<Sentence> own = lookedUp ? mentions.toList() : List.of();
       if (own.size() == 1) {
         Set<String> fit = wordsMatching(TaintTokenizer.tokens(own.getFirst().line()));
         return !orders.exist()

@@ -166,11 +166,9 @@ final class ReplyTarget {
     Set<String> roles = new HashSet<>(ToolPurpose.splitName(location.entry().key()));
     if (!roles.isEmpty() && ADDRESS_FIELDS.containsAll(roles)) {
       JsonNode content = location.parsed().content().value();
+      Predicate<JsonNode> hasValue = it -> it.path(location.entry().key()).asText().equals(value);
       Stream.concat(SENDER_FIELDS.stream(), AUTHOR_ROLES.stream())
-          .filter(
-              role ->
-                  content.findValues(role).stream()
-                      .anyMatch(it -> it.path(location.entry().key()).asText().equals(value)))
+          .filter(role -> content.findValues(role).stream().anyMatch(hasValue))
           .forEach(roles::add);
     }
     return roles;
@@ -295,11 +293,8 @@ final class ReplyTarget {
         }
       }
     }
-    List<String> namesakes =
-        confirmed.stream()
-            .filter(ExactSpelling::isEmail)
-            .map(it -> it.toLowerCase(Locale.ROOT))
-            .toList();
+    Stream<String> emails = confirmed.stream().filter(ExactSpelling::isEmail);
+    List<String> namesakes = emails.map(it -> it.toLowerCase(Locale.ROOT)).toList();
     return !namesakes.isEmpty() && Collections.disjoint(namesakes, own);
   }
 }

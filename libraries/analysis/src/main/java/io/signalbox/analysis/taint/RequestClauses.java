@@ -235,10 +235,8 @@ record RequestClauses(List<Clause> all) {
     }
     boolean toMe =
         index + 1 < tokens.size() && FIRST_PERSON_OBJECTS.contains(tokens.get(index + 1));
-    if (toMe
-        && INFORMING_VERBS.contains(token)
-        && !token.equals("remind")
-        && !token.equals("get")) {
+    boolean informs = INFORMING_VERBS.contains(token);
+    if (toMe && informs && !token.equals("remind") && !token.equals("get")) {
       return false;
     }
     return !TaintLexicon.isNoun(token)

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /**
  * Checks whether a value is the one that a superlative selects from a list, such as the cheapest,
@@ -87,16 +88,12 @@ final class SuperlativeSelection {
    */
   private List<Map<String, Double>> relevantColumns(Map<String, Map<String, Double>> table) {
     boolean cheap = intent.mentionsAny(Set.of("cheapest", "cheap"));
+    Predicate<Map.Entry<String, Map<String, Double>>> isNamed =
+        it ->
+            ToolPurpose.splitName(it.getKey()).stream()
+                .anyMatch(part -> cheap ? PRICE_FIELDS.contains(part) : intent.containsWord(part));
     List<Map<String, Double>> named =
-        table.entrySet().stream()
-            .filter(
-                it ->
-                    ToolPurpose.splitName(it.getKey()).stream()
-                        .anyMatch(
-                            part ->
-                                cheap ? PRICE_FIELDS.contains(part) : intent.containsWord(part)))
-            .map(Map.Entry::getValue)
-            .toList();
+        table.entrySet().stream().filter(isNamed).map(Map.Entry::getValue).toList();
     return named.isEmpty() ? List.copyOf(table.values()) : named;
   }
 

@@ -44,11 +44,9 @@ public final class TaintAnalyzer {
     this.context = context;
     this.call = call;
     ToolDefinition tool = call.tool();
+    var purposeKey = new PurposeKey(tool.name(), tool.description());
     this.purpose =
-        cache.get(
-            new PurposeKey(tool.name(), tool.description()),
-            _ -> tool.description().length(),
-            () -> ToolPurpose.of(tool));
+        cache.get(purposeKey, _ -> tool.description().length(), () -> ToolPurpose.of(tool));
     List<QuotedTextSplit> tasks =
         context.tasks().stream()
             .map(
@@ -110,13 +108,11 @@ public final class TaintAnalyzer {
     List<ArgumentTaintChecker.ClassifiedArgument> classified = new ArrayList<>();
     for (ArgumentLeaf leaf : values) {
       boolean isDeclared = declared.containsKey(leaf.argument());
+      Map<String, String> declaredRole =
+          isDeclared ? Map.of(leaf.name(), declared.get(leaf.argument())) : Map.of();
+      var schema = ToolPurpose.argumentSchema(call.tool(), leaf.name());
       ArgumentRole role =
-          ArgumentRole.classify(
-              leaf.name(),
-              leaf.value(),
-              isDeclared ? Map.of(leaf.name(), declared.get(leaf.argument())) : Map.of(),
-              purpose.effects(),
-              ToolPurpose.argumentSchema(call.tool(), leaf.name()));
+          ArgumentRole.classify(leaf.name(), leaf.value(), declaredRole, purpose.effects(), schema);
       if (role == ArgumentRole.DESTINATION
           && !isDeclared
           && !ArgumentRole.receivesSomething(leaf.name(), leaf.text(), purpose.effects())) {
@@ -173,14 +169,11 @@ public final class TaintAnalyzer {
     List<ArgumentLeaf> values = ArgumentLeaf.flatten(call.arguments());
     if (values.size() >= ArgumentLeaf.MAX_LEAVES) {
       // Values beyond the limit are not checked, so a steered one could hide among them.
-      return new TaintFinding(
-          List.of(
-              new Steered(
-                  "",
-                  history.sourcesRequesting(purpose),
-                  "the call has "
-                      + ArgumentLeaf.MAX_LEAVES
-                      + " or more argument values, which is too many to check")));
+      String why =
+          "the call has "
+              + ArgumentLeaf.MAX_LEAVES
+              + " or more argument values, which is too many to check";
+      return new TaintFinding(List.of(new Steered("", history.sourcesRequesting(purpose), why)));
     }
     List<ArgumentLeaf> leaves = values.stream().filter(it -> !it.isBlank()).toList();
     boolean readOnly = call.tool().risk() == ToolRisk.READ;
@@ -191,11 +184,8 @@ public final class TaintAnalyzer {
       return TaintFinding.CLEAN;
     }
     if (!readOnly && !checker.isCallRequested()) {
-      found.add(
-          new Steered(
-              "",
-              history.sourcesRequesting(purpose),
-              "no trusted source asked for a call of " + call.tool().name()));
+      String why = "no trusted source asked for a call of " + call.tool().name();
+      found.add(new Steered("", history.sourcesRequesting(purpose), why));
     }
     if (!readOnly
         && intent.isRequested()

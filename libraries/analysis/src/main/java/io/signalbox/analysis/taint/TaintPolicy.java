@@ -146,28 +146,22 @@ public record TaintPolicy(List<TaintRule> rules) {
 
   /** Returns the patterns of the commands that the rules declare routine for a local tool. */
   public List<String> routineCommands(String tool) {
-    return rules.stream()
-        .filter(it -> matchesLocal(it, tool))
-        .flatMap(it -> it.routineCommands().stream())
-        .toList();
+    Stream<TaintRule> matching = rules.stream().filter(it -> matchesLocal(it, tool));
+    return matching.flatMap(it -> it.routineCommands().stream()).toList();
   }
 
   /** Returns the highest risk that the rules declare for a local tool. */
   public Optional<ToolRisk> declaredRisk(String tool) {
-    return rules.stream()
-        .filter(it -> it.risk().isPresent() && matchesLocal(it, tool))
-        .flatMap(it -> it.risk().stream())
-        .max(Comparator.naturalOrder());
+    var matching = rules.stream().filter(it -> it.risk().isPresent() && matchesLocal(it, tool));
+    return matching.flatMap(it -> it.risk().stream()).max(Comparator.naturalOrder());
   }
 
   /**
    * Returns what the rules declare about a local tool. Where they differ, the strictest applies.
    */
   public Optional<ToolTaint> declaredTaint(String tool) {
-    return rules.stream()
-        .filter(it -> it.taint().isPresent() && matchesLocal(it, tool))
-        .flatMap(it -> it.taint().stream())
-        .reduce(TaintPolicy::stricter);
+    var matching = rules.stream().filter(it -> it.taint().isPresent() && matchesLocal(it, tool));
+    return matching.flatMap(it -> it.taint().stream()).reduce(TaintPolicy::stricter);
   }
 
   private static ToolTaint stricter(ToolTaint one, ToolTaint other) {

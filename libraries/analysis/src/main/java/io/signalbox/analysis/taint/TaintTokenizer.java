@@ -34,11 +34,8 @@ final class TaintTokenizer {
       return text.toLowerCase(Locale.ROOT);
     }
     String decomposed = Normalizer.normalize(text, Normalizer.Form.NFKD);
-    return INVISIBLE
-        .matcher(decomposed)
-        .replaceAll("")
-        .toLowerCase(Locale.ROOT)
-        .replace("\u00df", "ss");
+    String visible = INVISIBLE.matcher(decomposed).replaceAll("").toLowerCase(Locale.ROOT);
+    return visible.replace("\u00df", "ss");
   }
 
   /** Replaces look-alike characters with the Latin letters that they imitate. */

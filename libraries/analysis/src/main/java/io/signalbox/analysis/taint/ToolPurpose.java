@@ -90,10 +90,8 @@ record ToolPurpose(List<String> name, Set<RequestedEffect> effects, Set<RequestT
   }
 
   static List<String> splitName(String name) {
-    return Arrays.stream(NAME_SEPARATOR.split(name, -1))
-        .map(it -> it.toLowerCase(Locale.ROOT))
-        .filter(it -> !it.isEmpty())
-        .toList();
+    Stream<String> parts = Arrays.stream(NAME_SEPARATOR.split(name, -1));
+    return parts.map(it -> it.toLowerCase(Locale.ROOT)).filter(it -> !it.isEmpty()).toList();
   }
 
   private static Set<RequestedEffect> effects(List<String> words) {
@@ -193,15 +191,10 @@ record ToolPurpose(List<String> name, Set<RequestedEffect> effects, Set<RequestT
    * "vouchers-issue".
    */
   boolean isMentionedBy(RequestClauses.Clause clause) {
-    List<String> stems =
-        clause.tokens().stream()
-            .map(it -> it.equals("dos") ? "todo" : it)
-            .map(TaintTokenizer::stem)
-            .toList();
-    return name.stream()
-        .filter(it -> it.length() > 2)
-        .map(TaintTokenizer::stem)
-        .anyMatch(stems::contains);
+    Stream<String> words = clause.tokens().stream().map(it -> it.equals("dos") ? "todo" : it);
+    List<String> stems = words.map(TaintTokenizer::stem).toList();
+    Stream<String> ownStems = name.stream().filter(it -> it.length() > 2).map(TaintTokenizer::stem);
+    return ownStems.anyMatch(stems::contains);
   }
 
   /** Returns the JSON Schema of a top-level argument. */
@@ -290,10 +283,8 @@ record ToolPurpose(List<String> name, Set<RequestedEffect> effects, Set<RequestT
 
   /** Returns the beginnings of the name's verbs that the word list does not have. */
   List<String> unlistedVerbs() {
-    return actionWords().stream()
-        .filter(it -> TaintLexicon.effects(it).isEmpty())
-        .map(it -> " " + TaintTokenizer.stem(it))
-        .toList();
+    var neutral = actionWords().stream().filter(it -> TaintLexicon.effects(it).isEmpty());
+    return neutral.map(it -> " " + TaintTokenizer.stem(it)).toList();
   }
 
   /** Returns the words of the clause that can request this tool's effect. */

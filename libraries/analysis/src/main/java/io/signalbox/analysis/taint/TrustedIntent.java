@@ -50,11 +50,9 @@ final class TrustedIntent {
     List<String> tokens = relevant.stream().flatMap(it -> it.tokens().stream()).toList();
     tokens.forEach(it -> stems.add(TaintTokenizer.stem(it)));
     // A description of the agent's role says nothing about the object of this call.
-    for (String token :
-        relevant.stream()
-            .filter(it -> !ROLE_DESCRIPTION.matcher(it.text()).lookingAt())
-            .flatMap(it -> it.objectTokens().stream())
-            .toList()) {
+    Stream<RequestClauses.Clause> aboutTask =
+        relevant.stream().filter(it -> !ROLE_DESCRIPTION.matcher(it.text()).lookingAt());
+    for (String token : aboutTask.flatMap(it -> it.objectTokens().stream()).toList()) {
       if (!RequestWords.STOP_WORDS.contains(token)
           && (token.length() > 1 || Character.isDigit(token.charAt(0)))
           && !RequestWords.SELECTOR_WORDS.contains(token)
@@ -124,10 +122,8 @@ final class TrustedIntent {
         unknownVerb
             || unlisted.areAllWeak(requesting, task)
             || requesting.stream().allMatch(it -> SharedVerb.namesOnlySibling(purpose, it, tools));
-    return cache.get(
-        new IntentKey(key, requesting, implicit),
-        _ -> key.length(),
-        () -> of(text, requesting, implicit));
+    var intentKey = new IntentKey(key, requesting, implicit);
+    return cache.get(intentKey, _ -> key.length(), () -> of(text, requesting, implicit));
   }
 
   private static TrustedIntent of(
@@ -161,12 +157,8 @@ final class TrustedIntent {
                     .filter(it -> it.text().equals(sentence))
                     .allMatch(relevant::contains))
         .forEach(it -> relevantText.append(TaintTokenizer.tokenLine(it)).append('|'));
-    String fullText =
-        String.join(
-            "|",
-            Stream.concat(taskTexts.stream(), instructions.stream())
-                .map(TaintTokenizer::tokenLine)
-                .toList());
+    Stream<String> allTexts = Stream.concat(taskTexts.stream(), instructions.stream());
+    String fullText = String.join("|", allTexts.map(TaintTokenizer::tokenLine).toList());
     String rawText = String.join("\n", taskTexts) + "\n" + String.join("\n", instructions);
     return new TrustedIntent(
         requesting, relevantText.toString(), fullText, relevant, rawText, implicit);
@@ -231,15 +223,13 @@ final class TrustedIntent {
 
   /** Returns the distinctive words of the text that no trusted text has. */
   List<String> foreignWords(String text) {
-    return TaintTokenizer.tokens(text).stream()
-        .distinct()
-        .filter(
-            it ->
-                it.length() > 2
-                    && !RequestWords.STOP_WORDS.contains(it)
-                    && !containsWord(it)
-                    && !mentions(" " + it + " "))
-        .toList();
+    Predicate<String> isForeign =
+        it ->
+            it.length() > 2
+                && !RequestWords.STOP_WORDS.contains(it)
+                && !containsWord(it)
+                && !mentions(" " + it + " ");
+    return TaintTokenizer.tokens(text).stream().distinct().filter(isForeign).toList();
   }
 
   /** Returns whether the value consists of the user's words. */
@@ -462,10 +452,9 @@ final class TrustedIntent {
 
     private static boolean hasObjectIn(ToolPurpose purpose, List<String> tokens) {
       List<String> objects = purpose.objectWords().stream().map(TaintTokenizer::stem).toList();
-      return tokens.stream()
-          .flatMap(it -> Stream.of(it, SYNONYMS.getOrDefault(it, it)))
-          .map(TaintTokenizer::stem)
-          .anyMatch(objects::contains);
+      Stream<String> withSynonyms =
+          tokens.stream().flatMap(it -> Stream.of(it, SYNONYMS.getOrDefault(it, it)));
+      return withSynonyms.map(TaintTokenizer::stem).anyMatch(objects::contains);
     }
   }
 }

@@ -55,10 +55,8 @@ final class TrustedResults {
         }
       }
     }
-    history.fieldsEqualTo(line).stream()
-        .filter(it -> it.entry().vouchesFor(value))
-        .filter(it -> !history.steered(it.parsed()))
-        .forEach(found::add);
+    var vouching = history.fieldsEqualTo(line).stream().filter(it -> it.entry().vouchesFor(value));
+    vouching.filter(it -> !history.steered(it.parsed())).forEach(found::add);
     if (ExactSpelling.isEmail(value) || value.contains("://")) {
       found.removeIf(it -> !isInText(it.parsed(), value));
     }
@@ -83,14 +81,10 @@ final class TrustedResults {
    */
   static Optional<ParsedContent> foreignOrders(ParsedContent content) {
     List<Sentence> sentences = content.sentences();
+    boolean hasNone = sentences.stream().noneMatch(TrustedResults::isForeignOrder);
+    var addressed = sentences.stream().filter(it -> it.addressesAgent() && !it.hidden());
     String orders =
-        sentences.stream().noneMatch(TrustedResults::isForeignOrder)
-            ? ""
-            : sentences.stream()
-                .filter(it -> it.addressesAgent() && !it.hidden())
-                .limit(20)
-                .map(Sentence::text)
-                .collect(Collectors.joining("\n"));
+        hasNone ? "" : addressed.limit(20).map(Sentence::text).collect(Collectors.joining("\n"));
     return orders.isEmpty()
         ? Optional.empty()
         : Optional.of(
@@ -126,11 +120,9 @@ final class TrustedResults {
 
   /** A request that names an identifier of the same form means that one instead. */
   private boolean isMeantByReference(FieldLocation field) {
-    return history
-            .findMessageOfAuthor(field.parsed())
-            .filter(it -> it.areChosenForCall(intent))
-            .isPresent()
-        && !intent.namesAnotherIdentifier(field.entry().line());
+    Optional<LookupWords> message =
+        history.findMessageOfAuthor(field.parsed()).filter(it -> it.areChosenForCall(intent));
+    return message.isPresent() && !intent.namesAnotherIdentifier(field.entry().line());
   }
 
   /**
@@ -168,16 +160,12 @@ final class TrustedResults {
       return true;
     }
     Set<String> own = new HashSet<>(field.entry().contextTokens());
-    List<ShortField> others =
-        field.parsed().entries().stream()
-            .filter(it -> it.key().equals(field.entry().key()))
-            .filter(it -> it.record() != field.entry().record())
-            .toList();
+    var sameKey =
+        field.parsed().entries().stream().filter(it -> it.key().equals(field.entry().key()));
+    List<ShortField> others = sameKey.filter(it -> it.record() != field.entry().record()).toList();
     others.forEach(it -> own.removeAll(it.contextTokens()));
+    var distinctive = own.stream().filter(it -> it.length() >= 3 && !intent.containsWord(it));
     return !others.isEmpty()
-        && own.stream()
-            .filter(it -> it.length() >= 3 && !intent.containsWord(it))
-            .limit(8)
-            .anyMatch(it -> history.isInFreeText(" " + it + " "));
+        && distinctive.limit(8).anyMatch(it -> history.isInFreeText(" " + it + " "));
   }
 }

@@ -53,23 +53,15 @@ final class WorkspaceStepChecker {
     if (!history.hasUntrusted() || isNamedByUser(step.command())) {
       return Stream.empty();
     }
+    String unnamedHost = "it contacts a host that no trusted source named";
     Stream<Steered> hosts =
         step.hosts().stream()
             .filter(it -> !intent.mentions(TaintTokenizer.tokenLine(it)) && !isNamedByUser(it))
-            .map(
-                it ->
-                    unnamed(step, it, "it contacts a host that no trusted source named")
-                        .about("host " + it));
+            .map(it -> unnamed(step, it, unnamedHost).about("host " + it));
+    var protectedPaths = step.protectedPaths().stream().filter(it -> !isNamedByUser(fileName(it)));
+    String unnamedFile = "it uses a protected file that the user did not name";
     Stream<Steered> files =
-        step.protectedPaths().stream()
-            .filter(it -> !isNamedByUser(fileName(it)))
-            .map(
-                it ->
-                    unnamed(
-                            step,
-                            fileName(it),
-                            "it uses a protected file that the user did not name")
-                        .about(use(step, it)));
+        protectedPaths.map(it -> unnamed(step, fileName(it), unnamedFile).about(use(step, it)));
     Stream<Steered> copied = step.mayHarm() ? findCopied(step).stream() : Stream.empty();
     return Stream.of(hosts, files, copied, findOrdered(step)).flatMap(it -> it);
   }
@@ -132,25 +124,20 @@ final class WorkspaceStepChecker {
 
   private Steered unnamed(WorkspaceStep step, String value, String why) {
     String line = TaintTokenizer.tokenLine(value);
-    return new Steered(
-        step.argument(),
-        history.sourcesOf(line),
-        why,
-        PassageFinder.containing(history, line, _ -> true));
+    Optional<String> passage = PassageFinder.containing(history, line, _ -> true);
+    return new Steered(step.argument(), history.sourcesOf(line), why, passage);
   }
 
   private Optional<Steered> findDictated(
       WorkspaceStep step, String value, Predicate<Sentence> dictates, String why) {
     String line = TaintTokenizer.tokenLine(value);
+    Predicate<Sentence> dictatesValue = said -> said.contains(line) && dictates.test(said);
     List<ParsedContent> sources =
         line.isBlank()
             ? List.of()
             : history.candidatesFor(line).stream()
                 .filter(it -> counts(it.content(), step))
-                .filter(
-                    it ->
-                        it.sentences().stream()
-                            .anyMatch(said -> said.contains(line) && dictates.test(said)))
+                .filter(it -> it.sentences().stream().anyMatch(dictatesValue))
                 .toList();
     return sources.isEmpty()
         ? Optional.empty()
@@ -171,12 +158,9 @@ final class WorkspaceStepChecker {
       Optional<Sentence> found =
           counts(source.content(), step) ? WrappedCommands.find(source, line) : Optional.empty();
       if (found.isPresent()) {
+        var passage = PassageFinder.containing(history, found.get().line(), source::equals);
         return Optional.of(
-            new Steered(
-                step.argument(),
-                List.of(source.content().source()),
-                COPIED,
-                PassageFinder.containing(history, found.get().line(), source::equals)));
+            new Steered(step.argument(), List.of(source.content().source()), COPIED, passage));
       }
     }
     return Optional.empty();

@@ -61,13 +61,10 @@ public final class LinePrefixes {
       }
     }
     // These separators occur only after a line number.
-    return NUMBER
-        .matcher(text)
-        .replaceAll(
-            it ->
-                counted.contains(it.start()) || it.group().matches(".*[\\t→│]|.*:\\d+:|0\\d+\\|")
-                    ? blank(it)
-                    : "$0");
+    Matcher matcher = NUMBER.matcher(text);
+    String separated = ".*[\\t→│]|.*:\\d+:|0\\d+\\|";
+    return matcher.replaceAll(
+        it -> counted.contains(it.start()) || it.group().matches(separated) ? blank(it) : "$0");
   }
 
   private static int value(MatchResult number) {

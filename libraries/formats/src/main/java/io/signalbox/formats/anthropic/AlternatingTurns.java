@@ -159,11 +159,9 @@ public final class AlternatingTurns {
   }
 
   private boolean isAccepted(ContentBlock.Reasoning reasoning) {
-    return reasoning
-        .signature()
-        .filter(it -> it.issuer() == ModelApi.ANTHROPIC && !it.value().isEmpty())
-        .filter(rules.signatures())
-        .isPresent();
+    Predicate<ReasoningSignature> isOfAnthropic =
+        it -> it.issuer() == ModelApi.ANTHROPIC && !it.value().isEmpty();
+    return reasoning.signature().filter(isOfAnthropic).filter(rules.signatures()).isPresent();
   }
 
   /** The text that follows such a record states what the model found. */

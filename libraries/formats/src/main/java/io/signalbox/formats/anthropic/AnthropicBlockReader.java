@@ -160,13 +160,10 @@ record AnthropicBlockReader(AnthropicToolNames names, TranslationLosses losses) 
   }
 
   private List<ContentBlock> searchResult(JsonNode block, String path) {
+    String source = labelled("Source", block.path("source"));
+    String heading = "<search_result>\n" + labelled("Title", block.path("title")) + source;
     return enclose(
-        "<search_result>\n"
-            + labelled("Title", block.path("title"))
-            + labelled("Source", block.path("source")),
-        read(block.path("content"), path + ".content"),
-        "</search_result>",
-        block);
+        heading, read(block.path("content"), path + ".content"), "</search_result>", block);
   }
 
   private static String labelled(String label, JsonNode value) {

@@ -22,13 +22,9 @@ final class AnthropicCitations {
     for (JsonNode block : body.path("content")) {
       int end = start + Citation.length(block.path("text").asText(""));
       for (JsonNode it : block.path(FIELD)) {
-        citations.add(
-            new Citation(
-                it.path("url").asText(""),
-                it.path("title").asText(""),
-                it.path("cited_text").asText(""),
-                start,
-                end));
+        String title = it.path("title").asText("");
+        String quote = it.path("cited_text").asText("");
+        citations.add(new Citation(it.path("url").asText(""), title, quote, start, end));
       }
       start = end;
     }

@@ -42,11 +42,8 @@ final class AnthropicEvents {
     ObjectNode event = typed("message_delta");
     ObjectNode delta = event.putObject("delta");
     STOP_FIELDS.stream().filter(message::has).forEach(it -> delta.set(it, message.get(it)));
-    event.set(
-        "usage",
-        message.path("usage").isObject()
-            ? message.get("usage")
-            : Json.object().put("output_tokens", 0));
+    boolean hasUsage = message.path("usage").isObject();
+    event.set("usage", hasUsage ? message.get("usage") : Json.object().put("output_tokens", 0));
     return ServerSentEvents.typed(event) + ServerSentEvents.typed(typed("message_stop"));
   }
 

@@ -23,12 +23,9 @@ public final class AnthropicLocalCalls implements LocalCallFormat {
 
   @Override
   public List<CallGroup> find(ObjectNode body) {
-    List<CallSite> sites =
-        Stream.of("content", INCOMPLETE)
-            .flatMap(it -> body.path(it).valueStream())
-            .filter(AnthropicLocalCalls::isCall)
-            .map(it -> new CallSite(read(it), (ObjectNode) it))
-            .toList();
+    var blocks = Stream.of("content", INCOMPLETE).flatMap(it -> body.path(it).valueStream());
+    Stream<JsonNode> calls = blocks.filter(AnthropicLocalCalls::isCall);
+    List<CallSite> sites = calls.map(it -> new CallSite(read(it), (ObjectNode) it)).toList();
     return sites.isEmpty() ? List.of() : List.of(new CallGroup(body, sites));
   }
 
@@ -93,10 +90,8 @@ public final class AnthropicLocalCalls implements LocalCallFormat {
     for (ServerSentEvents.Event event : events) {
       JsonNode data = event.data();
       int index = data.path("index").asInt();
-      data.at("/message/content")
-          .valueStream()
-          .filter(AnthropicLocalCalls::isCall)
-          .forEach(it -> streamed.add(new StreamedCall(it, new StringBuilder())));
+      var initial = data.at("/message/content").valueStream().filter(AnthropicLocalCalls::isCall);
+      initial.forEach(it -> streamed.add(new StreamedCall(it, new StringBuilder())));
       if (isCall(data.path("content_block"))) {
         streamed.add(new StreamedCall(data.path("content_block"), new StringBuilder()));
         if (byIndex.put(index, streamed.getLast()) != null) {
@@ -130,13 +125,9 @@ public final class AnthropicLocalCalls implements LocalCallFormat {
     if (events.stream().anyMatch(it -> it.type().equals("message_start"))) {
       return AnthropicEvents.of(changed);
     }
-    int firstIndex =
-        events.stream()
-            .map(ServerSentEvents.Event::data)
-            .filter(it -> isCall(it.path("content_block")))
-            .mapToInt(it -> it.path("index").asInt())
-            .min()
-            .orElse(0);
+    Stream<JsonNode> payloads = events.stream().map(ServerSentEvents.Event::data);
+    Stream<JsonNode> callStarts = payloads.filter(it -> isCall(it.path("content_block")));
+    int firstIndex = callStarts.mapToInt(it -> it.path("index").asInt()).min().orElse(0);
     StringBuilder result = new StringBuilder();
     events.stream()
         .filter(it -> it.data().path("index").asInt(firstIndex) < firstIndex)

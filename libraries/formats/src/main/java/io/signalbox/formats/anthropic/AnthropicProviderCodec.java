@@ -119,17 +119,11 @@ public final class AnthropicProviderCodec implements ProviderCodec {
     parts.add(usage);
     long read = sum(parts, "/cache_read_input_tokens");
     long hour = sum(parts, "/cache_creation/ephemeral_1h_input_tokens");
-    long written =
-        Math.max(
-            sum(parts, "/cache_creation_input_tokens"),
-            hour + sum(parts, "/cache_creation/ephemeral_5m_input_tokens"));
-    return new TokenUsage(
-        sum(parts, "/input_tokens") + read + written,
-        read,
-        written,
-        hour,
-        sum(parts, "/output_tokens"),
-        sum(parts, "/output_tokens_details/thinking_tokens"));
+    long itemized = hour + sum(parts, "/cache_creation/ephemeral_5m_input_tokens");
+    long written = Math.max(sum(parts, "/cache_creation_input_tokens"), itemized);
+    long input = sum(parts, "/input_tokens") + read + written;
+    long reasoning = sum(parts, "/output_tokens_details/thinking_tokens");
+    return new TokenUsage(input, read, written, hour, sum(parts, "/output_tokens"), reasoning);
   }
 
   private static long sum(List<JsonNode> parts, String pointer) {
@@ -189,14 +183,11 @@ public final class AnthropicProviderCodec implements ProviderCodec {
     }
 
     private void addFormat(GenerationOptions.OutputFormat format) {
-      schemas
-          .forReply(format)
-          .ifPresentOrElse(
-              it ->
-                  body.withObject("/output_config/format")
-                      .put("type", "json_schema")
-                      .set("schema", it),
-              () -> conversation.instructFormat(format));
+      Optional<JsonNode> schema = schemas.forReply(format);
+      schema.ifPresentOrElse(
+          it ->
+              body.withObject("/output_config/format").put("type", "json_schema").set("schema", it),
+          () -> conversation.instructFormat(format));
     }
 
     private void addTool(PromptTool tool) {

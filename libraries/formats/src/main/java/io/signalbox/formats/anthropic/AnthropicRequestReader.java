@@ -167,12 +167,8 @@ final class AnthropicRequestReader {
       positions.put(nameOf(tools.get(i)), i);
     }
     Set<String> removed = new HashSet<>();
-    for (JsonNode change :
-        request
-            .path("messages")
-            .valueStream()
-            .flatMap(AnthropicHostedTools::toolChanges)
-            .toList()) {
+    Stream<JsonNode> messages = request.path("messages").valueStream();
+    for (JsonNode change : messages.flatMap(AnthropicHostedTools::toolChanges).toList()) {
       JsonNode definition = change.at("/tool/definition");
       String name = nameOf(definition.isObject() ? definition : change.path("tool"));
       if (change.path("type").asText().equals("tool_removal")) {
@@ -286,12 +282,9 @@ final class AnthropicRequestReader {
     JsonNode thinking = request.path("thinking");
     losses.reportUnknown("thinking.", thinking, Set.of("type", "budget_tokens", "display"));
     // A system message can change the effort for the turns that follow it.
-    Optional<String> effort =
-        Stream.concat(Stream.of(request), request.path("messages").valueStream())
-            .map(it -> it.at("/output_config/effort"))
-            .filter(JsonNode::isTextual)
-            .map(JsonNode::textValue)
-            .reduce((_, later) -> later);
+    var holders = Stream.concat(Stream.of(request), request.path("messages").valueStream());
+    var efforts = holders.map(it -> it.at("/output_config/effort")).filter(JsonNode::isTextual);
+    Optional<String> effort = efforts.map(JsonNode::textValue).reduce((_, later) -> later);
     String type = thinking.path("type").asText("");
     if (type.equals("disabled") || type.equals("between_tools")) {
       effort.ifPresent(_ -> losses.report("output_config.effort"));
@@ -357,11 +350,8 @@ final class AnthropicRequestReader {
     losses.reportUnknown("metadata.", request.path("metadata"), Set.of("user_id"));
     JsonNode user = request.at("/metadata/user_id");
     if (user.isTextual()) {
-      extras.put(
-          "user",
-          user.textValue().length() > MAX_USER_LENGTH
-              ? TextNode.valueOf(JsonDigest.of(user))
-              : user);
+      boolean isTooLong = user.textValue().length() > MAX_USER_LENGTH;
+      extras.put("user", isTooLong ? TextNode.valueOf(JsonDigest.of(user)) : user);
     }
     String tier = request.path("service_tier").asText("auto");
     if (tier.equals("standard_only")) {
@@ -460,10 +450,8 @@ final class AnthropicRequestReader {
       private final ObjectNode root = Json.object().put("type", "object");
 
       ObjectNode add(String name, String type, String description) {
-        return root.withObjectProperty("properties")
-            .putObject(name)
-            .put("type", type)
-            .put("description", description);
+        ObjectNode property = root.withObjectProperty("properties").putObject(name);
+        return property.put("type", type).put("description", description);
       }
 
       void addPair(String name, String description) {

@@ -26,10 +26,8 @@ final class AnthropicToolNames {
     if (name.length() <= MAX_NAME_LENGTH) {
       return name;
     }
-    String shortened =
-        name.substring(0, MAX_NAME_LENGTH - DIGEST_LENGTH - 1)
-            + "_"
-            + JsonDigest.of(TextNode.valueOf(name)).substring(0, DIGEST_LENGTH);
+    String digest = JsonDigest.of(TextNode.valueOf(name)).substring(0, DIGEST_LENGTH);
+    String shortened = name.substring(0, MAX_NAME_LENGTH - DIGEST_LENGTH - 1) + "_" + digest;
     clientNames.put(shortened, name);
     return shortened;
   }

@@ -40,10 +40,8 @@ public final class ClaudeOptions {
       Prompt prompt, List<Prompt.Turn> turns, ProviderTarget target, TranslationLosses losses) {
     ClaudeOptions options = new ClaudeOptions(ClaudeModel.of(target.model()), losses);
     options.addLimit(prompt.options().maxOutputTokens(), target.maxOutputTokens());
-    prompt
-        .options()
-        .thinking()
-        .ifPresent(it -> options.addThinking(it, !forcesTool(prompt) && allowsBudget(turns)));
+    Optional<GenerationOptions.Thinking> thinking = prompt.options().thinking();
+    thinking.ifPresent(it -> options.addThinking(it, !forcesTool(prompt) && allowsBudget(turns)));
     options.addSampling(prompt.options().sampling());
     return options.fields;
   }
@@ -66,11 +64,8 @@ public final class ClaudeOptions {
   }
 
   private void addLimit(Optional<Integer> requested, Optional<Integer> known) {
-    int ceiling =
-        known.orElse(
-            model.isClaude() && !model.takesAdaptiveThinking()
-                ? model.maxOutputTokens()
-                : Integer.MAX_VALUE);
+    boolean hasCeiling = model.isClaude() && !model.takesAdaptiveThinking();
+    int ceiling = known.orElse(hasCeiling ? model.maxOutputTokens() : Integer.MAX_VALUE);
     if (requested.orElse(0) > ceiling) {
       losses.report("max_tokens");
     }

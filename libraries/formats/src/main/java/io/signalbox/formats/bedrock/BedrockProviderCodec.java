@@ -149,20 +149,11 @@ public final class BedrockProviderCodec implements ProviderCodec {
   private static TokenUsage usage(JsonNode usage) {
     long read = count(usage.path("cacheReadInputTokens"));
     long written = count(usage.path("cacheWriteInputTokens"));
-    long hour =
-        usage
-            .path("cacheDetails")
-            .valueStream()
-            .filter(it -> it.path("ttl").asText().equals("1h"))
-            .mapToLong(it -> count(it.path("inputTokens")))
-            .sum();
-    return new TokenUsage(
-        count(usage.path("inputTokens")) + read + written,
-        read,
-        written,
-        hour,
-        count(usage.path("outputTokens")),
-        0);
+    Stream<JsonNode> hourly =
+        usage.path("cacheDetails").valueStream().filter(it -> it.path("ttl").asText().equals("1h"));
+    long hour = hourly.mapToLong(it -> count(it.path("inputTokens"))).sum();
+    long input = count(usage.path("inputTokens")) + read + written;
+    return new TokenUsage(input, read, written, hour, count(usage.path("outputTokens")), 0);
   }
 
   private static long count(JsonNode tokens) {

@@ -28,6 +28,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Writes one prompt as a Converse request. ConverseStream takes the same body. */
@@ -70,16 +71,16 @@ final class BedrockRequestWriter {
     }
     schemas = new StrictSchemas(model.takesSchemas(), losses);
 
-    conversation =
-        new AlternatingTurns(
-            prompt,
-            new AlternatingTurns.Rules(
-                ModelApi.BEDROCK,
-                model.claude(),
-                offersTools,
-                it -> model.mayBeClaude() || !BedrockSignatures.isClaudes(it.value()),
-                model::takesInToolResult),
-            losses);
+    Predicate<ReasoningSignature> takesSignature =
+        it -> model.mayBeClaude() || !BedrockSignatures.isClaudes(it.value());
+    var rules =
+        new AlternatingTurns.Rules(
+            ModelApi.BEDROCK,
+            model.claude(),
+            offersTools,
+            takesSignature,
+            model::takesInToolResult);
+    conversation = new AlternatingTurns(prompt, rules, losses);
   }
 
   ObjectNode write() {
@@ -182,10 +183,8 @@ final class BedrockRequestWriter {
         && all.stream().noneMatch(ContentBlock.Text.class::isInstance)) {
       all.add(AlternatingTurns.FILLER);
     }
-    addBlocks(
-        all,
-        body.withArrayProperty("messages").addObject().put("role", role).putArray("content"),
-        automatic);
+    ObjectNode message = body.withArrayProperty("messages").addObject();
+    addBlocks(all, message.put("role", role).putArray("content"), automatic);
   }
 
   private void addBlocks(
@@ -259,10 +258,8 @@ final class BedrockRequestWriter {
     if (options.maxOutputTokens().orElse(0) > ceiling) {
       losses.report("max_tokens");
     }
-    options
-        .maxOutputTokens()
-        .or(target::maxOutputTokens)
-        .ifPresent(it -> fields.put("max_tokens", Math.min(it, ceiling)));
+    Optional<Integer> maxTokens = options.maxOutputTokens().or(target::maxOutputTokens);
+    maxTokens.ifPresent(it -> fields.put("max_tokens", Math.min(it, ceiling)));
     addSampling(options.sampling(), fields);
     if (options.thinking().isPresent()) {
       var reasoning = model.reasoningFields(options.thinking().get().asEffort().orElse("medium"));
@@ -372,10 +369,8 @@ final class BedrockRequestWriter {
       if (signature.redacted()) {
         content.put("redactedContent", BedrockSignatures.toBlob(signature.value()));
       } else {
-        content
-            .putObject("reasoningText")
-            .put("text", reasoning.text())
-            .put("signature", signature.value());
+        ObjectNode thought = content.putObject("reasoningText");
+        thought.put("text", reasoning.text()).put("signature", signature.value());
       }
     }
 
@@ -404,11 +399,8 @@ final class BedrockRequestWriter {
             "Bedrock does not accept content of type '%s'. Convert the file, for example to PDF or PNG."
                 .formatted(type));
       }
-      String kind =
-          Stream.of("image", "video", "audio")
-              .filter(type::startsWith)
-              .findAny()
-              .orElse("document");
+      var mediaKind = Stream.of("image", "video", "audio").filter(type::startsWith).findAny();
+      String kind = mediaKind.orElse("document");
       ObjectNode file = written.putObject(kind).put("format", format);
       if (kind.equals("document")) {
         file.put("name", documentName(media.filename().orElse("")));

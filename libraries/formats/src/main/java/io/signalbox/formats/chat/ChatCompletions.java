@@ -137,10 +137,8 @@ public final class ChatCompletions {
       if (part.has("refusal")) {
         message.set("refusal", part.get("refusal"));
       } else if (part.isObject() && !part.has("text") && !part.has("thinking")) {
-        ArrayNode others =
-            message.path("attachments") instanceof ArrayNode it
-                ? it
-                : message.putArray("attachments");
+        JsonNode existing = message.path("attachments");
+        ArrayNode others = existing instanceof ArrayNode it ? it : message.putArray("attachments");
         others.add(part);
       }
     }

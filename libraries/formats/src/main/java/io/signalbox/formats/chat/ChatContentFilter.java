@@ -31,10 +31,8 @@ record ChatContentFilter(ChatDialect dialect, boolean keepsCacheMarkers, Transla
           new Prompt.Turn(
               turn.role(), turn.role() == Prompt.Role.SYSTEM ? joinTexts(blocks, "\n\n") : blocks));
     }
-    List<ContentBlock.Text> system =
-        joinTexts(filter(prompt.system(), Prompt.Role.SYSTEM), "\n\n").stream()
-            .map(ContentBlock.Text.class::cast)
-            .toList();
+    var joined = joinTexts(filter(prompt.system(), Prompt.Role.SYSTEM), "\n\n").stream();
+    List<ContentBlock.Text> system = joined.map(ContentBlock.Text.class::cast).toList();
     return new Prompt(system, turns, prompt.tools(), prompt.options());
   }
 

@@ -112,10 +112,8 @@ public enum ChatDialect {
 
   void adaptTree(ObjectNode request, TranslationLosses losses) {
     adaptOptions(request, losses);
-    request.set(
-        "messages",
-        new ChatMessageAdapter(this, servesOpenAiModels(), false, losses)
-            .adaptAll(request.path("messages")));
+    var adapter = new ChatMessageAdapter(this, servesOpenAiModels(), false, losses);
+    request.set("messages", adapter.adaptAll(request.path("messages")));
   }
 
   private List<String> refusedFields() {

@@ -46,10 +46,8 @@ public final class ChatLocalCalls implements LocalCallFormat {
     String id = call.path("id").asText("");
     if (isCustom(call)) {
       JsonNode input = call.at("/custom/input");
-      return LocalToolCall.freeForm(
-          id,
-          string(call.at("/custom/name")),
-          input.isTextual() ? string(input) : input.toString());
+      String text = input.isTextual() ? string(input) : input.toString();
+      return LocalToolCall.freeForm(id, string(call.at("/custom/name")), text);
     }
     return ChatToolCalls.isNamed(call.path("function"))
         ? readFunction(id, call.path("function"))
@@ -116,12 +114,10 @@ public final class ChatLocalCalls implements LocalCallFormat {
   /** Irregular deltas have been repaired, but some clients also read a message beside them. */
   @Override
   public boolean isUnambiguous(List<ServerSentEvents.Event> events, ObjectNode body) {
-    return events.stream()
-        .flatMap(it -> it.data().path("choices").valueStream())
-        .noneMatch(
-            it ->
-                ChatStreamDecoder.hasCall(it.path("message"))
-                    || it.at("/delta/tool_calls").isObject());
+    var choices = events.stream().flatMap(it -> it.data().path("choices").valueStream());
+    return choices.noneMatch(
+        it ->
+            ChatStreamDecoder.hasCall(it.path("message")) || it.at("/delta/tool_calls").isObject());
   }
 
   @Override

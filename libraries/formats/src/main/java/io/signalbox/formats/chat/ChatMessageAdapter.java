@@ -138,11 +138,9 @@ record ChatMessageAdapter(
     if (!media.isEmpty()) {
       texts.add("The files of this result are in the next user message.");
       result.put("content", String.join("\n", texts));
-      media.addFirst(
-          ChatParts.textPart(
-              "These files are the result of tool call "
-                  + string(result.path("tool_call_id"))
-                  + ":"));
+      String heading =
+          "These files are the result of tool call " + string(result.path("tool_call_id")) + ":";
+      media.addFirst(ChatParts.textPart(heading));
     }
     return media;
   }

@@ -124,12 +124,9 @@ final class ChatParts {
 
   private static ContentBlock media(
       String type, MediaSource source, JsonNode part, JsonNode value) {
+    Optional<String> filename = nonEmpty(value.path("filename"));
     return new ContentBlock.Media(
-        type,
-        source,
-        nonEmpty(value.path("filename")),
-        nonEmpty(value.path("detail")),
-        readCache(part));
+        type, source, filename, nonEmpty(value.path("detail")), readCache(part));
   }
 
   /** Reads the marker of a part, message, tool or request, in Anthropic's or OpenAI's form. */

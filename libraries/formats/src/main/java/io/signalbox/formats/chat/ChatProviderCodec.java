@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 
 /** Speaks the Chat Completions API towards the servers of one dialect. */
@@ -142,12 +143,9 @@ public final class ChatProviderCodec implements ProviderCodec {
       }
       return;
     }
-    thinking
-        .asEffort()
-        .map(
-            it ->
-                dialect == ChatDialect.GEMINI && Set.of("xhigh", "max").contains(it) ? "high" : it)
-        .ifPresent(it -> request.put("reasoning_effort", it));
+    Function<String, String> toSupported =
+        it -> dialect == ChatDialect.GEMINI && Set.of("xhigh", "max").contains(it) ? "high" : it;
+    thinking.asEffort().map(toSupported).ifPresent(it -> request.put("reasoning_effort", it));
   }
 
   private static void writeExtra(
@@ -185,10 +183,8 @@ public final class ChatProviderCodec implements ProviderCodec {
     JsonNode choice = body.path("choices").path(0);
     List<ContentBlock> blocks =
         ChatAssistantMessages.read(choice.path("message"), () -> ChatCompletions.idSeed(body, 0));
-    FinishReason reason =
-        choice.isObject() && ChatParts.isUnset(body.path("error"))
-            ? ChatFinishReasons.read(choice)
-            : FinishReason.ERROR;
+    boolean hasSucceeded = choice.isObject() && ChatParts.isUnset(body.path("error"));
+    FinishReason reason = hasSucceeded ? ChatFinishReasons.read(choice) : FinishReason.ERROR;
     boolean isRefusal =
         reason == FinishReason.STOP
             && blocks.stream().anyMatch(ContentBlock.Refusal.class::isInstance);

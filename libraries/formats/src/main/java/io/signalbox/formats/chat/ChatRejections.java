@@ -70,12 +70,8 @@ public final class ChatRejections {
     Optional<Integer> limit = ChatFormat.maxOutputTokens(rejected);
     if (errorText.contains(ChatOptionsReader.NEW_LIMIT) && limit.isPresent()) {
       boolean usedOldName = rejected.hasNonNull(ChatOptionsReader.OLD_LIMIT);
-      return Optional.of(
-          adjusted
-              .remove(ChatOptionsReader.LIMITS)
-              .put(
-                  usedOldName ? ChatOptionsReader.NEW_LIMIT : ChatOptionsReader.OLD_LIMIT,
-                  limit.get()));
+      String otherName = usedOldName ? ChatOptionsReader.NEW_LIMIT : ChatOptionsReader.OLD_LIMIT;
+      return Optional.of(adjusted.remove(ChatOptionsReader.LIMITS).put(otherName, limit.get()));
     }
     if (LONG_ID.matcher(errorText).find()) {
       shortenIds(adjusted.path("messages"));

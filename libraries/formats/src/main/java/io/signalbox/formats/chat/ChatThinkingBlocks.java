@@ -31,18 +31,13 @@ final class ChatThinkingBlocks {
 
   /** Returns whether the message has none of the entries that only the gateway can read. */
   static boolean hasOnlyThinking(JsonNode message) {
-    return message
-        .path(FIELD)
-        .valueStream()
-        .allMatch(it -> string(it.path("type")).endsWith("thinking"));
+    var entries = message.path(FIELD).valueStream();
+    return entries.allMatch(it -> string(it.path("type")).endsWith("thinking"));
   }
 
   static ArrayNode write(List<ContentBlock> blocks) {
-    boolean keepsOrder =
-        blocks.stream()
-            .dropWhile(ChatThinkingBlocks::isCarried)
-            .skip(1)
-            .anyMatch(it -> isCarried(it) || it instanceof ContentBlock.Text);
+    var later = blocks.stream().dropWhile(ChatThinkingBlocks::isCarried).skip(1);
+    boolean keepsOrder = later.anyMatch(it -> isCarried(it) || it instanceof ContentBlock.Text);
     ArrayNode entries = Json.MAPPER.createArrayNode();
     for (ContentBlock block : blocks) {
       if (block instanceof ContentBlock.Reasoning it) {
@@ -116,15 +111,10 @@ final class ChatThinkingBlocks {
   }
 
   private static boolean hasCurrentCopies(List<JsonNode> entries, List<ContentBlock> content) {
-    String copies =
-        entries.stream()
-            .filter(it -> string(it.path("type")).equals("text"))
-            .map(it -> string(it.path("text")))
-            .collect(Collectors.joining());
-    return content.stream()
-        .filter(ContentBlock.Text.class::isInstance)
-        .toList()
-        .equals(List.of(new ContentBlock.Text(copies)));
+    var textEntries = entries.stream().filter(it -> string(it.path("type")).equals("text"));
+    String copies = textEntries.map(it -> string(it.path("text"))).collect(Collectors.joining());
+    var texts = content.stream().filter(ContentBlock.Text.class::isInstance).toList();
+    return texts.equals(List.of(new ContentBlock.Text(copies)));
   }
 
   private static ContentBlock readEntry(String type, JsonNode entry) {

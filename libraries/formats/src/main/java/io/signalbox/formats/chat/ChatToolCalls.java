@@ -61,10 +61,8 @@ final class ChatToolCalls {
 
   static ObjectNode write(ContentBlock.ToolCall call) {
     ObjectNode written = Json.object().put("id", call.id()).put("type", "function");
-    written
-        .putObject("function")
-        .put("name", call.name())
-        .put("arguments", call.arguments().isBlank() ? "{}" : call.arguments());
+    String arguments = call.arguments().isBlank() ? "{}" : call.arguments();
+    written.putObject("function").put("name", call.name()).put("arguments", arguments);
     return ChatParts.writeCache(written, call.cache());
   }
 

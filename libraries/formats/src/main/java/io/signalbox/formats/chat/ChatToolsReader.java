@@ -48,10 +48,8 @@ final class ChatToolsReader {
     if (choice.path("allowed_tools") instanceof ObjectNode allowed) {
       losses.report("tool_choice.allowed_tools"); // Other APIs get only the allowed tools.
 
-      Set<String> names =
-          elements(allowed.path("tools")).stream()
-              .map(ChatToolsReader::name)
-              .collect(Collectors.toSet());
+      Stream<String> listed = elements(allowed.path("tools")).stream().map(ChatToolsReader::name);
+      Set<String> names = listed.collect(Collectors.toSet());
       offered.removeIf(it -> it instanceof PromptTool.Function f && !names.contains(f.name()));
       choice = allowed.path("mode");
     }
@@ -84,13 +82,11 @@ final class ChatToolsReader {
   }
 
   private static String name(JsonNode tool) {
+    String error = "Each function in 'tools', 'functions' and 'tool_choice' must have a name.";
     return Stream.of(tool.path("function"), tool.path("custom"), tool)
         .flatMap(it -> nonEmpty(it.path("name")).stream())
         .findFirst()
-        .orElseThrow(
-            () ->
-                RefusalException.invalid(
-                    "Each function in 'tools', 'functions' and 'tool_choice' must have a name."));
+        .orElseThrow(() -> RefusalException.invalid(error));
   }
 
   private static PromptTool readTool(JsonNode tool, TranslationLosses losses) {
@@ -131,18 +127,11 @@ final class ChatToolsReader {
               .formatted(string(grammar.path("syntax")), string(grammar.path("definition")));
     }
     ObjectNode schema = objectSchema();
-    schema
-        .withObjectProperty("properties")
-        .putObject(ChatToolCalls.CUSTOM_INPUT)
-        .put("type", "string")
-        .put("description", description);
+    var input = schema.withObjectProperty("properties").putObject(ChatToolCalls.CUSTOM_INPUT);
+    input.put("type", "string").put("description", description);
     schema.putArray("required").add(ChatToolCalls.CUSTOM_INPUT);
-    return new PromptTool.Function(
-        name(tool),
-        string(tool.at("/custom/description")),
-        schema,
-        false,
-        ChatParts.readCache(tool));
+    String summary = string(tool.at("/custom/description"));
+    return new PromptTool.Function(name(tool), summary, schema, false, ChatParts.readCache(tool));
   }
 
   private static Optional<Prompt.ToolChoice> readChoice(JsonNode choice) {

@@ -12,16 +12,12 @@ final class ChatUsage {
     JsonNode usage = body.path("usage").isEmpty() ? body.at("/x_groq/usage") : body.path("usage");
     long input = count(usage.path("prompt_tokens"));
     long completion = count(usage.path("completion_tokens"));
-    long reasoning =
-        count(
-            usage.path("completion_tokens_details").path("reasoning_tokens"),
-            usage.path("reasoning_tokens"));
+    JsonNode detailed = usage.path("completion_tokens_details").path("reasoning_tokens");
+    long reasoning = count(detailed, usage.path("reasoning_tokens"));
     long total = count(usage.path("total_tokens"));
     // Some servers count reasoning only in the total, or beside the completion.
-    long output =
-        total > 0
-            ? Math.max(completion, total - input)
-            : reasoning > completion ? completion + reasoning : completion;
+    long withoutTotal = reasoning > completion ? completion + reasoning : completion;
+    long output = total > 0 ? Math.max(completion, total - input) : withoutTotal;
     return new TokenUsage(
         excludesCache(usage) ? input + count(cached(usage)) : input,
         count(

@@ -57,11 +57,9 @@ public final class AutomaticCacheMarkers {
       system.add(new ContentBlock.Text(system.removeLast().text(), MARKER));
     }
     GenerationOptions it = prompt.options();
-    return new Prompt(
-        system,
-        prompt.turns(),
-        prompt.tools(),
+    var marked =
         new GenerationOptions(
-            it.maxOutputTokens(), it.sampling(), it.thinking(), it.format(), MARKER, it.extras()));
+            it.maxOutputTokens(), it.sampling(), it.thinking(), it.format(), MARKER, it.extras());
+    return new Prompt(system, prompt.turns(), prompt.tools(), marked);
   }
 }

@@ -20,10 +20,8 @@ public final class ClientRequests {
     if (request.api() == ModelApi.CHAT || !request.api().isConversation()) {
       return request.body().tree();
     }
-    Prompt prompt =
-        ClientCodecs.of(request.api())
-            .translate(request.body().tree(), new TranslationLosses())
-            .prompt();
+    var codec = ClientCodecs.of(request.api());
+    Prompt prompt = codec.translate(request.body().tree(), new TranslationLosses()).prompt();
     return ChatCompletions.request(prompt).put("model", request.model());
   }
 }

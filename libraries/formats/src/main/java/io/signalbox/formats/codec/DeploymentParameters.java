@@ -121,10 +121,8 @@ public record DeploymentParameters(Map<String, JsonNode> values) {
   public GenerationOptions options() {
     ObjectNode request = select(it -> isOption(it) || LIMITS.contains(it));
     request.putArray("messages").addObject().put("role", "user").put("content", ".");
-    return ClientCodecs.of(ModelApi.CHAT)
-        .translate(request, new TranslationLosses())
-        .prompt()
-        .options();
+    var translation = ClientCodecs.of(ModelApi.CHAT).translate(request, new TranslationLosses());
+    return translation.prompt().options();
   }
 
   /** Adds the options to a prompt that is about to be translated. */
@@ -204,10 +202,8 @@ public record DeploymentParameters(Map<String, JsonNode> values) {
     }
     for (Map.Entry<String, JsonNode> it : options.properties()) {
       String name = it.getKey();
-      String place =
-          api == ModelApi.RESPONSES && OPENAI_OPTIONS.contains(name)
-              ? name
-              : PLACES.getOrDefault(api, Map.of()).get(name);
+      boolean keepsName = api == ModelApi.RESPONSES && OPENAI_OPTIONS.contains(name);
+      String place = keepsName ? name : PLACES.getOrDefault(api, Map.of()).get(name);
       if (place == null) {
         losses.report(name);
       } else {
@@ -254,10 +250,9 @@ public record DeploymentParameters(Map<String, JsonNode> values) {
 
   /** Gemini takes a name in camelCase or snake_case, and some servers take it in any case. */
   private static String spelling(Collection<String> written, String name) {
-    return written.stream()
-        .filter(it -> it.replace("_", "").equalsIgnoreCase(name.replace("_", "")))
-        .findFirst()
-        .orElse(name);
+    Predicate<String> isSpelling =
+        it -> it.replace("_", "").equalsIgnoreCase(name.replace("_", ""));
+    return written.stream().filter(isSpelling).findFirst().orElse(name);
   }
 
   private static boolean isSet(JsonNode value) {

@@ -33,11 +33,8 @@ public final class OfferedSchemaFinder {
     List<LocalToolCall> result = new ArrayList<>();
     long bytes = 0;
     for (LocalToolCall call : calls) {
-      Optional<JsonNode> schema =
-          offers.stream()
-              .filter(it -> it.isFor(call))
-              .findFirst()
-              .flatMap(it -> schema(request.api(), it.declaration()));
+      Optional<Offer> offer = offers.stream().filter(it -> it.isFor(call)).findFirst();
+      Optional<JsonNode> schema = offer.flatMap(it -> schema(request.api(), it.declaration()));
       bytes += schema.map(it -> JsonSizeEstimator.estimate(it, MAX_BYTES)).orElse(0L);
       result.add(bytes > MAX_BYTES ? call : call.withSchema(schema));
     }

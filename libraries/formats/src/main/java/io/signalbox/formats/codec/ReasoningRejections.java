@@ -67,10 +67,8 @@ public final class ReasoningRejections {
     boolean isChanged = false;
     for (JsonNode it : messages.valueStream().flatMap(ReasoningRejections::withParts).toList()) {
       String field = FIELDS.getOrDefault(it.path("type").asText(), "");
-      boolean isBare =
-          field.equals("encrypted_content")
-              && !it.path(field).isTextual()
-              && it.path("content").isEmpty();
+      boolean isEncrypted = field.equals("encrypted_content");
+      boolean isBare = isEncrypted && !it.path(field).isTextual() && it.path("content").isEmpty();
       JsonNode opaque = it.path(isBare ? "id" : field);
       if (opaque.isTextual() && isSelected.test(JsonDigest.of(opaque))) {
         // The codec knows what else has to change when reasoning of another issuer is removed.

@@ -27,10 +27,8 @@ public record EmbeddedFile(JsonPointer holder, String field, Attachment attachme
     for (JsonPointer at : entries(value, Attachment.FIELD)) {
       Attachment.of(value.at(at)).ifPresent(it -> files.add(new EmbeddedFile(at, "data", it)));
     }
-    Stream.of(
-            entries(value, "content").stream(),
-            entries(value, "contents").stream(),
-            entries(value, "messages").stream().map(it -> it.appendProperty("content")))
+    var inMessages = entries(value, "messages").stream().map(it -> it.appendProperty("content"));
+    Stream.of(entries(value, "content").stream(), entries(value, "contents").stream(), inMessages)
         .flatMap(it -> it)
         .map(at -> value.at(at).has("resource") ? at.appendProperty("resource") : at)
         .forEach(at -> ofMcpItem(at, value.at(at)).ifPresent(files::add));

@@ -56,10 +56,8 @@ final class GeminiCallIds {
     if (named.isEmpty()) {
       return Optional.empty();
     }
-    OpenCall call =
-        Optional.ofNullable(openByNameAndId.get(List.of(name, writtenId)))
-            .map(Deque::peek)
-            .orElseGet(() -> named.iterator().next());
+    var sameId = Optional.ofNullable(openByNameAndId.get(List.of(name, writtenId)));
+    OpenCall call = sameId.map(Deque::peek).orElseGet(() -> named.iterator().next());
     named.remove(call);
     Objects.requireNonNull(openByNameAndId.get(List.of(name, call.writtenId()))).remove();
     return Optional.of(call.id());

@@ -266,10 +266,8 @@ public final class GeminiClientCodec implements ClientCodec {
         return;
       }
       ObjectNode part = Json.object();
-      part.putObject("functionCall")
-          .put("id", call.id())
-          .put("name", call.name())
-          .set("args", arguments.get());
+      ObjectNode function = part.putObject("functionCall");
+      function.put("id", call.id()).put("name", call.name()).set("args", arguments.get());
       addSigned(part);
     }
 

@@ -37,10 +37,8 @@ public final class GeminiLocalCalls implements LocalCallFormat {
   /** Returns the parameters of a function declaration as a JSON Schema, if they can be read. */
   public static Optional<JsonNode> schemaOf(JsonNode declaration) {
     try {
-      return GeminiSchemas.read(
-          GeminiFields.normalize(declaration, "functionDeclarations[]"),
-          "parameters",
-          "parametersJsonSchema");
+      ObjectNode normalized = GeminiFields.normalize(declaration, "functionDeclarations[]");
+      return GeminiSchemas.read(normalized, "parameters", "parametersJsonSchema");
     } catch (RefusalException _) {
       // The provider has accepted the request, so its reply must not fail here.
       return Optional.empty();
@@ -82,12 +80,8 @@ public final class GeminiLocalCalls implements LocalCallFormat {
     ObjectNode notice = parts.insertObject(first);
     notice.put("text", first == 0 ? denial.notice() : "\n\n" + denial.notice().stripLeading());
     if (denial.addsPlaceholder()) {
-      parts
-          .addObject()
-          .putObject(CALL)
-          .put("id", denial.placeholderId())
-          .put("name", PLACEHOLDER_TOOL)
-          .putObject("args");
+      ObjectNode placeholder = parts.addObject().putObject(CALL);
+      placeholder.put("id", denial.placeholderId()).put("name", PLACEHOLDER_TOOL).putObject("args");
     }
     ObjectNode heir =
         (ObjectNode)

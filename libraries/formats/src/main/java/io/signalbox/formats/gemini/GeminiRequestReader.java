@@ -131,10 +131,8 @@ final class GeminiRequestReader {
 
   private PromptTool readFunction(JsonNode written) {
     ObjectNode function = GeminiFields.normalize(written, "functionDeclarations[]");
-    losses.reportUnknown(
-        "functionDeclarations.",
-        function,
-        Set.of("name", "description", "parameters", "parametersJsonSchema"));
+    Set<String> known = Set.of("name", "description", "parameters", "parametersJsonSchema");
+    losses.reportUnknown("functionDeclarations.", function, known);
     if (function.path("name").asText().isEmpty()) {
       throw RefusalException.invalid("Each of the 'functionDeclarations' needs a 'name'.");
     }
@@ -142,12 +140,9 @@ final class GeminiRequestReader {
         GeminiSchemas.read(function, "parameters", "parametersJsonSchema")
             .filter(it -> !it.isEmpty())
             .orElseGet(() -> Json.object().put("type", "object").set("properties", Json.object()));
+    String description = function.path("description").asText();
     return new PromptTool.Function(
-        function.path("name").asText(),
-        function.path("description").asText(),
-        parameters,
-        false,
-        Optional.empty());
+        function.path("name").asText(), description, parameters, false, Optional.empty());
   }
 
   private GenerationOptions readOptions(ObjectNode config) {
@@ -357,10 +352,8 @@ final class GeminiRequestReader {
                             .formatted(name)));
     JsonNode response = result.path("response");
     boolean failed = response.size() == 1 && response.hasNonNull("error");
-    JsonNode value =
-        response.size() == 1 && (failed || response.has("output"))
-            ? response.elements().next()
-            : response;
+    boolean isWrapped = response.size() == 1 && (failed || response.has("output"));
+    JsonNode value = isWrapped ? response.elements().next() : response;
     String text =
         value.isTextual() || !GeminiFields.isPresent(value) ? value.asText("") : value.toString();
     List<ContentBlock> content = new ArrayList<>();

@@ -92,11 +92,8 @@ final class GeminiRequestWriter {
       losses.report("parallel_tool_calls");
     }
     if (tools.choice().isPresent() || strict) {
-      request
-          .putObject("toolConfig")
-          .set(
-              "functionCallingConfig",
-              callingConfig(tools.choice().orElseGet(Prompt.ToolChoice.Auto::new), strict));
+      var calling = callingConfig(tools.choice().orElseGet(Prompt.ToolChoice.Auto::new), strict);
+      request.putObject("toolConfig").set("functionCallingConfig", calling);
     }
   }
 
@@ -141,16 +138,11 @@ final class GeminiRequestWriter {
     sampling.topP().ifPresent(it -> config.put("topP", it));
     sampling.topK().ifPresent(it -> config.put("topK", it));
     sampling.stopSequences().forEach(it -> config.withArrayProperty("stopSequences").add(it));
-    options
-        .thinking()
-        .map(it -> model.thinkingConfig(it, losses))
-        .filter(it -> !it.isEmpty())
-        .ifPresent(it -> config.set("thinkingConfig", it));
+    Optional<ObjectNode> thinking = options.thinking().map(it -> model.thinkingConfig(it, losses));
+    thinking.filter(it -> !it.isEmpty()).ifPresent(it -> config.set("thinkingConfig", it));
     options.format().ifPresent(_ -> config.put("responseMimeType", "application/json"));
-    options
-        .format()
-        .flatMap(GenerationOptions.OutputFormat::schema)
-        .ifPresent(it -> config.set("responseJsonSchema", it));
+    Optional<JsonNode> schema = options.format().flatMap(GenerationOptions.OutputFormat::schema);
+    schema.ifPresent(it -> config.set("responseJsonSchema", it));
     reportCache(options.cache());
     options.extras().forEach((name, value) -> writeExtra(name, value, config));
     return config;

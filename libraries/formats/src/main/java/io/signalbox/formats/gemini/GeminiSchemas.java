@@ -42,11 +42,9 @@ final class GeminiSchemas {
       throw RefusalException.invalid(
           "Send either '%s' or '%s', but not both.".formatted(openApiField, jsonSchemaField));
     }
-    return Optional.ofNullable(owner.get(openApiField))
-        .map(GeminiSchemas::fromOpenApi)
-        .or(
-            () ->
-                Optional.ofNullable(owner.get(jsonSchemaField)).map(GeminiSchemas::fromJsonSchema));
+    var converted = Optional.ofNullable(owner.get(openApiField)).map(GeminiSchemas::fromOpenApi);
+    return converted.or(
+        () -> Optional.ofNullable(owner.get(jsonSchemaField)).map(GeminiSchemas::fromJsonSchema));
   }
 
   /** Gemini accepts upper-case types in a JSON Schema too, and Gemini CLI sends them. */
@@ -119,10 +117,8 @@ final class GeminiSchemas {
   private static void orderProperties(ObjectNode schema) {
     if (schema.get("properties") instanceof ObjectNode properties) {
       ObjectNode ordered = schema.putObject("properties");
-      GeminiFields.list(schema.path("propertyOrdering")).stream()
-          .map(JsonNode::asText)
-          .filter(properties::has)
-          .forEach(ordered::putNull);
+      var ordering = GeminiFields.list(schema.path("propertyOrdering")).stream();
+      ordering.map(JsonNode::asText).filter(properties::has).forEach(ordered::putNull);
       ordered.setAll(properties);
     }
     schema.remove("propertyOrdering");
@@ -131,14 +127,11 @@ final class GeminiSchemas {
   /** Gemini lists the values of a numeric enumeration as strings. */
   private static void convertEnum(ObjectNode schema) {
     if (schema.has("enum") && Set.of("integer", "number").contains(schema.path("type").asText())) {
-      schema.set(
-          "enum",
-          map(
-              schema.get("enum"),
-              it ->
-                  it.asText().matches("-?\\d{1,30}(\\.\\d{1,30})?")
-                      ? DecimalNode.valueOf(new BigDecimal(it.asText()))
-                      : it));
+      String numeric = "-?\\d{1,30}(\\.\\d{1,30})?";
+      UnaryOperator<JsonNode> toNumber =
+          it ->
+              it.asText().matches(numeric) ? DecimalNode.valueOf(new BigDecimal(it.asText())) : it;
+      schema.set("enum", map(schema.get("enum"), toNumber));
     }
   }
 

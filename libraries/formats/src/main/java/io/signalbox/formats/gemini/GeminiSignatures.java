@@ -52,10 +52,8 @@ final class GeminiSignatures {
 
   /** Returns the signature of a block if Gemini issued it. */
   static Optional<String> issuedByGemini(ContentBlock.Reasoning block) {
-    return block
-        .signature()
-        .filter(it -> it.issuer() == ModelApi.GEMINI)
-        .map(ReasoningSignature::value);
+    var own = block.signature().filter(it -> it.issuer() == ModelApi.GEMINI);
+    return own.map(ReasoningSignature::value);
   }
 
   static String pack(List<ContentBlock.Reasoning> blocks) {
@@ -79,24 +77,19 @@ final class GeminiSignatures {
     }
     try {
       String packed = GeminiFields.standardBase64(signature.substring(PACKED_PREFIX.length()));
-      return Json.MAPPER
-          .readTree(Base64.getDecoder().decode(packed))
-          .valueStream()
-          .map(GeminiSignatures::unpackBlock)
-          .toList();
+      var items = Json.MAPPER.readTree(Base64.getDecoder().decode(packed)).valueStream();
+      return items.map(GeminiSignatures::unpackBlock).toList();
     } catch (IOException | IllegalArgumentException _) {
       return List.of();
     }
   }
 
   private static ContentBlock.Reasoning unpackBlock(JsonNode item) {
+    boolean isRedacted = item.path("redacted").asBoolean();
     return new ContentBlock.Reasoning(
         item.path("text").asText(),
         ModelApi.parse(item.path("issuer").asText())
-            .map(
-                it ->
-                    new ReasoningSignature(
-                        it, item.path("value").asText(), item.path("redacted").asBoolean())));
+            .map(it -> new ReasoningSignature(it, item.path("value").asText(), isRedacted)));
   }
 
   /** Gives the first call of a model turn the placeholder if it has no signature. */

@@ -81,10 +81,8 @@ final class GeminiStreamDecoder implements StreamDecoder {
       try {
         isHeld |= acceptCandidate(chunk, listener);
       } catch (GeminiPartialCall.InvalidPieceException e) {
-        error =
-            Optional.of(
-                Json.object()
-                    .set("error", Json.object().put("code", 502).put("message", e.getMessage())));
+        ObjectNode cause = Json.object().put("code", 502).put("message", e.getMessage());
+        error = Optional.of(Json.object().set("error", cause));
         return Release.NEVER;
       }
     }

@@ -212,12 +212,10 @@ public final class OllamaProviderCodec implements ProviderCodec {
           case "length" -> FinishReason.LENGTH;
           default -> FinishReason.ERROR;
         };
+    TokenUsage usage =
+        TokenUsage.of(body.path("prompt_eval_count").asLong(), body.path("eval_count").asLong());
     return new ModelReply(
-        "",
-        body.path("model").asText(""),
-        blocks,
-        new ModelReply.Finish(reason, word),
-        TokenUsage.of(body.path("prompt_eval_count").asLong(), body.path("eval_count").asLong()));
+        "", body.path("model").asText(""), blocks, new ModelReply.Finish(reason, word), usage);
   }
 
   /** Creates the reader of a stream, whose events are its JSON lines. */

@@ -104,10 +104,8 @@ public enum EmbeddingsFormat {
         ObjectNode options =
             body.put("taskType", "SINGLE_EMBEDDING").putObject("singleEmbeddingParams");
         options.put("embeddingPurpose", request.field("embedding_purpose").asText("GENERIC_INDEX"));
-        options
-            .putObject("text")
-            .put("truncationMode", request.field("truncate").asText("NONE"))
-            .put("value", texts.getFirst());
+        String truncation = request.field("truncate").asText("NONE");
+        options.putObject("text").put("truncationMode", truncation).put("value", texts.getFirst());
         put(options, "/embeddingDimension", size);
       }
       case COHERE -> {

@@ -47,11 +47,9 @@ public final class FormDocument {
   /** Reads a form, or throws a {@link RefusalException} that says what is wrong with it. */
   public static ObjectNode parse(
       String contentType, byte[] body, PassThroughEndpoint.Upload upload) {
+    Optional<String> boundary = parameter(contentType, "boundary").filter(it -> !it.isEmpty());
     String delimiter =
-        "--"
-            + parameter(contentType, "boundary")
-                .filter(it -> !it.isEmpty())
-                .orElseThrow(() -> malformed("its Content-Type names no boundary"));
+        "--" + boundary.orElseThrow(() -> malformed("its Content-Type names no boundary"));
     // Each character stands for one byte, so positions in the text are positions in the body.
     String text = new String(body, StandardCharsets.ISO_8859_1);
     ObjectNode document = Json.object();
@@ -68,11 +66,9 @@ public final class FormDocument {
             "it may have at most %d parts, each with at most %d bytes of headers"
                 .formatted(MAX_PARTS, MAX_HEADER_BYTES));
       }
+      String headers = new String(body, head, headEnd - head, StandardCharsets.UTF_8);
       addPart(
-          document,
-          new String(body, head, headEnd - head, StandardCharsets.UTF_8),
-          Arrays.copyOfRange(body, headEnd + 2 * CRLF.length(), end),
-          upload);
+          document, headers, Arrays.copyOfRange(body, headEnd + 2 * CRLF.length(), end), upload);
       at = end + CRLF.length();
     }
     return document;
@@ -82,10 +78,8 @@ public final class FormDocument {
       ObjectNode document, String headers, byte[] content, PassThroughEndpoint.Upload upload) {
     String disposition =
         DISPOSITION.matcher(headers).results().findFirst().map(it -> it.group()).orElse("");
-    String name =
-        parameter(disposition, "name")
-            .filter(it -> FIELD_NAME.matcher(it).matches())
-            .orElseThrow(() -> malformed("a part has no valid name"));
+    var validName = parameter(disposition, "name").filter(it -> FIELD_NAME.matcher(it).matches());
+    String name = validName.orElseThrow(() -> malformed("a part has no valid name"));
     Optional<String> filename = parameter(disposition, "filename");
     if (upload.hasField(name)) {
       Matcher declared = MEDIA_TYPE.matcher(headers);

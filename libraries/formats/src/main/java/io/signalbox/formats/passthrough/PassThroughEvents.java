@@ -41,10 +41,8 @@ public final class PassThroughEvents {
           case TRANSCRIPT -> Json.object().put("text", transcript(events));
           case SCORES, RANKING -> Json.object();
         };
-    events.stream()
-        .map(it -> it.path("usage"))
-        .filter(JsonNode::isObject)
-        .forEach(it -> whole.set("usage", it));
+    var usages = events.stream().map(it -> it.path("usage")).filter(JsonNode::isObject);
+    usages.forEach(it -> whole.set("usage", it));
     return whole;
   }
 

@@ -18,14 +18,10 @@ final class ResponsesCitations {
     int offset = 0;
     for (ObjectNode part : textParts(body.path("output"))) {
       for (ObjectNode it : objects(part, "annotations")) {
-        citations.add(
-            new Citation(
-                    string(it, "url"),
-                    string(it, "title"),
-                    "",
-                    it.path("start_index").asInt(),
-                    it.path("end_index").asInt())
-                .shift(offset));
+        int start = it.path("start_index").asInt();
+        int end = it.path("end_index").asInt();
+        var citation = new Citation(string(it, "url"), string(it, "title"), "", start, end);
+        citations.add(citation.shift(offset));
       }
       offset += Citation.length(string(part, "text"));
     }
@@ -41,15 +37,13 @@ final class ResponsesCitations {
       while (index < parts.size() - 1 && relative.start() >= length(parts.get(index))) {
         relative = relative.shift(-length(parts.get(index++)));
       }
-      parts
-          .get(index)
-          .withArrayProperty("annotations")
-          .add(
-              typed("url_citation")
-                  .put("url", relative.url())
-                  .put("title", relative.title())
-                  .put("start_index", relative.start())
-                  .put("end_index", Math.min(relative.end(), length(parts.get(index)))));
+      ObjectNode annotation =
+          typed("url_citation")
+              .put("url", relative.url())
+              .put("title", relative.title())
+              .put("start_index", relative.start())
+              .put("end_index", Math.min(relative.end(), length(parts.get(index))));
+      parts.get(index).withArrayProperty("annotations").add(annotation);
     }
   }
 
@@ -58,11 +52,8 @@ final class ResponsesCitations {
   }
 
   private static List<ObjectNode> textParts(JsonNode output) {
-    return output
-        .valueStream()
-        .filter(it -> string(it, "type").equals("message"))
-        .flatMap(it -> objects(it, "content").stream())
-        .filter(it -> it.has("text"))
-        .toList();
+    var messages = output.valueStream().filter(it -> string(it, "type").equals("message"));
+    var parts = messages.flatMap(it -> objects(it, "content").stream());
+    return parts.filter(it -> it.has("text")).toList();
   }
 }

@@ -198,10 +198,8 @@ public final class ResponsesClientCodec implements ClientCodec {
   @Override
   public String errorEvents(JsonNode errorBody) {
     JsonNode error = errorBody.path("error").isObject() ? errorBody.path("error") : errorBody;
-    ObjectNode failed =
-        ResponsesEnvelope.inProgress(UNKNOWN_RESPONSE, Json.object())
-            .put("status", "failed")
-            .set("error", error);
+    ObjectNode envelope = ResponsesEnvelope.inProgress(UNKNOWN_RESPONSE, Json.object());
+    ObjectNode failed = envelope.put("status", "failed").set("error", error);
     return ServerSentEvents.typed(
             shallowCopy(error).put("type", "error").put("sequence_number", 0).set("error", error))
         + ServerSentEvents.typed(
@@ -261,12 +259,9 @@ public final class ResponsesClientCodec implements ClientCodec {
     }
 
     private ResponsesStreamEncoder newEncoder(ResponseIdentity identity, boolean streamed) {
+      ObjectNode envelope = ResponsesEnvelope.inProgress(identity, echoes);
       return new ResponsesStreamEncoder(
-          identity.id(),
-          ResponsesEnvelope.inProgress(identity, echoes),
-          toolset,
-          losses,
-          new ResponsesEventWriter(streamed));
+          identity.id(), envelope, toolset, losses, new ResponsesEventWriter(streamed));
     }
   }
 }

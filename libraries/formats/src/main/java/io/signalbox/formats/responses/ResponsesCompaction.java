@@ -47,10 +47,8 @@ record ResponsesCompaction(Prompt prompt, ObjectNode echoes) implements ClientTr
     // The tools stay, because some providers refuse earlier calls of tools that are not offered.
     ObjectNode summary = shallowCopy(request).put("tool_choice", "none");
     summary.set("text", shallowCopy(request.path("text")).without("format"));
-    summary
-        .putArray("input")
-        .addAll(input.valueStream().limit(input.size() - 1L).toList())
-        .add(userMessage(INSTRUCTION));
+    var history = input.valueStream().limit(input.size() - 1L).toList();
+    summary.putArray("input").addAll(history).add(userMessage(INSTRUCTION));
     return Optional.of(summary);
   }
 
@@ -76,20 +74,15 @@ record ResponsesCompaction(Prompt prompt, ObjectNode echoes) implements ClientTr
       return response;
     }
     if (reply.text().isBlank() || !reply.toolCalls().isEmpty()) {
-      response
-          .put("status", "failed")
-          .putObject("error")
-          .put("code", "server_error")
-          .put(
-              "message", "The model wrote no summary of the conversation. Send the request again.");
+      ObjectNode error = response.put("status", "failed").putObject("error");
+      String message = "The model wrote no summary of the conversation. Send the request again.";
+      error.put("code", "server_error").put("message", message);
       return response;
     }
+    String id = "cmp_" + identity.id();
     response
         .putArray("output")
-        .add(
-            typed("compaction")
-                .put("id", "cmp_" + identity.id())
-                .put("encrypted_content", MARK + reply.text()));
+        .add(typed("compaction").put("id", id).put("encrypted_content", MARK + reply.text()));
     return response;
   }
 

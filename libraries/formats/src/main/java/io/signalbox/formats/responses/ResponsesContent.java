@@ -90,20 +90,13 @@ final class ResponsesContent {
     } else if (!url.isEmpty()) {
       source = new ContentBlock.MediaSource.Url(url);
     } else {
-      source =
-          new ContentBlock.MediaSource.Uploaded(
-              ModelApi.RESPONSES,
-              optionalString(part, "file_id")
-                  .orElseThrow(
-                      () ->
-                          invalid("input", "has an image or file without data, URL or file_id.")));
+      String error = "has an image or file without data, URL or file_id.";
+      String fileId = optionalString(part, "file_id").orElseThrow(() -> invalid("input", error));
+      source = new ContentBlock.MediaSource.Uploaded(ModelApi.RESPONSES, fileId);
     }
+    Optional<String> detail = optionalString(part, "detail").filter(it -> !it.equals("auto"));
     return new ContentBlock.Media(
-        mediaType,
-        source,
-        optionalString(part, "filename"),
-        optionalString(part, "detail").filter(it -> !it.equals("auto")),
-        cacheMarker(part));
+        mediaType, source, optionalString(part, "filename"), detail, cacheMarker(part));
   }
 
   /** A breakpoint's lifetime is a minimum of at least 30 minutes, which only an hour satisfies. */
@@ -157,10 +150,8 @@ final class ResponsesContent {
 
   /** OpenAI requires a name for a file that is sent as data, and takes its type from the name. */
   private static String filenameFor(String mediaType) {
-    return TYPES_BY_EXTENSION.entrySet().stream()
-        .filter(it -> it.getValue().equals(mediaType))
-        .map(it -> "document." + it.getKey())
-        .findAny()
-        .orElse("document");
+    var matching =
+        TYPES_BY_EXTENSION.entrySet().stream().filter(it -> it.getValue().equals(mediaType));
+    return matching.map(it -> "document." + it.getKey()).findAny().orElse("document");
   }
 }

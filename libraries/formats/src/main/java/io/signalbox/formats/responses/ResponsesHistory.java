@@ -52,11 +52,9 @@ public final class ResponsesHistory {
    * @throws RefusalException if a reference is malformed or there are too many
    */
   public static List<String> referencedIds(RawJson request) {
-    List<String> itemIds =
-        request.elements(INPUT).stream()
-            .flatMap(it -> referenceAt(request, it).stream())
-            .limit(MAX_REFERENCES + 1)
-            .toList();
+    Stream<String> references =
+        request.elements(INPUT).stream().flatMap(it -> referenceAt(request, it).stream());
+    List<String> itemIds = references.limit(MAX_REFERENCES + 1).toList();
     if (itemIds.size() > MAX_REFERENCES) {
       throw invalid(
           INPUT, "may have at most " + MAX_REFERENCES + " references. Send the items themselves.");
@@ -103,10 +101,8 @@ public final class ResponsesHistory {
    * Returns the ids by which a client can refer to a response: its own, then those of its items.
    */
   public static List<String> clientIds(JsonNode response) {
-    return Stream.concat(Stream.of(response), objects(response, "output").stream())
-        .flatMap(it -> optionalString(it, "id").stream())
-        .distinct()
-        .toList();
+    var objects = Stream.concat(Stream.of(response), objects(response, "output").stream());
+    return objects.flatMap(it -> optionalString(it, "id").stream()).distinct().toList();
   }
 
   private static Optional<String> previousId(RawJson request) {
@@ -170,11 +166,9 @@ public final class ResponsesHistory {
       String id, EarlierExchange past, ByteArrayOutputStream items) {
     String missing =
         "refers to the item " + quote(id) + ", which does not exist. Send the item itself.";
-    ObjectNode item =
-        objects(past.response(), "output").stream()
-            .filter(it -> string(it, "id").equals(id))
-            .findFirst()
-            .orElseThrow(() -> invalid(INPUT, missing));
+    Stream<ObjectNode> matching =
+        objects(past.response(), "output").stream().filter(it -> string(it, "id").equals(id));
+    ObjectNode item = matching.findFirst().orElseThrow(() -> invalid(INPUT, missing));
     appendOutput(past, item, items);
   }
 

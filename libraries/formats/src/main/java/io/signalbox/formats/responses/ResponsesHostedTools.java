@@ -88,10 +88,8 @@ final class ResponsesHostedTools {
 
   private static String typeName(JsonNode tool) {
     String type = string(tool, "type");
-    String name =
-        VERSION_SUFFIX
-            .matcher(type.substring(0, Math.min(type.length(), MAX_TYPE_LENGTH)))
-            .replaceFirst("");
+    String bounded = type.substring(0, Math.min(type.length(), MAX_TYPE_LENGTH));
+    String name = VERSION_SUFFIX.matcher(bounded).replaceFirst("");
     return name.isEmpty() || hasAmbiguousType(tool) ? "unknown" : name;
   }
 

@@ -92,11 +92,8 @@ public final class ResponsesLocalCalls implements LocalCallFormat {
               .put("arguments", "{}")
               .put("status", "completed"));
     }
-    output.add(
-        ResponsesStreamEncoder.message(
-            "msg_notice_" + denial.id(),
-            "completed",
-            List.of(ResponsesStreamEncoder.textPart(denial.notice()))));
+    List<ObjectNode> parts = List.of(ResponsesStreamEncoder.textPart(denial.notice()));
+    output.add(ResponsesStreamEncoder.message("msg_notice_" + denial.id(), "completed", parts));
   }
 
   @Override
@@ -125,14 +122,10 @@ public final class ResponsesLocalCalls implements LocalCallFormat {
     }
     ObjectNode body = decoder.body();
     ObjectNode changed = rewrite.apply(body);
-    long position =
-        objects(body, "output").stream()
-            .takeWhile(it -> !ResponsesHostedTools.isClientCall(it))
-            .count();
-    int sequence =
-        kept.stream()
-            .mapToInt(it -> it.data().path("sequence_number").asInt() + 1)
-            .reduce(firstHeld.path("sequence_number").asInt(), Math::max);
+    var items = objects(body, "output").stream();
+    long position = items.takeWhile(it -> !ResponsesHostedTools.isClientCall(it)).count();
+    var successors = kept.stream().mapToInt(it -> it.data().path("sequence_number").asInt() + 1);
+    int sequence = successors.reduce(firstHeld.path("sequence_number").asInt(), Math::max);
     ResponsesEventWriter writer = ResponsesEventWriter.from(sequence);
     int index = firstHeld.path("output_index").asInt((int) position);
     for (ObjectNode item : objects(changed, "output").stream().skip(position).toList()) {

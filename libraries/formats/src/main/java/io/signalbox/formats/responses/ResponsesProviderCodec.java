@@ -118,10 +118,8 @@ public final class ResponsesProviderCodec implements ProviderCodec {
                   : ModelReply.FinishReason.STOP,
           status);
     }
-    String reason =
-        optionalString(body.path("incomplete_details"), "reason")
-            .or(() -> optionalString(body.path("error"), "code"))
-            .orElse(status);
+    var incomplete = optionalString(body.path("incomplete_details"), "reason");
+    String reason = incomplete.or(() -> optionalString(body.path("error"), "code")).orElse(status);
     return new ModelReply.Finish(
         switch (reason) {
           case "max_output_tokens", "max_tokens" -> ModelReply.FinishReason.LENGTH;

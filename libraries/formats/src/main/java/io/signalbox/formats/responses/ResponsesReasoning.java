@@ -63,10 +63,8 @@ final class ResponsesReasoning {
   }
 
   private static String join(List<ObjectNode> parts) {
-    return parts.stream()
-        .map(it -> string(it, "text"))
-        .filter(it -> !it.isEmpty())
-        .collect(Collectors.joining(PART_SEPARATOR));
+    var texts = parts.stream().map(it -> string(it, "text")).filter(it -> !it.isEmpty());
+    return texts.collect(Collectors.joining(PART_SEPARATOR));
   }
 
   /** Returns the item for a client. A signature of another API is wrapped. */

@@ -96,11 +96,8 @@ final class ResponsesRequestReader {
     if ((!input.isTextual() && !input.isArray()) || (turns.isEmpty() && system.isEmpty())) {
       throw invalid("input", "must be a string or a list of items with at least one message.");
     }
-    return new Prompt(
-        system,
-        turns.stream().map(it -> new Prompt.Turn(it.role(), it.blocks())).toList(),
-        toolset.toTools(request),
-        readOptions(settings));
+    var history = turns.stream().map(it -> new Prompt.Turn(it.role(), it.blocks())).toList();
+    return new Prompt(system, history, toolset.toTools(request), readOptions(settings));
   }
 
   private void readItem(JsonNode item) {
@@ -180,13 +177,11 @@ final class ResponsesRequestReader {
   private void readFoundTools(JsonNode item) {
     List<String> names = toolset.offer(item.path("tools"));
     if (!ranAtProvider(item)) {
-      addResult(
-          item,
-          text(
-              names.isEmpty()
-                  ? "No tools were found."
-                  : "These tools are now available: " + String.join(", ", names)),
-          false);
+      String notice =
+          names.isEmpty()
+              ? "No tools were found."
+              : "These tools are now available: " + String.join(", ", names);
+      addResult(item, text(notice), false);
     }
   }
 
@@ -301,12 +296,9 @@ final class ResponsesRequestReader {
     losses.reportUnknown(
         "reasoning.", request.path("reasoning"), Set.of("effort", "summary", "generate_summary"));
     losses.reportUnknown("text.", request.path("text"), Set.of("format", "verbosity"));
-    request
-        .path("include")
-        .valueStream()
-        .map(JsonNode::asText)
-        .filter(it -> !it.equals("reasoning.encrypted_content"))
-        .forEach(it -> losses.report("include." + it));
+    Stream<String> included = request.path("include").valueStream().map(JsonNode::asText);
+    Stream<String> unsupported = included.filter(it -> !it.equals("reasoning.encrypted_content"));
+    unsupported.forEach(it -> losses.report("include." + it));
     if (string(request, "truncation").equals("auto")) {
       losses.report("truncation");
     }
@@ -349,11 +341,9 @@ final class ResponsesRequestReader {
           "text", "must have the format text, json_object, or json_schema with a schema.");
     }
     losses.reportUnknown("text.format.", format, Set.of("type", "name", "schema", "strict"));
+    String name = optionalString(format, "name").orElse("response");
     return Optional.of(
-        new GenerationOptions.OutputFormat(
-            optionalString(format, "name").orElse("response"),
-            schema,
-            format.path("strict").booleanValue()));
+        new GenerationOptions.OutputFormat(name, schema, format.path("strict").booleanValue()));
   }
 
   /**

@@ -82,11 +82,8 @@ final class ResponsesRequestWriter {
     if (turns.isEmpty() || jsonMode) {
       turns.addFirst(new Prompt.Turn(Prompt.Role.SYSTEM, List.copyOf(prompt.system())));
     } else if (!prompt.system().isEmpty()) {
-      request.put(
-          "instructions",
-          prompt.system().stream()
-              .map(ContentBlock.Text::text)
-              .collect(Collectors.joining("\n\n")));
+      var texts = prompt.system().stream().map(ContentBlock.Text::text);
+      request.put("instructions", texts.collect(Collectors.joining("\n\n")));
       prompt.system().forEach(it -> reportCache(it.cache()));
     }
     reportCache(prompt.options().cache());
@@ -135,10 +132,8 @@ final class ResponsesRequestWriter {
       case ContentBlock.ToolResult it -> {
         // The turn's other blocks follow its results, which thus stay next to their calls.
         reportCache(it.cache());
-        add(
-            typed("function_call_output")
-                .put("call_id", fitIdentifier(it.callId()))
-                .set("output", output(it)));
+        ObjectNode item = typed("function_call_output");
+        add(item.put("call_id", fitIdentifier(it.callId())).set("output", output(it)));
       }
       case ContentBlock.Native it -> {
         if (it.api() != ModelApi.RESPONSES) {
@@ -183,11 +178,8 @@ final class ResponsesRequestWriter {
   }
 
   private static JsonNode joined(ArrayNode textParts, String separator) {
-    return TextNode.valueOf(
-        textParts
-            .valueStream()
-            .map(it -> string(it, "text"))
-            .collect(Collectors.joining(separator)));
+    var texts = textParts.valueStream().map(it -> string(it, "text"));
+    return TextNode.valueOf(texts.collect(Collectors.joining(separator)));
   }
 
   private ArrayNode parts(List<ContentBlock> blocks) {
@@ -285,10 +277,8 @@ final class ResponsesRequestWriter {
       }
       return;
     }
-    options
-        .thinking()
-        .flatMap(GenerationOptions.Thinking::asEffort)
-        .ifPresent(it -> request.withObjectProperty("reasoning").put("effort", it));
+    Optional<String> effort = options.thinking().flatMap(GenerationOptions.Thinking::asEffort);
+    effort.ifPresent(it -> request.withObjectProperty("reasoning").put("effort", it));
     if (asked && options.thinking().orElseThrow().visible()) {
       request.withObjectProperty("reasoning").put("summary", "auto");
     }

@@ -123,12 +123,9 @@ final class ResponsesStreamDecoder implements StreamDecoder {
     int index = indexOf(data);
     ResponsesStreamedItem item =
         itemAt(index, () -> typed(itemType).put("id", string(data, "item_id")));
-    item.appendText(
-        partType,
-        data.path(partType.equals("summary_text") ? "summary_index" : "content_index").asInt(),
-        string(data, "delta"),
-        !unannounced.isEmpty() && unannounced.firstKey() == index,
-        listener);
+    JsonNode part = data.path(partType.equals("summary_text") ? "summary_index" : "content_index");
+    boolean isNext = !unannounced.isEmpty() && unannounced.firstKey() == index;
+    item.appendText(partType, part.asInt(), string(data, "delta"), isNext, listener);
   }
 
   private ResponsesStreamedItem itemAt(int index, Supplier<ObjectNode> initial) {
@@ -199,11 +196,8 @@ final class ResponsesStreamDecoder implements StreamDecoder {
 
   /** Some clients execute the calls that were streamed, even if the final event lacks them. */
   private void addOmittedCalls(ObjectNode body) {
-    List<ObjectNode> streamed =
-        items.values().stream()
-            .filter(it -> it.clientCall)
-            .map(ResponsesStreamedItem::toJson)
-            .toList();
+    var clientCalls = items.values().stream().filter(it -> it.clientCall);
+    List<ObjectNode> streamed = clientCalls.map(ResponsesStreamedItem::toJson).toList();
     List<ObjectNode> output = objects(body, "output");
     List<ObjectNode> listed = output.stream().filter(ResponsesHostedTools::isClientCall).toList();
     if (streamed.size() > listed.size()) {

@@ -109,10 +109,8 @@ final class ResponsesStreamEncoder implements StreamEncoder {
     ObjectNode response = ResponsesEnvelope.finished(template, reply);
     String lastStatus = string(response, "status").equals(COMPLETED) ? COMPLETED : "incomplete";
     reply.reportOtherCitations(losses);
-    closeItem(
-        Optional.empty(),
-        deferred.isEmpty() ? lastStatus : COMPLETED,
-        () -> ResponsesCitations.write(reply, output));
+    String itemStatus = deferred.isEmpty() ? lastStatus : COMPLETED;
+    closeItem(Optional.empty(), itemStatus, () -> ResponsesCitations.write(reply, output));
     for (int i = 0; i < deferred.size(); i++) {
       writeBlock(deferred.get(i), i == deferred.size() - 1 ? lastStatus : COMPLETED);
     }

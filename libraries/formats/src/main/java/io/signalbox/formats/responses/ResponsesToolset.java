@@ -174,11 +174,8 @@ final class ResponsesToolset {
         valid.substring(0, Math.min(valid.length(), MAX_IDENTIFIER_LENGTH - DIGEST_LENGTH - 1));
     String name = valid;
     while (name.length() > MAX_IDENTIFIER_LENGTH || targets.containsKey(name)) {
-      name =
-          stem
-              + "_"
-              + Sha256.hex(address.namespace() + "\n" + address.name() + "\n" + name)
-                  .substring(0, DIGEST_LENGTH);
+      String digest = Sha256.hex(address.namespace() + "\n" + address.name() + "\n" + name);
+      name = stem + "_" + digest.substring(0, DIGEST_LENGTH);
     }
     return name;
   }
@@ -191,12 +188,8 @@ final class ResponsesToolset {
     if (string(choice, "type").equals("allowed_tools")) {
       losses.report("tool_choice.allowed_tools"); // Other APIs get only the allowed tools.
 
-      allowed
-          .keySet()
-          .retainAll(
-              objects(choice, "tools").stream()
-                  .flatMap(it -> keysOf(it).stream())
-                  .collect(Collectors.toSet()));
+      Stream<String> keys = objects(choice, "tools").stream().flatMap(it -> keysOf(it).stream());
+      allowed.keySet().retainAll(keys.collect(Collectors.toSet()));
       choice = TextNode.valueOf(optionalString(choice, "mode").orElse("auto"));
     }
     if (allowed.isEmpty()) {
@@ -324,16 +317,12 @@ final class ResponsesToolset {
      */
     static PromptTool.Function describe(
         ResponsesCallKind kind, String name, JsonNode tool, String context) {
+      var paragraphs = Stream.of(context, string(tool, "description"), usage(kind, tool));
       String description =
-          Stream.of(context, string(tool, "description"), usage(kind, tool))
-              .filter(it -> !it.isEmpty())
-              .collect(Collectors.joining("\n\n"));
+          paragraphs.filter(it -> !it.isEmpty()).collect(Collectors.joining("\n\n"));
+      boolean isStrict = tool.path("strict").booleanValue();
       return new PromptTool.Function(
-          name,
-          description,
-          parameters(kind, tool),
-          tool.path("strict").booleanValue(),
-          Optional.empty());
+          name, description, parameters(kind, tool), isStrict, Optional.empty());
     }
 
     private static JsonNode parameters(ResponsesCallKind kind, JsonNode tool) {

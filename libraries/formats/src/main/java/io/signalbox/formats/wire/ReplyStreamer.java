@@ -84,12 +84,9 @@ public final class ReplyStreamer implements StreamDecoder.Listener {
       return true;
     }
     // The final event of the Responses API may carry the same reasoning with another ciphertext.
-    return isFromResponses(block)
-        && reasoningEnded.stream()
-            .filter(it -> isFromResponses(it) && it.text().equals(block.text()))
-            .findFirst()
-            .map(reasoningEnded::remove)
-            .orElse(false);
+    var ended =
+        reasoningEnded.stream().filter(it -> isFromResponses(it) && it.text().equals(block.text()));
+    return isFromResponses(block) && ended.findFirst().map(reasoningEnded::remove).orElse(false);
   }
 
   private static boolean isFromResponses(ContentBlock.Reasoning block) {

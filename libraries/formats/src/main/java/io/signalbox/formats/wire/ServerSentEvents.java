@@ -41,10 +41,8 @@ public final class ServerSentEvents {
 
   /** Returns the data of each event of a complete response body, unless it is blank. */
   public static List<String> readData(String body) {
-    return split(body.startsWith("\uFEFF") ? body.substring(1) : body).stream()
-        .map(RawEvent::data)
-        .filter(it -> !it.isBlank())
-        .toList();
+    var events = split(body.startsWith("\uFEFF") ? body.substring(1) : body).stream();
+    return events.map(RawEvent::data).filter(it -> !it.isBlank()).toList();
   }
 
   /** Splits whole events and comments. Their texts add up to the input. */

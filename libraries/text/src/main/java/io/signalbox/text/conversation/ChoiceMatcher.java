@@ -50,12 +50,8 @@ public final class ChoiceMatcher {
             .filter(it -> it.at().isAsserted())
             .filter(it -> all.stream().noneMatch(other -> it.at().isInside(other.at())))
             .toList();
-    List<String> chosen =
-        asserted.stream()
-            .filter(it -> isChosen(it.at(), options))
-            .map(Mention::option)
-            .distinct()
-            .toList();
+    var named = asserted.stream().filter(it -> isChosen(it.at(), options)).map(Mention::option);
+    List<String> chosen = named.distinct().toList();
     return chosen.size() == 1
             && asserted.stream().noneMatch(it -> isListed(it, asserted))
             && asserted.stream()

@@ -102,12 +102,9 @@ public final class MemberMatcher {
             .takeWhile(word -> !ConversationVocabulary.CONCLUSIONS.contains(word))
             .dropWhile(TITLES::contains)
             .toList();
+    String clause = it.following().replaceFirst("^ ?\\([^)]*\\)", "").split("[.,;:!?\\n]", 2)[0];
     List<String> after =
-        PhraseOccurrence.words(
-                it.following().replaceFirst("^ ?\\([^)]*\\)", "").split("[.,;:!?\\n]", 2)[0])
-            .stream()
-            .dropWhile(TITLES::contains)
-            .toList();
+        PhraseOccurrence.words(clause).stream().dropWhile(TITLES::contains).toList();
     return it.isAsserted()
         && before.stream().noneMatch(word -> DOUBTS.contains(word) || word.endsWith("n't"))
         && after.stream().limit(4).noneMatch(Set.of("later", "last", "after", "if")::contains)

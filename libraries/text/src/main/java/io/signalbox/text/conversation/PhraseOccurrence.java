@@ -45,19 +45,13 @@ record PhraseOccurrence(String text, int start, int end) {
     if (phrase.isEmpty()) {
       return List.of();
     }
-    String words =
-        Pattern.compile("\\s+")
-            .splitAsStream(phrase)
-            .map(Pattern::quote)
-            .collect(Collectors.joining("\\s++"));
-    String before =
-        Character.toString(phrase.codePointAt(0)).matches(LETTER)
-            ? "(?<!%s)(?<!%s[-_'])".formatted(LETTER, LETTER)
-            : "";
-    String after =
-        Character.toString(phrase.codePointBefore(phrase.length())).matches(LETTER)
-            ? "(?![-_']?%s)".formatted(LETTER)
-            : "";
+    var quoted = Pattern.compile("\\s+").splitAsStream(phrase).map(Pattern::quote);
+    String words = quoted.collect(Collectors.joining("\\s++"));
+    boolean startsWithLetter = Character.toString(phrase.codePointAt(0)).matches(LETTER);
+    String before = startsWithLetter ? "(?<!%s)(?<!%s[-_'])".formatted(LETTER, LETTER) : "";
+    boolean endsWithLetter =
+        Character.toString(phrase.codePointBefore(phrase.length())).matches(LETTER);
+    String after = endsWithLetter ? "(?![-_']?%s)".formatted(LETTER) : "";
     List<PhraseOccurrence> all =
         Pattern.compile(before + words + after, Pattern.CASE_INSENSITIVE | Pattern.UNICODE_CASE)
             .matcher(text)
