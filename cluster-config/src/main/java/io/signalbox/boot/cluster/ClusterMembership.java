@@ -7,6 +7,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.stream.StreamSupport;
 import org.apache.pekko.actor.CoordinatedShutdown;
@@ -55,6 +56,7 @@ public final class ClusterMembership implements Extension {
   private final Cluster cluster;
   private final NodeRegistry registry;
   private final Future<?> stopped;
+  private final Set<String> rivalsOfPreviousRelease = ConcurrentHashMap.newKeySet();
   private volatile boolean isStarting = true;
 
   private ClusterMembership(
@@ -142,8 +144,12 @@ public final class ClusterMembership implements Extension {
         || roster.connectedFor().compareTo(isMinority ? MINORITY_WAIT : MAJORITY_WAIT) < 0) {
       return false;
     }
+    List<Peer> rivals = connected(others, roster);
+    rivalsOfPreviousRelease.addAll(
+        rivals.stream().filter(Peer::isPreviousRelease).map(Peer::incarnation).toList());
     // A majority with a node of release 0.5 goes on without asking the database.
-    if (isMinority && connected(others, roster).stream().anyMatch(Peer::isPreviousRelease)) {
+    if (rivals.stream().anyMatch(Peer::isPreviousRelease)
+        && (isMinority || countWorkingRivals(roster) > members().size() - others.size())) {
       stop("The larger side of a partition has a node of release 0.5");
       return false;
     }
@@ -156,6 +162,16 @@ public final class ClusterMembership implements Extension {
       cluster.down(evicted.address());
     }
     return true;
+  }
+
+  /**
+   * Counts the rivals that still work. Release 0.5 ignores its eviction, so a node that loses such
+   * peers one after the other must not take itself for the majority each time.
+   */
+  private long countWorkingRivals(Roster roster) {
+    return roster.peers().stream()
+        .filter(it -> it.isWorking() && rivalsOfPreviousRelease.contains(it.incarnation()))
+        .count();
   }
 
   /** Starts the heartbeats, on a thread that never waits behind busy virtual threads. */

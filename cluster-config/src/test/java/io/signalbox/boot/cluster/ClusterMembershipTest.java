@@ -6,6 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.signalbox.boot.TestDatabase;
+import io.signalbox.boot.cluster.NodeRegistry.Peer;
+import io.signalbox.boot.cluster.NodeRegistry.Roster;
+import io.signalbox.boot.cluster.NodeRegistry.Stage;
 import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.protocol.transport.UndeliverableMessages;
@@ -25,6 +28,7 @@ import org.apache.pekko.actor.DeadLetter;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.cluster.Member;
 import org.apache.pekko.cluster.sharding.typed.HashCodeMessageExtractor;
 import org.apache.pekko.cluster.sharding.typed.ShardingEnvelope;
 import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
@@ -176,6 +180,32 @@ class ClusterMembershipTest {
     nodes.getFirst().setLink(nodes.getLast(), false);
 
     awaitCluster(nodes.subList(0, 1));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true", "false"})
+  void anEvictedNodeOfThePreviousReleaseCountsForTheOtherSideWhileItWorks(boolean works)
+      throws Exception {
+    startAtOnce(3);
+    ClusterMembership self = nodes.getFirst().membership;
+    List<Member> members = self.members();
+    assertThat(self.claim(members.subList(1, 2), ofPreviousRelease(members.subList(1, 3))))
+        .isTrue();
+    await(() -> self.members().size() == 2);
+
+    Roster later = ofPreviousRelease(members.subList(works ? 1 : 2, 3));
+    assertThat(self.claim(members.subList(2, 3), later)).isEqualTo(!works);
+    assertThat(nodes.getFirst().isStopping()).isEqualTo(works);
+  }
+
+  private static Roster ofPreviousRelease(List<Member> working) {
+    List<Peer> peers = new ArrayList<>();
+    for (Member member : working) {
+      String address = member.address().toString();
+      String incarnation = member.uniqueAddress().toString();
+      peers.add(new Peer(address, incarnation, Stage.READY, true, true, true, true, true));
+    }
+    return new Roster(false, peers, Duration.ofMinutes(1));
   }
 
   @Test
