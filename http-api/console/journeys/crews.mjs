@@ -46,8 +46,8 @@ export const crewJourneys = {
       await user.choose(page, `Assignee of task ${i + 1}`, who)
     }
     await user.press(page, 'button', 'Save crew')
-    await page.locator('[data-step="task2"]').waitFor()
     await user.fill(page, 'Start …', [[/^Topic/, 'The fence']], 'Start run')
+    await page.getByRole('row', { name: /Paint it.*Not started/ }).waitFor()
     const question = await page.getByRole('link', { name: 'Review request' }).getAttribute('href')
     await user.fill(page, 'Send message …', [[/^Message/, '<b>Quickly</b>']], /^Send$/)
     await page.getByText('<b>Quickly</b>').waitFor()

@@ -48,7 +48,7 @@ async function takeRuns(env) {
     await page.getByRole('button', { name: 'Use results from a real run' }).click()
     await page.getByText('Test completed').waitFor()
   })
-  await take(env, env.admin, crews.crew, 'crew', (page) => page.locator('[data-step]').first().waitFor())
+  await take(env, env.admin, crews.crew, 'crew', (page) => page.getByLabel('Process').waitFor())
   await take(env, env.admin, crews.conversation, 'conversation')
   await take(env, env.admin, `/runs/${replay.id}/comparison`, 'replay', (page) => page.getByText('First divergence').first().waitFor())
   await shop.runAgent('refund-4712', 4712)

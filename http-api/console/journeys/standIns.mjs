@@ -6,7 +6,7 @@ import { text } from 'node:stream/consumers'
 const frame = (event) => `${event.type ? `event: ${event.type}\n` : ''}data: ${JSON.stringify(event)}\n\n`
 
 /** Serves JSON on loopback. The handler returns a status and a body. An array is sent as server-sent events. */
-async function serve(handle) {
+export async function serve(handle) {
   const server = createServer(async (request, response) => {
     const [status, body] = handle(request, JSON.parse(await text(request) || '{}'))
     if (!Array.isArray(body)) return response.writeHead(status, { 'Content-Type': 'application/json' }).end(JSON.stringify(body))

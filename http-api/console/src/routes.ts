@@ -5,6 +5,8 @@ export const PAGES: Record<string, () => Promise<{ default: () => ReactNode }>> 
   '/': () => import('./pages/HomePage'),
   '/approvals': () => import('./pages/ApprovalsPage'),
   '/approvals/$id': () => import('./pages/ApprovalsPage'),
+  '/problems': () => import('./problems/ProblemsPage'),
+  '/problems/$id': () => import('./problems/ProblemPage'),
   '/calls': () => import('./calls/CallsPage'),
   '/calls/$id': () => import('./calls/CallPage'),
   '/threads/$id': () => import('./conversation/ThreadPage'),

@@ -6,6 +6,8 @@ import { useViewer } from '../api/viewer'
 import { liveQuery } from '../drafts/api'
 import { ActionDialog } from '../forms/ActionDialog'
 import { usePages } from '../operate/usePages'
+import { ActivityCard } from '../problems/Activity'
+import { OpenProblems } from '../problems/ProblemList'
 import { isUseOnly, ShareButton } from '../teams/Ownership'
 import { Button, ButtonLink } from '../ui/Button'
 import { DeleteDialog } from '../ui/DeleteDialog'
@@ -42,8 +44,10 @@ export default function AgentPage() {
       <AgentForm agent={agent} done={setSaved} />
     </>}>
       <SaveWarnings saved={saved} />
+      <OpenProblems filter={{ agent: name }} />
       <Suspense>{!isUseOnly(agent) && <DraftCard key={name} owner={owner} isNew={!agent} edit={(draft) => <AgentDraftForm draft={draft} />} />}</Suspense>
       {agent ? <LiveAgent agent={agent} /> : <Suspense><RequiredSuite owner={owner} /></Suspense>}
+      <ActivityCard by="agent" name={name} />
     </Page>
   )
 }

@@ -3,6 +3,7 @@ import { useState } from 'react'
 import { gateway, unwrap } from '../api/gateway'
 import { DraftList } from '../drafts/DraftList'
 import { usePages } from '../operate/usePages'
+import { activityColumn } from '../problems/Activity'
 import { isUseOnly, ownerColumn } from '../teams/Ownership'
 import { SaveWarnings } from '../ui/Notice'
 import { Page } from '../ui/Shell'
@@ -22,6 +23,7 @@ export default function AgentsPage() {
           { name: 'Role', show: ({ role, goal }) => role ?? goal },
           { name: 'Tools', show: (agent) => (agent.tools?.length ? joinWords(agent.tools) : !isUseOnly(agent) && <span className="quiet">None</span>) },
           { name: 'Model', show: ({ model }) => model },
+          activityColumn('agent'),
           ownerColumn(),
         ]} />
       </Card>

@@ -20,8 +20,10 @@ const STATUSES = [
   { value: '598', label: 'Lost in a crash (598)' },
 ]
 
+interface CallFiltersProps { filters: Filters; calls: ModelCall[]; onChange: (changed: Filters) => void; onSearch: (text: string) => void }
+
 /** The filters of the call log. The picker of threads offers the newest ones, and accepts any ID or name. */
-export function CallFilters({ filters, calls, onChange }: { filters: Filters; calls: ModelCall[]; onChange: (changed: Filters) => void }) {
+export function CallFilters({ filters, calls, onChange, onSearch }: CallFiltersProps) {
   const options = { retry: false, staleTime: 30_000 }
   const threads = useQuery({ ...read('/v1/threads', { query: { limit: 30 } }), ...options }).data?.items ?? []
   const names = (values: unknown[]) => [...new Set(values.filter((value) => typeof value === 'string'))].sort()
@@ -30,7 +32,7 @@ export function CallFilters({ filters, calls, onChange }: { filters: Filters; ca
   const cleared = Object.fromEntries(Object.keys(filters).map((name) => [name, undefined]))
   return (
     <div className={css.filters} role="search">
-      <SearchBox label="Search by ID" placeholder="Call, run or thread" words={filters.id ?? ''} find={(id) => onChange({ id })} />
+      <SearchBox label="Search calls" placeholder="Phrase, number or ID" submit={onSearch} words={filters.id ?? ''} find={(id) => onChange({ id })} />
       <OwnerFilters filters={filters} onChange={onChange} />
       <Picker label="Status" options={[...STATUSES, ...otherStatuses]} {...pick('status')} />
       <Picker label="Thread" allowCustom options={threads.map(({ id, name, preview, caller }) => ({ value: id, label: name ?? preview ?? id.slice(0, 8), description: caller }))} {...pick('thread')} />

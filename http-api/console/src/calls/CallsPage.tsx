@@ -3,6 +3,8 @@ import { gateway, unwrap } from '../api/gateway'
 import { usePermissions } from '../api/permissions'
 import { cost, count } from '../conversation/usage'
 import { usePages } from '../operate/usePages'
+import { ContentResults } from '../search/ContentResults'
+import { useContentSearch } from '../search/useContentSearch'
 import { Page } from '../ui/Shell'
 import { StatusBadge } from '../ui/StatusBadge'
 import { Card, Table, type Column } from '../ui/Table'
@@ -36,6 +38,7 @@ export default function CallsPage() {
   const may = usePermissions()
   const calls = usePages(['/v1/model-calls', filters], (cursor, signal) =>
     unwrap(gateway.GET('/v1/model-calls', { params: { query: { ...toQuery(filters), limit: 25, cursor } }, signal })), POLL_INTERVAL_MS)
+  const content = useContentSearch(filters.id ?? '', filters)
   const empty = Object.keys(filters).length > 0
     ? 'No call that you may see matches these filters.'
     : <>There is no call that you may see. <Link to="/playground">Make a first call in the playground.</Link></>
@@ -48,8 +51,9 @@ export default function CallsPage() {
   )
   return (
     <Page title="Calls" lead={lead}>
-      <CallFilters filters={filters} calls={calls.rows} onChange={change} />
-      <Card title={filters.run ? `Calls of the run ${filters.run}` : 'Newest first'}>
+      <CallFilters filters={filters} calls={calls.rows} onChange={change} onSearch={content.start} />
+      <ContentResults search={content} />
+      <Card title={filters.run ? `Calls of the run ${filters.run}` : filters.id ? 'Calls with this ID' : 'Newest first'}>
         <Table label="Model calls" columns={COLUMNS} rows={calls.rows} of={({ id }) => id} more={calls.more} empty={calls.ready ? empty : 'Loading …'} />
       </Card>
     </Page>

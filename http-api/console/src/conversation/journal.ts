@@ -20,7 +20,7 @@ export interface JournalCall {
 interface Settlement { outcome?: string; result?: unknown; detail?: string; code?: string }
 interface ModelResult { storedResponse?: { id: string }; choices?: { message?: { tool_calls?: { function?: { name?: string } }[] } }[] }
 
-const OUTCOMES: Record<CallState, Outcome> = {
+export const OUTCOMES: Record<CallState, Outcome> = {
   requested: 'running', sent: 'running', resent: 'running', held: 'held', withClient: 'held', awaitingDecision: 'approval', resultHeld: 'approval',
   unknown: 'unknown', succeeded: 'succeeded', failed: 'failed', denied: 'denied', rejected: 'rejected', expired: 'expired', withdrawn: 'withdrawn',
 }

@@ -1,9 +1,7 @@
 import { useSuspenseQuery } from '@tanstack/react-query'
 import { useNavigate, useParams } from '@tanstack/react-router'
-import { lazy, Suspense, useMemo } from 'react'
+import { lazy, Suspense } from 'react'
 import { gateway, unwrap, type Schemas } from '../api/gateway'
-import { workflowYaml } from '../api/reads'
-import { Blocks } from '../blocks/Blocks'
 import { draftQuery, liveQuery } from '../drafts/api'
 import { ActionDialog } from '../forms/ActionDialog'
 import { isUseOnly, ShareButton } from '../teams/Ownership'
@@ -11,9 +9,7 @@ import { ButtonLink } from '../ui/Button'
 import { DeleteDialog } from '../ui/DeleteDialog'
 import { Page } from '../ui/Shell'
 import { heading } from '../workflow/names'
-import { read as parse } from '../workflow/tree'
 import { Builder } from './Builder'
-import css from './Crews.module.css'
 
 const DraftCard = lazy(() => import('../drafts/DraftCard'))
 const RequiredSuite = lazy(() => import('../drafts/RequiredSuite'))
@@ -36,39 +32,27 @@ function StartButton({ crew: { name, version } }: { crew: Crew }) {
   const workflow = { namespace: 'crews', name, version }
   return (
     <ActionDialog button="Start …" look="main" title={`Start ${name}`} act="Start run" fields={[{ name: 'topic', label: 'Topic', needed: true, lines: 3, prose: true }]}
-      send={(input) => unwrap(gateway.POST('/v1/runs', { body: { workflow, input: input as never } }))} done={(run) => void go({ to: `/runs/${(run as Schemas['Run']).id}` })} />
+      send={(input) => unwrap(gateway.POST('/v1/runs', { body: { workflow, input: input as never } }))} done={(run) => void go({ to: `/runs/${run.id}` })} />
   )
 }
 
 function OwnCrew({ name, crew }: { name: string; crew: Crew | null }) {
   const owner = { kind: 'crew' as const, name }
   const draft = useSuspenseQuery(draftQuery(owner)).data
-  const workflow = crew && { namespace: 'crews', name, version: crew.version }
   const go = useNavigate()
   const editor = `/workflows/crews/${name}`
   return (
-    <Page wide title={heading(name)} lead={crew ? crew.description : 'This crew is not live, so it cannot be started.'} actions={workflow && <>
+    <Page title={heading(name)} lead={crew ? crew.description : 'This crew is not live, so it cannot be started.'} actions={crew && <>
       <DeleteDialog kind="crew" name={name} done={() => go({ to: '/crews' })} remove={() => unwrap(gateway.DELETE('/v1/crews/{name}', { params: { path: { name } } }))}>
         <p>Its agents are kept.</p>
       </DeleteDialog>
       <ShareButton {...owner} ownership={crew.ownership} />
-      <ButtonLink look="quiet" href={editor}>Open workflow</ButtonLink>
+      <ButtonLink look="quiet" href={editor}>Generated workflow</ButtonLink>
       <StartButton crew={crew} />
     </>}>
       <Suspense><DraftCard owner={owner} isNew={!crew} /></Suspense>
-      <div className={css.pair}>
-        <div>
-          {(crew ?? draft) && <Builder kept={crew ?? undefined} draft={draft} />}
-          <Suspense><RequiredSuite owner={owner} /></Suspense>
-        </div>
-        {workflow && <section className={css.blocks} aria-label="Steps"><Suspense><Steps workflow={workflow} open={() => void go({ to: editor })} /></Suspense></section>}
-      </div>
+      {(crew ?? draft) && <Builder kept={crew ?? undefined} draft={draft} />}
+      <div><Suspense><RequiredSuite owner={owner} /></Suspense></div>
     </Page>
   )
-}
-
-function Steps({ workflow, open }: { workflow: Parameters<typeof workflowYaml>[0]; open: () => void }) {
-  const text = useSuspenseQuery(workflowYaml(workflow)).data
-  const { main } = useMemo(() => parse(text), [text])
-  return main && <Blocks list={main} start="Starts with a topic" end="Result" selected={null} select={open} />
 }

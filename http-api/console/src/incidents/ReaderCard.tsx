@@ -15,9 +15,10 @@ export function ReaderCard({ reader }: { reader: Reader }) {
   const { kind, id, name, caller, namespace, workflow, status, firstRead, actions, moreActions } = reader
   const isThread = kind === 'thread'
   const title = isThread ? `Thread ${name ?? id.slice(0, 8)}` : `Run ${id}`
+  const origin = isThread ? `Caller: ${caller}` : `Workflow: ${namespace}/${workflow}, ${status}`
   const href = isThread ? `/threads/${id}?call=${encodeURIComponent(JSON.stringify(firstRead.call))}` : `/runs/${encodeURIComponent(id)}`
   return (
-    <Card title={<span className={css.wrap}>{title}</span>} lead={isThread ? `Caller: ${caller}` : `Workflow: ${namespace}/${workflow}, ${status}`}
+    <Card title={<span className={css.wrap}>{title}</span>} lead={reader.owner?.endUser ? `${origin}. Customer: ${reader.owner.endUser}` : origin}
       actions={<ButtonLink href={href}>Open {kind}</ButtonLink>}>
       <p className={css.wrap}>{PLACES[firstRead.where]}{firstRead.via && <>, the run {runLink(firstRead.via)}</>}, {timestamp(firstRead.at)}.</p>
       {firstRead.excerpt && <ExactText value={firstRead.excerpt} />}

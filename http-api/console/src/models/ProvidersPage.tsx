@@ -4,6 +4,7 @@ import { gateway, unwrap, type Schemas } from '../api/gateway'
 import { wholeList } from '../api/lists'
 import { usePermissions } from '../api/permissions'
 import { DialogButton } from '../forms/dialogs'
+import { activityColumn } from '../problems/Activity'
 import { Button } from '../ui/Button'
 import { DeleteDialog } from '../ui/DeleteDialog'
 import { amountText } from '../ui/formValues'
@@ -40,6 +41,7 @@ export default function ProvidersPage() {
           { name: 'Address', show: ({ baseUrl, region, location }) => baseUrl ?? region ?? location ?? <span className="quiet">Default</span> },
           { name: 'Credentials', show: (provider) => <Credentials provider={provider} /> },
           { name: 'Prices per million tokens', show: (provider) => <Prices provider={provider} /> },
+          activityColumn('provider'),
           { name: 'Actions', acts: true, show: (provider) => <>
             {may('admin:provider:test') && <Button look="quiet" onPress={() => test.mutate({ name: provider.name! })}>Test</Button>}
             {may('admin:provider:write') && provider.source !== 'file' && <>

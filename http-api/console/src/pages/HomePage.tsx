@@ -7,6 +7,8 @@ import { myApprovals, summary, type Summary } from '../api/reads'
 import { useViewer } from '../api/viewer'
 import { useAwaitsConnection, WaitingRuns } from '../connections/WaitingRuns'
 import { mayOpenConversation } from '../calls/access'
+import { OpenProblems } from '../problems/ProblemList'
+import { useOpenProblems } from '../problems/queries'
 import { SetupPrompt } from '../setup/SetupPrompt'
 import { isSkipped, SETUP_PERMISSIONS } from '../setup/useInventory'
 import { StatusBadge } from '../ui/StatusBadge'
@@ -51,7 +53,7 @@ export default function HomePage() {
   const lines = [...running.data.items, ...waiting.data.items].sort((a, b) => order.indexOf(stateOf(a)) - order.indexOf(stateOf(b))).slice(0, 7)
   const way = counts ? counts.running + counts.waiting : 0
   const isDeveloper = viewer.isPerson && !viewer.administrator && !(may('admin:usage:read') && viewer.teams.length === 0) && (viewer.teams.length > 0 || viewer.separation === 'teams' || !may('run:read'))
-  const needsAttention = useAffectedRuns() || doubts || (counts?.faulted ?? 0) > 0
+  const needsAttention = useAffectedRuns() || doubts || (counts?.faulted ?? 0) + (counts?.failedChats ?? 0) > 0
   const awaitsConnection = useAwaitsConnection()
   const isOpen = !!useUnsafeStates().data?.items.length
   const today = useToday()
@@ -59,15 +61,21 @@ export default function HomePage() {
   // An approver needs no models, and is not told to ask for them.
   const offersModels = isDeveloper && (viewer.teams.length > 0 || questions.length === 0)
   const isNew = offersModels && latest?.length === 0
-  const title = questions.length > 0 ? `${number(questions.length)} ${questions.length === 1 ? 'approval is' : 'approvals are'} waiting for you`
+  const problems = useOpenProblems()
+  const open = problems.items.length
+  const pending = questions.length > 0 && `${number(questions.length)} ${questions.length === 1 ? 'approval is' : 'approvals are'} waiting for you`
+  const title = open > 0 ? `${problems.hasMore ? 'More than ' : ''}${number(open)} ${open === 1 ? 'problem is' : 'problems are'} open`
+    : pending ? pending
     : needsAttention ? 'Some runs need attention'
     : awaitsConnection ? 'A connection is needed'
+    : problems.isLoading || problems.error ? 'Home'
     : isNew ? 'Welcome to Signalbox'
     : today?.calls ? `${countOf(today.calls, 'model call')} today` : isOpen ? 'No run needs you' : 'Nothing needs you'
   const lead = needsAttention ? counts && <Lead counts={counts} />
     : isNew && viewer.teams.length > 0 && 'To make your first call, try a model in the playground, or create a key for your coding agent or SDK.'
   return (
-    <Page title={title} lead={lead}>
+    <Page title={title} lead={open > 0 && pending ? <><Link to="/approvals">{pending}</Link>. {lead}</> : lead}>
+      <OpenProblems />
       {!isSkipped() && SETUP_PERMISSIONS.every(may) && <SetupPrompt />}
       <AffectedRuns />
       <LowBudgets />
@@ -116,8 +124,9 @@ export default function HomePage() {
   )
 }
 
-function Lead({ counts: { faulted, unknownOutcomes } }: { counts: Summary }) {
+function Lead({ counts: { faulted, failedChats = 0, unknownOutcomes } }: { counts: Summary }) {
   const lost = unknownOutcomes > 0 && <>{number(unknownOutcomes)} {unknownOutcomes === 1 ? 'call' : 'calls'} {unknownOutcomes === 1 ? 'has' : 'have'} an unknown outcome. </>
   const failed = faulted > 0 && <><Link to="/runs" search={{ status: 'faulted' } as never}>{number(faulted)} {faulted === 1 ? 'run has' : 'runs have'} failed</Link> since yesterday. </>
-  return <>{useAffectedRuns() && 'A database failover has affected runs. '}{lost}{failed}</>
+  const chats = failedChats > 0 && <><Link to="/problems">{number(failedChats)} {failedChats === 1 ? 'chat has' : 'chats have'} failed</Link> since yesterday. </>
+  return <>{useAffectedRuns() && 'A database failover has affected runs. '}{lost}{failed}{chats}</>
 }

@@ -11,7 +11,7 @@ export function NoRuns({ search, showStandalone }: { search: Search; showStandal
   const isFiltered = Object.keys(search).length > 0
   return (
     <p>
-      {isFiltered ? 'No runs match these filters. ' : 'No workflow, crew or job has run yet. '}
+      {search.q ? 'No name, label or ID of a run matches this search. ' : isFiltered ? 'No runs match these filters. ' : 'No workflow, crew or job has run yet. '}
       {call && search.q && <><Link to="/calls/$id" params={{ id: call.id }}>Open the model call with this ID.</Link> </>}
       {call && !search.q && <>Model calls are listed under <Link to="/calls">Calls</Link>. </>}
       {search.hidden !== 'true' && <>Standalone model calls, tool calls and agent messages are hidden. <Button onPress={showStandalone}>Show standalone calls</Button></>}

@@ -8,9 +8,9 @@ import { Toolbar } from '../ui/Table'
 import { heading } from '../workflow/names'
 import { workflows } from '../workflows/list'
 
-export interface Search { q?: string; status?: Schemas['RunStatus']; workflow?: string; namespace?: string; label?: string; from?: string; to?: string; waitingFor?: 'approval' | 'outcome' | 'connection'; hidden?: string; trials?: string }
+export interface Search { q?: string; status?: Schemas['RunStatus']; workflow?: string; namespace?: string; label?: string; from?: string; to?: string; waitingFor?: 'approval' | 'outcome' | 'connection'; hidden?: string; trials?: string; problem?: string }
 
-const KEYS = ['q', 'status', 'workflow', 'namespace', 'label', 'from', 'to', 'waitingFor', 'hidden', 'trials'] as const
+const KEYS = ['q', 'status', 'workflow', 'namespace', 'label', 'from', 'to', 'waitingFor', 'hidden', 'trials', 'problem'] as const
 
 /** Normalizes the filters in the URL to strings in a fixed order, because the router parses numeric values. */
 export const normalizeSearch = (given: Search): Search => Object.fromEntries(KEYS.filter((key) => given[key] !== undefined && given[key] !== '').map((key) => [key, String(given[key])]))

@@ -5,6 +5,9 @@ import { lazy, Suspense, useEffect, useLayoutEffect, useRef, useState } from 're
 import { ToggleButton, ToggleButtonGroup } from 'react-aria-components'
 import { gateway, read, unwrap, type Schemas } from '../api/gateway'
 import { summary, type Summary } from '../api/reads'
+import { useOpenProblems } from '../problems/queries'
+import { ContentResults } from '../search/ContentResults'
+import { useContentSearch } from '../search/useContentSearch'
 import { useAffectedRuns } from './AffectedRuns'
 import { caseSearchOf } from '../suites/sources'
 import { StatusBadge, type State } from '../ui/StatusBadge'
@@ -35,11 +38,18 @@ export default function RunsPage() {
   const replace = (next: Search) => void go({ to: '/runs', search: normalizeSearch(next) as never, replace: true })
   const wanted = (more: Search) => void go({ to: '/runs', search: ((before: Search) => normalizeSearch({ ...before, ...more })) as never, replace: true })
   const { q = '', label } = search
+  const content = useContentSearch(q, search)
   const chosen = search.waitingFor ?? search.status
-  const choose = (id: unknown) => wanted(selectStatus(search, KINDS.find((kind) => (kind.waitingFor ?? kind.status) === id) ?? {}))
   const standalone = search.hidden === 'true'
   const trials = showsTrials(search)
   const counts = useCounts()
+  // Chats are standalone calls, but a failed one is counted and listed with the failed runs.
+  const failedChats = counts?.failedChats ?? 0
+  const totals = counts && { ...counts, faulted: counts.faulted + failedChats }
+  const choose = (id: unknown) => wanted({
+    ...selectStatus(search, KINDS.find((kind) => (kind.waitingFor ?? kind.status) === id) ?? {}),
+    ...(id === 'faulted' && failedChats > 0 && { hidden: 'true' }),
+  })
   // The summary omits standalone calls, and the approvals that the user cannot decide.
   const held = useQuery({ ...read('/v1/runs', { query: { status: 'waiting', waitingFor: 'approval', hidden: true, limit: 100 } }), refetchInterval: 5_000 }).data?.items.length ?? 0
   const pages = useInfiniteQuery({
@@ -50,7 +60,12 @@ export default function RunsPage() {
   const lines = pages.data?.pages.flatMap(({ items }) => items) ?? []
   const list = useRef<HTMLUListElement>(null)
   const [top, setTop] = useState(0)
-  useLayoutEffect(() => setTop(list.current?.offsetTop ?? 0), [])
+  useLayoutEffect(() => {
+    // The results of a content search move the list down.
+    const observer = new ResizeObserver(() => setTop(list.current?.offsetTop ?? 0))
+    observer.observe(document.body)
+    return () => observer.disconnect()
+  }, [])
   // The virtualizer's functions are not passed outside this component.
   // oxlint-disable-next-line react/incompatible-library
   const rows = useWindowVirtualizer({ count: lines.length, estimateSize: () => (innerWidth > 760 ? 61 : 90), overscan: 6, scrollMargin: top, initialRect: { width: innerWidth, height: innerHeight } })
@@ -66,13 +81,15 @@ export default function RunsPage() {
       actions={hasCases && <Suspense><SaveToSuite what={cases.crew ? 'these runs' : 'the jobs in this list'} sources={{ search: cases }} /></Suspense>}>
       <div className={css.filter}>
         <ToggleButtonGroup aria-label="Filter by status" selectedKeys={chosen ? [chosen] : []} onSelectionChange={(keys) => choose([...keys][0])}>
-          {KINDS.map(({ status, waitingFor, state, name, count }) => <ToggleButton key={name} id={waitingFor ?? status}><StatusBadge state={state} word={name} small /><span>{count && counts?.[count].toLocaleString('en')}</span></ToggleButton>)}
+          {KINDS.map(({ status, waitingFor, state, name, count }) => <ToggleButton key={name} id={waitingFor ?? status}><StatusBadge state={state} word={name} small /><span>{count && totals?.[count].toLocaleString('en')}</span></ToggleButton>)}
         </ToggleButtonGroup>
         <ToggleButton className={css.only!} isSelected={standalone} onChange={(on) => wanted({ hidden: on ? 'true' : undefined })}>{standalone ? 'Standalone calls are shown' : 'Standalone calls are hidden'}</ToggleButton>
         <ToggleButton className={css.only!} isSelected={trials} onChange={(on) => wanted({ trials: on === showsTrials({ ...search, trials: undefined }) ? undefined : String(on) })}>{trials ? 'Trials are shown' : 'Trials are hidden'}</ToggleButton>
+        {search.problem && <button type="button" className={css.only} onClick={() => wanted({ problem: undefined })}>Runs of one problem <span aria-hidden>×</span><span className="hidden">, remove filter</span></button>}
         {label && <button type="button" className={css.only} onClick={() => wanted({ label: undefined })}>Label: {label} <span aria-hidden>×</span><span className="hidden">, remove filter</span></button>}
       </div>
-      <RunFilters search={search} narrow={wanted} replace={replace}><SearchBox label="Search runs" placeholder="Name, label or ID" words={q} find={(words) => wanted({ q: words })} /></RunFilters>
+      <RunFilters search={search} narrow={wanted} replace={replace}><SearchBox label="Search runs" placeholder="Phrase, name or ID" submit={content.start} words={q} find={(words) => wanted({ q: words })} /></RunFilters>
+      <ContentResults search={content} />
       <section className={css.board} data-theme="dark" aria-label="Runs" aria-busy={pages.isFetching}>
         {pages.isError && <p role="alert">{pages.error.message}</p>}
         {pages.isSuccess && lines.length === 0 && <NoRuns search={search} showStandalone={() => wanted({ hidden: 'true' })} />}
@@ -96,15 +113,22 @@ function useCounts(): Summary | undefined {
 
 function Problems({ counts, held }: { counts: Summary; held: number }) {
   const problems = describeProblems(counts, useAffectedRuns() !== undefined)
-  return held > 0 && counts.approvals === 0
-    ? <>{problems} <Link to="/runs" search={AWAITING_APPROVAL as never}>Runs or standalone calls are awaiting approval</Link>.</>
-    : problems || 'No runs need your attention.'
+  const open = useOpenProblems()
+  const isHeld = held > 0 && counts.approvals === 0
+  if (!problems && !isHeld && open.items.length === 0) return open.isLoading || open.error ? null : 'No runs need your attention.'
+  return (
+    <>
+      {open.items.length > 0 && <><Link to="/problems">{open.items.length === 1 ? '1 problem is' : `${open.items.length} problems are`} open</Link>. </>}
+      {problems} {isHeld && <><Link to="/runs" search={AWAITING_APPROVAL as never}>Runs or standalone calls are awaiting approval</Link>.</>}
+    </>
+  )
 }
 
-function describeProblems({ faulted, unknownOutcomes, approvals }: Summary, affected: boolean): string {
+function describeProblems({ faulted, failedChats = 0, unknownOutcomes, approvals }: Summary, affected: boolean): string {
   const said = [
     affected && 'A database failover has affected runs, which are listed on the home page',
     faulted > 0 && `${faulted === 1 ? '1 run has' : `${faulted.toLocaleString('en')} runs have`} failed since yesterday`,
+    failedChats > 0 && `${failedChats === 1 ? '1 chat has' : `${failedChats.toLocaleString('en')} chats have`} failed since yesterday`,
     unknownOutcomes > 0 && `${unknownOutcomes === 1 ? '1 call has' : `${unknownOutcomes.toLocaleString('en')} calls have`} an unknown outcome`,
     approvals > 0 && `${approvals === 1 ? '1 approval is' : `${approvals} approvals are`} waiting for you`,
   ].filter(Boolean).join('. ')

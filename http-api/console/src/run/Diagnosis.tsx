@@ -1,11 +1,14 @@
 import { useQuery } from '@tanstack/react-query'
 import { Link } from '@tanstack/react-router'
+import { read } from '../api/gateway'
 import { diagnosis } from '../api/reads'
+import { countOf } from '../ui/quantities'
 import { Value } from '../ui/Value'
 import css from './RunPage.module.css'
 import { stepHeading, formatMessage } from './describe'
 
-const TITLES = { failed: 'Why the run failed', stuck: 'Why the run is stuck', waiting: 'Why the run is waiting', degraded: 'A call failed', well: '' }
+const TITLES = { failed: 'Why the run failed', stuck: 'Why the run is stuck', waiting: 'Why the run is waiting', degraded: 'What went wrong', well: '' }
+const MAX_PROBLEMS = 3
 const AFTER_COMPENSATION = 'This run has undone its steps, so it cannot be retried or migrated. Remove the cause, then start a new run or fork this one from an earlier step.'
 
 /** Shows the suggested action of a diagnosis, with the commands between backticks as code. */
@@ -28,7 +31,12 @@ export function Diagnosis({ id, status, compensated, find }: { id: string; statu
       {others.length > 0 && <details><summary>Other possible causes</summary><ul className={css.chain}>{others.map(({ seq, task, why }) => <li key={`${seq}${task}`}>{formatMessage(why)} {place(task)}</li>)}</ul></details>}
       {found.chain.length > 1 && <details><summary>Chain of events</summary><ol className={css.chain}>{found.chain.map(({ seq, task, why }) => <li key={`${seq}${task}`}>{formatMessage(why)} {place(task)}</li>)}</ol></details>}
       {found.differs.length > 0 && <details><summary>Differences from the last successful run</summary><dl className={css.differs}>{found.differs.map(({ what, then, now }) => <div key={what}><dt>{what}</dt><dd><Value value={then} depth={3} /> before, <Value value={now} depth={3} /> now</dd></div>)}</dl></details>}
-      {found.alike.count > 0 && <p className="quiet">{found.alike.count === 1 ? 'One other run' : `${found.alike.count} other runs`} ended the same way{found.alike.runs[0] && <>, such as <Link to="/runs/$id" params={{ id: found.alike.runs[0] }}>{found.alike.runs[0]}</Link></>}.</p>}
+      {found.problems?.slice(0, MAX_PROBLEMS).map((problem) => <ProblemLink key={problem} id={problem} />)}
     </section>
   )
+}
+
+function ProblemLink({ id }: { id: string }) {
+  const problem = useQuery(read('/v1/problems/{id}', { path: { id } })).data
+  return problem && <p><b>Problem:</b> <Link to="/problems/$id" params={{ id }}>{problem.title}</Link> ({countOf(problem.runs, 'run')})</p>
 }

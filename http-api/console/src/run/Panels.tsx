@@ -14,11 +14,9 @@ import { stepHeading, pointer, sentence, type Run } from './describe'
 
 const MAX_ROWS = 60
 
-/** Built-in workflows make every call in a step named `call`, so the tool's name says more. */
-const titleOf = ({ task, target }: Call) => (stepHeading(task) === 'Call' ? target : stepHeading(task))
-
 /** Lists the calls that the run made to external systems. */
-export function ExternalCalls({ calls }: { calls: Call[] }) {
+export function ExternalCalls({ calls, namesSteps }: { calls: Call[]; namesSteps: boolean }) {
+  const titleOf = ({ task, target }: Call) => (namesSteps && stepHeading(task) !== 'Call' ? stepHeading(task) : target)
   const tools = calls.filter(({ agent }) => !agent)
   if (tools.length === 0) return null
   return (

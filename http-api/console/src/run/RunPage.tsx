@@ -6,17 +6,22 @@ import { diagnosis, workflowYaml } from '../api/reads'
 import { Blocks, key } from '../blocks/Blocks'
 import { useViewer } from '../api/viewer'
 import { parseConsentWait } from '../connections/consent'
+import { taskAt } from '../crews/tasks'
 import { ActionDialog } from '../forms/ActionDialog'
 import { formatRequester } from '../pages/decision'
+import { ResourceLink } from '../ui/ResourceLink'
+import { Card } from '../ui/Table'
+import { heading } from '../workflow/names'
 import { describeCauses } from './causes'
 import { ErrorPage, LoadingPage } from '../ui/Fallbacks'
 import { Button, ButtonLink } from '../ui/Button'
 import { CommandLine } from '../ui/CommandLine'
 import { useNow } from '../ui/now'
-import { about, BUILT_IN_NAMESPACE, REPLAY_LABEL } from '../ui/runs'
+import { about, BUILT_IN_NAMESPACE, isGenerated, REPLAY_LABEL } from '../ui/runs'
 import { Page } from '../ui/Shell'
 import { clock, span } from '../ui/time'
 import { every, read as parse, type Block } from '../workflow/tree'
+import { closeSteps } from './closeSteps'
 import { Advice, Diagnosis } from './Diagnosis'
 import { describeLoss } from './loss'
 import { MigrateButton } from './MigrateButton'
@@ -33,6 +38,8 @@ import { canRetry, pointer, describeStatus, type Run } from './describe'
 // Most runs have no conversation, so the Markdown parser is loaded only when one is shown.
 const CrewConversation = lazy(() => import('../crews/Conversation'))
 const CrewResult = lazy(() => import('../crews/Result'))
+const CrewTasks = lazy(() => import('../crews/CrewTasks'))
+const RunTranscript = lazy(() => import('../conversation/RunTranscript'))
 const RunConversation = lazy(() => import('../conversation/RunConversation'))
 const ReplayActions = lazy(() => import('../replay/ReplayActions'))
 
@@ -70,7 +77,8 @@ function RunView({ run, text, history }: { run: Run; text: string; history: Retu
   const approval = useQuery({ ...read('/v1/approvals/{id}', { path: { id: asks?.id ?? '' } }), enabled: !!asks?.id }).data
 
   const blocks = useMemo(() => [...every(workflow.main)], [workflow])
-  const stateOf = useMemo(() => states(workflow, history.steps), [workflow, history.steps])
+  const steps = useMemo(() => closeSteps(history.steps, run), [history.steps, run])
+  const stateOf = useMemo(() => states(workflow, steps), [workflow, steps])
   const [chosen, select] = useState<string | null>(null)
   // By default, select the step that the page title refers to.
   const here = run.error?.instance ?? run.waitingFor[0]?.task ?? run.currentTasks.at(-1) ?? ''
@@ -84,9 +92,9 @@ function RunView({ run, text, history }: { run: Run; text: string; history: Retu
   const isJob = isBuiltIn && run.workflow.name === 'job'
   const replay = run.labels[REPLAY_LABEL]
   const isCrew = run.workflow.namespace === 'crews'
-  // A crew's steps are generated and full of expressions, so its conversation takes their place unless the run has failed.
-  const [wantsSteps, setWantsSteps] = useState<boolean>()
-  const showsSteps = !isCrew || (wantsSteps ?? run.status === 'faulted')
+  const kind = run.subject?.kind
+  const [wantsSteps, setWantsSteps] = useState(false)
+  const showsSteps = !isGenerated(run) || wantsSteps
   const named = history.calls.flatMap(({ agent, target, what }) => (agent || target === 'conversation.say' ? (what as { conversation?: string } | null)?.conversation ?? [] : []))
   // The stream of the main conversation also has the words of the crews that a workflow starts.
   const conversations = [...new Set([...(isCrew || STARTS_CREW.test(text) ? ['main'] : []), ...named])].slice(0, 3)
@@ -95,10 +103,9 @@ function RunView({ run, text, history }: { run: Run; text: string; history: Retu
   const showStep = (task: string) => {
     const block = blocks.filter((each) => task.startsWith(pointer(each))).at(-1)
     if (block) select(key(block.path))
-    setWantsSteps(true)
   }
   const note = (block: Block) => {
-    const step = history.steps.get(pointer(block))
+    const step = steps.get(pointer(block))
     return step && stateOf(block) !== 'skipped' ? span((step.to ?? now) - step.from) : null
   }
   return (
@@ -119,15 +126,19 @@ function RunView({ run, text, history }: { run: Run; text: string; history: Retu
           <CommandLine words={['signalbox', 'replay', run.labels.job, '--', 'YOUR_COMMAND']} />
         </div>
       )}
-      <Suspense>
-        {!isCrew && spoken}
-        {isBuiltIn && modelCalls}
-      </Suspense>
+      <Suspense>{!isGenerated(run) && spoken}</Suspense>
       <div className={css.layout}>
         <div className={css.side}>
           <Suspense>{isCrew && run.status === 'completed' && run.output !== undefined && <CrewResult run={run.id} output={run.output} />}</Suspense>
-          <Suspense>{isCrew && spoken}</Suspense>
-          {isCrew && <div><Button aria-expanded={showsSteps} onPress={() => setWantsSteps(!showsSteps)}>{showsSteps ? 'Hide' : 'Show'} the crew’s workflow</Button></div>}
+          <Suspense>
+            {isCrew && <CrewTasks run={run} steps={steps} />}
+            {isGenerated(run) && spoken}
+            {isBuiltIn && modelCalls}
+            {(kind === 'agent' || kind === 'tool') && !erasure && (
+              <Card title={kind === 'agent' ? 'Conversation' : 'Call'} actions={<SessionLink run={run} />}><RunTranscript run={run} events={history.events} /></Card>
+            )}
+          </Suspense>
+          {isGenerated(run) && <div><Button look="quiet" aria-expanded={showsSteps} onPress={() => setWantsSteps(!showsSteps)}>{showsSteps ? 'Hide' : 'Show'} the internal steps</Button></div>}
           {showsSteps && !workflow.main && <RunRecord run={run} events={history.events} />}
           {showsSteps && workflow.main && (
             <section className={css.board} aria-label="Steps" data-theme="dark">
@@ -138,11 +149,11 @@ function RunView({ run, text, history }: { run: Run; text: string; history: Retu
           <Suspense>{!isBuiltIn && modelCalls}</Suspense>
         </div>
         <div className={css.side}>
-          {!erasure && <Diagnosis id={run.id} status={run.status} compensated={!!run.compensation?.cause} find={workflow.main ? showStep : undefined} />}
+          {!erasure && <Diagnosis id={run.id} status={run.status} compensated={!!run.compensation?.cause} find={showsSteps && workflow.main ? showStep : undefined} />}
           {showsSteps && selected && <StepPanel run={run} block={selected} state={stateOf(selected)} history={history} />}
-          <ExternalCalls calls={history.calls.filter(({ target, model }) => !target.startsWith('conversation.') && !(isJob && model))} />
-          {named.length === 0 && <AgentMessages calls={history.calls} workflow={run.workflow.name} />}
-          <Timeline blocks={workflow.main?.blocks ?? []} history={history} run={run} state={stateOf} />
+          <ExternalCalls namesSteps={showsSteps} calls={history.calls.filter(({ target, model }) => !target.startsWith('conversation.') && !(isJob && model))} />
+          {named.length === 0 && showsSteps && <AgentMessages calls={history.calls} workflow={run.workflow.name} />}
+          <Timeline blocks={(showsSteps && workflow.main?.blocks) || []} history={history} run={run} state={stateOf} />
           <RunDetails run={run} />
         </div>
       </div>
@@ -178,11 +189,17 @@ function RunActions({ run, approval }: { run: Run; approval?: string }) {
         </ActionDialog>
       )}
       {canRetry(run) && <Button look="main" isDisabled={retry.isPending} onPress={() => retry.mutate(undefined)}>Retry failed step</Button>}
-      {canRetry(run) && retryFrom && <Button isDisabled={retry.isPending} onPress={() => retry.mutate(retryFrom)}>Retry from “{retryFrom.slice(retryFrom.lastIndexOf('/') + 1)}”</Button>}
+      {canRetry(run) && retryFrom && <Button isDisabled={retry.isPending} onPress={() => retry.mutate(retryFrom)}>Retry from “{isGenerated(run) ? taskAt(retryFrom) : retryFrom.split('/').at(-1)}”</Button>}
       {consent && <ButtonLink look="main" href={`/connections?connect=${consent.server}`}>Connect {consent.server}</ButtonLink>}
       {approval && <ButtonLink look="main" href={`/approvals/${approval}`}>Review request</ButtonLink>}
     </>
   )
+}
+
+function SessionLink({ run: { subject, owner, startedAt } }: { run: Run }) {
+  if (!subject?.name || !subject.session) return null
+  const search = { session: subject.session, owner: owner?.principal, onBehalfOf: owner?.endUser, at: startedAt }
+  return <Link to="/agents/$name" params={{ name: subject.name }} search={search as never}>Open the whole session</Link>
 }
 
 function RunDetails({ run }: { run: Run }) {
@@ -192,7 +209,10 @@ function RunDetails({ run }: { run: Run }) {
       <h2>Run details</h2>
       <dl className={css.values}>
         {row('ID', <code>{run.id}</code>)}
-        {row('Workflow', run.workflow.namespace === BUILT_IN_NAMESPACE ? `${run.workflow.name} ${run.workflow.version} (built in)` : <Link to="/workflows/$namespace/$name" params={{ namespace: run.workflow.namespace, name: run.workflow.name }}>{run.workflow.name} {run.workflow.version}</Link>)}
+        {run.subject?.name && isGenerated(run) && row(heading(run.subject.kind), <ResourceLink kind={run.subject.kind} name={run.subject.name} />)}
+        {run.owner?.endUser && row('Customer', run.owner.endUser)}
+        {run.owner && row('Caller', run.owner.principal)}
+        {!isGenerated(run) && row('Workflow', run.workflow.namespace === BUILT_IN_NAMESPACE ? `${run.workflow.name} ${run.workflow.version} (built in)` : <Link to="/workflows/$namespace/$name" params={{ namespace: run.workflow.namespace, name: run.workflow.name }}>{run.workflow.name} {run.workflow.version}</Link>)}
         {Object.entries(run.labels).filter(([name]) => name !== REPLAY_LABEL).map(([name, value]) => <div key={name}><dt>{name}</dt><dd>{value}</dd></div>)}
         {(run.usage.inputTokens ?? 0) > 0 && row('Model calls', <Link to="/calls" search={{ run: run.id } as never}>Show in the call log</Link>)}
         {run.parent && row('Parent run', <Link to="/runs/$id" params={{ id: run.parent.run }}>{run.parent.run}</Link>)}

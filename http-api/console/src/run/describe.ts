@@ -1,7 +1,7 @@
 import type { Schemas } from '../api/gateway'
 import { parseConsentWait } from '../connections/consent'
 import { formatRequester, name, votes } from '../pages/decision'
-import { BUILT_IN_NAMESPACE, isJob } from '../ui/runs'
+import { BUILT_IN_NAMESPACE, isGenerated, isJob } from '../ui/runs'
 import { moment, span } from '../ui/time'
 import { heading, formatApprovers, formatPrincipal, joinWords } from '../workflow/names'
 import type { Fault, HistoryEvent } from './history'
@@ -25,12 +25,12 @@ export function describeStatus(run: Run, approval: Approval | undefined, now: nu
   switch (run.status) {
     case 'completed': return { title: `${subject(run)} completed`, lead: `The run took ${took} and ended ${at(run.endedAt!)}.` }
     case 'cancelled': return { title: `${subject(run)} was cancelled`, lead: `The run was cancelled after ${took}, ${at(run.endedAt!)}.${describeCompensation(run)}` }
-    case 'faulted': return { title: run.error ? `Failed at “${stepHeading(run.error.instance)}”` : 'Failed', lead: `${formatError(run.error)}${describeCompensation(run)}` }
+    case 'faulted': return { title: failureTitle(run), lead: `${formatError(run.error)}${describeCompensation(run)}` }
     case 'suspended': return { title: 'Paused', lead: hold?.kind === 'freeze' ? hold.what : 'The run is paused until a user resumes it.' }
     case 'pending': return { title: 'Starting', lead: '' }
     case 'running': case 'waiting': break
   }
-  if (!hold) return { title: isJob(run) ? `${subject(run)} is open` : run.workflow.namespace === 'crews' ? `${subject(run)} is running` : run.currentTasks.length ? `Running “${joinWords(run.currentTasks.filter((task) => !run.currentTasks.some((other) => other.startsWith(`${task}/`))).map(stepHeading))}”` : 'Running', lead: `Started ${span(now - Date.parse(run.startedAt))} ago. ${hasWarnings ? 'Check the warning below.' : 'No action is needed.'}` }
+  if (!hold) return { title: isJob(run) ? `${subject(run)} is open` : isGenerated(run) ? `${subject(run)} is running` : run.currentTasks.length ? `Running “${joinWords(run.currentTasks.filter((task) => !run.currentTasks.some((other) => other.startsWith(`${task}/`))).map(stepHeading))}”` : 'Running', lead: `Started ${span(now - Date.parse(run.startedAt))} ago. ${hasWarnings ? 'Check the warning below.' : 'No action is needed.'}` }
   const until = hold.until ? ` until ${moment(hold.until)}` : ''
   switch (hold.kind) {
     case 'approval': {
@@ -38,7 +38,7 @@ export function describeStatus(run: Run, approval: Approval | undefined, now: nu
       const yes = votes(approval).filter(({ decision }) => decision === 'approve').map(({ by }) => name(by))
       return { title: `Waiting for ${yes.length ? 'one more approval from ' : ''}${formatApprovers(approval.approvers)}`, lead: `Request: “${approval.title}”${/[.?!]$/.test(approval.title) ? '' : '.'}${yes.length ? ` ${joinWords(yes)} approved.` : ''} ${until ? `Open${until}.` : 'The request does not expire.'}` }
     }
-    case 'outcome': return { title: `The outcome of “${stepHeading(hold.task)}” is unknown`, lead: `The response from ${hold.what} was lost. The call is not retried until you resolve it.` }
+    case 'outcome': return { title: `The outcome of ${isGenerated(run) ? 'a call' : `“${stepHeading(hold.task)}”`} is unknown`, lead: `The response from ${hold.what} was lost. The call is not retried until you resolve it.` }
     case 'timer': return { title: hold.until ? `Waiting until ${moment(hold.until)}` : 'Waiting', lead: `At step “${stepHeading(hold.task)}”. The run continues automatically.` }
     case 'event': return { title: `Waiting for ${hold.what}`, lead: `At step “${stepHeading(hold.task)}”${until && `,${until}`}. The run continues when the event arrives.` }
     case 'run': return { title: 'Waiting for another run', lead: sentence(hold.what) }
@@ -58,9 +58,17 @@ const ANSWERS: Record<string, string> = { confirmed: 'confirmed the call', decli
 const STANDALONE: Record<string, string> = { 'ask-model': 'The model call', 'ask-agent': 'The agent’s turn', 'call-tool': 'The tool call' }
 
 /** Names a run for the start of its title. */
-function subject({ workflow, labels }: Run): string {
+function subject({ workflow, labels, subject: { kind, name } = { kind: 'workflow' } }: Run): string {
+  if (name && kind === 'agent') return `The turn of “${heading(name)}”`
+  if (name && kind === 'crew') return `“${heading(name)}”`
+  if (name && (kind === 'tool' || kind === 'model')) return `The call of ${name}`
   if (workflow.namespace !== BUILT_IN_NAMESPACE) return `“${heading(workflow.name)}”`
   return STANDALONE[workflow.name] ?? (labels.job ? `The job “${labels.job}”` : heading(workflow.name))
+}
+
+function failureTitle(run: Run): string {
+  if (isGenerated(run)) return `${subject(run)} failed${run.subject?.task ? ` at “${heading(run.subject.task)}”` : ''}`
+  return run.error ? `Failed at “${stepHeading(run.error.instance)}”` : 'Failed'
 }
 
 const at = (time: string) => { const said = moment(time); return /^\d/.test(said) && said.includes(':') ? `at ${said}` : /^\d/.test(said) ? `on ${said}` : said }

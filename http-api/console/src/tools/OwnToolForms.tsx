@@ -7,6 +7,7 @@ import { ActionDialog } from '../forms/ActionDialog'
 import { DialogForm } from '../forms/dialogs'
 import { CheckInput, FieldRow, SelectInput, TextInput } from '../forms/inputs'
 import { definitionOf, editable, json, parseName } from '../ui/formValues'
+import { FailsWhenInput } from './FailsWhenInput'
 import { SecretInput } from './fields'
 import type { Risk, Tool } from './toolSources'
 import { withUrlArguments } from './urlArguments'
@@ -23,7 +24,7 @@ const saveTool = (name: string, body: unknown) =>
 /** Creates a tool for one HTTP request. Each placeholder in its URL becomes a required argument. */
 export function HttpToolForm() {
   const go = useNavigate()
-  const [form, setForm] = useState({ name: '', description: '', method: 'GET', url: '', secret: '', scheme: 'bearer', keyName: '' })
+  const [form, setForm] = useState({ name: '', description: '', method: 'GET', url: '', secret: '', scheme: 'bearer', keyName: '', failsWhen: '' })
   const set = (key: keyof typeof form) => (value: string) => setForm({ ...form, [key]: value })
   const { description, method, url, secret, scheme, keyName } = form
   const [user, setUser] = useState<Schemas['UserAuthentication']>()
@@ -34,7 +35,8 @@ export function HttpToolForm() {
     await requireNew('/v1/tools', 'tool', name)
     const parameters = withUrlArguments({ type: 'object' }, url)
     const credential = secret === '' ? undefined : { secret, scheme, ...(needsKeyName(scheme) && { keyName }) }
-    return saveTool(name, { kind: 'http', description, risk: METHOD_RISKS[method], parameters, config: { method, url: url.trim(), credential, authentication: user && { user } } })
+    const failsWhen = form.failsWhen.trim() || undefined
+    return saveTool(name, { kind: 'http', description, failsWhen, risk: METHOD_RISKS[method], parameters, config: { method, url: url.trim(), credential, authentication: user && { user } } })
   }
 
   return (
@@ -46,6 +48,7 @@ export function HttpToolForm() {
       <TextInput label="Description" value={description} onChange={set('description')} hint="A model reads this to decide when to call the tool." />
       <TextInput label="URL" value={url} onChange={set('url')} placeholder="https://api.example.com/orders/{id}"
         hint="Each {name} becomes an argument. Other arguments go into the query or the JSON body." />
+      <FailsWhenInput value={form.failsWhen} onChange={set('failsWhen')} />
       {maySendSecrets && secret === '' && <CheckInput checked={!!user} onChange={(isOn) => setUser(isOn ? { method: 'token' } : undefined)}>Call it under each person’s own account</CheckInput>}
       {user && <UserAuthenticationFields value={user} onChange={setUser} />}
       {maySendSecrets && !user && <SecretInput optional value={secret} onChange={set('secret')} isLogin={scheme === 'basic'} />}

@@ -6,6 +6,8 @@ import { useList } from '../api/lists'
 import { usePermissions } from '../api/permissions'
 import { DialogButton, DialogForm } from '../forms/dialogs'
 import { CheckInput, SelectInput, TextInput } from '../forms/inputs'
+import { ActivityCard } from '../problems/Activity'
+import { OpenProblems } from '../problems/ProblemList'
 import { describeOwnership, isUseOnly, ShareButton } from '../teams/Ownership'
 import { DeleteDialog } from '../ui/DeleteDialog'
 import { parseAmount } from '../ui/formValues'
@@ -14,6 +16,7 @@ import { Page } from '../ui/Shell'
 import { Card } from '../ui/Table'
 import { Fields, Raw } from '../ui/Value'
 import { countOf } from '../ui/quantities'
+import { FailsWhenInput } from './FailsWhenInput'
 import { ApproversInput } from './fields'
 import { HttpRequestForm, ToolJsonDialog } from './OwnToolForms'
 import { ToolApproval } from './ToolApproval'
@@ -62,11 +65,14 @@ export default function ToolPage() {
       <SaveWarnings saved={saved} />
       {tool.missingCredentials && <Notice>This tool has no credentials. {tool.missingCredentials}</Notice>}
       {tool.health?.circuit === 'open' && <Notice tone="failure">Calls are paused, because the last ones failed. The gateway tries again shortly.</Notice>}
+      <OpenProblems filter={{ tool: name }} />
+      <ActivityCard by="tool" name={name} />
       <Card title="Overview">
         <Fields value={{
           source: `${SOURCES[source.kind]} ${source.name}`,
           ...((path ?? url) && { request: `${method?.toUpperCase() ?? ''} ${path ?? url}`.trim() }),
           risk: RISKS[tool.risk],
+          ...(tool.failsWhen && { failsWhen: tool.failsWhen }),
           ...(tool.confirm && { confirmation: 'The end user confirms each call, before any approval' }),
           ...(tool.ownership && { team: describeOwnership(tool.ownership) }),
           ...(!isUseOnly(tool) && { ifTheOutcomeIsUnknown: OUTCOMES[tool.onUnknownOutcome], timeout: countOf(secondsOf(tool.timeout), 'second') }),
@@ -109,16 +115,23 @@ function SettingsForm({ tool }: { tool: Tool }) {
   const [risk, setRisk] = useState(tool.risk)
   const confirmed = tool.confirm ?? false
   const [confirm, setConfirm] = useState(confirmed)
+  const [failsWhen, setFailsWhen] = useState(tool.failsWhen ?? '')
   const [seconds, setSeconds] = useState(String(secondsOf(tool.timeout)))
   function save() {
     // An unchanged value is not stored, so that the tool keeps following its service or server.
     const timeout = parseAmount('Timeout in seconds', seconds) ?? 0
-    return saveRules(tool, { ...(risk !== tool.risk && { risk }), ...(confirm !== confirmed && { confirm }), ...(timeout !== secondsOf(tool.timeout) && { timeout: `PT${timeout}S` }) })
+    return saveRules(tool, {
+      ...(risk !== tool.risk && { risk }),
+      ...(confirm !== confirmed && { confirm }),
+      ...(timeout !== secondsOf(tool.timeout) && { timeout: `PT${timeout}S` }),
+      ...(failsWhen !== (tool.failsWhen ?? '') && { failsWhen: failsWhen.trim() || undefined }),
+    })
   }
   return (
     <DialogForm title={`Edit ${tool.name}`} send={save}>
       <SelectInput label="Risk" value={risk} options={RISKS} onChange={setRisk} hint="Choose “Read-only” only if a call changes nothing and may be repeated." />
       <TextInput label="Timeout in seconds" kind="number" value={seconds} onChange={setSeconds} />
+      <FailsWhenInput value={failsWhen} onChange={setFailsWhen} />
       <CheckInput checked={confirm} onChange={setConfirm}>The end user confirms each call, so only an agent in a chat can make it</CheckInput>
     </DialogForm>
   )

@@ -1,5 +1,6 @@
 import { Link } from '@tanstack/react-router'
 import { useState } from 'react'
+import { activityColumn } from '../problems/Activity'
 import { describeOwnership } from '../teams/Ownership'
 import { StatusBadge } from '../ui/StatusBadge'
 import { Table } from '../ui/Table'
@@ -20,6 +21,7 @@ export function ToolTable({ label, tools, empty }: { label: string; tools: Tool[
           { name: 'Description', show: ({ description }) => <span className={css.summary}>{description}</span> },
           { name: 'Risk', show: ({ risk }) => RISKS[risk] },
           { name: 'Approval', show: (tool) => <ToolApproval tool={tool} /> },
+          activityColumn('tool'),
         ]} />
     </div>
   )

@@ -7,7 +7,7 @@ import { formatRequester } from '../pages/decision'
 import { describeCauses } from '../run/causes'
 import { useNow } from './now'
 import css from './RunLine.module.css'
-import { captions, REPLAY_LABEL, sections, stateOf, type Line } from './runs'
+import { captions, isGenerated, REPLAY_LABEL, sections, stateOf, type Line } from './runs'
 import { span, timestamp } from './time'
 import { Track } from './Track'
 import { useTrialCaptions } from './useTrialCaptions'
@@ -22,7 +22,7 @@ export function RunLine({ line }: { line: Line }) {
   // Reading another person's run is refused or audited, so a list does not do it.
   const isPrivate = !viewer || (viewer.separation === 'teams' && owner.startsWith('user:') && owner !== viewer.principal)
   // A list entry does not include the current step of a run that is not waiting.
-  const run = useQuery({ ...read('/v1/runs/{id}', { path: { id: line.id } }), enabled: !isPrivate && (state === 'running' || state === 'failed') }).data
+  const run = useQuery({ ...read('/v1/runs/{id}', { path: { id: line.id } }), enabled: !isPrivate && !isGenerated(line) && (state === 'running' || state === 'failed') }).data
   const at = state === 'failed' ? (run?.error ? [run.error.instance] : []) : state === 'running' ? (run?.currentTasks ?? []) : undefined
   const { title, subtitle } = useTrialCaptions(line.id) ?? captions(line, workflow)
   return (

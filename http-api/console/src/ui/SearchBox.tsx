@@ -3,8 +3,10 @@ import { Input, Label, SearchField } from 'react-aria-components'
 
 const DEBOUNCE_MS = 250
 
-/** A search field that waits for a typing pause before it searches. */
-export function SearchBox({ label, placeholder, words, find }: { label: string; placeholder: string; words: string; find: (words: string) => void }) {
+interface SearchBoxProps { label: string; placeholder: string; words: string; find: (words: string) => void; submit?: (words: string) => void }
+
+/** A search field that waits for a typing pause before it searches. Enter searches at once, and also calls `submit`. */
+export function SearchBox({ label, placeholder, words, find, submit }: SearchBoxProps) {
   const [typed, setTyped] = useState<string>()
   const due = useRef(0)
   useEffect(() => () => clearTimeout(due.current), [])
@@ -13,5 +15,10 @@ export function SearchBox({ label, placeholder, words, find }: { label: string; 
     clearTimeout(due.current)
     due.current = window.setTimeout(() => find(next.trim()), DEBOUNCE_MS)
   }
-  return <SearchField value={typed ?? words} onChange={onChange} onBlur={() => setTyped(undefined)}><Label>{label}</Label><Input placeholder={placeholder} /></SearchField>
+  const onSubmit = (text: string) => {
+    clearTimeout(due.current)
+    find(text.trim())
+    submit?.(text.trim())
+  }
+  return <SearchField onSubmit={onSubmit} value={typed ?? words} onChange={onChange} onBlur={() => setTyped(undefined)}><Label>{label}</Label><Input placeholder={placeholder} /></SearchField>
 }

@@ -5,7 +5,7 @@ import * as icons from './icons'
 import { sectionsFor, type Section, type SectionName } from './sections'
 
 export const SECTION_ICONS: Record<SectionName, ComponentType<{ size: number; strokeWidth?: number }>> = {
-  Home: icons.Home, Approvals: icons.Approvals, Calls: icons.Calls, Runs: icons.Runs, Usage: icons.Usage,
+  Home: icons.Home, Approvals: icons.Approvals, Problems: icons.Warning, Calls: icons.Calls, Runs: icons.Runs, Usage: icons.Usage,
   Models: icons.Provider, Build: icons.Workflows, Teams: icons.Crew, Safety: icons.Guardrail, Settings: icons.Settings,
 }
 

@@ -14,6 +14,16 @@ export const REPLAY_LABEL = 'signalbox.replay'
 
 export const isJob = ({ workflow }: Schemas['Run']): boolean => workflow.namespace === BUILT_IN_NAMESPACE && workflow.name === 'job'
 
+/** Whether the gateway has written the run's workflow, so that its steps mean nothing to the user. */
+export const isGenerated = ({ subject }: Pick<Line, 'subject'>): boolean => !!subject && subject.kind !== 'workflow'
+
+/** Names what a run executes, such as "Chat with Returns". */
+export function describeSubject({ kind, name }: Schemas['RunSubject']): string {
+  if (kind === 'agent') return `Chat with ${name ? heading(name) : 'an agent'}`
+  if (kind === 'tool' || kind === 'model') return `Call of ${name ?? `a ${kind}`}`
+  return kind === 'job' && name ? name : heading(name ?? kind)
+}
+
 export const isJobId = (run: string): boolean => /[._]job$/.test(run)
 
 /** Parses the kind and step pointer of everything that a run is waiting for. */
@@ -35,7 +45,7 @@ const mayPassRejection = (definition: Definition | undefined): boolean =>
 
 /** Returns the state of each top-level step. Without `at`, the current step is taken from the list entry. If the steps are unknown, one section has the run's status. */
 export function sections(line: Line, definition: Definition | undefined, at = holds(line).map(({ task }) => task)): Section[] {
-  const steps = (definition?.do ?? []).map((step) => Object.keys(step)[0] ?? '')
+  const steps = isGenerated(line) ? [] : (definition?.do ?? []).map((step) => Object.keys(step)[0] ?? '')
   const runState = stateOf(line)
   // A run keeps the status `running` while a freeze holds one of its calls.
   const isFrozen = (runState === 'running' || runState === 'waits') && holds(line).some(({ kind }) => kind === 'freeze')
@@ -55,20 +65,22 @@ export function trialOf(run: string): { evaluation: string; number: number } | u
 }
 
 /** Returns the title and subtitle of a run in a list. All jobs share one workflow, so a job's title is its name. */
-export function captions(line: Pick<Line, 'id' | 'labels' | 'workflow'>, definition?: Definition): { title: string; subtitle: string } {
+export function captions(line: Pick<Line, 'id' | 'labels' | 'workflow' | 'subject' | 'owner'>, definition?: Definition): { title: string; subtitle: string } {
   const { job, ...labels } = line.labels
   if (job && line.workflow.namespace === BUILT_IN_NAMESPACE && line.workflow.name === 'job') {
     const trial = trialOf(line.id)?.number
-    return { title: trial ? `Trial ${trial} of an evaluation` : job, subtitle: about({ id: line.id, labels }) }
+    return { title: trial ? `Trial ${trial} of an evaluation` : job, subtitle: about({ ...line, labels }) }
   }
+  if (isGenerated(line)) return { title: describeSubject(line.subject!), subtitle: about(line) }
   return { title: definition?.document?.title ?? heading(line.workflow.name), subtitle: about(line) }
 }
 
 const MAX_SHOWN_ID_LENGTH = 24
 
-/** Identifies a run by its readable labels, or else by its ID. A long ID is shortened to its end. */
-export const about = ({ id, labels }: Pick<Line, 'id' | 'labels'>) =>
-  Object.entries(labels).flatMap(([name, value]) => (name === REPLAY_LABEL || /^[0-9a-f-]{16,}$/i.test(value) ? [] : value)).join(', ')
+/** Identifies a run by its customer and its readable labels, or else by its ID. A long ID is shortened to its end. */
+export const about = ({ id, labels, owner }: Pick<Line, 'id' | 'labels' | 'owner'>) =>
+  (owner?.endUser ? [`For ${owner.endUser}`] : [])
+    .concat(Object.entries(labels).flatMap(([name, value]) => (name === REPLAY_LABEL || /^[0-9a-f-]{16,}$/i.test(value) ? [] : value))).join(', ')
   || `Run ${id.length <= MAX_SHOWN_ID_LENGTH ? id : `…${id.slice(-8)}`}`
 
 /** Formats US dollars. An amount below one dollar keeps its fractions of a cent, as in "$0.025". */

@@ -5,8 +5,8 @@ import { sectionAt, sectionsFor } from './sections'
 const grants = (...all: string[]) => all.map((permission) => ({ namespace: '*', permission }))
 const everything = sectionsFor({ permissions: grants('*', 'admin:*'), teams: [] })
 
-test('every tab is a page, and every page belongs to one of ten sections', () => {
-  expect(everything).toHaveLength(10)
+test('every tab is a page, and every page belongs to one of eleven sections', () => {
+  expect(everything).toHaveLength(11)
   expect(everything.flatMap(({ tabs }) => tabs).filter(({ to }) => !(to in PAGES))).toEqual([])
   expect(Object.keys(PAGES).filter((path) => !sectionAt(everything, path)).sort()).toEqual(['/account', '/authorize', '/connections', '/login', '/more'])
 })

@@ -14,6 +14,7 @@ const readsDeadLetters = (viewer: Viewer) => allows(viewer.permissions, 'dead-le
 const SECTIONS = {
   Home: [{ to: '/', label: 'Home' }],
   Approvals: [{ to: '/approvals', label: 'Approvals', needs: 'approval:read' }],
+  Problems: [{ to: '/problems', label: 'Problems', needs: 'run:read' }],
   Calls: [{ to: '/calls', label: 'Calls' }],
   Runs: [{ to: '/runs', label: 'Runs', needs: 'run:read' }, { to: '/actions', label: 'Actions', needs: 'run:read' }],
   Usage: [{ to: '/usage', label: 'Usage' }, { to: '/limits', label: 'Limits', needs: 'admin:budget:read' }],

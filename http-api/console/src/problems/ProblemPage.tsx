@@ -1,0 +1,113 @@
+import { useMutation, useQueryClient, useSuspenseQuery } from '@tanstack/react-query'
+import { useParams } from '@tanstack/react-router'
+import type { ReactNode } from 'react'
+import { Link } from 'react-aria-components'
+import { gateway, read, unwrap } from '../api/gateway'
+import { usePermissions } from '../api/permissions'
+import { Button } from '../ui/Button'
+import { Notice } from '../ui/Notice'
+import { countOf } from '../ui/quantities'
+import { RefreshError } from '../ui/RefreshError'
+import { ResourceLink } from '../ui/ResourceLink'
+import { Page } from '../ui/Shell'
+import { StatusBadge } from '../ui/StatusBadge'
+import { moment } from '../ui/time'
+import { heading } from '../workflow/names'
+import { Customers } from './Customers'
+import { badgeOf, isDegradation, STATES, type Problem } from './describe'
+import { Examples } from './Examples'
+import { ProblemChart } from './ProblemChart'
+import css from './Problems.module.css'
+import { REFRESH_MS } from './queries'
+import { RepairButton } from './RepairForm'
+import { RepairProgress } from './RepairProgress'
+import { Suspect } from './Suspect'
+
+const EXPLANATIONS = {
+  watching: 'This problem is rare, so its team has not been told. It opens if it becomes frequent.',
+  muted: 'This problem is muted. It is still counted, but it is not on the home page and its team is not told.',
+  resolved: 'This problem is resolved. If it returns, it opens again and its team is told.',
+}
+
+export default function ProblemPage() {
+  const { id } = useParams({ strict: false }) as { id: string }
+  return <ProblemView key={id} id={id} />
+}
+
+function ProblemView({ id }: { id: string }) {
+  const cache = useQueryClient()
+  const may = usePermissions()
+  const params = { path: { id } }
+  const { data: problem, error } = useSuspenseQuery({
+    ...read('/v1/problems/{id}', params),
+    refetchInterval: REFRESH_MS,
+  })
+  const change = useMutation({
+    mutationFn: (state: 'open' | 'muted' | 'resolved') =>
+      unwrap(gateway.PATCH('/v1/problems/{id}', { params, body: { state } })),
+    onSuccess: () =>
+      cache.invalidateQueries({ predicate: ({ queryKey }) => String(queryKey[0]).startsWith('/v1/problems') }),
+  })
+  const isMuted = problem.state === 'muted'
+  const isResolved = problem.state === 'resolved'
+  const actions = may('run:retry') && (
+    <>
+      <Button look="quiet" isPending={change.isPending} onPress={() => change.mutate(isMuted ? 'open' : 'muted')}>
+        {isMuted ? 'Unmute' : 'Mute'}
+      </Button>
+      <Button isPending={change.isPending} onPress={() => change.mutate(isResolved ? 'open' : 'resolved')}>
+        {isResolved ? 'Reopen' : 'Resolve'}
+      </Button>
+      {!isDegradation(problem) && <RepairButton problem={problem} />}
+    </>
+  )
+  return (
+    <Page title={<span className={css.words}>{problem.title}</span>} lead={problem.summary} actions={actions}>
+      <RefreshError error={error} />
+      {change.error && <Notice tone="failure">{change.error.message}</Notice>}
+      {problem.state !== 'open' && (
+        <Notice tone={isResolved ? 'success' : 'warning'}>{EXPLANATIONS[problem.state]}</Notice>
+      )}
+      <Facts problem={problem} />
+      <RepairProgress problem={id} />
+      <ProblemChart problem={problem} />
+      <Suspect problem={problem} />
+      <Examples problem={problem} />
+      <Customers problem={problem} />
+    </Page>
+  )
+}
+
+function Facts({ problem }: { problem: Problem }) {
+  const { subject, target, team, rule, runs, openings } = problem
+  const fact = (name: string, value: ReactNode) => (
+    <div>
+      <dt>{name}</dt>
+      <dd>{value}</dd>
+    </div>
+  )
+  return (
+    <dl className={css.facts}>
+      {fact(
+        'State',
+        <span role="status">
+          <StatusBadge small {...badgeOf(problem)} word={STATES[problem.state]} />
+        </span>,
+      )}
+      {fact('Since', moment(problem.since))}
+      {fact('Last seen', moment(problem.lastAt))}
+      {openings > 1 && fact('Returned', countOf(openings - 1, 'time'))}
+      {runs > 0 &&
+        fact(
+          'Affected',
+          <Link href={`/runs?hidden=true&problem=${encodeURIComponent(JSON.stringify(problem.id))}`}>
+            {countOf(runs, 'run')}
+          </Link>,
+        )}
+      {subject.kind !== 'team' && fact(heading(subject.kind), <ResourceLink {...subject} />)}
+      {target && fact(heading(target.kind), <ResourceLink {...target} />)}
+      {rule && fact('Rule', rule)}
+      {team && fact('Team', team)}
+    </dl>
+  )
+}

@@ -1,0 +1,140 @@
+import { useQuery } from '@tanstack/react-query'
+import { useState } from 'react'
+import { gateway, read, unwrap } from '../api/gateway'
+import { usePermissions } from '../api/permissions'
+import { DialogButton, DialogForm } from '../forms/dialogs'
+import { CheckInput, MoreFields, SelectInput } from '../forms/inputs'
+import { Notice } from '../ui/Notice'
+import { countOf } from '../ui/quantities'
+import { Table } from '../ui/Table'
+import type { Problem } from './describe'
+import { summarizePreview, type Preview } from './preview'
+import css from './Problems.module.css'
+import { RunNotes } from './RepairProgress'
+
+/** Previews a repair, and then starts it. */
+export function RepairButton({ problem }: { problem: Problem }) {
+  // An agent's runs are mostly chats, which cannot be repaired.
+  const look = problem.state !== 'resolved' && ['workflow', 'crew'].includes(problem.subject.kind) ? 'main' : 'plain'
+  return (
+    <DialogButton button="Repair …" look={look}>
+      <RepairForm problem={problem} />
+    </DialogButton>
+  )
+}
+
+function RepairForm({ problem: { id, subject } }: { problem: Problem }) {
+  const [version, setVersion] = useState('')
+  const [resendUnknown, setResendUnknown] = useState(false)
+  const versions = useVersions(subject)
+  const send = (dryRun: boolean) =>
+    unwrap(
+      gateway.POST('/v1/problems/{id}/repair', {
+        params: { path: { id } },
+        body: { dryRun, resendUnknown, workflowVersion: version || undefined },
+      }),
+    )
+  const preview = useQuery({
+    queryKey: ['repair-preview', id, version, resendUnknown],
+    queryFn: async () => (await send(true)) as Preview,
+    staleTime: 'static',
+    gcTime: 0,
+    retry: false,
+  })
+  const count = preview.data ? summarizePreview(preview.data).repairable : 0
+  return (
+    <DialogForm
+      title="Repair the affected runs"
+      act={count > 0 ? `Repair ${countOf(count, 'run')}` : 'Repair'}
+      ready={count > 0}
+      send={() => send(false)}
+    >
+      {preview.data?.total !== 0 && (
+        <p>
+          Remove the cause first. The repair tries one run and then the others, and it stops if the failure returns.
+        </p>
+      )}
+      {versions.length > 1 && (
+        <SelectInput
+          label="Version"
+          none="Keep each run’s version"
+          options={versions}
+          value={version}
+          onChange={setVersion}
+        />
+      )}
+      <div className={css.stack} aria-live="polite">
+        {preview.isPending && <p className="quiet">Checking what would be sent again …</p>}
+        {preview.error && <Notice tone="failure">{preview.error.message}</Notice>}
+        {preview.data && <RepairPlan preview={preview.data} />}
+      </div>
+      {(resendUnknown || preview.data?.runs.some(({ action }) => action === 'skip')) && (
+        <CheckInput checked={resendUnknown} onChange={setResendUnknown}>
+          Also send writes whose outcome is unknown. I have checked that they had no effect.
+        </CheckInput>
+      )}
+    </DialogForm>
+  )
+}
+
+/** Returns the versions to which the runs of a workflow or crew can move. */
+function useVersions(subject: Problem['subject']): string[] {
+  const [namespace = '', name = ''] = subject.kind === 'crew' ? ['crews', subject.name] : subject.name.split('/')
+  const enabled = usePermissions()('run:migrate') && ['workflow', 'crew'].includes(subject.kind)
+  const query = read('/v1/workflows/{namespace}/{name}', { path: { namespace, name }, query: { limit: 500 } })
+  return useQuery({ ...query, enabled }).data?.items.map(({ version }) => version) ?? []
+}
+
+function RepairPlan({ preview }: { preview: Preview }) {
+  const { total, excluded, runs } = preview
+  const { continued, reread, skipped, keptWrites, sends } = summarizePreview(preview)
+  return (
+    <>
+      {total === 0 && <p>There is no failed run that you can retry.</p>}
+      {runs.length < total && (
+        <Notice>
+          This preview covers {runs.length.toLocaleString('en')} of {countOf(total, 'run')}. The repair checks the
+          others in the same way.
+        </Notice>
+      )}
+      {continued > 0 && (
+        <p>
+          <b>{countOf(continued, 'run')}</b> will continue from the failed step.
+        </p>
+      )}
+      {reread > 0 && (
+        <p>
+          <b>{countOf(reread, 'run')}</b> will go back to an earlier step and read its data again.
+        </p>
+      )}
+      {keptWrites > 0 && <p>{countOf(keptWrites, 'earlier write')} took effect and will not be repeated.</p>}
+      {continued + reread > 0 && (
+        <Table
+          label="Calls that will be sent again"
+          rows={sends}
+          of={({ key }) => key}
+          empty="No earlier call will be sent again."
+          columns={[
+            { name: 'Sent again', wraps: true, show: ({ target }) => target },
+            { name: 'Effect', show: ({ writes }) => (writes ? 'Writes' : 'Only reads') },
+            { name: 'Calls', figures: true, show: ({ count }) => count.toLocaleString('en') },
+          ]}
+        />
+      )}
+      {skipped.length > 0 && (
+        <MoreFields
+          title={`${countOf(skipped.length, 'run')} will be left for a person`}
+          open={skipped.length === total}
+        >
+          <RunNotes notes={skipped.map(({ run, reason }) => ({ run, detail: reason }))} />
+        </MoreFields>
+      )}
+      {excluded > 0 && (
+        <Notice>
+          The repair leaves out {countOf(excluded, 'run')}. Chats, jobs, single calls and finished runs are never sent
+          again. Undo the cause, and use the list of customers to follow up.
+        </Notice>
+      )}
+    </>
+  )
+}

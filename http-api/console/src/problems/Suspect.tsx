@@ -1,0 +1,52 @@
+import { stringify } from 'yaml'
+import { Diff } from '../editor/Diff'
+import { ButtonLink } from '../ui/Button'
+import { resourcePath } from '../ui/ResourceLink'
+import { Card } from '../ui/Table'
+import { timestamp } from '../ui/time'
+import { describeChange, type ProblemDetail } from './describe'
+
+/** Shows the last change before the problem among the resources that its runs used. */
+export function Suspect({ problem: { suspect, diff } }: { problem: ProblemDetail }) {
+  if (!suspect) {
+    return (
+      <Card title="Nothing changed in the gateway">
+        <p>
+          No resource that these runs use was changed shortly before the problem began. Look for the cause in the
+          service or provider that they call, or in their input.
+        </p>
+      </Card>
+    )
+  }
+  const path = suspect.version !== undefined && resourcePath(suspect.kind, suspect.name)
+  const hasVersions = ['agent', 'workflow'].includes(suspect.kind)
+  const fields = (side: 'from' | 'to') =>
+    (diff ?? [])
+      .flatMap((field) =>
+        field[side] === undefined
+          ? []
+          : stringify({ [field.pointer.slice(1) || 'definition']: field[side] }, { lineWidth: 0 }),
+      )
+      .join('')
+      .trimEnd()
+  return (
+    <Card
+      title="Suspect change"
+      lead={`${describeChange(suspect)} (${timestamp(suspect.at)}).`}
+      actions={
+        path &&
+        diff && (
+          <ButtonLink href={hasVersions ? `${path}/versions` : path}>
+            {hasVersions ? 'Open its versions' : `Open ${suspect.name}`}
+          </ButtonLink>
+        )
+      }
+    >
+      {diff?.length ? (
+        <Diff before={fields('from')} after={fields('to')} />
+      ) : (
+        <p>The content of this change is not available to you.</p>
+      )}
+    </Card>
+  )
+}
