@@ -15,7 +15,7 @@ export const problemJourneys = {
     await user.press(page, 'link', /^returns:/)
     await page
       .getByRole('listitem')
-      .getByText(/returns changed from version 1 to 2. This is the suspect/)
+      .getByText(/“returns” changed from version 1 to 2. This is the suspect/)
       .waitFor()
     await page.locator('[data-sign="+"]', { hasText: 'with a leading #' }).waitFor()
     await card(page, 'A failed example').getByText('I cannot refund your order').waitFor()
@@ -53,9 +53,9 @@ export const problemJourneys = {
 
   async 'agents, tools and providers show their failures and latency by the hour'({ env, page }) {
     for (const [list, row] of Object.entries({
-      agents: /^Returns.*12 of \d+ calls failed/,
+      agents: /^Returns.*24 turns.*1 open problem/,
       tools: /^bank.pay.*12 of 24 calls failed/,
-      providers: /^acme.*48 calls, none failed/,
+      providers: /^acme.*48 calls/,
     })) {
       await page.goto(`${env.url}/${list}`)
       await page.getByRole('row', { name: row }).waitFor()

@@ -18,7 +18,6 @@ import { heading } from '../workflow/names'
 import type { Changes } from '../workflow/text'
 import { every, listAt, read, type Block, type Path, type Workflow } from '../workflow/tree'
 import { describeTrigger } from '../workflow/describe'
-import { DeleteWorkflow } from '../workflows/DeleteWorkflow'
 import { agents, crews, runsOf, tools, versions } from './calls'
 import { saveDraft, type Version } from './draft'
 import { FindingList, Verdict } from './Findings'
@@ -30,6 +29,7 @@ import { useTestRun } from './useTestRun'
 import { useSample } from './useSample'
 import { useValidation } from './useValidation'
 
+const DeleteWorkflow = lazy(async () => ({ default: (await import('../workflows/DeleteWorkflow')).DeleteWorkflow }))
 const InputsForm = lazy(async () => ({ default: (await import('./InputsForm')).InputsForm }))
 const TriggerForm = lazy(async () => ({ default: (await import('./TriggerForm')).TriggerForm }))
 const Merge = lazy(async () => ({ default: (await import('./Publish')).Merge }))
@@ -154,7 +154,7 @@ export function Editor({ namespace, name, published, newest, begun }: Props) {
       actions={<>
         <Button look="quiet" icon aria-label={history.past.length > 0 ? `Undo: ${history.past.at(-1)!.label}` : 'Undo'} isDisabled={history.past.length === 0} onPress={() => back('undo')}><Undo size={18} /></Button>
         <Button look="quiet" icon aria-label="Redo" isDisabled={history.future.length === 0} onPress={() => back('redo')}><Redo size={18} /></Button>
-        <DeleteWorkflow namespace={namespace} name={name} />
+        <Suspense><DeleteWorkflow namespace={namespace} name={name} /></Suspense>
         {base && <ButtonLink look="quiet" href={`/workflows/${namespace}/${name}/versions`}>Versions</ButtonLink>}
         {base && <ButtonLink href={`/workflows/${namespace}/${name}/start`}>Start …</ButtonLink>}
         <Button look="main" isDisabled={base?.text === text || findings.length > 0} onPress={() => setDialog(movedOn ? 'merge' : 'publish')}>Publish …</Button>

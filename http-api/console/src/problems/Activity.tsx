@@ -3,8 +3,9 @@ import { countOf } from '../ui/quantities'
 import { Card, type Column } from '../ui/Table'
 import { span } from '../ui/time'
 import chart from './Chart.module.css'
+import type { Problem } from './describe'
 import css from './Problems.module.css'
-import { useActivity, type ResourceKind } from './queries'
+import { useActivity, useOpenProblems, type ResourceKind } from './queries'
 import { HOUR, toHours } from './series'
 import { Bars, ChartFigures, TimeChart } from './TimeChart'
 
@@ -13,10 +14,15 @@ interface ActivityProps {
   name: string
 }
 
-const describeCalls = ({ calls, failures }: { calls: number; failures: number }) =>
-  failures > 0
-    ? `${failures.toLocaleString('en')} of ${countOf(calls, 'call')} failed`
-    : `${countOf(calls, 'call')}, none failed`
+function describeCalls(by: ResourceKind, { calls, failures }: { calls: number; failures: number }): string {
+  const all = countOf(calls, by === 'agent' ? 'turn' : 'call')
+  return failures > 0 ? `${failures.toLocaleString('en')} of ${all} failed` : all
+}
+
+function concerns({ subject, target }: Problem, { by, name }: ActivityProps): boolean {
+  if (by === 'provider') return target?.kind === 'model' && target.name.startsWith(`${name}/`)
+  return [subject, target].some((part) => part?.kind === by && part.name === name)
+}
 
 /** The failures and the latency of a resource by the hour. It shows nothing if there were no calls. */
 export function ActivityCard({ by, name }: ActivityProps) {
@@ -24,9 +30,9 @@ export function ActivityCard({ by, name }: ActivityProps) {
   if (!activity) return null
   const intervals = toHours(activity.hours, loadedAt)
   const latency =
-    activity.latencyMs === undefined ? '' : ` A successful call took ${span(activity.latencyMs)} on average.`
+    activity.latencyMs === undefined ? '' : ` A successful one took ${span(activity.latencyMs)} on average.`
   return (
-    <Card title="Last 24 hours" lead={`${describeCalls(activity)}.${latency}`}>
+    <Card title="Last 24 hours" lead={`${describeCalls(by, activity)}.${latency}`}>
       <div className={chart.pair}>
         <TimeChart intervals={intervals} step={HOUR} measures={['calls', 'failures']} />
         <TimeChart intervals={intervals} step={HOUR} measures={['latencyMs']} />
@@ -44,6 +50,8 @@ export const activityColumn = (by: ResourceKind): Column<{ name?: string }> => (
 
 function ActivityCell({ by, name }: ActivityProps) {
   const { activity, isLoaded, loadedAt } = useActivity(by, name, true)
+  // A resource can have a problem although its own calls succeed.
+  const open = useOpenProblems().items.filter((problem) => concerns(problem, { by, name })).length
   if (!activity) return isLoaded && <span className="quiet">No calls</span>
   return (
     <div className="quiet">
@@ -54,9 +62,10 @@ function ActivityCell({ by, name }: ActivityProps) {
         href={`/problems?${by}=${encodeURIComponent(JSON.stringify(name))}`}
         className={activity.failures > 0 ? css.failures! : ''}
       >
-        {describeCalls(activity)}
+        {describeCalls(by, activity)}
       </Link>
       {activity.latencyMs !== undefined && <p>{span(activity.latencyMs)} on average</p>}
+      {open > 0 && <p className={css.failures}>{countOf(open, 'open problem')}</p>}
     </div>
   )
 }

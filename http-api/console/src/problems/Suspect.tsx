@@ -6,6 +6,9 @@ import { Card } from '../ui/Table'
 import { timestamp } from '../ui/time'
 import { describeChange, type ProblemDetail } from './describe'
 
+const toText = (value: unknown = '') =>
+  typeof value === 'string' ? value : stringify(value, { lineWidth: 0 }).trimEnd()
+
 /** Shows the last change before the problem among the resources that its runs used. */
 export function Suspect({ problem: { suspect, diff } }: { problem: ProblemDetail }) {
   if (!suspect) {
@@ -20,15 +23,6 @@ export function Suspect({ problem: { suspect, diff } }: { problem: ProblemDetail
   }
   const path = suspect.version !== undefined && resourcePath(suspect.kind, suspect.name)
   const hasVersions = ['agent', 'workflow'].includes(suspect.kind)
-  const fields = (side: 'from' | 'to') =>
-    (diff ?? [])
-      .flatMap((field) =>
-        field[side] === undefined
-          ? []
-          : stringify({ [field.pointer.slice(1) || 'definition']: field[side] }, { lineWidth: 0 }),
-      )
-      .join('')
-      .trimEnd()
   return (
     <Card
       title="Suspect change"
@@ -43,7 +37,14 @@ export function Suspect({ problem: { suspect, diff } }: { problem: ProblemDetail
       }
     >
       {diff?.length ? (
-        <Diff before={fields('from')} after={fields('to')} />
+        diff.map(({ pointer, from, to }) => (
+          <div key={pointer}>
+            <h3>
+              <code>{pointer.slice(1) || 'definition'}</code>
+            </h3>
+            <Diff before={toText(from)} after={toText(to)} />
+          </div>
+        ))
       ) : (
         <p>The content of this change is not available to you.</p>
       )}

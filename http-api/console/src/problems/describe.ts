@@ -33,7 +33,7 @@ export function badgeOf(problem: Problem): { state: State; word: string } {
 }
 
 export function describeChange({ kind, name, version, previousVersion }: Change): string {
-  const resource = `The ${kind.replaceAll('-', ' ')} ${name}`
+  const resource = `The ${kind.replaceAll('-', ' ')} “${name}”`
   if (version === undefined) return `${resource} was deleted`
   return previousVersion === undefined
     ? `${resource} was created`

@@ -28,15 +28,15 @@ export function Diagnosis({ id, status, compensated, find }: { id: string; statu
       <h2>{TITLES[found.state]}</h2>
       <p className={css.cause}>{formatMessage(first.why)} {place(first.task)}</p>
       {found.next && <p><b>Suggested action:</b> <Advice text={compensated && status === 'faulted' ? AFTER_COMPENSATION : found.next} /></p>}
-      {others.length > 0 && <details><summary>Other possible causes</summary><ul className={css.chain}>{others.map(({ seq, task, why }) => <li key={`${seq}${task}`}>{formatMessage(why)} {place(task)}</li>)}</ul></details>}
+      {found.problems?.slice(0, MAX_PROBLEMS).map((problem) => <ProblemLink key={problem} id={problem} />)}
+      {others.length > 0 && <details open><summary>Other possible causes</summary><ul className={css.chain}>{others.map(({ seq, task, why }) => <li key={`${seq}${task}`}>{formatMessage(why)} {place(task)}</li>)}</ul></details>}
       {found.chain.length > 1 && <details><summary>Chain of events</summary><ol className={css.chain}>{found.chain.map(({ seq, task, why }) => <li key={`${seq}${task}`}>{formatMessage(why)} {place(task)}</li>)}</ol></details>}
       {found.differs.length > 0 && <details><summary>Differences from the last successful run</summary><dl className={css.differs}>{found.differs.map(({ what, then, now }) => <div key={what}><dt>{what}</dt><dd><Value value={then} depth={3} /> before, <Value value={now} depth={3} /> now</dd></div>)}</dl></details>}
-      {found.problems?.slice(0, MAX_PROBLEMS).map((problem) => <ProblemLink key={problem} id={problem} />)}
     </section>
   )
 }
 
 function ProblemLink({ id }: { id: string }) {
   const problem = useQuery(read('/v1/problems/{id}', { path: { id } })).data
-  return problem && <p><b>Problem:</b> <Link to="/problems/$id" params={{ id }}>{problem.title}</Link> ({countOf(problem.runs, 'run')})</p>
+  return problem && <p className={css.problem}><b>Problem:</b> <Link to="/problems/$id" params={{ id }}>{problem.title}</Link> ({countOf(problem.runs, 'run')})</p>
 }

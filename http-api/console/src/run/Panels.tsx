@@ -97,7 +97,7 @@ export function Timeline({ blocks, history, run, state }: { blocks: Block[]; his
   if (blocks.length === 0 && !asked && inputTokens + outputTokens === 0) return null
   return (
     <section className={css.panel}>
-      <h2>Timeline</h2>
+      <h2>{blocks.length > 0 ? 'Timeline' : 'Time and cost'}</h2>
       <ul className={css.times}>
         {blocks.flatMap((block) => {
           const step = history.steps.get(pointer(block))
