@@ -34,8 +34,8 @@ class RepairCrashJourney {
         ServerProcess oldest = node(data, port, 1)) {
       Client first = oldest.ready();
       try (ServerProcess other = node(data, port, 2)) {
-        String problem = failAll(first, shop);
         Client survivor = other.ready();
+        String problem = failAll(first, shop);
         CliSession cli = CliSession.of(survivor, home);
         var command =
             new FutureTask<>(() -> cli.run("problems", "repair", problem, "--migrate", "2.0.0"));

@@ -7,7 +7,6 @@ import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.access.Visibility;
 import io.signalbox.protocol.run.ApprovalView;
-import io.signalbox.protocol.run.RunSubject;
 import io.signalbox.protocol.run.Usage;
 import io.signalbox.protocol.support.concurrent.ClientPolicy;
 import java.time.Duration;

@@ -6,7 +6,7 @@ import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.access.Visibility;
 import io.signalbox.protocol.account.ConsentWait;
 import io.signalbox.protocol.run.RunStatus;
-import io.signalbox.protocol.run.RunSubject;
+import io.signalbox.protocol.view.RunSubject;
 import io.signalbox.protocol.view.Views.Page;
 import io.signalbox.protocol.view.Views.RunFilter;
 import io.signalbox.protocol.view.Views.RunRow;

@@ -4,7 +4,7 @@ import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.access.Visibility;
 import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.run.RunStatus;
-import io.signalbox.protocol.run.RunSubject;
+import io.signalbox.protocol.view.RunSubject;
 import io.signalbox.runtime.storage.Database;
 import io.signalbox.runtime.storage.Sql;
 import io.signalbox.runtime.storage.VisibilitySql;

@@ -1,8 +1,10 @@
-package io.signalbox.protocol.run;
+package io.signalbox.protocol.view;
 
 import io.signalbox.protocol.WorkflowRef;
 import io.signalbox.protocol.agent.CrewAgent;
 import io.signalbox.protocol.agent.MessageOrigin;
+import io.signalbox.protocol.run.RunView;
+import io.signalbox.protocol.run.WorkflowError;
 import io.signalbox.protocol.tool.InternalTools;
 import java.util.Map;
 import java.util.Optional;
