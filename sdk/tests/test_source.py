@@ -9,7 +9,15 @@ from packages import HOME, MADE
 
 pytestmark = pytest.mark.source
 
-PYTHON = ("sdk", "bench/frameworks", "bench/injection", "bench/replay", "examples/frameworks", "examples/get-started", "examples/python-tool")
+PYTHON = (
+    "sdk",
+    "bench/frameworks",
+    "bench/injection",
+    "bench/replay",
+    "examples/frameworks",
+    "examples/get-started",
+    "examples/python-tool",
+)
 MODEL_CLIENTS = ("stand_in", "coding_agents.py", "llama_server.py", "model_gateway.py", "network.py", "processes.py")
 TYPED = ("sdk/python/src", "bench/frameworks", *(f"sdk/tests/model_clients/{it}" for it in MODEL_CLIENTS))
 

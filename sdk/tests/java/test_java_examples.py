@@ -96,6 +96,7 @@ def test_an_agent_outlives_a_kill_and_a_long_approval(framework, copy_out, maven
     order, log = framework.replace("-", ""), folder / "log"
     job = f"{gateway.url}/jobs/{order}"
     environment = {"MODEL_URL": f"{job}/v1", "TOOLS_URL": f"{job}/mcp", "KEY": gateway.key, "TASK": f"Settle the return of order {order}."}
+    environment["SPRING_AI_OPENAI_MAXRETRIES"] = "0"  # Retries would hide a timeout that is too short.
     with started(jar(folder), folder, environment, log) as agent:
         [approval] = eventually(lambda: shop.done(order) and gateway.ask("GET", f"/v1/runs/{order}.job")["waitingFor"], agent, log)
         agent.kill()

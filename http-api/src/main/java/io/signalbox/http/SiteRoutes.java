@@ -137,6 +137,10 @@ final class SiteRoutes {
         if (schema.has("items") || isMap) {
           schema.put("x-nullable", true);
         }
+        if (schema.size() == (schema.has("description") ? 1 : 0)) {
+          // This also allows any value, but is not sent as an explicit null.
+          schema.putArray("allOf").addObject();
+        }
         if (schema.has("default")) {
           String note = " The default is " + schema.remove("default") + ".";
           schema.put("description", (schema.path("description").asText() + note).strip());

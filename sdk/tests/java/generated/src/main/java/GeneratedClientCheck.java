@@ -27,6 +27,7 @@ public class GeneratedClientCheck {
     call("Workflows.deployWorkflow", WORKFLOW);
     String start = "{'workflow': {'namespace': 'generated', 'name': 'ask'}, 'id': '" + name + "'}";
     String run = call("Runs.startRun", start, null, "PT60S");
+    find("input: (\\{})", run); // The client has not sent null for the input.
     String approval = find("(?s)waitingFor.*? id: (\\S+)", run);
     call("Approvals.getApproval", approval);
     find(
