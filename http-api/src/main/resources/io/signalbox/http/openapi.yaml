@@ -6384,7 +6384,7 @@ components:
       properties:
         decision: {enum: [approve, reject]}
         reason: {type: string}
-        arguments: {type: object, additionalProperties: true, description: "With `approve`, the object that replaces the arguments of the call or the data of the task."}
+        arguments: {type: object, additionalProperties: true, x-nullable: true, description: "With `approve`, the object that replaces the arguments of the call or the data of the task."}
         repeats: {type: boolean, description: "With `approve`, the same local call in the same thread needs no further approval for 24 hours. The approval must have `details.repeatKey`."}
         argumentsHash: {type: string, description: The hash of the arguments that the approver reviewed. The decision is rejected if they have changed.}
         requestedAt: {type: string, format: date-time, description: "The `requestedAt` of the approval that the approver reviewed. The decision is rejected if the call has since asked for a further approval."}
@@ -7009,6 +7009,7 @@ components:
         speakers: {type: array, description: "In `progress`.", items: {type: object, required: [member], properties: {member: {type: string}, text: {type: string}}}}
         outcome: {type: string, description: "In `toolResult`, `action` and `reply`: `succeeded`, `failed`, `unknown` or `absent`."}
         result: {description: "The tool's result or the agent's reply, if the outcome is `succeeded`."}
+        usage: {$ref: "#/components/schemas/Usage"}
         status: {type: integer, description: The HTTP status of a failed outcome.}
         code: {type: string, description: The error code of a failed or unknown outcome.}
         detail: {type: string, description: The explanation of a failed or unknown outcome.}

@@ -44,7 +44,7 @@ class ApiDocumentTest {
   @Test
   void theDocumentSuitsOpenApiGenerator() {
     assertThat(DOCUMENT.path("paths").findValues("schema")).noneMatch(JsonNode::isBoolean);
-    assertThat(DOCUMENT.at("/components/schemas/Decision/properties/arguments").has("x-nullable"))
+    assertThat(DOCUMENT.at("/components/schemas/Approval/properties/schema").has("x-nullable"))
         .isTrue();
     JsonNode crew = DOCUMENT.at("/components/schemas/CrewDefinition/properties");
     assertThat(crew.at("/tasks/x-nullable").asBoolean()).isTrue();

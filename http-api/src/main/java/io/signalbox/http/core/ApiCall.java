@@ -226,7 +226,8 @@ public record ApiCall(
 
   /** Parses the JSON body, or returns an empty object if the request has no body. */
   public JsonNode jsonOrEmpty() {
-    return body.isEmpty() ? Json.object() : json();
+    JsonNode json = body.isEmpty() ? Json.object() : json();
+    return json.isNull() ? Json.object() : json; // Generated clients send null for no body.
   }
 
   /** Returns the request path, for the {@code instance} field of problem documents. */
