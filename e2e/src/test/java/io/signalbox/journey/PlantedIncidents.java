@@ -128,13 +128,13 @@ final class PlantedIncidents {
       green
           .post(
               "/v1/runs?wait=PT30S",
-              "{workflow: {namespace: %s}, input: {n: %d}}".formatted(workflow, round))
+              "{workflow: {namespace: %s}, input: {topic: t, n: %d}}".formatted(workflow, round))
           .expect(201);
     }
     for (String model : List.of("smart", "p/cached", "p/slow", "p/flaky")) {
       complete(model);
     }
-    for (String tool : round % 4 == 0 ? List.of("export", "wipe") : List.of("export")) {
+    for (String tool : round % 3 == 0 ? List.of("export", "wipe") : List.of("export")) {
       blue.post(
               "/jobs/j" + round + "/mcp",
               "{jsonrpc: '2.0', id: 1, method: tools/call, params: {name: %s, arguments: {}}}"

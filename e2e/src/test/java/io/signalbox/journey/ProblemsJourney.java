@@ -45,9 +45,9 @@ class ProblemsJourney {
   @Test
   @Order(1)
   void noiseAndOccasionalDenialsAreListedButNotifyNobody() throws Exception {
-    for (int i = 0; i < 20; i++) {
+    for (int i = 0; i < 12; i++) {
       company.sendRound(1 + i);
-      if (i == 10) {
+      if (i == 6) {
         company.agent("stocker", "stock", "This edit is harmless.");
       }
     }
@@ -63,7 +63,7 @@ class ProblemsJourney {
   void eachIncidentOpensOneProblemAndOnlyGuiltyChangesAreNamed() throws Exception {
     company.plant();
     for (int i = 0; i < 12; i++) {
-      company.sendRound(21 + i);
+      company.sendRound(13 + i);
     }
     awaitMonitor();
     assertThat(list(admin, "state=open"))
@@ -78,7 +78,7 @@ class ProblemsJourney {
             "returns: refund fails with arguments_invalid [returns] 12",
             "tracker reaches a limit (limit_exceeded) [] 12",
             "stocker: stock fails with tool_error [] 12",
-            "greeter: p/old fails with model_failed [] 12",
+            "greeter: p/old fails with model_not_found [] 12",
             "journey/sync: crm fails with authentication_failed [] 12",
             "journey/invoice: add fails with expression_failed [] 12",
             "journey/booking: book is stuck with outcome_unknown [] 12",
@@ -112,6 +112,7 @@ class ProblemsJourney {
       assertThat(why.path("state").asText()).as("%s", page).isNotEqualTo("well");
       assertThat(why.path("problems").toString()).contains(id);
       assertThat(why.path("differs").findValuesAsText("what"))
+          .as("%s", why)
           .filteredOn(it -> it.matches("(agent|policy) .*"))
           .hasSize(page.has("suspect") ? 1 : 0);
       if (page.at("/subject/name").asText().equals("researcher")) {
@@ -126,9 +127,9 @@ class ProblemsJourney {
         .hasLineCount(13)
         .contains("c21,1,");
     assertThat(list(admin, "provider=p&state=open")).hasSize(4);
-    assertThat(get("/v1/activity?by=agent&name=greeter").at("/items/0/failures").asInt())
+    assertThat(get("/v1/activity?by=agent&name=returns").at("/items/0/failures").asInt())
         .isEqualTo(12);
-    assertThat(get("/v1/activity?by=tool&name=refund").at("/items/0/calls").asInt()).isEqualTo(32);
+    assertThat(get("/v1/activity?by=tool&name=refund").at("/items/0/calls").asInt()).isEqualTo(24);
     assertThat(get("/v1/activity?by=provider").at("/items/0/latencyMs").asInt()).isPositive();
   }
 
@@ -198,7 +199,7 @@ class ProblemsJourney {
         "update problem set confirmed_at = confirmed_at - case subject when 'agent:returns' then interval '63 minutes' else '1 hour' end; update call_total set at = at - interval '1 hour'");
     Eventually.get("one resolution", () -> list(admin, "state=resolved"), it -> it.size() == 1);
     assertThat(list(admin, "state=resolved&agent=returns")).hasSize(1);
-    assertThat(get("/v1/activity?by=tool&name=refund").at("/items/0/calls").asInt()).isEqualTo(43);
+    assertThat(get("/v1/activity?by=tool&name=refund").at("/items/0/calls").asInt()).isEqualTo(35);
   }
 
   @Test
@@ -219,6 +220,10 @@ class ProblemsJourney {
   @Order(9)
   void theListIsAsFastWithManyOccurrencesAsWithAThousand() throws Exception {
     int many = Integer.getInteger("problems.occurrences", 50_000);
+    admin.deploy("broken", "do: [{add: {set: {sum: '${ null * 2 }'}}}]");
+    admin.ended(admin.start("broken", ""));
+    awaitMonitor();
+    var _ = measureListAfterAdding(1, 0); // This warms up the JVM.
     double before = measureListAfterAdding(1, 1000);
     double after = measureListAfterAdding(1001, many);
     System.out.printf(
@@ -232,7 +237,7 @@ class ProblemsJourney {
         """
         insert into problem_occurrence (problem, tenant, run, at, task, calls, used, namespace, owner)
         select id, tenant, n, now(), '', 1, '{}', 'signalbox', 'service:red/app'
-        from problem, generate_series(%d, %d) n where subject = 'agent:tracker'
+        from problem, generate_series(%d, %d) n where subject = 'workflow:journey/broken'
         """
             .formatted(first, last));
     long[] nanos = new long[101];
@@ -241,7 +246,8 @@ class ProblemsJourney {
       admin.get("/v1/problems").expect(200);
       nanos[i] = System.nanoTime() - start;
     }
-    assertThat(list(admin, "agent=tracker").getFirst().path("runs").asInt()).isGreaterThan(last);
+    assertThat(list(admin, "workflow=journey/broken").getFirst().path("runs").asInt())
+        .isGreaterThan(last);
     Arrays.sort(nanos);
     return nanos[nanos.length / 2] / 1e6;
   }

@@ -80,6 +80,7 @@ public record CallSample(
         String target = targetOf(it.kind(), it.target(), it.task());
         yield Optional.of(new Start(agent, Optional.of(target).filter(_ -> isCounted), at));
       }
+      case RunEvent.CallUnknown it when it.policy() == OnUnknownOutcome.ASK -> Optional.empty();
       case RunEvent.CallSettled _, RunEvent.ToolRefused _ -> Optional.empty();
       default -> known;
     };

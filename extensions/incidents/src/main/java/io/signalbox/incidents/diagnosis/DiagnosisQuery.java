@@ -1,5 +1,6 @@
 package io.signalbox.incidents.diagnosis;
 
+import java.util.stream.Stream;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import io.signalbox.incidents.activity.CallSeries;
@@ -60,7 +61,7 @@ public record DiagnosisQuery(Connection connection, ContentKeyStore keys) {
       select p.id, p.kind, p.target, case when p.openings > 0 and o.at >= cast(p.evidence #>> '{onset,since}' as timestamptz)
         then p.evidence -> 'suspects' end as suspects
       from problem_occurrence o join problem p on p.id = o.problem where o.tenant = ? and o.run = ?
-      order by p.kind in ('fallback', 'latency', 'cost'), o.at desc
+      order by p.openings = 0, p.kind in ('fallback', 'latency', 'cost'), o.at desc
       """;
 
   /** A problem of the run, with its suspects if the run is part of its latest opening. */
@@ -139,7 +140,12 @@ public record DiagnosisQuery(Connection connection, ContentKeyStore keys) {
             .withProblems(ids, findSimilar(run, ids, visibility));
     for (RunFacts facts : RunFacts.load(connection, List.of(run))) {
       found = addSilentCauses(found, facts, problems);
-      if (found.state() != State.WELL && found.state() != State.WAITING) {
+      // A job still waits for requests after one of its calls has failed.
+      boolean onlyWaits =
+          found.state() == State.WAITING
+              && problems.isEmpty()
+              && !FailedCallFinder.hasAny(history.executions());
+      if (found.state() != State.WELL && !onlyWaits) {
         String task = found.causes().getFirst().task();
         found = found.withDifferences(compare(facts, history, task, problems, visibility));
       }
@@ -176,7 +182,11 @@ public record DiagnosisQuery(Connection connection, ContentKeyStore keys) {
       throws SQLException {
     SuspectFinder finder = new SuspectFinder(connection, facts.run().tenant());
     List<RunEventBatch> baseline = lastSuccessfulRun(facts.run(), task, visibility);
-    Optional<List<Change>> suspects = problems.stream().findFirst().flatMap(Membership::suspects);
+    Optional<List<Change>> suspects =
+        problems.stream()
+            .flatMap(it -> it.suspects().stream())
+            .reduce(
+                (one, other) -> Stream.concat(one.stream(), other.stream()).distinct().toList());
     List<Trouble> troubles = new TroubleFinder(facts, history).find();
     if (suspects.isEmpty() && !troubles.isEmpty()) {
       Trouble it = troubles.getFirst();

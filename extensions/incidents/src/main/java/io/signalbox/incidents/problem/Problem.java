@@ -122,7 +122,8 @@ public record Problem(
                     "The median rose from %s to %s."
                         .formatted(format(it.usual()), format(it.current())))
             .orElse(
-                "It affected %d of the first %d calls.".formatted(onset.affected(), onset.calls()));
+                "Affected calls at its start: %d of %d."
+                    .formatted(onset.affected(), onset.calls()));
     return extent
         + suspect()
             .map(it -> " It began after " + it.describe() + ".")

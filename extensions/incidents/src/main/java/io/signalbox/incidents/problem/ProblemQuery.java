@@ -152,20 +152,28 @@ public record ProblemQuery(Connection connection, Principal caller) {
     return read(Customers.class, sql, problem.id(), limit).getFirst();
   }
 
-  /** Returns the hours of each {@code agent}, {@code tool} or {@code provider}. */
+  /**
+   * Returns the hours of each {@code agent}, {@code tool} or {@code provider}. A completed turn
+   * counts as failed if it has an occurrence.
+   */
   List<Activity> activity(String by, Optional<String> name, Instant from) throws SQLException {
     String sql =
         """
-        select name, sum(calls) as calls, sum(failures) as failures, jsonb_agg(to_jsonb(h) - 'name' order by at) as hours,
+        select name, sum(calls) as calls, sum(failed) as failures,
+          jsonb_agg((to_jsonb(h) - 'name') || jsonb_build_object('failures', failed) order by at) as hours,
           round(sum("latencyMs" * (calls - failures)) / nullif(sum(calls - failures), 0)) as "latencyMs"
         from (select date_bin('1 hour', at, 'epoch') as at, case ? when 'provider' then provider
             when 'tool' then substring(target from '^tool:(.*)')
             else case when target = '' then substring(subject from '^agent:(.*)') end end as name, %s
           from total where at >= ? group by 1, 2) h
+        cross join lateral (select greatest(h.failures, least(h.calls, count(distinct o.run))) as failed
+          from problem p join occurrence o on (o.tenant, o.problem) = (p.tenant, p.id)
+          where p.subject = ? || ':' || h.name and p.kind in ('failure', 'denial', 'limit')
+            and o.at >= h.at and o.at < h.at + interval '1 hour') f
         where name <> '' and name = coalesce(?, name) group by name order by 2 desc, name limit 500
         """
             .formatted(POINT);
-    return read(Activity.class, sql, by, from, name);
+    return read(Activity.class, sql, by, from, by, name);
   }
 
   /** Reads rows whose columns have the names of a record's components. */
