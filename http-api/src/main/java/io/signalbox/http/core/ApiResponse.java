@@ -98,6 +98,10 @@ public sealed interface ApiResponse {
         .withHeaders(Map.of("Location", location));
   }
 
+  static RawResponse csv(String text) {
+    return new RawResponse(HttpResponse.create().withEntity(ContentTypes.TEXT_CSV_UTF8, text));
+  }
+
   static RawResponse xml(String document) {
     return new RawResponse(
         HttpResponse.create()

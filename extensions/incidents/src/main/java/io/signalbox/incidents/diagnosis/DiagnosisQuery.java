@@ -1,6 +1,5 @@
 package io.signalbox.incidents.diagnosis;
 
-import java.util.stream.Stream;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import io.signalbox.incidents.activity.CallSeries;
@@ -31,6 +30,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Loads the inputs of a diagnosis: the run's journal, its definition and the journal of a

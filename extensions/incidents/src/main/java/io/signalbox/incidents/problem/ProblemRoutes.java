@@ -39,8 +39,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.apache.pekko.http.javadsl.model.ContentTypes;
-import org.apache.pekko.http.javadsl.model.HttpResponse;
 
 /** The routes that list, explain and change problems, and show failures and latency by the hour. */
 public final class ProblemRoutes {
@@ -179,8 +177,7 @@ public final class ProblemRoutes {
     for (ProblemQuery.Customer it : customers.items()) {
       csv.append(UsageCsv.line(Json.tree(it).valueStream().map(JsonNode::asText)));
     }
-    return new ApiResponse.RawResponse(
-        HttpResponse.create().withEntity(ContentTypes.TEXT_CSV_UTF8, csv.toString()));
+    return ApiResponse.csv(csv.toString());
   }
 
   private ApiResponse activity(ApiCall call) {
