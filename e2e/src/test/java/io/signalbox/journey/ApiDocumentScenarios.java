@@ -70,7 +70,7 @@ interface ApiDocumentScenarios {
     Client client = gateway().client();
     String document = "{dsl: '1.0.3', namespace: journey, name: quoted, version: '1.0.0'}";
     client
-        .post("/v1/workflows", "\"{document: " + document + ", do: [a: {set: {a: 1}}]}\"")
+        .post("/v1/workflows", "\"document: " + document + "\\ndo: [a: {set: {a: 1}}]\"")
         .expect(201);
     String history = "/v1/runs/" + client.start("quoted", "") + "/history";
     String json = "application/json";
@@ -87,10 +87,10 @@ interface ApiDocumentScenarios {
   @Test
   default void theFieldsOfAnotherVariantMayOnlyBeEmpty() throws Exception {
     Client client = gateway().client();
-    client.put("/v1/agents/first", "{model: scripted/demo}").expect(200);
-    client.put("/v1/agents/second", "{model: scripted/demo}").expect(200);
+    client.put("/v1/agents/first", "{model: scripted/demo}").expect(201);
+    client.put("/v1/agents/second", "{model: scripted/demo}").expect(201);
     String crew = "{process: round-robin, members: [first, {agent: second, notify: []}], ";
-    client.put("/v1/crews/pair", crew + "tasks: []}").expect(200);
+    client.put("/v1/crews/pair", crew + "tasks: []}").expect(201);
     client.put("/v1/crews/pair", crew + "tasks: [{name: a, description: b}]}").problem(422);
     client.put("/v1/crews/pair", crew + "tsks: []}").problem(422);
   }
