@@ -5,7 +5,7 @@ import { assertAccessible, assertAccessibleAtBothWidths } from './accessibility.
 import { CUSTOMERS } from './brokenShop.mjs'
 import { keyboard as user } from './input.mjs'
 
-const card = (page, name) => page.locator('section', { has: page.getByRole('heading', { name }) })
+const card = (page, name) => page.locator('section', { has: page.locator('h2', { hasText: name }) })
 
 export const problemJourneys = {
   async 'the home page leads to a problem with its suspect, examples and customers'({ env, page }) {

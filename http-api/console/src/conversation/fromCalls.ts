@@ -13,7 +13,13 @@ export function fromCalls(run: Run, events: HistoryEvent[]): Entry[] {
   else if (run.output !== undefined) parts.push(content(run.output))
   const sender = isChat ? (run.owner?.endUser ?? 'User') : 'Input'
   const entries: Entry[] = [
-    { id: 'input', role: 'user', speaker: sender, at: run.startedAt, parts: run.input ? [content(run.input)] : [] },
+    {
+      id: 'input',
+      role: isChat ? 'user' : 'assistant',
+      speaker: sender,
+      at: run.startedAt,
+      parts: run.input ? [content(run.input)] : [],
+    },
     { id: 'end', role: 'assistant', speaker: heading(run.subject?.name ?? run.workflow.name), at: run.endedAt, parts },
   ]
   return entries.filter((entry) => entry.parts.length > 0)

@@ -68,7 +68,7 @@ export function RepairProgress({ problem }: { problem: string }) {
   )
   return (
     <Card
-      title={<span role="status">{TITLES[status]}</span>}
+      title={<span aria-live="polite">{TITLES[status]}</span>}
       actions={stop}
       lead={`${repair.startedBy} started it for ${countOf(total, 'run')}${workflowVersion ? ` on version ${workflowVersion}` : ''} (${timestamp(repair.startedAt)}).`}
     >
