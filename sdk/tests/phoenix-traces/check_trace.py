@@ -116,6 +116,7 @@ def main() -> None:
         depot = uvicorn.Server(uvicorn.Config(server.streamable_http_app(), port=7007, log_level="critical"))
         threading.Thread(target=depot.run, daemon=True).start()
         os.environ["OTEL_EXPORTER_OTLP_ENDPOINT"] = PHOENIX
+        os.environ["SIGNALBOX_START_TIMEOUT"] = "500"  # Phoenix starts at the same time.
         os.environ["SIGNALBOX_JAVA_OPTS"] = os.environ.get("SIGNALBOX_JAVA_OPTS", "") + " -Dsignalbox.telemetry.content=true"
         with running(MockShop()) as gateway:
             eventually(lambda: send(PHOENIX + "/healthz"), 300)
