@@ -5,6 +5,7 @@ import static io.signalbox.client.RetryingTransport.encode;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.client.SignalboxException.ConflictException;
+import io.signalbox.client.SignalboxException.DeniedException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.time.Duration;
@@ -13,6 +14,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -151,8 +153,31 @@ public final class SignalboxClient {
     ObjectNode body = ClientJson.convert(decision, ObjectNode.class);
     body.put("requestedAt", approval.requestedAt().toString());
     body.put("argumentsHash", approval.argumentsHash());
-    String path = "/v1/approvals/" + encode(approval.id()) + "/decisions";
-    return transport.post(path, body, Approval.class);
+    String path = "/v1/approvals/" + encode(approval.id());
+    try {
+      return transport.post(path + "/decisions", body, Approval.class);
+    } catch (ConflictException | DeniedException refusal) {
+      // An attempt that timed out in the gateway may have voted, and its retry is then refused.
+      JsonNode current = transport.get(path, JsonNode.class);
+      if (!hasOwnVote(current, body)) {
+        throw refusal;
+      }
+      return ClientJson.convert(current, Approval.class);
+    }
+  }
+
+  private boolean hasOwnVote(JsonNode approval, JsonNode sent) {
+    JsonNode caller = transport.get("/v1/me", JsonNode.class).path("principal");
+    String subject = sent.has("arguments") ? "arguments" : "argumentsHash";
+    boolean sameSubject =
+        !sent.hasNonNull(subject) || sent.get(subject).equals(approval.get(subject));
+    for (JsonNode vote : approval.path("decisions")) {
+      Predicate<String> same = it -> vote.path(it).asText("").equals(sent.path(it).asText(""));
+      if (vote.path("by").equals(caller) && same.test("decision") && same.test("reason")) {
+        return sameSubject;
+      }
+    }
+    return false;
   }
 
   /** Publishes an event. It is stored when this method returns. */

@@ -62,6 +62,9 @@ class JavaClientJourney {
     client.publish(new SignalboxClient.Event("shop", "1", "paid", ORDER), Map.of("subject", "s"));
     Approval approval = run.awaitApproval(TIMEOUT);
     assertThat(client.decide(approval, Decision.approve("Fine.")).status()).isEqualTo("approved");
+    assertThat(client.decide(approval, Decision.approve("Fine.")).status()).isEqualTo("approved");
+    assertThatThrownBy(() -> client.decide(approval, Decision.reject("Fine.")))
+        .isInstanceOf(ConflictException.class);
     assertThat(run.result(Order.class, TIMEOUT)).isEqualTo(ORDER);
     assertThat(client.list("/v1/runs/order-1/history?limit=3", RunHandle.Event.class))
         .hasSizeGreaterThan(3)
