@@ -89,7 +89,7 @@ record TurnScheduler(SessionState state) {
       return state;
     }
     List<AgentExchange> candidates =
-        state.started().stream().filter(it -> it.phase() instanceof TurnPhase.Waiting).toList();
+        state.started().stream().filter(TurnScheduler::mayBeOvertaken).toList();
     SessionState result = state;
     for (AgentExchange turn : candidates) {
       if (active().filter(it -> !it.key().equals(turn.key())).isPresent()) {
@@ -97,6 +97,12 @@ record TurnScheduler(SessionState state) {
       }
     }
     return result;
+  }
+
+  /** In a journal of release 0.5, a question that waits also held back those after it. */
+  private static boolean mayBeOvertaken(AgentExchange turn) {
+    return turn.phase() instanceof TurnPhase.Waiting
+        || (turn.phase() instanceof TurnPhase.Acting && !turn.waits().open().isEmpty());
   }
 
   private static SessionState setAside(SessionState state, AgentExchange turn) {
