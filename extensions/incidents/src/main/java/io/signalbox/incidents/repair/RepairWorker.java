@@ -113,6 +113,10 @@ record RepairWorker(RepairStore store, ContentKeyStore keys, ModuleClients modul
       skip(item, preview.reason().get());
     } else if (store.beginRetry(repair, run.id(), fault)) {
       migrate(run, false);
+      // These steps can outlast the claim, and another node's retry can end in an unchecked fault.
+      if (!join(modules.runs().get(run)).endedAt().equals(Optional.of(fault.at()))) {
+        return;
+      }
       String by = repair.caller().id();
       Function<ActorRef<RunReply>, RunCommand> retry =
           to ->
