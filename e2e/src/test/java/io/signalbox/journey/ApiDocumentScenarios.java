@@ -75,11 +75,11 @@ interface ApiDocumentScenarios {
     String history = "/v1/runs/" + client.start("quoted", "") + "/history";
     String json = "application/json";
     String stream = "text/event-stream";
-    for (String accept : List.of(json + ", " + stream, stream + ";q=0", "*/*")) {
+    String generated = json + ", " + stream + ", application/problem+json";
+    for (String accept : List.of(generated, stream + ";q=0", "*/*")) {
       assertThat(client.get(history, "Accept", accept).header("Content-Type")).startsWith(json);
     }
-    for (String accept :
-        List.of(stream + ", " + json, json + ";q=0.5, " + stream, "*/*, " + stream)) {
+    for (String accept : List.of(stream + ", " + json, json + ", " + stream, "*/*, " + stream)) {
       assertThat(client.get(history, "Accept", accept).header("Content-Type")).startsWith(stream);
     }
   }

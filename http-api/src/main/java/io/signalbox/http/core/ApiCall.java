@@ -81,8 +81,8 @@ public record ApiCall(
   }
 
   /**
-   * Returns whether the client names a media type and ranks it above JSON, by quality and then by
-   * order. A generated client lists every type of an operation, and can read only the first.
+   * Returns whether the client asks for a media type. A generated client lists every type of an
+   * operation, even that of errors, and can read only the first, so its types are ranked.
    */
   public boolean prefersToJson(String mediaType) {
     List<MediaRange> ranges = new ArrayList<>();
@@ -91,11 +91,12 @@ public record ApiCall(
       // Pekko leaves a header that it does not parse as text.
       return header("Accept").orElse("").contains(mediaType);
     }
+    boolean isRanked = header("Accept").orElse("").contains("application/problem+json");
     return ranges.stream()
         .filter(it -> it.qValue() > 0)
         .sorted(Comparator.comparingDouble(MediaRange::qValue).reversed())
         .map(it -> it.toString().split(";", -1)[0])
-        .filter(it -> it.equals(mediaType) || it.equals("application/json"))
+        .filter(it -> it.equals(mediaType) || (isRanked && it.equals("application/json")))
         .findFirst()
         .equals(Optional.of(mediaType));
   }
