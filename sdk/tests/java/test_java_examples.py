@@ -107,4 +107,6 @@ def test_an_agent_outlives_a_kill_and_a_long_approval(framework, copy_out, maven
         gateway.ask("POST", f"/v1/approvals/{approval['id']}/decisions", {"decision": "approve"})
         assert agent.wait(120) == 0 and SETTLED in log.read_text(), log.read_text()
     assert shop.done(order) == {"note": 1, "collect": 1, "refund": 1}
-    assert sum(its == order for its, _ in shop.replies) == 3
+    # A long wait adds a round in which the agent calls again, but no reply is paid for twice.
+    steps = [step for its, step in shop.replies if its == order]
+    assert 3 <= len(steps) == len(set(steps)), steps

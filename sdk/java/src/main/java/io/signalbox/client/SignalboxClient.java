@@ -3,9 +3,11 @@ package io.signalbox.client;
 import static io.signalbox.client.RetryingTransport.encode;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.client.SignalboxException.ConflictException;
 import io.signalbox.client.SignalboxException.DeniedException;
+import io.signalbox.client.SignalboxException.NotFoundException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.time.Duration;
@@ -24,6 +26,8 @@ import org.jspecify.annotations.Nullable;
  * are records, maps or JSON trees.
  */
 public final class SignalboxClient {
+  private static final int LAG_POLLS = 20;
+
   private final RetryingTransport transport;
 
   /** Is empty, or has the field that names the end user in a request. */
@@ -158,12 +162,27 @@ public final class SignalboxClient {
       return transport.post(path + "/decisions", body, Approval.class);
     } catch (ConflictException | DeniedException refusal) {
       // An attempt that timed out in the gateway may have voted, and its retry is then refused.
-      JsonNode current = transport.get(path, JsonNode.class);
+      JsonNode current = readDecided(path, refusal instanceof ConflictException ? LAG_POLLS : 0);
       if (!hasOwnVote(current, body)) {
         throw refusal;
       }
       return ClientJson.convert(current, Approval.class);
     }
+  }
+
+  /** An approval that has just closed can look open or missing for a moment. */
+  private JsonNode readDecided(String path, int pollsLeft) {
+    JsonNode current = MissingNode.getInstance();
+    try {
+      current = transport.get(path, JsonNode.class);
+    } catch (NotFoundException | DeniedException unreadable) {
+      // The caller then gets the refusal of the vote.
+    }
+    if (pollsLeft == 0 || !current.path("status").asText("open").equals("open")) {
+      return current;
+    }
+    RetryingTransport.pause(500);
+    return readDecided(path, pollsLeft - 1);
   }
 
   private boolean hasOwnVote(JsonNode approval, JsonNode sent) {
