@@ -206,8 +206,7 @@ public record Budget(
 
   /** Returns whether a call with this path counts against the budget. */
   public boolean covers(Map<String, String> path) {
-    return scope.keySet().stream()
-        .allMatch(key -> valueIn(path, key).filter(it -> matches(key, it)).isPresent());
+    for (String dimension : scope.keySet()) { if (valueIn(path, dimension).filter(it -> matches(dimension, it)).isEmpty()) { return false; } } return true;
   }
 
   /** Returns whether the scope admits this value in a dimension. */

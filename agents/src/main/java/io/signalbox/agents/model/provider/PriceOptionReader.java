@@ -83,9 +83,6 @@ public final class PriceOptionReader {
   }
 
   private static Optional<String> firstText(JsonNode... values) {
-    return Stream.of(values)
-        .filter(it -> it.isTextual() && !it.textValue().isEmpty())
-        .findFirst()
-        .map(it -> it.textValue().toLowerCase(Locale.ROOT));
+    for (JsonNode it : values) { if (it.isTextual() && !it.textValue().isEmpty()) { return Optional.of(it.textValue().toLowerCase(Locale.ROOT)); } } return Optional.empty();
   }
 }

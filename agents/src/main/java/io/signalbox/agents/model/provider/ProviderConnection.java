@@ -227,7 +227,7 @@ final class ProviderConnection {
   }
 
   private static boolean isPrintable(String text, char lowest) {
-    return text.length() <= 256 && text.chars().allMatch(it -> it >= lowest && it <= '~');
+    for (int i = 0; i < text.length(); i++) { if (text.charAt(i) < lowest || text.charAt(i) > '~') { return false; } } return text.length() <= 256;
   }
 
   /**

@@ -183,13 +183,12 @@ public record ConsentService(
   private Pending takePending(Principal caller, String server, String state) {
     Predicate<Pending> matches = it -> it.stateHash().equals(Sha256.hex(state));
     String problem =
-        "This consent was not begun by %s for this server, or it has been used or has expired."
-            .formatted(caller.id());
+        "This consent was not begun by %s for this server, or it has been used or has expired.";
     return updatePending(
             caller, server, stored -> stored.filter(it -> !matches.test(it.parse(Pending.class))))
         .filter(matches)
         .filter(it -> NodeClock.now().isBefore(it.expires()))
-        .orElseThrow(() -> refuse(problem));
+        .orElseThrow(() -> refuse(problem.formatted(caller.id())));
   }
 
   private Optional<Pending> updatePending(

@@ -31,8 +31,8 @@ record IssuerMetadata(JsonNode document, Optional<String> resource, List<String>
   }
 
   String endpoint(String name) throws CallException {
-    String missing = "The issuer %s has no %s endpoint.".formatted(issuer(), name);
-    return findEndpoint(name).orElseThrow(() -> OAuthTokenRequest.invalid(missing));
+    String missing = "The issuer %s has no %s endpoint.";
+    return findEndpoint(name).orElseThrow(() -> OAuthTokenRequest.invalid(missing.formatted(issuer(), name)));
   }
 
   boolean supports(String feature) {
