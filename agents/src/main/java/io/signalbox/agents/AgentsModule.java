@@ -171,15 +171,13 @@ public final class AgentsModule {
     SecretStore secrets = new SecretStore(tools.secrets(), NodeClock.SOURCE);
     var _ = secrets.has(""); // Starts the first read, before which every name seems to exist.
     ModelDispatcher models = ModelDispatcher.of(settings.models(), tools.egress(), secrets);
-    ModelPipeline pipeline =
-        new ModelPipeline(
-            limits,
-            accounts,
-            models.providers().prices(),
-            new ModelFallbackRouter(NodeClock.SOURCE),
-            new ThreadStoreRecorder(sharedServices.threads(), DatabaseOutage.of(system)::isAway),
-            NodeClock.SOURCE,
-            new CachedPromptTracker());
+    var prices = models.providers().prices();
+    var router = new ModelFallbackRouter(NodeClock.SOURCE);
+    var recorder =
+        new ThreadStoreRecorder(sharedServices.threads(), DatabaseOutage.of(system)::isAway);
+    var prompts = new CachedPromptTracker();
+    var pipeline =
+        new ModelPipeline(limits, accounts, prices, router, recorder, NodeClock.SOURCE, prompts);
     var context =
         new DetectorDescriptor.Context(new EgressGuard(tools.egress()), secrets, pipeline);
     GuardrailEnforcer guardrails =

@@ -17,10 +17,8 @@ final class AffectedRunsCommand extends PageCommand {
   @Override
   protected int execute(GatewayClient client) throws CliException {
     QueryString query = QueryString.empty().with("status", Optional.of(all ? "all" : "open"));
-    return showPage(
-        getPage(client, "/v1/affected-runs", query),
-        "No affected runs were found.",
-        it -> it.forEach(this::print));
+    var page = getPage(client, "/v1/affected-runs", query);
+    return showPage(page, "No affected runs were found.", it -> it.forEach(this::print));
   }
 
   private void print(JsonNode run) {

@@ -161,11 +161,8 @@ final class AgentsCommand implements Runnable {
         printJson(saved);
         return 0;
       }
-      out.printFields(
-          saved,
-          "%s is at version {version}, which has the definition of version %s.",
-          agent,
-          version);
+      String template = "%s is at version {version}, which has the definition of version %s.";
+      out.printFields(saved, template, agent, version);
       for (JsonNode it : saved.path("warnings")) {
         out.println(AnsiStyle.YELLOW.apply("warning"), JsonText.fill(it, " {pointer} {message}"));
       }

@@ -47,11 +47,8 @@ record ApprovalInheritance(List<JsonNode> existing) {
   }
 
   private List<String> peers(String risk) {
-    List<String> same =
-        existing.stream()
-            .filter(it -> it.path("risk").asText().equals(risk))
-            .map(OpenApiSelection::id)
-            .toList();
+    var withRisk = existing.stream().filter(it -> it.path("risk").asText().equals(risk));
+    List<String> same = withRisk.map(OpenApiSelection::id).toList();
     return same.isEmpty() && risk.equals("destructive") ? peers("write") : same;
   }
 

@@ -31,10 +31,8 @@ final class ApprovalsCommand extends PageCommand {
   @Override
   protected int execute(GatewayClient client) throws CliException {
     if (id.isPresent()) {
-      JsonNode approval =
-          client.get(
-              "/v1/approvals/"
-                  + CliPathEncoder.encode(new ShortIdResolver(client).approval(id.get())));
+      String fullId = new ShortIdResolver(client).approval(id.get());
+      JsonNode approval = client.get("/v1/approvals/" + CliPathEncoder.encode(fullId));
       if (isJsonOutput()) {
         printJson(approval);
       } else {
@@ -45,12 +43,11 @@ final class ApprovalsCommand extends PageCommand {
     }
     Optional<String> statusFilter = status.equals("all") ? Optional.empty() : Optional.of(status);
     QueryString query = QueryString.empty().with("status", statusFilter);
-    return showPage(
-        getPage(client, "/v1/approvals", query),
+    String whenEmpty =
         status.equals("open")
             ? "No approvals are waiting for a decision."
-            : "No approvals were found.",
-        this::printTable);
+            : "No approvals were found.";
+    return showPage(getPage(client, "/v1/approvals", query), whenEmpty, this::printTable);
   }
 
   private void printTable(JsonNode approvals) {
@@ -79,10 +76,8 @@ final class ApprovalsCommand extends PageCommand {
   }
 
   private void print(JsonNode approval) {
-    out.println(
-        AnsiStyle.BOLD.apply(approval.path("title").asText()),
-        "  ",
-        AnsiStyle.ofStatus(approval.path("status").asText()));
+    var title = AnsiStyle.BOLD.apply(approval.path("title").asText());
+    out.println(title, "  ", AnsiStyle.ofStatus(approval.path("status").asText()));
     printField("asked", DisplayFormat.dateTime(approval.path("requestedAt").asText()));
     if (approval.hasNonNull("expires")) {
       printField("expires", DisplayFormat.dateTime(approval.path("expires").asText()));

@@ -10,8 +10,6 @@ import java.util.List;
  * remedy.
  */
 public final class CliException extends Exception {
-  private static final long serialVersionUID = 1L;
-
   private final int status;
   private final List<String> locations;
   private final List<String> output;

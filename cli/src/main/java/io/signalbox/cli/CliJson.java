@@ -38,11 +38,8 @@ public final class CliJson {
   /** Parses the text. {@code source} names the origin of the text in the error message. */
   public static JsonNode parse(String text, String source) throws CliException {
     try {
-      return MAPPER
-          .reader()
-          .with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
-          .with(JsonParser.Feature.STRICT_DUPLICATE_DETECTION)
-          .readTree(text);
+      var reader = MAPPER.reader().with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
+      return reader.with(JsonParser.Feature.STRICT_DUPLICATE_DETECTION).readTree(text);
     } catch (JsonProcessingException e) {
       var location = e.getLocation();
       String position =

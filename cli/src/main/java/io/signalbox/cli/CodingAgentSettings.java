@@ -14,6 +14,10 @@ final class CodingAgentSettings {
    */
   static String describe(String url, String keyCommand, List<String> models) {
     String openAi = choose(models, "openai/gpt-5", "gpt-5");
+    String claude = quote(choose(models, "anthropic/claude-sonnet", "anthropic/", "claude-"));
+    String gemini = quote(choose(models, "gemini/gemini-", "gemini-"));
+    String prefixed = quote("openai/" + openAi);
+    var asJson = CliJson.object().textNode(openAi);
     return """
       In each shell, first run:
         KEY=$(%1$s)
@@ -37,15 +41,7 @@ final class CodingAgentSettings {
       Then run:
         OPENAI_API_KEY=$KEY opencode --model %6$s
       """
-        .formatted(
-            keyCommand,
-            quote(url),
-            quote(choose(models, "anthropic/claude-sonnet", "anthropic/", "claude-")),
-            quote(openAi),
-            quote(choose(models, "gemini/gemini-", "gemini-")),
-            quote("openai/" + openAi),
-            url,
-            CliJson.object().textNode(openAi));
+        .formatted(keyCommand, quote(url), claude, quote(openAi), gemini, prefixed, url, asJson);
   }
 
   /** Of the names with a prefix, the last one in alphabetical order is usually the newest. */

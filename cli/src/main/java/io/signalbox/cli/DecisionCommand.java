@@ -115,10 +115,7 @@ abstract class DecisionCommand extends ServerCommand {
     addChanges(body, client, path);
     JsonNode approval = client.post(path + "/decisions", body);
     StyledText status = AnsiStyle.ofStatus(approval.path("status").asText());
-    return showLine(
-        approval,
-        JsonText.fill(approval, "{id} is "),
-        status,
-        JsonText.fill(approval, ": {title}"));
+    String prefix = JsonText.fill(approval, "{id} is ");
+    return showLine(approval, prefix, status, JsonText.fill(approval, ": {title}"));
   }
 }

@@ -38,10 +38,8 @@ public final class GatewayClient implements AutoCloseable {
   public GatewayClient(URI baseUri, Optional<String> key) {
     this.baseUri = baseUri;
     this.key = key;
-    HttpClient.Builder client =
-        HttpClient.newBuilder()
-            .version(HttpClient.Version.HTTP_1_1)
-            .connectTimeout(Duration.ofSeconds(5));
+    var http1 = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1);
+    HttpClient.Builder client = http1.connectTimeout(Duration.ofSeconds(5));
     GatewayProxy.find(baseUri, System.getenv()).map(ProxySelector::of).ifPresent(client::proxy);
     this.http = client.build();
   }

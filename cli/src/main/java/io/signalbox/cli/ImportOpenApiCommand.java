@@ -159,12 +159,10 @@ final class ImportOpenApiCommand extends ServerCommand {
     for (JsonNode it : preview.path("operations")) {
       boolean isChosen = it.path("chosen").asBoolean();
       if (isChosen || (dryRun && !it.has("unsupported"))) {
-        table.row(
-            it.path("id").asText(),
-            it.path("method").asText() + " " + it.path("path").asText(),
-            it.path("risk").asText(),
-            isChosen ? it.path("tool").asText() : "(not chosen)",
-            DisplayFormat.list(it.path("approvers")));
+        String route = it.path("method").asText() + " " + it.path("path").asText();
+        String tool = isChosen ? it.path("tool").asText() : "(not chosen)";
+        var approvers = DisplayFormat.list(it.path("approvers"));
+        table.row(it.path("id").asText(), route, it.path("risk").asText(), tool, approvers);
       }
     }
     table.print(out);
@@ -244,10 +242,9 @@ final class ImportOpenApiCommand extends ServerCommand {
       ObjectNode example = CliJson.object();
       Predicate<String> isShown =
           it -> required.isEmpty() || required.contains(it) || it.equals("body");
-      schema
-          .path("properties")
-          .propertyStream()
-          .filter(it -> isShown.test(it.getKey()))
+      var shown =
+          schema.path("properties").propertyStream().filter(it -> isShown.test(it.getKey()));
+      shown
           .limit(depth < MAX_DEPTH ? MAX_FIELDS : 0)
           .forEach(it -> example.set(it.getKey(), value(root, it.getValue(), depth + 1)));
       return example;

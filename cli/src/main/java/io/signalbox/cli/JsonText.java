@@ -19,12 +19,11 @@ public final class JsonText {
    */
   public static String fill(JsonNode source, String template, Object... arguments) {
     Iterator<Object> rest = List.of(arguments).iterator();
-    return PLACEHOLDER
-        .matcher(template)
-        .replaceAll(
-            it ->
-                Matcher.quoteReplacement(
-                    it.group(1) == null ? rest.next().toString() : format(source, it)));
+    var placeholders = PLACEHOLDER.matcher(template);
+    return placeholders.replaceAll(
+        it ->
+            Matcher.quoteReplacement(
+                it.group(1) == null ? rest.next().toString() : format(source, it)));
   }
 
   private static String format(JsonNode source, MatchResult field) {

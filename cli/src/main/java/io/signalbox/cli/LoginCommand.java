@@ -55,11 +55,10 @@ final class LoginCommand extends ServerCommand {
     try {
       login.write(data);
     } catch (IOException e) {
+      String remedy =
+          "Choose another folder with --data, and revoke the unused key {id} in the console.";
       throw CliException.local(
-          "The key cannot be stored in " + data + ": " + e,
-          JsonText.fill(
-              key,
-              "Choose another folder with --data, and revoke the unused key {id} in the console."));
+          "The key cannot be stored in " + data + ": " + e, JsonText.fill(key, remedy));
     }
     String inTeam = key.has("team") ? " in the team " + key.path("team").asText() : "";
     Path file = StoredLogin.file(data);
@@ -82,10 +81,9 @@ final class LoginCommand extends ServerCommand {
         out.println(
             "The gateway lists no model for you yet. Ask your team's lead or an administrator.");
       } else {
-        String printKeyCommand =
-            CodingAgentSettings.quote(ConnectionOptions.home().resolve("signalbox").toString())
-                + " login --print-key"
-                + connection().dataOption();
+        String launcher =
+            CodingAgentSettings.quote(ConnectionOptions.home().resolve("signalbox").toString());
+        String printKeyCommand = launcher + " login --print-key" + connection().dataOption();
         CodingAgentSettings.describe(login.url(), printKeyCommand, models)
             .lines()
             .forEach(out::println);

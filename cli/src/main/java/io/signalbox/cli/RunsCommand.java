@@ -68,25 +68,18 @@ final class RunsCommand extends PageCommand {
   private void printTable(JsonNode runs) {
     TextTable table = new TextTable("RUN", "WORKFLOW", "STATUS", "STARTED", "TOOK", "WAITS FOR");
     for (JsonNode it : runs) {
-      table.row(
-          it.path("id").asText(),
-          workflowName(it),
-          AnsiStyle.ofStatus(it.path("status").asText()),
-          DisplayFormat.dateTime(it.path("startedAt").asText()),
-          elapsed(it),
-          DisplayFormat.list(it.path("waitingFor")));
+      var state = AnsiStyle.ofStatus(it.path("status").asText());
+      var started = DisplayFormat.dateTime(it.path("startedAt").asText());
+      var waits = DisplayFormat.list(it.path("waitingFor"));
+      table.row(it.path("id").asText(), workflowName(it), state, started, elapsed(it), waits);
     }
     table.print(out);
   }
 
   /** Prints the details of one run. */
   static void print(JsonNode run, TerminalWriter out) {
-    out.println(
-        AnsiStyle.BOLD.apply(run.path("id").asText()),
-        "  ",
-        workflowName(run),
-        "  ",
-        AnsiStyle.ofStatus(run.path("status").asText()));
+    var id = AnsiStyle.BOLD.apply(run.path("id").asText());
+    out.println(id, "  ", workflowName(run), "  ", AnsiStyle.ofStatus(run.path("status").asText()));
     out.printFields(run, "started  {startedAt:time}  took %s", elapsed(run));
     if (run.path("owner").has("endUser")) {
       out.printFields(run, "for      {owner/endUser}");

@@ -65,15 +65,13 @@ final class StatusCommand extends ServerCommand {
     if (isJsonOutput()) {
       printJson(status);
     } else {
+      var state =
+          new StyledText(ready ? "ready" : "not ready", ready ? AnsiStyle.GREEN : AnsiStyle.RED);
+      String folder = status.path("data").asText();
+      var version =
+          VersionProvider.describe(status.path("version").asText(), status.path("commit").asText());
       new TextTable("URL", "STATUS", "PROCESSES", "DATA", "VERSION")
-          .row(
-              status.path("url").asText(),
-              new StyledText(
-                  ready ? "ready" : "not ready", ready ? AnsiStyle.GREEN : AnsiStyle.RED),
-              DisplayFormat.list(pids),
-              status.path("data").asText(),
-              VersionProvider.describe(
-                  status.path("version").asText(), status.path("commit").asText()))
+          .row(status.path("url").asText(), state, DisplayFormat.list(pids), folder, version)
           .print(out);
       if (status.has("warning")) {
         TerminalWriter.warn(status.path("warning").asText());

@@ -150,10 +150,9 @@ final class WatchCommand extends ServerCommand {
         partial.remove(speaker);
         printed.remove(speaker);
       }
+      String crew = speaker.getFirst().equals(run) ? "" : event.path("crew").asText() + "/";
       String label =
-          (speaker.getFirst().equals(run) ? "" : event.path("crew").asText() + "/")
-              + speaker.getLast()
-              + (event.has("to") ? " → " + event.get("to").asText() : "");
+          crew + speaker.getLast() + (event.has("to") ? " → " + event.get("to").asText() : "");
       text.substring(text.startsWith(before) ? before.length() : 0)
           .lines()
           .forEach(it -> out.println(AnsiStyle.CYAN.apply(label + ": "), it));

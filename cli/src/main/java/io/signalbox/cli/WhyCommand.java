@@ -32,10 +32,8 @@ final class WhyCommand extends ServerCommand {
     for (int i = 0; i < causes.size(); i++) {
       JsonNode it = causes.get(i);
       String task = it.path("task").asText();
-      out.println(
-          (i == 0 ? "" : "Also possible: "),
-          it.path("why").asText(),
-          AnsiStyle.DIM.apply(task.isEmpty() ? "" : "  at " + task));
+      var place = AnsiStyle.DIM.apply(task.isEmpty() ? "" : "  at " + task);
+      out.println((i == 0 ? "" : "Also possible: "), it.path("why").asText(), place);
     }
     for (JsonNode it : diagnosis.path("differs")) {
       out.printFields(

@@ -176,13 +176,10 @@ public final class GatewayNode implements AutoCloseable {
         ContactPoint.start(system, discovery.port(), discovery.secret());
       }
       var monitor = store.monitor(system);
+      var ownDatabase = Optional.of(store.gatewayDatabase());
       var modules =
           NodeAssembly.ModuleSettings.from(
-              config,
-              key,
-              Optional.of(store.gatewayDatabase()),
-              Optional.of(store.database()),
-              extensions);
+              config, key, ownDatabase, Optional.of(store.database()), extensions);
       var metrics = MetricsSetup.start(fullConfig, system.getWhenTerminated());
       var assembly =
           new NodeAssembly(system, store.database(), monitor, modules, metrics, extensions);

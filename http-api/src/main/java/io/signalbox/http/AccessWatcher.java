@@ -94,8 +94,7 @@ final class AccessWatcher {
       Principal principal,
       CompletionStage<HttpResponse> response) {
     CompletableFuture<HttpResponse> result = new CompletableFuture<>();
-    OpenRequest waiting =
-        new OpenRequest(request, credential, principal, result::completeExceptionally);
+    var waiting = new OpenRequest(request, credential, principal, result::completeExceptionally);
     open.add(waiting);
     var _ =
         response.whenComplete(

@@ -53,12 +53,10 @@ final class ApiEndpoints {
       HttpDependencies dependencies,
       InstantSource clock) {
     ModuleClients modules = dependencies.moduleClients(system, settings);
-    LongLivedConnectionLimiter streamLimiter =
-        new LongLivedConnectionLimiter(settings.maxLongLivedConnections());
+    var streamLimiter = new LongLivedConnectionLimiter(settings.maxLongLivedConnections());
     SharedAgentServices shared = dependencies.sharedServices();
     SessionLocator sessions = new SessionLocator(shared.journals());
-    RunStarter starter =
-        new RunStarter(modules, clock, streamLimiter, dependencies.models(), sessions);
+    var starter = new RunStarter(modules, clock, streamLimiter, dependencies.models(), sessions);
     ApprovalDecisionService decisions = new ApprovalDecisionService(modules, AuditTrail.of(system));
     McpEndpoints mcp =
         new McpEndpoints(
@@ -126,8 +124,7 @@ final class ApiEndpoints {
             streamLimiter);
 
     SlackInbox slack = slackInbox(system, modules, dependencies, clock);
-    PersonalKeyRoutes personalKeys =
-        new PersonalKeyRoutes(modules, RequestAuthenticator::credentialOf);
+    var personalKeys = new PersonalKeyRoutes(modules, RequestAuthenticator::credentialOf);
     AuditTrail audit = AuditTrail.of(system);
     var publisher = new WebhookPublisher(modules.events());
     var logins = dependencies.signOn().logins();
@@ -181,9 +178,8 @@ final class ApiEndpoints {
   }
 
   static McpResourceMetadata resourceMetadata(HttpSettings settings, AccessServices access) {
+    var origins = new McpOriginPolicy(settings.host(), settings.mcp());
     return new McpResourceMetadata(
-        new McpOriginPolicy(settings.host(), settings.mcp()),
-        access.signIn(),
-        new ConsoleSessionCookie(settings.publicUrl())::publicUrl);
+        origins, access.signIn(), new ConsoleSessionCookie(settings.publicUrl())::publicUrl);
   }
 }

@@ -1,5 +1,7 @@
 package io.signalbox.http;
 
+import static com.google.common.base.Preconditions.checkState;
+
 import io.signalbox.protocol.Sha256;
 import java.io.IOException;
 import java.io.InputStream;
@@ -109,10 +111,7 @@ final class ConsoleAssets {
 
   private static byte[] readRequired(String name) {
     byte[] bytes = readResource(name);
-    if (bytes == null) {
-      throw new IllegalStateException(
-          "The console resource " + name + " is missing from the build.");
-    }
+    checkState(bytes != null, "The console resource %s is missing from the build.", name);
     return bytes;
   }
 

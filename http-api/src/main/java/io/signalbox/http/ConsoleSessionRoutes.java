@@ -64,10 +64,9 @@ record ConsoleSessionRoutes(ConsoleSignIn access, ConsoleSessionCookie cookie)
     String issuer =
         call.query("issuer")
             .orElseThrow(() -> ProblemException.invalid("The query parameter issuer is required."));
-    String page =
-        call.query("to")
-            .map(it -> PAGE_SEPARATOR + URLEncoder.encode(it, StandardCharsets.UTF_8))
-            .orElse("");
+    var target =
+        call.query("to").map(it -> PAGE_SEPARATOR + URLEncoder.encode(it, StandardCharsets.UTF_8));
+    String page = target.orElse("");
     return begin(call, issuer, false)
         .thenApply(it -> redirect(it.location(), cookie(call, it.browserState().text() + page)));
   }
@@ -115,10 +114,10 @@ record ConsoleSessionRoutes(ConsoleSignIn access, ConsoleSessionCookie cookie)
     String state = call.query("state").orElse("");
     String code = call.query("code").orElse("");
     if (code.isEmpty()) {
+      String error = call.query("error").orElse("");
+      String description = call.query("error_description").orElse("");
       throw RequestAuthenticator.rejection(
-          IssuerError.rejection(
-              IssuerError.describe(
-                  call.query("error").orElse(""), call.query("error_description").orElse(""))));
+          IssuerError.rejection(IssuerError.describe(error, description)));
     }
     String cleared = oidcStateCookie(call, "") + "; Max-Age=0";
     String page = kept.length == 2 ? consolePage(kept[1]) : "/";

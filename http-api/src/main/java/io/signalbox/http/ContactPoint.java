@@ -33,16 +33,15 @@ public final class ContactPoint {
   public static void start(ActorSystem<?> system, int port, String secret) {
     String base = secret.isEmpty() ? "" : "/" + Sha256.hex("signalbox contact point " + secret);
     String host = system.settings().config().getString("signalbox.cluster.bind-host");
+    var server = Http.get(system).newServerAt(host, port);
     var _ =
-        Http.get(system)
-            .newServerAt(host, port)
-            .bindSync(
-                request -> {
-                  request.discardEntityBytes(system);
-                  return request.getUri().path().equals(base + "/bootstrap/seed-nodes")
-                      ? listMembers(system)
-                      : HttpResponse.create().withStatus(404);
-                });
+        server.bindSync(
+            request -> {
+              request.discardEntityBytes(system);
+              return request.getUri().path().equals(base + "/bootstrap/seed-nodes")
+                  ? listMembers(system)
+                  : HttpResponse.create().withStatus(404);
+            });
   }
 
   private static HttpResponse listMembers(ActorSystem<?> system) {

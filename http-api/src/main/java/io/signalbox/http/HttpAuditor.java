@@ -414,14 +414,10 @@ final class HttpAuditor {
     private CompletionStage<JsonNode> get(ApiCall call, String pattern, Map<String, String> query) {
       HttpEndpoint reader = Optional.ofNullable(readers.get(pattern)).orElseThrow();
       Uri uri = call.request().getUri().query(Query.create(query));
-      ApiCall reading =
-          new ApiCall(
-              call.request().withMethod(HttpMethods.GET).withUri(uri),
-              reader,
-              call.path(),
-              call.principal(),
-              ByteString.emptyByteString(),
-              Optional.empty());
+      var request = call.request().withMethod(HttpMethods.GET).withUri(uri);
+      var noBody = ByteString.emptyByteString();
+      var reading =
+          new ApiCall(request, reader, call.path(), call.principal(), noBody, Optional.empty());
       return reader.handler().handle(reading).thenApply(it -> it.objectBody().orElseThrow());
     }
 

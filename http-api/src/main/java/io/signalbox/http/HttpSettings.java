@@ -1,5 +1,7 @@
 package io.signalbox.http;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import com.typesafe.config.Config;
 import io.signalbox.http.admission.AdmissionSettings;
 import io.signalbox.http.browser.BrowserLimits;
@@ -151,9 +153,7 @@ public record HttpSettings(
   }
 
   private static void require(boolean condition, String message) {
-    if (!condition) {
-      throw new IllegalArgumentException(PATH + ": " + message);
-    }
+    checkArgument(condition, "%s: %s", PATH, message);
   }
 
   private static boolean isLoopback(String host) {

@@ -29,9 +29,8 @@ enum RequestOrigin {
     if (fetchSite.isPresent()) {
       return fetchSite.get().equals("same-origin") ? OURS : ANOTHER;
     }
-    return request
-        .getHeader("Origin")
-        .map(HttpHeader::value)
+    var origin = request.getHeader("Origin").map(HttpHeader::value);
+    return origin
         .map(it -> isSameHost(it, ConsoleSessionCookie.host(request)) ? OURS : ANOTHER)
         .orElse(UNTOLD);
   }

@@ -319,10 +319,9 @@ final class RequestPipeline {
   /** Renders the response in the format of the protocol that the request uses. */
   private static HttpResponse render(HttpRequest request, ApiResponse complete) {
     ApiResponse response = BrowserTokenGuard.conceal(request, complete);
+    var forBrowser = UserConnectionRoutes.adaptForBrowser(request, response);
     return ResponseRenderer.render(
-        ScimResponses.adapt(
-            request,
-            ModelErrors.adapt(request, UserConnectionRoutes.adaptForBrowser(request, response))));
+        ScimResponses.adapt(request, ModelErrors.adapt(request, forBrowser)));
   }
 
   /**

@@ -96,10 +96,9 @@ final class RequestRouter {
           () ->
               ProblemException.notFound("No endpoint exists at this path.")
                   .withCode(ErrorCode.ENDPOINT_NOT_FOUND);
-      return fallback
-          .apply(request)
-          .map(endpoint -> ApiCall.routed(request, endpoint, Map.of()))
-          .orElseThrow(() -> ModelPaths.findUnsupported(request).orElseGet(missing));
+      var routed =
+          fallback.apply(request).map(endpoint -> ApiCall.routed(request, endpoint, Map.of()));
+      return routed.orElseThrow(() -> ModelPaths.findUnsupported(request).orElseGet(missing));
     }
     String methods = String.join(", ", allowed);
     throw ProblemException.of(

@@ -1,5 +1,6 @@
 package io.signalbox.http;
 
+import static com.google.common.base.Preconditions.checkState;
 import static java.util.concurrent.CompletableFuture.completedStage;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -67,10 +68,8 @@ final class SiteRoutes {
       return completedStage(bytes(ContentTypes.APPLICATION_JSON, OPEN_API_DOCUMENT));
     }
     String members = new String(OPEN_API_DOCUMENT, StandardCharsets.UTF_8).substring(1);
-    return completedStage(
-        text(
-            ContentTypes.APPLICATION_JSON,
-            "{\"servers\":[{\"url\":\"" + prefix + "\"}]," + members));
+    String document = "{\"servers\":[{\"url\":\"" + prefix + "\"}]," + members;
+    return completedStage(text(ContentTypes.APPLICATION_JSON, document));
   }
 
   private CompletionStage<ApiResponse> frontPage(ApiCall call) {
@@ -151,9 +150,7 @@ final class SiteRoutes {
 
   private static byte[] resource(String name) {
     try (InputStream in = SiteRoutes.class.getResourceAsStream(name)) {
-      if (in == null) {
-        throw new IllegalStateException("The resource " + name + " is missing from the build.");
-      }
+      checkState(in != null, "The resource %s is missing from the build.", name);
       return in.readAllBytes();
     } catch (IOException e) {
       throw new UncheckedIOException(e);

@@ -239,15 +239,14 @@ public record GuardrailEvaluator(DetectorRegistry detectors, int maxCharacters, 
       private void add(
           AppliedCheck applied, JsonTextExtractor.Text text, List<DetectorMatch> hits) {
         for (DetectorMatch hit : hits) {
-          GuardrailFinding finding =
+          var action =
+              hit.isRedactable() ? applied.check().action() : applied.actionWithoutRedaction();
+          String rule = applied.rule().name();
+          String detector = applied.check().detector();
+          var score = Optional.of(hit.score());
+          var finding =
               new GuardrailFinding(
-                  applied.rule().name(),
-                  applied.check().detector(),
-                  hit.rule(),
-                  applied.stage(),
-                  text.pointer(),
-                  hit.isRedactable() ? applied.check().action() : applied.actionWithoutRedaction(),
-                  Optional.of(hit.score()));
+                  rule, detector, hit.rule(), applied.stage(), text.pointer(), action, score);
           found.add(new LocatedFinding(finding, Optional.of(hit), text.location()));
         }
       }

@@ -53,8 +53,7 @@ public final class Redactor {
           int position = 0;
           JsonLiterals literals = new JsonLiterals(text);
           for (DetectorMatch hit : spans(literals, hits)) {
-            SensitiveValue sensitive =
-                new SensitiveValue(hit.kind(), text.substring(hit.start(), hit.end()));
+            var sensitive = new SensitiveValue(hit.kind(), text.substring(hit.start(), hit.end()));
             String quote = literals.quoteAt(hit.start());
             out.append(text, position, hit.start());
             out.append(quote).append(pseudonyms.get(sensitive)).append(quote);

@@ -44,10 +44,9 @@ final class ApprovalSummary {
 
   /** Describes how the approval ended and who decided it. */
   static String outcome(ApprovalView approval) {
+    boolean isUndecided = approval.decisions().isEmpty();
     Optional<Vote> last =
-        approval.decisions().isEmpty()
-            ? Optional.empty()
-            : Optional.of(approval.decisions().getLast());
+        isUndecided ? Optional.empty() : Optional.of(approval.decisions().getLast());
     return switch (approval.status()) {
       case "approved" -> "Approved" + decidedBy(last);
       case "rejected" -> "Rejected" + decidedBy(last);

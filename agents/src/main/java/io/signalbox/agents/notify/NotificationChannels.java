@@ -115,18 +115,16 @@ public record NotificationChannels(
 
   private void sendWebhook(Notification notification) throws CallException {
     Instant now = clock.instant();
-    byte[] body =
-        bytes(
-            switch (notification) {
-              case NotificationRequest it -> approvalBody(it, now);
-              case Announcement it ->
-                  Json.object()
-                      .put("type", it.content().type())
-                      .put("timestamp", now.toString())
-                      .set(
-                          "data",
-                          it.content().data().deepCopy().put("channel", it.channel().name()));
-            });
+    JsonNode payload =
+        switch (notification) {
+          case NotificationRequest it -> approvalBody(it, now);
+          case Announcement it ->
+              Json.object()
+                  .put("type", it.content().type())
+                  .put("timestamp", now.toString())
+                  .set("data", it.content().data().deepCopy().put("channel", it.channel().name()));
+        };
+    byte[] body = bytes(payload);
     Map<String, List<String>> headers = new HashMap<>();
     sign(secret(notification, "secret"), notification.id(), now, body)
         .forEach((name, value) -> headers.put(name, List.of(value)));
@@ -146,11 +144,9 @@ public record NotificationChannels(
     String name = notification.channel().config().at("/" + field).asText("");
     String value = secretStore.forTenant(notification.tenant()).fields(name).get("");
     if (value == null) {
-      throw CallException.failed(
-              "configuration",
-              424,
-              "The channel needs a single value, but the secret '" + name + "' has several values.")
-          .withCode(ErrorCode.SECRET_INVALID);
+      String detail =
+          "The channel needs a single value, but the secret '" + name + "' has several values.";
+      throw CallException.failed("configuration", 424, detail).withCode(ErrorCode.SECRET_INVALID);
     }
     return value;
   }
@@ -164,10 +160,8 @@ public record NotificationChannels(
     }
     Map<String, List<String>> allHeaders = new HashMap<>(headers);
     allHeaders.put("Content-Type", List.of("application/json; charset=utf-8"));
-    return scope(notification)
-        .send(
-            new OutboundRequest(
-                "POST", url, allHeaders, Optional.of(ByteString.fromArray(body)), true));
+    var content = Optional.of(ByteString.fromArray(body));
+    return scope(notification).send(new OutboundRequest("POST", url, allHeaders, content, true));
   }
 
   HttpCallScope scope(Notification notification) {
@@ -217,13 +211,9 @@ public record NotificationChannels(
     var signed = new ByteArrayOutputStream();
     signed.writeBytes((id + "." + timestamp + ".").getBytes(StandardCharsets.UTF_8));
     signed.writeBytes(body);
-    return Map.of(
-        "webhook-id",
-        id,
-        "webhook-timestamp",
-        timestamp,
-        "webhook-signature",
-        "v1," + Base64.getEncoder().encodeToString(Sha256.hmac(key(secret), signed.toByteArray())));
+    String signature =
+        "v1," + Base64.getEncoder().encodeToString(Sha256.hmac(key(secret), signed.toByteArray()));
+    return Map.of("webhook-id", id, "webhook-timestamp", timestamp, "webhook-signature", signature);
   }
 
   private static byte[] key(String secret) throws CallException {
@@ -258,10 +248,9 @@ public record NotificationChannels(
       ObjectNode card = addCard(envelope, ApprovalSummary.headline(notification));
       ArrayNode body = card.withArrayProperty("body");
       ArrayNode factSet = body.addObject().put("type", "FactSet").putArray("facts");
-      ApprovalSummary.fields(notification.approval())
-          .forEach(
-              (name, value) ->
-                  factSet.addObject().put("title", name).put("value", escapeLinks(value)));
+      var facts = ApprovalSummary.fields(notification.approval());
+      facts.forEach(
+          (name, value) -> factSet.addObject().put("title", name).put("value", escapeLinks(value)));
       ApprovalText.userRequest(notification.approval())
           .ifPresent(
               it -> {
@@ -290,23 +279,16 @@ public record NotificationChannels(
     }
 
     private static void addLink(ObjectNode card, String title, String url) {
-      card.withArrayProperty("actions")
-          .addObject()
-          .put("type", "Action.OpenUrl")
-          .put("title", title)
-          .put("url", url);
+      var action = card.withArrayProperty("actions").addObject().put("type", "Action.OpenUrl");
+      action.put("title", title).put("url", url);
     }
 
     /**
      * A text run renders no Markdown, which would swallow a command's asterisks and backslashes.
      */
     private static ObjectNode addTextRun(ArrayNode body, String text) {
-      return body.addObject()
-          .put("type", "RichTextBlock")
-          .putArray("inlines")
-          .addObject()
-          .put("type", "TextRun")
-          .put("text", text);
+      var inlines = body.addObject().put("type", "RichTextBlock").putArray("inlines");
+      return inlines.addObject().put("type", "TextRun").put("text", text);
     }
 
     private static ObjectNode addCard(ObjectNode envelope, String headline) {
@@ -321,10 +303,8 @@ public record NotificationChannels(
     }
 
     private static ObjectNode addTextBlock(ArrayNode body, String text) {
-      return body.addObject()
-          .put("type", "TextBlock")
-          .put("text", escapeLinks(text))
-          .put("wrap", true);
+      var block = body.addObject().put("type", "TextBlock");
+      return block.put("text", escapeLinks(text)).put("wrap", true);
     }
 
     /** Text blocks render some Markdown, and an argument must not become a link. */
@@ -362,10 +342,8 @@ public record NotificationChannels(
       } catch (SendFailedException e) {
         boolean invalidAddress =
             e.getInvalidAddresses() != null && e.getInvalidAddresses().length > 0;
-        throw CallException.failed(
-            "communication",
-            invalidAddress ? 422 : 503,
-            "The mail server rejected the message: " + describe(e));
+        String detail = "The mail server rejected the message: " + describe(e);
+        throw CallException.failed("communication", invalidAddress ? 422 : 503, detail);
       } catch (MessagingException e) {
         throw CallException.failed(
             "communication", 503, "Sending to the mail server failed: " + describe(e));
@@ -497,18 +475,14 @@ public record NotificationChannels(
       ObjectNode options =
           Json.object().put("authority", tokenUrl).put("grant", "client_credentials");
       options.putObject("endpoints").put("token", tokenUrl);
-      options
-          .putObject("client")
-          .put("id", oauth.path("clientId").asText())
-          .put("secret", channels.secret(notification, "oauth/clientSecret"));
+      var client = options.putObject("client").put("id", oauth.path("clientId").asText());
+      client.put("secret", channels.secret(notification, "oauth/clientSecret"));
       if (oauth.hasNonNull("scope")) {
         options.putArray("scopes").add(oauth.get("scope"));
       }
       if (oauth.hasNonNull("refreshToken")) {
-        options
-            .put("grant", "refresh_token")
-            .putObject("subject")
-            .put("token", channels.secret(notification, "oauth/refreshToken"));
+        var subject = options.put("grant", "refresh_token").putObject("subject");
+        subject.put("token", channels.secret(notification, "oauth/refreshToken"));
       }
       try {
         return tokens.token(channels.scope(notification), notification.tenant(), options, rejected);

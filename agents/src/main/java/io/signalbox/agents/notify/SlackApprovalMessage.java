@@ -33,10 +33,8 @@ final class SlackApprovalMessage {
             Iterables.partition(ApprovalSummary.fields(approval).entrySet(), 10), MAX_SECTIONS)) {
       ArrayNode fields = blocks.addObject().put("type", "section").putArray("fields");
       for (Map.Entry<String, String> it : section) {
-        fields
-            .addObject()
-            .put("type", "mrkdwn")
-            .put("text", truncate("*" + it.getKey() + "*\n" + escape(it.getValue()), 1900));
+        String text = truncate("*" + it.getKey() + "*\n" + escape(it.getValue()), 1900);
+        fields.addObject().put("type", "mrkdwn").put("text", text);
       }
     }
     ApprovalText.userRequest(approval).ifPresent(it -> addUserRequest(blocks.addObject(), it));
@@ -44,11 +42,8 @@ final class SlackApprovalMessage {
     if (notification.what() != Topic.SETTLED) {
       addDecisionBlocks(blocks, notification);
     }
-    blocks
-        .addObject()
-        .put("type", "context")
-        .putArray("elements")
-        .addObject()
+    var footer = blocks.addObject().put("type", "context").putArray("elements").addObject();
+    footer
         .put("type", "mrkdwn")
         .put("text", "<" + escape(notification.page()) + "|Open the approval in Signalbox>");
     return message;
@@ -61,41 +56,28 @@ final class SlackApprovalMessage {
   }
 
   private static ObjectNode addRichText(ArrayNode parts, String type, String text) {
-    return parts
-        .addObject()
-        .put("type", type)
-        .putArray("elements")
-        .addObject()
-        .put("type", "text")
-        .put("text", truncate(text, MAX_LENGTH));
+    var element = parts.addObject().put("type", type).putArray("elements").addObject();
+    return element.put("type", "text").put("text", truncate(text, MAX_LENGTH));
   }
 
   /** Rich text needs no escapes, which would change the backticks of a local command. */
   private static void addArguments(ObjectNode block, NotificationRequest notification) {
     if (notification.approval().details().path("local").asBoolean()) {
-      addRichText(
-          block.put("type", "rich_text").putArray("elements"),
-          "rich_text_preformatted",
-          notification.shown());
+      var elements = block.put("type", "rich_text").putArray("elements");
+      addRichText(elements, "rich_text_preformatted", notification.shown());
       return;
     }
     String text = truncate(escape(notification.shown()).replace("```", "'''"), MAX_LENGTH);
-    block
-        .put("type", "section")
-        .putObject("text")
-        .put("type", "mrkdwn")
-        .put("text", "```" + text + "```");
+    var content = block.put("type", "section").putObject("text");
+    content.put("type", "mrkdwn").put("text", "```" + text + "```");
   }
 
   private static void addDecisionBlocks(ArrayNode blocks, NotificationRequest notification) {
     ObjectNode input = blocks.addObject().put("type", "input").put("block_id", "signalbox.reason");
     input.put("optional", !notification.approval().termsOrDefault().reasonRequired());
     input.putObject("label").put("type", "plain_text").put("text", "Reason");
-    input
-        .putObject("element")
-        .put("type", "plain_text_input")
-        .put("action_id", "reason")
-        .put("max_length", 2000);
+    var element = input.putObject("element");
+    element.put("type", "plain_text_input").put("action_id", "reason").put("max_length", 2000);
     ObjectNode actions = blocks.addObject().put("type", "actions");
     ArrayNode buttons = actions.put("block_id", "signalbox.decide").putArray("elements");
     addButton(buttons, notification, "approve", "Approve", "primary");

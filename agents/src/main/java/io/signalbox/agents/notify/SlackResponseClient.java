@@ -41,13 +41,9 @@ public record SlackResponseClient(Supplier<OutboundHttpTransport> transports, Du
             .put("response_type", "ephemeral")
             .put("replace_original", false)
             .put("text", SlackApprovalMessage.escape(text));
-    OutboundRequest request =
-        new OutboundRequest(
-            "POST",
-            responseUrl,
-            Map.of("Content-Type", List.of("application/json; charset=utf-8")),
-            Optional.of(ByteString.fromString(body.toString())),
-            true);
+    var headers = Map.of("Content-Type", List.of("application/json; charset=utf-8"));
+    var content = Optional.of(ByteString.fromString(body.toString()));
+    var request = new OutboundRequest("POST", responseUrl, headers, content, true);
     try (OutboundHttpTransport transport = transports.get()) {
       for (int attempt = 1; attempt <= ATTEMPTS; attempt++) {
         HttpCallScope http = transport.scope(timeout);

@@ -27,22 +27,21 @@ public record BlobOffloadingRunClient(RunCommandSender delegate, BlobStore blobs
   }
 
   private void tell(RunId run, RunCommand command, int attempt) {
+    var stored = blobs.externalize(run.tenant(), command);
     var _ =
-        blobs
-            .externalize(run.tenant(), command)
-            .whenComplete(
-                (offloaded, failure) -> {
-                  if (failure == null) {
-                    delegate.tell(run, offloaded);
-                  } else if (attempt < MAX_ATTEMPTS) {
-                    LOG.warn(
-                        "Could not store a large value for run {}. The write will be retried: {}",
-                        run,
-                        failure.toString());
-                    RETRY_EXECUTOR.execute(() -> tell(run, command, attempt + 1));
-                  } else {
-                    LOG.error("Gave up storing a large value for run {}.", run, failure);
-                  }
-                });
+        stored.whenComplete(
+            (offloaded, failure) -> {
+              if (failure == null) {
+                delegate.tell(run, offloaded);
+              } else if (attempt < MAX_ATTEMPTS) {
+                LOG.warn(
+                    "Could not store a large value for run {}. The write will be retried: {}",
+                    run,
+                    failure.toString());
+                RETRY_EXECUTOR.execute(() -> tell(run, command, attempt + 1));
+              } else {
+                LOG.error("Gave up storing a large value for run {}.", run, failure);
+              }
+            });
   }
 }

@@ -46,10 +46,8 @@ public final class SpanContent {
     if (!system.isEmpty()) {
       tag(span, "gen_ai.system_instructions", parts(system));
     }
-    tag(
-        span,
-        "gen_ai.input.messages",
-        Json.tree(turns.stream().map(SpanContent::message).toList()));
+    var messages = turns.stream().map(SpanContent::message).toList();
+    tag(span, "gen_ai.input.messages", Json.tree(messages));
   }
 
   /** Adds a client's prompt. One that has no neutral form appears as the client wrote it. */

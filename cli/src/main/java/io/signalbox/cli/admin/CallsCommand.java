@@ -43,11 +43,8 @@ public final class CallsCommand extends PageCommand {
 
   @Override
   protected int execute(GatewayClient client) throws CliException {
-    QueryString query =
-        filters
-            .toQuery()
-            .with("id", id.filter(it -> !it.equals("last")))
-            .with("failed", Optional.of("true").filter(_ -> failed));
+    var selection = filters.toQuery().with("id", id.filter(it -> !it.equals("last")));
+    QueryString query = selection.with("failed", Optional.of("true").filter(_ -> failed));
     if (id.isPresent()) {
       JsonNode page = client.get("/v1/model-calls" + query.with("limit", Optional.of("1")).text());
       return showConversation(client, page.path("items").path(0));
@@ -143,22 +140,16 @@ public final class CallsCommand extends PageCommand {
    * show it. Each kind of finding gets one sentence.
    */
   private static List<String> guardrailNotes(GatewayClient client, List<JsonNode> calls) {
-    List<String> runs =
-        calls.reversed().stream()
-            .filter(it -> it.hasNonNull("run"))
-            .map(it -> it.path("run").asText())
-            .distinct()
-            .toList();
+    var withRun = calls.reversed().stream().filter(it -> it.hasNonNull("run"));
+    List<String> runs = withRun.map(it -> it.path("run").asText()).distinct().toList();
     Set<String> notes = new LinkedHashSet<>();
     boolean isPartial = runs.size() > MAX_RUNS;
     for (String run : runs.subList(0, Math.min(runs.size(), MAX_RUNS))) {
       try {
-        JsonNode events =
-            client
-                .get(
-                    "/v1/runs/%s/history?modelContent=false&limit=%d"
-                        .formatted(CliPathEncoder.encode(run), MAX_EVENTS))
-                .path("items");
+        String path =
+            "/v1/runs/%s/history?modelContent=false&limit=%d"
+                .formatted(CliPathEncoder.encode(run), MAX_EVENTS);
+        JsonNode events = client.get(path).path("items");
         isPartial |= events.size() == MAX_EVENTS;
         events
             .valueStream()

@@ -43,10 +43,9 @@ public final class KnowledgeCommand extends ServerCommand {
         note("failed", document, "{name}: {trouble}");
       }
       if (document.path("outdated").asBoolean()) {
-        note(
-            "outdated",
-            document,
-            "{name}: An earlier version read it. If it was uploaded, upload it again.");
+        String outdated =
+            "{name}: An earlier version read it. If it was uploaded, upload it again.";
+        note("outdated", document, outdated);
       }
       if (document.path("encodingDetected").asBoolean()) {
         note("detected", document, "{name}: The encoding {encoding} was inferred from the bytes.");

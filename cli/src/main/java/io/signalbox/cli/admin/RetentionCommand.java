@@ -39,10 +39,8 @@ public final class RetentionCommand extends ServerCommand {
       out.println("The gateway's settings keep %s calls %s at most.".formatted(it.getKey(), keep));
     }
     JsonNode backlog = answer.path("backlog");
-    out.println(
-        "Expired calls that await deletion: "
-            + backlog.path("count").asLong()
-            + (backlog.path("more").asBoolean() ? " or more" : ""));
+    String more = backlog.path("more").asBoolean() ? " or more" : "";
+    out.println("Expired calls that await deletion: " + backlog.path("count").asLong() + more);
     return 0;
   }
 

@@ -43,11 +43,10 @@ public final class SchedulesCommand extends ServerCommand {
     @Override
     protected int execute(GatewayClient client) throws CliException {
       String[] parts = (workflow.contains("/") ? workflow : "default/" + workflow).split("/", 2);
-      JsonNode adopted =
-          client.post(
-              "/v1/schedules/%s/%s/adopt"
-                  .formatted(CliPathEncoder.encode(parts[0]), CliPathEncoder.encode(parts[1])),
-              CliJson.object());
+      String path =
+          "/v1/schedules/%s/%s/adopt"
+              .formatted(CliPathEncoder.encode(parts[0]), CliPathEncoder.encode(parts[1]));
+      JsonNode adopted = client.post(path, CliJson.object());
       return showLine(
           adopted, JsonText.fill(adopted, "The schedule of {id} now runs for {runsFor}."));
     }

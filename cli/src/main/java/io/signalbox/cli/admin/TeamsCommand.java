@@ -175,13 +175,10 @@ public final class TeamsCommand extends ServerCommand {
         String field,
         Optional<String> entries,
         Function<String, String> complete) {
-      entries.ifPresent(
-          text ->
-              Stream.of(text.split(","))
-                  .map(String::strip)
-                  .filter(it -> !it.isEmpty())
-                  .map(complete)
-                  .forEach(team.putArray(field)::add));
+      if (entries.isPresent()) {
+        var names = Stream.of(entries.get().split(",")).map(String::strip);
+        names.filter(it -> !it.isEmpty()).map(complete).forEach(team.putArray(field)::add);
+      }
     }
 
     private static void setText(ObjectNode object, String field, String text) {

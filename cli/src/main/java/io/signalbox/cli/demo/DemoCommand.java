@@ -136,10 +136,8 @@ public final class DemoCommand implements Callable<Integer> {
       }
       try {
         DemoSandbox sandbox = cleanup.add(DemoSandbox.start(workspace, change), DemoSandbox::stop);
-        DemoServer server =
-            cleanup.add(
-                new DemoServer(workspace, port, database, sandbox.url(), console),
-                DemoServer::stop);
+        var created = new DemoServer(workspace, port, database, sandbox.url(), console);
+        DemoServer server = cleanup.add(created, DemoServer::stop);
         server.start();
         GatewayClient admin =
             cleanup.add(server.newClient(workspace.adminKey()), GatewayClient::close);

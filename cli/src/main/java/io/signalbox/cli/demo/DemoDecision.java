@@ -37,8 +37,7 @@ enum DemoDecision {
           "Without a terminal to ask on, the demo approves. Pass --reject to see a rejection.");
       return APPROVE;
     }
-    BufferedReader in =
-        new BufferedReader(new InputStreamReader(System.in, Charset.defaultCharset()));
+    var in = new BufferedReader(new InputStreamReader(System.in, Charset.defaultCharset()));
     while (true) {
       var question = AnsiStyle.BOLD.apply("You are carol, the compliance officer. Approve? [y/n] ");
       console.out().prompt("   ", question);

@@ -28,16 +28,10 @@ record DemoSandbox(DemoProcess process, URI url, GatewayClient controlClient) {
         change.isPresent()
             ? writeSeed(workspace, change.get())
             : home.resolve("examples/compliance");
+    String launcher = home.resolve("signalbox").toString();
+    String data = workspace.sandboxDirectory().toString();
     List<String> command =
-        List.of(
-            home.resolve("signalbox").toString(),
-            "sandbox",
-            "--port",
-            "0",
-            "--data",
-            workspace.sandboxDirectory().toString(),
-            "--seed",
-            seed.toString());
+        List.of(launcher, "sandbox", "--port", "0", "--data", data, "--seed", seed.toString());
     DemoProcess process =
         DemoProcess.start("sandbox", workspace.outputFile("sandbox"), Map.of(), command);
     URI url = URI.create(process.awaitLine("sandbox ready ", STARTUP_TIMEOUT));
@@ -68,25 +62,18 @@ record DemoSandbox(DemoProcess process, URI url, GatewayClient controlClient) {
   /** Completes the seeded pull request, and returns the input with which a review names it. */
   ObjectNode openPullRequest(LocalChange change) throws CliException {
     if (change.history().isPresent()) {
+      var pullRequest = CliJson.object().put("repository", "local/changes").put("number", 1);
       controlClient.post(
           "/_sandbox/github/pull-request",
-          CliJson.object()
-              .put("repository", "local/changes")
-              .put("number", 1)
-              .put("action", "synchronize")
-              .put("diff", change.diff()));
+          pullRequest.put("action", "synchronize").put("diff", change.diff()));
     }
     return CliJson.object().put("owner", "local").put("repo", "changes").put("number", 1);
   }
 
   /** Withholds the next response of this operation after its side effect has been stored. */
   void holdResponse(String service, String operation) throws CliException {
-    controlClient.post(
-        "/_sandbox/delay",
-        CliJson.object()
-            .put("service", service)
-            .put("operation", operation)
-            .put("untilReleased", true));
+    var delay = CliJson.object().put("service", service).put("operation", operation);
+    controlClient.post("/_sandbox/delay", delay.put("untilReleased", true));
   }
 
   void awaitHeldResponse(Duration timeout) throws CliException {

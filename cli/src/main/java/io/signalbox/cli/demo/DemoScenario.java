@@ -287,16 +287,15 @@ record DemoScenario(DemoConsole console, DemoServer server, DemoSandbox sandbox)
     static DemoHistoryFollower start(GatewayClient client, String runId, DemoConsole console) {
       DemoHistoryFollower follower = new DemoHistoryFollower(console);
       HistoryStreamReader stream = new HistoryStreamReader(client, runId, MAX_OUTAGE);
-      Thread.ofVirtual()
-          .name("follow")
-          .start(
-              () -> {
-                try {
-                  stream.follow(follower::onEvent);
-                } catch (CliException it) {
-                  follower.onFailure(it);
-                }
-              });
+      Runnable follow =
+          () -> {
+            try {
+              stream.follow(follower::onEvent);
+            } catch (CliException it) {
+              follower.onFailure(it);
+            }
+          };
+      Thread.ofVirtual().name("follow").start(follow);
       return follower;
     }
 

@@ -103,11 +103,10 @@ record LocalChange(String title, String diff, Optional<String> history) {
     String resolve(String name) throws CliException {
       String commit = name.isEmpty() ? "HEAD" : name;
 
-      return new Git(
-              folder,
-              summary,
-              "There is no commit \"%s\". List the names with `git branch --all`. A shallow clone needs `git fetch --unshallow`."
-                  .formatted(commit))
+      String missing =
+          "There is no commit \"%s\". List the names with `git branch --all`. A shallow clone needs `git fetch --unshallow`."
+              .formatted(commit);
+      return new Git(folder, summary, missing)
           .run("rev-parse", "--verify", "--quiet", "--end-of-options", commit + "^{commit}")
           .strip();
     }

@@ -303,10 +303,9 @@ final class DeploymentImporter {
       boolean isPattern =
           model.model().contains("*") && !(field.equals("prices") && model.model().equals("*"));
       if (isPattern || !(earlier.isMissingNode() || earlier.equals(value))) {
-        sources.forEach(
-            it ->
-                it.skip(
-                    "A provider has one such value for each whole model name. This model is a pattern, or an earlier deployment gave it another value."));
+        String reason =
+            "A provider has one such value for each whole model name. This model is a pattern, or an earlier deployment gave it another value.";
+        sources.forEach(it -> it.skip(reason));
       } else {
         model.providerSpec().withObjectProperty(field).set(model.model(), value);
         sources.forEach(it -> it.carry(ProviderImporter.KIND + " " + model.provider()));

@@ -183,14 +183,12 @@ public final class ImportLiteLlmCommand implements Callable<Integer> {
     Map<Status, Long> counts =
         result.settings().stream()
             .collect(Collectors.groupingBy(SettingOutcome::status, Collectors.counting()));
+    long carried = counts.getOrDefault(Status.CARRIED, 0L);
+    long changed = counts.getOrDefault(Status.CHANGED, 0L);
+    long skipped = counts.getOrDefault(Status.SKIPPED, 0L);
     out.println(
         "Settings: %d carried over, %d changed, %d not imported. Resources in %s: %d."
-            .formatted(
-                counts.getOrDefault(Status.CARRIED, 0L),
-                counts.getOrDefault(Status.CHANGED, 0L),
-                counts.getOrDefault(Status.SKIPPED, 0L),
-                folder,
-                result.resources().size()));
+            .formatted(carried, changed, skipped, folder, result.resources().size()));
     if (result.resources().keySet().stream()
         .noneMatch(it -> it.kind().equals(RouteImporter.KIND))) {
       out.println(AnsiStyle.YELLOW.apply("warning"), " No model was imported.");
@@ -213,9 +211,8 @@ public final class ImportLiteLlmCommand implements Callable<Integer> {
     result.estimatedModels().forEach(json.putArray("estimatedModels")::add);
     json.putArray("settings");
     for (SettingOutcome it : result.settings()) {
-      json.withArrayProperty("settings")
-          .addObject()
-          .put("file", it.file())
+      var entry = json.withArrayProperty("settings").addObject().put("file", it.file());
+      entry
           .put("line", it.line())
           .put("path", it.path())
           .put("status", it.status().name().toLowerCase(Locale.ROOT))

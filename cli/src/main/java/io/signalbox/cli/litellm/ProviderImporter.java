@@ -54,12 +54,11 @@ final class ProviderImporter {
         !written.equals("*"), "stands for all providers. Add each provider, or write PROVIDER/*");
     String prefix =
         read("custom_llm_provider").orElse(written.substring(0, Math.max(0, written.indexOf('/'))));
+    String unknown =
+        "names no provider that the import knows. For a server with OpenAI's API, write openai/MODEL and set api_base";
     LiteLlmVendor vendor =
         (prefix.isEmpty() ? LiteLlmVendor.ofBareModel(written) : LiteLlmVendor.find(prefix))
-            .orElseThrow(
-                () ->
-                    setting.unusable(
-                        "names no provider that the import knows. For a server with OpenAI's API, write openai/MODEL and set api_base"));
+            .orElseThrow(() -> setting.unusable(unknown));
     String model =
         written.startsWith(prefix + "/") ? written.substring(prefix.length() + 1) : written;
     spec.put("kind", vendor.kind());

@@ -228,11 +228,10 @@ final class RouteImporter {
       if (values.get(i).orElseThrow().compareTo(chosen) == 0) {
         settings.get(i).carry(route);
       } else {
-        settings
-            .get(i)
-            .change(
-                "A route has one such value from %d to %d for all its models, and takes the largest."
-                    .formatted(min, max));
+        String note =
+            "A route has one such value from %d to %d for all its models, and takes the largest."
+                .formatted(min, max);
+        settings.get(i).change(note);
       }
     }
     return Optional.of(chosen);
@@ -285,12 +284,9 @@ final class RouteImporter {
     static FallbackRules read(LiteLlmConfig config, Set<String> groups) {
       Map<String, Setting> general = byModel(config.router("fallbacks"), groups);
       general.putIfAbsent(OTHERS, config.router("default_fallbacks"));
-      return new FallbackRules(
-          general,
-          List.of(
-              byModel(config.router("context_window_fallbacks"), groups),
-              byModel(config.router("content_policy_fallbacks"), groups)),
-          groups);
+      var onOverflow = byModel(config.router("context_window_fallbacks"), groups);
+      var onRefusal = byModel(config.router("content_policy_fallbacks"), groups);
+      return new FallbackRules(general, List.of(onOverflow, onRefusal), groups);
     }
 
     private static Map<String, Setting> byModel(Setting rules, Set<String> groups) {

@@ -202,16 +202,15 @@ final class RowBudgetImporter {
 
   /** Keeps the columns of an imported row that set nothing out of the report. */
   private static void markUnset(Setting row) {
-    row.fields()
-        .forEach(
-            (column, it) -> {
-              JsonNode value = it.value();
-              if (HISTORY_COLUMNS.contains(column)
-                  || !it.isSet()
-                  || (value.isContainerNode() && value.isEmpty())
-                  || (value.isBoolean() && !value.asBoolean())) {
-                it.mark(Status.UNSET, "");
-              }
-            });
+    for (var column : row.fields().entrySet()) {
+      var cell = column.getValue();
+      JsonNode value = cell.value();
+      if (HISTORY_COLUMNS.contains(column.getKey())
+          || !cell.isSet()
+          || (value.isContainerNode() && value.isEmpty())
+          || (value.isBoolean() && !value.asBoolean())) {
+        cell.mark(Status.UNSET, "");
+      }
+    }
   }
 }

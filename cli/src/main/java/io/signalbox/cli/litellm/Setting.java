@@ -95,10 +95,9 @@ record Setting(ImportLedger ledger, SourceDocument source, String path, JsonNode
 
   Optional<BigDecimal> number() {
     Optional<String> text = text();
+    String decimal = "(\\d{1,18}(\\.\\d{0,40})?|\\.\\d{1,40})([eE][-+]?\\d{1,2})?";
     require(
-        text.stream()
-            .allMatch(
-                it -> it.matches("(\\d{1,18}(\\.\\d{0,40})?|\\.\\d{1,40})([eE][-+]?\\d{1,2})?")),
+        text.stream().allMatch(it -> it.matches(decimal)),
         "must be a number that is not negative, without a unit or a separator");
     return text.map(BigDecimal::new);
   }

@@ -2,8 +2,6 @@ package io.signalbox.cli.litellm;
 
 /** Ends the import of one deployment, key or setting. Its message never quotes a value. */
 final class UnusableSettingException extends RuntimeException {
-  private static final long serialVersionUID = 1L;
-
   UnusableSettingException(String reason) {
     super(reason, null, false, false);
   }

@@ -154,10 +154,9 @@ final class AgentLauncher {
     Duration timeout = options.timeout();
     List<String> problems = new ArrayList<>();
     if (code.isEmpty()) {
-      problems.add(
-          "The command was stopped after "
-              + timeout.toSeconds()
-              + " s. Raise --timeout if needed.");
+      String problem =
+          "The command was stopped after " + timeout.toSeconds() + " s. Raise --timeout if needed.";
+      problems.add(problem);
     } else if (code.getAsInt() != 0) {
       problems.add("The command exited with " + code.getAsInt() + ".");
     }

@@ -89,12 +89,10 @@ record ComparisonPrinter(TerminalWriter out) {
     } else if (effects.valueStream().allMatch(JsonNode::isEmpty)) {
       out.println("No effect differs, but the agent did not get its last model reply.");
     } else {
+      int changed = effects.path("changed").size();
       out.println(
           "The effects differ: %d added, %d missing, %d changed."
-              .formatted(
-                  effects.path("added").size(),
-                  effects.path("missing").size(),
-                  effects.path("changed").size()));
+              .formatted(effects.path("added").size(), effects.path("missing").size(), changed));
     }
     if (first.isObject()) {
       printDifference("First divergence at step ", first);

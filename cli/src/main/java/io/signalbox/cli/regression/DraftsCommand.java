@@ -72,10 +72,9 @@ public final class DraftsCommand implements Runnable {
 
       TextTable table = new TextTable("KIND", "NAME", "SAVED", "BY");
       table.rows(items, "{kind}", "{name}", "{updatedAt:time}", "{author}");
-      return printItems(
-          items,
-          "There are no drafts. Save one with `signalbox drafts save KIND NAME FILE`.",
-          table);
+      String whenEmpty =
+          "There are no drafts. Save one with `signalbox drafts save KIND NAME FILE`.";
+      return printItems(items, whenEmpty, table);
     }
   }
 

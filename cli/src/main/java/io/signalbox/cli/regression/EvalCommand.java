@@ -333,12 +333,10 @@ public final class EvalCommand extends ServerCommand {
         return;
       }
       OpenedReplay.requireConfirmation(trial);
+      String job = trial.path("job").asText();
+      var task = OpenedReplay.taskText(trial.path("input"));
       OpenedReplay replay =
-          OpenedReplay.of(
-              trial.path("job").asText(),
-              trial.path("run").asText(),
-              OpenedReplay.taskText(trial.path("input")),
-              trial.path("replay"));
+          OpenedReplay.of(job, trial.path("run").asText(), task, trial.path("replay"));
       Deque<String> output = new ConcurrentLinkedDeque<>();
       Consumer<String> keep =
           line -> {

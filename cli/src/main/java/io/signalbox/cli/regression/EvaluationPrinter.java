@@ -63,11 +63,10 @@ record EvaluationPrinter(TerminalWriter out) {
     List<JsonNode> reworded =
         trials.stream().filter(it -> it.path("reworded").asInt() > 0).toList();
     if (!reworded.isEmpty() && trials.stream().noneMatch(it -> it.has("undecidedTexts"))) {
+      int count = reworded.stream().mapToInt(it -> it.path("reworded").asInt()).sum();
       out.println(
           "Reworded effects: %d, first in %s. They fail only the check sameEffects with exactText."
-              .formatted(
-                  reworded.stream().mapToInt(it -> it.path("reworded").asInt()).sum(),
-                  reworded.getFirst().path("case").asText()));
+              .formatted(count, reworded.getFirst().path("case").asText()));
     }
     if (trials.stream().anyMatch(it -> PSEUDONYM.matcher(it.path("detail").asText()).find())) {
       out.println(

@@ -113,11 +113,10 @@ final class ReplayProxy implements AutoCloseable {
         if (!isRead && refused.size() < MAX_REFUSALS) {
           refused.add(method + " " + path);
         }
-        fail(
-            exchange,
-            isRead ? 404 : 403,
+        String detail =
             "%s %s is not available in a replay. Call models and tools through the job."
-                .formatted(method, path));
+                .formatted(method, path);
+        fail(exchange, isRead ? 404 : 403, detail);
       }
     }
     // After an exception the server drops the connection, so a broken stream never looks complete.

@@ -59,10 +59,8 @@ public final class ReviewCommand extends ServerCommand {
       return client.query(path(run) + "/decisions", CliJson.object().put("judge", judge));
     } catch (CliException e) {
       JsonNode copy = comparison.deepCopy();
-      copy.withArrayProperty("warnings")
-          .addObject()
-          .put("code", "judge-failed")
-          .put("message", "The judge could not be asked. " + e.getMessage());
+      var warning = copy.withArrayProperty("warnings").addObject().put("code", "judge-failed");
+      warning.put("message", "The judge could not be asked. " + e.getMessage());
       return copy;
     }
   }

@@ -130,10 +130,9 @@ record SuiteFolder(Path root) {
             client.query("/v1/suites/" + CliPathEncoder.encode(suite) + "/import", body).deepCopy();
         imported.path("warnings").forEach(warnings::add);
       } catch (CliException failure) {
+        String hint = "Restore the file, or export the suite again.";
         throw failure.problem().path("code").asText().matches("suite.file.*")
-            ? failure
-                .inFile(root.toString())
-                .withHint("Restore the file, or export the suite again.")
+            ? failure.inFile(root.toString()).withHint(hint)
             : failure;
       }
     }

@@ -122,10 +122,9 @@ public record ChangePlan(ResourceFiles files, List<PlannedChange> changes) {
 
   /** Returns the exception that reports all errors at once. */
   public static CliException refusal(List<String> errors) {
-    return CliException.atLocations(
+    String summary =
         (errors.size() == 1 ? "One error was" : errors.size() + " errors were")
-            + " found. Nothing was changed.",
-        errors,
-        "Fix the errors and run the command again.");
+            + " found. Nothing was changed.";
+    return CliException.atLocations(summary, errors, "Fix the errors and run the command again.");
   }
 }

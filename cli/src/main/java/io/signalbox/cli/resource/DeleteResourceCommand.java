@@ -74,10 +74,8 @@ public final class DeleteResourceCommand extends ServerCommand {
   }
 
   private static String referencesPath(KindAndName id) {
-    QueryString query =
-        QueryString.empty()
-            .with("kind", Optional.of(id.kind()))
-            .with("name", Optional.of(id.name()));
+    var ofKind = QueryString.empty().with("kind", Optional.of(id.kind()));
+    QueryString query = ofKind.with("name", Optional.of(id.name()));
     return "/v1/references" + query.text();
   }
 

@@ -72,13 +72,10 @@ public final class ExportCommand extends ServerCommand {
     for (String other : result.elsewhere()) {
       out.println(AnsiStyle.YELLOW.apply("skipped"), " ", other, ", which export does not change");
     }
+    int unchanged = result.unchanged().size();
     out.println(
         "Exported to %s: %d written, %d unchanged, %d removed."
-            .formatted(
-                folder,
-                result.written().size(),
-                result.unchanged().size(),
-                result.removed().size()));
+            .formatted(folder, result.written().size(), unchanged, result.removed().size()));
     out.println(AnsiStyle.DIM.apply("Left out:"));
     leftOut.forEach(it -> out.println(AnsiStyle.DIM.apply("  " + it)));
   }

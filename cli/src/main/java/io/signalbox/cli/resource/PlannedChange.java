@@ -70,10 +70,8 @@ public record PlannedChange(JsonNode json) {
       return value;
     }
     ObjectNode fields = CliJson.object();
-    model
-        .propertyStream()
-        .filter(it -> value.has(it.getKey()))
-        .forEach(it -> fields.set(it.getKey(), inOrderOf(it.getValue(), value.get(it.getKey()))));
+    var shared = model.propertyStream().filter(it -> value.has(it.getKey()));
+    shared.forEach(it -> fields.set(it.getKey(), inOrderOf(it.getValue(), value.get(it.getKey()))));
     value.forEachEntry(fields::putIfAbsent);
     return fields;
   }

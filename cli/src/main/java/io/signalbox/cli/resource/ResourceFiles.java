@@ -98,11 +98,10 @@ public record ResourceFiles(
       return Optional.of(new LocalResource(new KindAndName("workflow", name), document, ""));
     }
     if (!value.has("kind") || !value.path("spec").isObject()) {
-      errors.add(
-          document.describe(
-              "",
-              "This is not a resource. A resource has the fields kind and name, and its settings"
-                  + " in the mapping spec."));
+      String problem =
+          "This is not a resource. A resource has the fields kind and name, and its settings"
+              + " in the mapping spec.";
+      errors.add(document.describe("", problem));
       return Optional.empty();
     }
     int earlierErrors = errors.size();

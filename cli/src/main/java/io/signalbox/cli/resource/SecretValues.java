@@ -26,10 +26,9 @@ final class SecretValues {
         try {
           bodies.put(secret.id(), CliJson.object().put("value", read(secret, environment)));
         } catch (CliException failure) {
-          errors.add(
-              secret.describe(
-                  "",
-                  "The gateway lacks this secret. " + failure.getMessage() + " " + failure.hint()));
+          String problem =
+              "The gateway lacks this secret. " + failure.getMessage() + " " + failure.hint();
+          errors.add(secret.describe("", problem));
         }
       }
     }

@@ -64,16 +64,14 @@ final class SubstitutionAliases {
     for (Names names : settings) {
       for (ConfigValue value : ConfigTree.find(file, names.current()).stream().toList()) {
         String origin = value.origin().description();
-        references(value)
-            .filter(
-                it ->
-                    !it.equals(names.written())
-                        && SettingAliases.currentPath(it).equals(names.current()))
-            .forEach(
-                it ->
-                    errors.add(
-                        "%s (%s) refers to itself as %s. Use the name %s in both places."
-                            .formatted(names.written(), origin, it, names.current())));
+        for (String name : references(value).toList()) {
+          if (!name.equals(names.written())
+              && SettingAliases.currentPath(name).equals(names.current())) {
+            errors.add(
+                "%s (%s) refers to itself as %s. Use the name %s in both places."
+                    .formatted(names.written(), origin, name, names.current()));
+          }
+        }
       }
     }
     return errors;

@@ -152,8 +152,7 @@ final class ConnectorClient implements AutoCloseable {
         HttpClient.newBuilder().sslContext(tls.context()).connectTimeout(TIMEOUT);
     settings.proxy().map(ProxySelector::of).ifPresent(builder::proxy);
     HttpClient client = builder.build();
-    GatewayConnection connection =
-        new GatewayConnection(client, executor, settings.maxConcurrentCalls(), clock);
+    var connection = new GatewayConnection(client, executor, settings.maxConcurrentCalls(), clock);
     try {
       WebSocket socket =
           client

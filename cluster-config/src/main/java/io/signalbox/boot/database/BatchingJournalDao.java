@@ -142,13 +142,12 @@ public final class BatchingJournalDao extends DefaultJournalDao {
     this.connections = () -> database.source().createConnection();
     StatementBatcher.Limits bounds =
         new StatementBatcher.Limits(LANES, MAX_BATCH_SIZE, settings.daoConfig().bufferSize());
+    var executor =
+        StatementBatcher.viaQueueOf(
+            serialization.system().dispatcher(), StatementBatcher.threads("journal", LANES));
     this.writes =
         new StatementBatcher<>(
-            connections,
-            StatementBatcher.viaQueueOf(
-                serialization.system().dispatcher(), StatementBatcher.threads("journal", LANES)),
-            bounds,
-            (connection, groups) -> commit(connection, groups, 0));
+            connections, executor, bounds, (connection, groups) -> commit(connection, groups, 0));
     this.highest =
         new StatementBatcher<>(
             connections,
@@ -184,10 +183,9 @@ public final class BatchingJournalDao extends DefaultJournalDao {
       }
       untagged.add(row._1());
     }
+    boolean isFirstRow = !untagged.isEmpty() && untagged.getFirst().sequenceNumber() == 1;
     Optional<ContentCipher> cipher =
-        !untagged.isEmpty() && untagged.getFirst().sequenceNumber() == 1
-            ? keyExchange.takeNewKey(untagged.getFirst().persistenceId())
-            : Optional.empty();
+        isFirstRow ? keyExchange.takeNewKey(untagged.getFirst().persistenceId()) : Optional.empty();
     long startedAt = latency.begin();
     return FutureConverters.asScala(
         writes
@@ -266,14 +264,12 @@ public final class BatchingJournalDao extends DefaultJournalDao {
    */
   private static boolean isStored(Connection connection, EntityRows group) throws SQLException {
     JournalPekkoSerializationRow last = group.rows().getLast();
-    return Sql.exists(
-        connection,
+    String sql =
         "select from event_journal_live where persistence_id = ? and sequence_number = ?"
-            + " and writer = ? and event_payload = ? for share",
-        last.persistenceId(),
-        last.sequenceNumber(),
-        last.writer(),
-        last.eventPayload());
+            + " and writer = ? and event_payload = ? for share";
+    long seq = last.sequenceNumber();
+    return Sql.exists(
+        connection, sql, last.persistenceId(), seq, last.writer(), last.eventPayload());
   }
 
   /** Writes each group of rows and returns the rejection, if any, for each. */

@@ -68,14 +68,12 @@ public final class BatchingSnapshotDao extends DefaultSnapshotDao {
     this.freshIds = FreshEntityIds.of(serialization.system());
     this.keyExchange = EntityKeyExchange.of(serialization.system());
     this.keys = ContentKeyStore.of(serialization.system());
+    var executor =
+        StatementBatcher.viaQueueOf(
+            serialization.system().dispatcher(), StatementBatcher.threads("awake", BOUNDS.lanes()));
     this.states =
         new StatementBatcher<>(
-            () -> database.source().createConnection(),
-            StatementBatcher.viaQueueOf(
-                serialization.system().dispatcher(),
-                StatementBatcher.threads("awake", BOUNDS.lanes())),
-            BOUNDS,
-            this::loadStates);
+            () -> database.source().createConnection(), executor, BOUNDS, this::loadStates);
   }
 
   /**
@@ -84,9 +82,7 @@ public final class BatchingSnapshotDao extends DefaultSnapshotDao {
    */
   private List<Long> loadStates(Connection connection, List<String> ids) throws SQLException {
     List<Long> found = new ArrayList<>(ids.size());
-    Sql.forEach(
-        connection,
-        STATE,
+    Sql.RowHandler collect =
         row -> {
           String master = row.getString("master");
           if (master != null) {
@@ -99,8 +95,8 @@ public final class BatchingSnapshotDao extends DefaultSnapshotDao {
                 .ifPresent(key -> keyExchange.offerRecoveredKey(id, key));
           }
           found.add(row.getLong("highest"));
-        },
-        ids);
+        };
+    Sql.forEach(connection, STATE, collect, ids);
     return found;
   }
 

@@ -39,12 +39,11 @@ public final class JournalDatabaseProvider implements SlickDatabaseProvider {
     AsyncExecutor threads =
         AsyncExecutor.apply("journal-reads", journal.size, journal.size, QUEUE_SIZE, journal.size);
     system.registerOnTermination((Runnable) threads::close);
-    this.database =
-        new EagerSlickDatabase(
-            JdbcBackend$.MODULE$
-                .Database()
-                .forDataSource(journal.pool(), Option.apply(journal.size), threads, false),
-            PostgresProfile$.MODULE$);
+    var slick =
+        JdbcBackend$.MODULE$
+            .Database()
+            .forDataSource(journal.pool(), Option.apply(journal.size), threads, false);
+    this.database = new EagerSlickDatabase(slick, PostgresProfile$.MODULE$);
   }
 
   @Override

@@ -138,17 +138,13 @@ public final class EmbeddedPostgres {
                 .map(setting -> " -c " + setting.getKey() + "=" + setting.getValue())
                 .collect(Collectors.joining());
     try {
-      layout
-          .account()
-          .run(
-              TIMEOUT.plusSeconds(5),
-              layout.program("pg_ctl"),
-              "start",
-              "--wait",
-              "--timeout=" + TIMEOUT.toSeconds(),
-              "--pgdata=" + layout.cluster(),
-              "--log=" + layout.log(),
-              "--options=" + options);
+      var program = layout.program("pg_ctl");
+      String timeout = "--timeout=" + TIMEOUT.toSeconds();
+      String data = "--pgdata=" + layout.cluster();
+      String log = "--log=" + layout.log();
+      Duration maxWait = TIMEOUT.plusSeconds(5);
+      var account = layout.account();
+      account.run(maxWait, program, "start", "--wait", timeout, data, log, "--options=" + options);
     } catch (IOException e) {
       throw new IOException(PostgresLogReader.lastFatalError(layout).orElse(e.getMessage()), e);
     }

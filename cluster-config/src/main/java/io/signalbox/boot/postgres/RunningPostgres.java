@@ -79,16 +79,11 @@ public final class RunningPostgres implements AutoCloseable {
   public void close() {
     supervisor.shutdownNow();
     try {
-      layout
-          .account()
-          .run(
-              STOP_TIMEOUT.plusSeconds(5),
-              layout.program("pg_ctl"),
-              "stop",
-              "--wait",
-              "--mode=fast",
-              "--timeout=" + STOP_TIMEOUT.toSeconds(),
-              "--pgdata=" + layout.cluster());
+      var program = layout.program("pg_ctl");
+      String timeout = "--timeout=" + STOP_TIMEOUT.toSeconds();
+      String data = "--pgdata=" + layout.cluster();
+      Duration maxWait = STOP_TIMEOUT.plusSeconds(5);
+      layout.account().run(maxWait, program, "stop", "--wait", "--mode=fast", timeout, data);
     } catch (IOException e) {
       log.warn("The embedded database did not stop gracefully: {}", e.getMessage());
     }

@@ -83,11 +83,9 @@ final class OtlpReporter implements CombinedReporter {
     } catch (IOException e) {
       acceptedTypes.remove(path);
       if (failing.add(path)) {
+        var endpoint = settings.endpoint();
         LOG.warn(
-            "Telemetry is lost because {}{} does not accept it: {}",
-            settings.endpoint(),
-            path,
-            e.toString());
+            "Telemetry is lost because {}{} does not accept it: {}", endpoint, path, e.toString());
       }
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();

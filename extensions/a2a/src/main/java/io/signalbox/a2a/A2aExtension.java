@@ -27,10 +27,9 @@ public record A2aExtension() implements Extension {
   @Override
   public void start(ExtensionContext node) {
     if (node.hasRuntimeRole()) {
-      node.scheduleWhenDue(
-          "pushes",
-          new A2aPushStore(node)::sendDue,
-          "select min(due_at) from a2a_push where not done or due_at < now() - interval '1 h'");
+      String anyDue =
+          "select min(due_at) from a2a_push where not done or due_at < now() - interval '1 h'";
+      node.scheduleWhenDue("pushes", new A2aPushStore(node)::sendDue, anyDue);
     }
   }
 

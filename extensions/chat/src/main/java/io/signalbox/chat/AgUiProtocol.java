@@ -154,10 +154,8 @@ final class AgUiProtocol implements WebChatProtocol {
     String kind = file.mediaType().substring(0, file.mediaType().indexOf('/'));
     ObjectNode part = Json.object().put("type", MEDIA_PARTS.contains(kind) ? kind : "document");
     file.name().ifPresent(it -> part.putObject("metadata").put("filename", it));
-    part.putObject("source")
-        .put("type", file.url().isPresent() ? "url" : "data")
-        .put("value", file.url().or(file::data).orElse(""))
-        .put("mimeType", file.mediaType());
+    var source = part.putObject("source").put("type", file.url().isPresent() ? "url" : "data");
+    source.put("value", file.url().or(file::data).orElse("")).put("mimeType", file.mediaType());
     return part;
   }
 

@@ -197,10 +197,9 @@ final class ChatStep {
   void report(FeedEvent.Action action) {
     if (findAction(action.actionId()).isEmpty()) {
       isComplete |= text.isEmpty();
-      calls.add(
-          new Call(
-              new FeedEvent.Call(
-                  action.actionId(), action.tool(), action.arguments(), false, false)));
+      var request =
+          new FeedEvent.Call(action.actionId(), action.tool(), action.arguments(), false, false);
+      calls.add(new Call(request));
     }
     Call card = findAction(action.actionId()).orElseThrow();
     card.isAction = true;
@@ -209,10 +208,9 @@ final class ChatStep {
 
   /** Sets an outcome that is missing or unknown, and returns whether the step has such a call. */
   boolean settle(String callId, Outcome outcome) {
+    var matching = calls.stream().filter(it -> it.request.id().equals(callId));
     Stream<Call> unknown =
-        calls.stream()
-            .filter(it -> it.request.id().equals(callId))
-            .filter(it -> it.outcome.orElse(null) instanceof Outcome.Unknown);
+        matching.filter(it -> it.outcome.orElse(null) instanceof Outcome.Unknown);
     Optional<Call> call = findCall(callId).or(unknown::findFirst);
     call.ifPresent(it -> it.outcome = Optional.of(outcome));
     return call.isPresent();

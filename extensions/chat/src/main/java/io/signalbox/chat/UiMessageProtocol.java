@@ -57,16 +57,12 @@ final class UiMessageProtocol implements WebChatProtocol {
     Optional<String> again =
         newest.map(UserMessage::id).filter(it -> regenerates || it.equals(edited));
     JsonNode replaces = body.path(WebChatRequest.REPLACES);
+    var tools = parseTools(body);
+    var replaced = Optional.ofNullable(replaces.textValue()).or(() -> again);
+    var kept = WebChatRequest.keptIds(body, replaces);
+    var ignored = WebChatRequest.findIgnored(body);
     return new WebChatRequest(
-        session,
-        newest,
-        results,
-        confirmations,
-        Set.of(),
-        parseTools(body),
-        Optional.ofNullable(replaces.textValue()).or(() -> again),
-        WebChatRequest.keptIds(body, replaces),
-        WebChatRequest.findIgnored(body));
+        session, newest, results, confirmations, Set.of(), tools, replaced, kept, ignored);
   }
 
   /** assistant-ui sends the page's tools as an object, under their names. */

@@ -119,10 +119,9 @@ final class WebChatExchange {
       Optional<WaitAnswer> result =
           wait.call().filter(_ -> wait.kind() == Kind.CLIENT).map(request.results()::get);
       // The session refuses a confirmation of any other wait, such as an approval by staff.
+      var confirmed = Optional.ofNullable(request.confirmations().get(wait.id()));
       Optional<WaitAnswer> answer =
-          Optional.ofNullable(request.confirmations().get(wait.id()))
-              .<WaitAnswer>map(WaitAnswer.Confirmation::new)
-              .or(() -> result);
+          confirmed.<WaitAnswer>map(WaitAnswer.Confirmation::new).or(() -> result);
       if (request.cancellations().contains(wait.id())) {
         session.withdraw(wait.id());
         wait.end();

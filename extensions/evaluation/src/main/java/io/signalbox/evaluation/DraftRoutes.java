@@ -66,12 +66,11 @@ record DraftRoutes(String kind, DraftService drafts, SuiteStore suites, InstantS
 
   private DefinitionKey key(ApiCall call) {
     String name = call.path("name");
-    return new DefinitionKey(
-        call.tenant(),
-        kind,
+    String validName =
         call.endpoint().method().equals("PUT")
             ? ResourceNames.requireValid(kind, name)
-            : ResourceNames.validOrNotFound(kind, name));
+            : ResourceNames.validOrNotFound(kind, name);
+    return new DefinitionKey(call.tenant(), kind, validName);
   }
 
   private ApiResponse list(ApiCall call) {
@@ -107,8 +106,7 @@ record DraftRoutes(String kind, DraftService drafts, SuiteStore suites, InstantS
         live.map(it -> mask(call, DraftService.definitionOf(key, it))).orElseGet(Json::object);
     json.set("changes", Json.tree(JsonDifference.between(before, shown)));
     drafts.store().findRequirement(key).ifPresent(it -> json.set("requiredSuite", Json.tree(it)));
-    CandidateDefinition candidate =
-        new CandidateDefinition(key, draft.definition(), draft.digest());
+    var candidate = new CandidateDefinition(key, draft.definition(), draft.digest());
     PublicationGate.Readiness readiness = drafts.store().findReadiness(candidate);
     json.putArray("requirements")
         .addAll(readiness.requirements().stream().map(DraftRoutes::toJson).toList());

@@ -93,17 +93,15 @@ record DraftService(ModuleClients modules, DraftStore store) {
    * author, so an evaluation lends nobody the permissions of another.
    */
   TrialDefinitions resolve(ApiCall call, Evaluation.Subject subject) {
-    DefinitionKey key =
-        new DefinitionKey(call.tenant(), subject.kind().text(), subject.name().orElseThrow());
+    var key = new DefinitionKey(call.tenant(), subject.kind().text(), subject.name().orElseThrow());
     CatalogResource definition = resolve(call, key, subject.version().equals(Optional.of("draft")));
     Optional<String[]> kindAndName = subject.member().map(it -> it.split("/", 2));
     Optional<DefinitionKey> memberKey =
         kindAndName.map(it -> new DefinitionKey(call.tenant(), it[0], it[1]));
     Optional<CatalogResource> member = memberKey.map(it -> resolve(call, it, true));
+    var candidate = member.map(it -> CandidateDefinition.of(memberKey.orElseThrow(), it.body()));
     DefinitionMembers members =
-        store.findMembers(
-            CandidateDefinition.of(key, definition.body()),
-            member.map(it -> CandidateDefinition.of(memberKey.orElseThrow(), it.body())));
+        store.findMembers(CandidateDefinition.of(key, definition.body()), candidate);
     if (memberKey.isPresent() && !members.contains(memberKey.get())) {
       throw ProblemException.invalid(
           "The %s '%s' does not use %s, so that draft would not run."

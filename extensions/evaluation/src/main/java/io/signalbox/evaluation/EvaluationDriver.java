@@ -138,10 +138,9 @@ final class EvaluationDriver {
           ProblemException problem = ProblemMapper.toProblem(e);
           if (attempt == MAX_ATTEMPTS
               || CoordinatedShutdown.get(system).getShutdownReason().isPresent()) {
-            interrupt(
-                execution,
-                "The gateway could not run trial %d (%s)."
-                    .formatted(number, problem.errorCodeId()));
+            String reason =
+                "The gateway could not run trial %d (%s).".formatted(number, problem.errorCodeId());
+            interrupt(execution, reason);
           } else {
             Blocking.pause(HEARTBEAT);
           }

@@ -75,10 +75,8 @@ record EvaluationReport(Evaluation evaluation, List<EvaluationStore.Tally> talli
                 .budgetMicros()
                 .map(it -> " " + owner + "'s budget is $" + TrialWork.dollars(it) + ".")
                 .orElse("");
-    return counted.stream()
-        .flatMap(it -> it.skipReason().stream())
-        .distinct()
-        .limit(3)
+    var reasons = counted.stream().flatMap(it -> it.skipReason().stream()).distinct().limit(3);
+    return reasons
         .map(it -> " " + (it.equals(TrialGrader.OVER_BUDGET) ? overBudget : it))
         .collect(Collectors.joining());
   }

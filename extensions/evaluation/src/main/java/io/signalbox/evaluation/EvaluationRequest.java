@@ -74,14 +74,11 @@ record EvaluationRequest(Evaluation.Settings settings, Set<String> cases) {
     fields.requiredText("name");
     Optional<String> member = fields.matching("member", MEMBER, "must be agent/NAME or crew/NAME");
     List<String> versions = List.of("draft", "live");
+    var named = fields.matching("name", ResourceNames.PATTERN, ResourceNames.RULE);
+    var version =
+        Optional.of(fields.choice("version", member.isEmpty() ? versions : versions.reversed()));
     return new Evaluation.Subject(
-        kind,
-        fields.matching("name", ResourceNames.PATTERN, ResourceNames.RULE),
-        Optional.of(fields.choice("version", member.isEmpty() ? versions : versions.reversed())),
-        Optional.empty(),
-        Optional.empty(),
-        member,
-        Optional.empty());
+        kind, named, version, Optional.empty(), Optional.empty(), member, Optional.empty());
   }
 
   static double readPassRate(JsonFieldReader fields) {

@@ -6,6 +6,7 @@ import io.signalbox.protocol.run.RecordedApproval;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 
 /**
  * Prepares the calls of hosted agents for the subject {@code recording}. That subject sends them in
@@ -24,14 +25,12 @@ final class HostedRecordings {
 
   /** Returns a copy in which such calls keep their outcomes, without taint tracking's decisions. */
   static Recording withoutTaintDecisions(Recording it) {
-    List<RecordedStep> steps =
-        it.steps().stream()
-            .map(
-                step ->
-                    step instanceof RecordedStep.ToolStep call && call.agent().isPresent()
-                        ? withoutTaintDecisions(call)
-                        : step)
-            .toList();
+    UnaryOperator<RecordedStep> strip =
+        step ->
+            step instanceof RecordedStep.ToolStep call && call.agent().isPresent()
+                ? withoutTaintDecisions(call)
+                : step;
+    List<RecordedStep> steps = it.steps().stream().map(strip).toList();
     return new Recording(
         it.version(), it.source(), it.input(), it.tools(), steps, it.result(), it.durationMs());
   }

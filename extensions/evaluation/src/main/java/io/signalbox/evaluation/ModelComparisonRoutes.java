@@ -45,6 +45,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
+import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -152,15 +153,13 @@ record ModelComparisonRoutes(
     long began = System.nanoTime();
     Recording recording = trials.replays().recordings().ofThread(call, call.path("id"));
     client.models().requireModel(call, model);
+    IntPredicate isAnswered =
+        i ->
+            recording.steps().get(i) instanceof RecordedStep.ModelStep it
+                && it.api().isConversation()
+                && it.response().isPresent();
     List<Integer> answered =
-        IntStream.range(0, recording.steps().size())
-            .filter(
-                i ->
-                    recording.steps().get(i) instanceof RecordedStep.ModelStep it
-                        && it.api().isConversation()
-                        && it.response().isPresent())
-            .boxed()
-            .toList();
+        IntStream.range(0, recording.steps().size()).filter(isAnswered).boxed().toList();
     List<Integer> steps = answered.stream().limit(maxTurns).toList();
     if (steps.isEmpty()) {
       throw ProblemException.conflict("The thread has no request that a model has answered.");
@@ -221,14 +220,10 @@ record ModelComparisonRoutes(
     RunId run = new RunId(call.tenant(), TrialRuns.runId(comparison, trial));
     JsonNode response;
     try {
-      response =
-          client.askModel(
-              call,
-              TrialRuns.name(comparison, trial),
-              step.api(),
-              comparison.settings().model(),
-              recording.request(index),
-              comparison.settings().limits().trialTimeout());
+      String name = TrialRuns.name(comparison, trial);
+      String model = comparison.settings().model();
+      var timeout = comparison.settings().limits().trialTimeout();
+      response = client.askModel(call, name, step.api(), model, recording.request(index), timeout);
     } catch (ProblemException | RefusalException e) {
       ProblemException problem = ProblemMapper.toProblem(e);
       boolean isOverBudget =
@@ -345,12 +340,11 @@ record ModelComparisonRoutes(
     }
     long[] latencies =
         replies.stream().mapToLong(it -> it.path("latencyMs").asLong()).sorted().toArray();
-    return json.put("latencyMs", Arrays.stream(latencies).sum())
-        .put(
-            "medianLatencyMs",
-            latencies.length == 0
-                ? 0
-                : (latencies[latencies.length / 2] + latencies[(latencies.length - 1) / 2]) / 2);
+    long median =
+        latencies.length == 0
+            ? 0
+            : (latencies[latencies.length / 2] + latencies[(latencies.length - 1) / 2]) / 2;
+    return json.put("latencyMs", Arrays.stream(latencies).sum()).put("medianLatencyMs", median);
   }
 
   /**
@@ -383,13 +377,10 @@ record ModelComparisonRoutes(
       JsonNode response = step.response().orElseThrow();
       boolean isCached =
           step.latencyMs() == 0 && step.usage().inputTokens() + step.usage().outputTokens() == 0;
-      return new TurnReply(
-          step.model(),
-          callsOf(step.api(), response),
-          textOf(step.api(), response),
-          Optional.of(step.usage().costMicros()).filter(it -> it > 0 || isCached),
-          step.latencyMs(),
-          isCached);
+      var calls = callsOf(step.api(), response);
+      var text = textOf(step.api(), response);
+      var cost = Optional.of(step.usage().costMicros()).filter(it -> it > 0 || isCached);
+      return new TurnReply(step.model(), calls, text, cost, step.latencyMs(), isCached);
     }
 
     static Optional<String> textOf(ModelApi api, JsonNode response) {

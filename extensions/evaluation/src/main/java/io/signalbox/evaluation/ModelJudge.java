@@ -125,14 +125,13 @@ record ModelJudge(
       new TrialRuns(runs).cancel(call, run.id(), "The judge did not answer.");
       ErrorCode code = codeOf(SingleTaskRunner.toProblem(asked));
       // The usual remedy for a budget, a lower max_tokens, is not open to the author of a check.
-      return Opinion.none(
+      String reason =
           code == ErrorCode.BUDGET_EXCEEDED
               ? "A budget refused its request to %s. Raise the budget, lower parallelism, or choose a cheaper model that has a price."
                   .formatted(model)
               : TrialRuns.describeFailure(asked)
-                  .replaceFirst("^" + Pattern.quote(model + ": "), ""),
-          cost,
-          code);
+                  .replaceFirst("^" + Pattern.quote(model + ": "), "");
+      return Opinion.none(reason, cost, code);
     }
     Optional<JsonNode> output = Blocking.await(runs.loadBlobs(run, asked)).output();
     String reply = output.map(it -> it.at("/choices/0/message/content").asText("")).orElse("");

@@ -78,16 +78,13 @@ record SubjectExecutor(
         replays.prepare(
             call, List.of(name), started.recording(), started.options(), agents, List.of());
     ReplayMode mode = prepared.withCrews(definition.get().crews());
-    StartRun start =
+    var workflow = new WorkflowRef(subject.namespace(), subject.name(), subject.version());
+    JsonNode given = input.isTextual() ? Json.object().set("topic", input) : input;
+    String starter = call.caller().id();
+    var caller = Optional.of(call.caller().caller());
+    var start =
         new StartRun(
-            new WorkflowRef(subject.namespace(), subject.name(), subject.version()),
-            subject.digest(),
-            input.isTextual() ? Json.object().set("topic", input) : input,
-            Map.of(),
-            call.caller().id(),
-            true,
-            Optional.empty(),
-            Optional.of(call.caller().caller()));
+            workflow, subject.digest(), given, Map.of(), starter, true, Optional.empty(), caller);
     Blocking.await(
         replays.jobs().modules().runs().ask(run, start.inReplay(mode), RunCommand.Start::new));
     Ending ending = awaitEnd(call, run, started.recording(), deadline, timeout);
@@ -133,15 +130,10 @@ record SubjectExecutor(
     }
     Recording recording = started.recording().withInput(input);
     Instant deadline = clock.instant().plus(timeout);
+    var agents = definitions.agents();
+    var crews = definitions.crews();
     replays.runAgent(
-        call,
-        name,
-        agent.name(),
-        recording,
-        started.options(),
-        definitions.agents(),
-        definitions.crews(),
-        timeout);
+        call, name, agent.name(), recording, started.options(), agents, crews, timeout);
     List<RunView> turns = new TrialRuns(replays.jobs().modules().runs()).find(call, name);
     List<RunView> failed =
         IntStream.range(0, turns.size())

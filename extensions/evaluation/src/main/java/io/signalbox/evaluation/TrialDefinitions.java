@@ -22,10 +22,9 @@ record TrialDefinitions(
 
   /** Returns the agents that replace the tenant's own in a trial. */
   List<AgentDefinition> agents() {
-    return Stream.concat(Stream.of(subject), member.stream())
-        .filter(TrialDefinitions::isAgent)
-        .map(it -> Json.fromTree(it.body(), AgentDefinition.class))
-        .toList();
+    var agents =
+        Stream.concat(Stream.of(subject), member.stream()).filter(TrialDefinitions::isAgent);
+    return agents.map(it -> Json.fromTree(it.body(), AgentDefinition.class)).toList();
   }
 
   /** Returns the digests of the workflows that replace nested crews in a trial, by name. */

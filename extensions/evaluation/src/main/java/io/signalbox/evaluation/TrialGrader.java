@@ -85,14 +85,11 @@ record TrialGrader(CheckExpressions expressions, TextReviewer reviewer) {
       if (rules.judge().isPresent()
           && checked.status() == Trial.Status.PASSED
           && review.awaitsDecisions(reviewer.store().load(holder).byText())) {
+        var subject = new TextReviewer.Subject(TrialRuns.runId(evaluation, trial), holder);
+        String prefix = TrialRuns.name(evaluation, trial) + ".judge-";
         TextReviewer.Judgement judgement =
             reviewer.ask(
-                call,
-                new TextReviewer.Subject(TrialRuns.runId(evaluation, trial), holder),
-                work.comparison().texts(),
-                rules.judge().get(),
-                TrialRuns.name(evaluation, trial) + ".judge-",
-                JUDGE_TIME);
+                call, subject, work.comparison().texts(), rules.judge().get(), prefix, JUDGE_TIME);
         cost += judgement.costMicros();
         judgement.warnings().forEach(content.withArray("warnings")::add);
       }

@@ -103,10 +103,9 @@ record TrialRoutes(
   }
 
   private SuiteCase requireReadableCase(ApiCall call, Trial trial) {
+    var found = suites.findCaseById(call.tenant(), trial.caseId());
     SuiteCase saved =
-        suites
-            .findCaseById(call.tenant(), trial.caseId())
-            .orElseThrow(() -> ProblemException.notFound("The case of this trial was deleted."));
+        found.orElseThrow(() -> ProblemException.notFound("The case of this trial was deleted."));
     SuiteAccess.requireReadable(call, saved);
     return saved;
   }
@@ -149,10 +148,9 @@ record TrialRoutes(
       trials.begin(call, evaluation, before);
     }
     Trial trial = require(call, evaluation);
+    boolean isRunning = trial.status() == Trial.Status.RUNNING;
     Optional<TrialRunner.Started> started =
-        trial.status() == Trial.Status.RUNNING
-            ? trials.load(call, evaluation, trial)
-            : Optional.empty();
+        isRunning ? trials.load(call, evaluation, trial) : Optional.empty();
     if (started.isEmpty()) {
       return respond(call, evaluation, Json.object());
     }
@@ -287,14 +285,13 @@ record TrialRoutes(
 
     private static String describe(JsonNode check) {
       String failure = check.path("verdict").asText().equals("undecided") ? "Undecided" : "Failed";
+      String result = check.path("passed").asBoolean() ? "Passed" : failure;
+      String source =
+          check.has("opinionOf")
+              ? " (the opinion of the model " + check.path("opinionOf").asText() + ")"
+              : "";
       return "%s %s%s: %s"
-          .formatted(
-              check.path("passed").asBoolean() ? "Passed" : failure,
-              check.path("name").asText(),
-              check.has("opinionOf")
-                  ? " (the opinion of the model " + check.path("opinionOf").asText() + ")"
-                  : "",
-              check.path("detail").asText());
+          .formatted(result, check.path("name").asText(), source, check.path("detail").asText());
     }
 
     private static String seconds(long millis) {

@@ -197,9 +197,8 @@ record TrialRunner(
     TrialWork work =
         new TrialWork(started.content().input(), started.recording(), replayed, comparison, output);
     List<SuiteCheck> checks = started.content().checksIn(suite);
-    store.finishTrial(
-        evaluation.id(),
-        trial,
-        grader.grade(call, evaluation, trial, checks, suite.rules(), work, ending.failure()));
+    var result =
+        grader.grade(call, evaluation, trial, checks, suite.rules(), work, ending.failure());
+    store.finishTrial(evaluation.id(), trial, result);
   }
 }

@@ -143,11 +143,10 @@ record TrialWork(
 
   CheckResult checkCost(SuiteCheck check, SuiteCheck.MaxCost rule) {
     long cost = replayed.usage().costMicros();
-    return CheckResult.of(
-        check,
-        cost <= rule.micros(),
+    String detail =
         "The model calls cost $%s, and the limit is $%s."
-            .formatted(dollars(cost), dollars(rule.micros())));
+            .formatted(dollars(cost), dollars(rule.micros()));
+    return CheckResult.of(check, cost <= rule.micros(), detail);
   }
 
   static String dollars(long micros) {
@@ -157,10 +156,9 @@ record TrialWork(
 
   CheckResult checkTurns(SuiteCheck check, SuiteCheck.MaxTurns rule) {
     long turns = replayed.modelSteps().filter(it -> it.api().isConversation()).count();
-    return CheckResult.of(
-        check,
-        turns <= rule.turns(),
-        "The number of model calls is %d, and the limit is %d.".formatted(turns, rule.turns()));
+    String detail =
+        "The number of model calls is %d, and the limit is %d.".formatted(turns, rule.turns());
+    return CheckResult.of(check, turns <= rule.turns(), detail);
   }
 
   Map<String, JsonNode> variables() {

@@ -89,8 +89,7 @@ public record KnowledgeExtension() implements Extension {
   private static PostgresMemoryStore openStore(ExtensionContext node) {
     Config config = node.config();
     EgressSettings egress = node.tools().egress();
-    EncoderLoader encoders =
-        new EncoderLoader(encoderSettings(config), egress, Installation.current());
+    var encoders = new EncoderLoader(encoderSettings(config), egress, Installation.current());
     TextEmbeddingModel model =
         usesRemoteModel(config)
             ? new RemoteEmbedder(config.getConfig(EMBEDDINGS), egress)

@@ -374,10 +374,9 @@ final class DocumentOperationsReader {
         result.set("type", Json.tree(types.size() == 1 ? types.getFirst() : types));
       }
       if (schema.path("description").isTextual()) {
+        String description = schema.get("description").textValue();
         result.put(
-            "description",
-            DocumentOperationsReader.shorten(
-                schema.get("description").textValue(), MAX_DESCRIPTION_LENGTH));
+            "description", DocumentOperationsReader.shorten(description, MAX_DESCRIPTION_LENGTH));
       }
       JsonNode choices = schema.path("enum");
       if (choices.isArray()

@@ -76,10 +76,9 @@ public final class OpenApiDocumentImporter {
           ComputePool.ANY_TENANT,
           ComputePool.TIMEOUT,
           () -> {
+            var tree = OpenApiSource.of(bytes, 2 * maxBytes).tree();
             var document =
-                OpenApiDocument.of(
-                    address.orElse(DocumentOperationsReader.UPLOADED),
-                    OpenApiSource.of(bytes, 2 * maxBytes).tree());
+                OpenApiDocument.of(address.orElse(DocumentOperationsReader.UPLOADED), tree);
             return new DocumentOperationsReader(document, placement)
                 .read(
                     () -> {

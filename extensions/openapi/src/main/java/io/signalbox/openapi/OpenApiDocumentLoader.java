@@ -99,14 +99,11 @@ public final class OpenApiDocumentLoader {
 
   private byte[] load(HttpCallScope http, URI address, RequestAuthorization authorization)
       throws CallException {
-    return "file".equalsIgnoreCase(address.getScheme())
-        ? readFile(address)
-        : DocumentFetcher.get(
-                http.withMaxBytes(settings.maxBytes()),
-                address,
-                authorization,
-                "the OpenAPI document")
-            .toArray();
+    if ("file".equalsIgnoreCase(address.getScheme())) {
+      return readFile(address);
+    }
+    var limited = http.withMaxBytes(settings.maxBytes());
+    return DocumentFetcher.get(limited, address, authorization, "the OpenAPI document").toArray();
   }
 
   private byte[] readFile(URI address) throws CallException {

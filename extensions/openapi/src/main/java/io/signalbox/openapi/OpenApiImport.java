@@ -186,11 +186,10 @@ record OpenApiImport(
       if (found.isEmpty()) {
         errors.add(new ValidationError(pointer, describeMissing(id, document)));
       } else if (other != null) {
-        errors.add(
-            new ValidationError(
-                pointer,
-                "'%s' and '%s' would both be the tool %s; give one of them a name under tools"
-                    .formatted(other, id, toolName(service, id))));
+        String clash =
+            "'%s' and '%s' would both be the tool %s; give one of them a name under tools"
+                .formatted(other, id, toolName(service, id));
+        errors.add(new ValidationError(pointer, clash));
       } else {
         switch (found.get().support()) {
           case ImportedOperation.Supported it -> tools.add(tool(service, baseUrl, found.get(), it));
@@ -229,10 +228,9 @@ record OpenApiImport(
             .put("baseUrl", baseUrl)
             .put("path", operation.path());
     config.set("request", support.request());
-    service
-        .secret()
-        .flatMap(secret -> support.placement().map(it -> it.forSecret(secret)))
-        .ifPresent(it -> config.set("credential", it));
+    var credential =
+        service.secret().flatMap(secret -> support.placement().map(it -> it.forSecret(secret)));
+    credential.ifPresent(it -> config.set("credential", it));
     service.authentication().ifPresent(it -> config.set("authentication", it));
     return new ToolDefinition(
             toolName(service, operation.id()),

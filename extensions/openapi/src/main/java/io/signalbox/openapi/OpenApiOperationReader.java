@@ -97,9 +97,8 @@ final class OpenApiOperationReader {
         default -> add(parameters, readParameter(definition));
       }
     }
-    PATH_VARIABLE
-        .matcher(location.path())
-        .results()
+    var variables = PATH_VARIABLE.matcher(location.path()).results();
+    variables
         .map(it -> OpenApiParameter.withDefaults(it.group(1), "path").asRequired())
         .forEach(it -> parameters.putIfAbsent("path " + it.name(), it));
     document.apiKeys(operation.node()).forEach(it -> parameters.putIfAbsent(key(it), it));
@@ -164,15 +163,12 @@ final class OpenApiOperationReader {
             default -> defaults.style();
           };
     }
+    var name = definition.text("name");
+    var isRequired = YamlScalars.toBoolean(node.path("required"), parameterLocation.equals("path"));
+    var schemaId = schema.node().isMissingNode() ? "" : schemas.add(schema);
+    var allowsReserved = YamlScalars.flag(node, "allowReserved");
     return new OpenApiParameter(
-        definition.text("name"),
-        parameterLocation,
-        YamlScalars.toBoolean(node.path("required"), parameterLocation.equals("path")),
-        schema.node().isMissingNode() ? "" : schemas.add(schema),
-        style,
-        explode,
-        YamlScalars.flag(node, "allowReserved"),
-        type);
+        name, parameterLocation, isRequired, schemaId, style, explode, allowsReserved, type);
   }
 
   private Optional<BodyDefinition> readVersion3Body() throws CallException {
@@ -234,17 +230,13 @@ final class OpenApiOperationReader {
               || fieldEncoding.has("explode")
               || fieldEncoding.has("allowReserved");
       var style = fieldEncoding.path("style").asText(defaults.style());
+      boolean explodes = YamlScalars.toBoolean(fieldEncoding.path("explode"), style.equals("form"));
+      boolean allowsReserved = YamlScalars.flag(fieldEncoding, "allowReserved");
+      String type = styled ? "" : firstConcreteType(fieldEncoding.path("contentType").asText(""));
       fields.put(
           it.getKey(),
           new OpenApiParameter(
-              it.getKey(),
-              "form",
-              false,
-              "",
-              style,
-              YamlScalars.toBoolean(fieldEncoding.path("explode"), style.equals("form")),
-              YamlScalars.flag(fieldEncoding, "allowReserved"),
-              styled ? "" : firstConcreteType(fieldEncoding.path("contentType").asText(""))));
+              it.getKey(), "form", false, "", style, explodes, allowsReserved, type));
     }
     return fields;
   }

@@ -216,10 +216,9 @@ public final class OpenApiRequest {
           ? Optional.empty()
           : Optional.of(fields);
     }
+    var bodySchemas = definition.formats().stream().map(it -> operation.schemas().get(it.schema()));
     boolean isBodyField =
-        definition.formats().stream()
-            .map(it -> operation.schemas().get(it.schema()))
-            .anyMatch(it -> operation.schemas().declares(it, definition.name()));
+        bodySchemas.anyMatch(it -> operation.schemas().declares(it, definition.name()));
     if (isBodyField && (fields.size() > 1 || !whole.isObject())) {
       return Optional.of(fields);
     }

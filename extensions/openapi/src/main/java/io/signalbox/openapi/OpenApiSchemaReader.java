@@ -163,10 +163,9 @@ final class OpenApiSchemaReader {
           result.set(name, convert(value, Set.of()));
       case "properties", "patternProperties", "dependentSchemas" -> {
         var all = result.putObject(name);
-        value
-            .propertyStream()
-            .filter(it -> !keepsDescriptions || !isReadOnly(it.getValue()))
-            .forEach(it -> all.set(it.getKey(), convert(it.getValue(), Set.of())));
+        var properties =
+            value.propertyStream().filter(it -> !keepsDescriptions || !isReadOnly(it.getValue()));
+        properties.forEach(it -> all.set(it.getKey(), convert(it.getValue(), Set.of())));
       }
       case "required" -> {
         if (value.isArray()) {

@@ -167,10 +167,9 @@ public record OpenApiServiceKind(OpenApiDocumentImporter importer, SecretUseChec
               .formatted(MAX_OPERATIONS));
     }
     // A mistyped id would otherwise leave a tool without the approval that was meant for it.
-    service.tools().keySet().stream()
-        .filter(it -> !service.operations().contains(it))
-        .sorted()
-        .forEach(it -> fields.openObject("tools").addError(it, "is not listed in operations"));
+    var unlisted =
+        service.tools().keySet().stream().filter(it -> !service.operations().contains(it)).sorted();
+    unlisted.forEach(it -> fields.openObject("tools").addError(it, "is not listed in operations"));
     if (service.placement().isPresent() && service.secret().isEmpty()) {
       fields.addError("secret", "is required if a scheme is given");
     }

@@ -1,5 +1,7 @@
 package io.signalbox.openapi;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import com.typesafe.config.Config;
 import io.signalbox.protocol.support.settings.ByteSize;
 import io.signalbox.protocol.support.settings.SettingsBinder;
@@ -28,15 +30,14 @@ public record OpenApiSettings(
     List<Path> folders) {
   public OpenApiSettings {
     folders = List.copyOf(folders);
-    if (maxCached < 1
-        || maxConcurrentLoads < 1
-        || cacheSize < 1024
-        || cacheTtl.isNegative()
-        || maxBytes < 1024) {
-      throw new IllegalArgumentException(
-          "openapi.max-cached and max-concurrent-loads must be at least 1, openapi.cache-ttl not negative,"
-              + " openapi.max-bytes and cache-size 1 KiB or more");
-    }
+    checkArgument(
+        maxCached >= 1
+            && maxConcurrentLoads >= 1
+            && cacheSize >= 1024
+            && !cacheTtl.isNegative()
+            && maxBytes >= 1024,
+        "openapi.max-cached and max-concurrent-loads must be at least 1, openapi.cache-ttl not negative,"
+            + " openapi.max-bytes and cache-size 1 KiB or more");
   }
 
   /** Reads the settings from the root configuration. */

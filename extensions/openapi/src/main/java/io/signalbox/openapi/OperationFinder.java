@@ -66,14 +66,13 @@ final class OperationFinder implements OpenApiSource.Visitor {
 
   private CallException notFound() {
     current.ifPresent(it -> remember(it.name()));
-    return CallException.failed(
-        "validation",
-        404,
+    String detail =
         "The OpenAPI document has no operation '%s'; it has %s%s."
             .formatted(
                 wanted,
                 String.join(", ", operationNames.stream().limit(MAX_LISTED).toList()),
-                count > MAX_LISTED ? " and " + (count - MAX_LISTED) + " more" : ""));
+                count > MAX_LISTED ? " and " + (count - MAX_LISTED) + " more" : "");
+    return CallException.failed("validation", 404, detail);
   }
 
   @Override

@@ -168,10 +168,9 @@ record ScimRoutes(ScimStore store, Function<ApiCall, String> publicUrl) {
   }
 
   private static Optional<String> requiredValue(ScimFilter filter, String attribute) {
-    return filter.equalities().stream()
-        .filter(it -> it.attribute().name().equals(attribute))
-        .map(it -> it.value().asText())
-        .findFirst();
+    var matching =
+        filter.equalities().stream().filter(it -> it.attribute().name().equals(attribute));
+    return matching.map(it -> it.value().asText()).findFirst();
   }
 
   private static int startIndex(JsonNode parameters) {

@@ -89,10 +89,8 @@ final class ScimSchemas {
   }
 
   static List<ObjectNode> schemas(String base) {
-    return List.of(
-        schema(USER, "User", base),
-        schema(ENTERPRISE, "EnterpriseUser", base),
-        schema(GROUP, "Group", base));
+    var enterprise = schema(ENTERPRISE, "EnterpriseUser", base);
+    return List.of(schema(USER, "User", base), enterprise, schema(GROUP, "Group", base));
   }
 
   private static ObjectNode schema(ScimAttribute schema, String name, String base) {

@@ -198,16 +198,13 @@ final class ScimStore {
     }
     for (String id : current) {
       PersonTable.ensure(connection, tenant, id);
-      Sql.update(
-          connection,
+      String update =
           """
           update person set display_name = coalesce(nullif(?, ''), display_name),
             email = coalesce(nullif(?, ''), email), updated_at = now() where tenant = ? and principal = ?
-          """,
-          after.path("displayName").asText(after.at("/name/formatted").asText()),
-          ScimPrincipals.email(after),
-          tenant,
-          id);
+          """;
+      String name = after.path("displayName").asText(after.at("/name/formatted").asText());
+      Sql.update(connection, update, name, ScimPrincipals.email(after), tenant, id);
     }
     // A new user is in no group yet, which says nothing about the groups that a token has claimed.
     if (!before.isEmpty()) {
@@ -228,10 +225,9 @@ final class ScimStore {
     Set<String> members = members(after);
     changeMembers(connection, principals.tenant(), id, old, members);
     Set<String> formerNames = Sets.difference(names(before), names(after));
+    boolean keepsNames = names(before).equals(names(after));
     Set<String> users =
-        names(before).equals(names(after))
-            ? Sets.symmetricDifference(old, members)
-            : Sets.union(old, members);
+        keepsNames ? Sets.symmetricDifference(old, members) : Sets.union(old, members);
     for (String person : peopleOf(connection, principals.tenant(), users)) {
       refreshGroups(connection, principals, person, formerNames);
     }
@@ -355,22 +351,17 @@ final class ScimStore {
     Set<String> removed = Sets.difference(old, members);
     String delete = "delete from scim_member where group_id = ? and user_id = any(?)";
     Sql.update(connection, delete, group, PersonTable.array(removed));
-    Sql.update(
-        connection,
+    String recordRemovals =
         """
         insert into scim_removal (user_id, group_id) select unnest(?::text[]), ?
         on conflict (user_id, group_id) do update set removed_at = now()
-        """,
-        PersonTable.array(removed),
-        group);
+        """;
+    Sql.update(connection, recordRemovals, PersonTable.array(removed), group);
     Set<String> unknown = new HashSet<>(added);
-    Sql.query(
-            connection,
-            "insert into scim_member select ?, id from scim_resource where tenant = ? and kind = 'USER' and id = any(?) returning user_id",
-            row -> row.getString("user_id"),
-            group,
-            tenant,
-            PersonTable.array(added))
+    String insertMembers =
+        "insert into scim_member select ?, id from scim_resource where tenant = ? and kind = 'USER' and id = any(?) returning user_id";
+    var addedIds = PersonTable.array(added);
+    Sql.query(connection, insertMembers, row -> row.getString("user_id"), group, tenant, addedIds)
         .forEach(unknown::remove);
     if (!unknown.isEmpty()) {
       throw RefusalException.invalid(
@@ -382,15 +373,13 @@ final class ScimStore {
   /** Returns the known people for whom these users stand. */
   private static List<String> peopleOf(
       Connection connection, String tenant, Collection<String> users) throws SQLException {
-    return Sql.query(
-        connection,
+    String sql =
         """
         select distinct p.principal from scim_resource r, unnest(r.principals) as alias, person p
         where r.id = any(?) and p.tenant = ? and lower(p.principal) = alias
-        """,
-        row -> row.getString("principal"),
-        PersonTable.array(users),
-        tenant);
+        """;
+    return Sql.query(
+        connection, sql, row -> row.getString("principal"), PersonTable.array(users), tenant);
   }
 
   private static ScimResource read(ResultSet row) throws SQLException {

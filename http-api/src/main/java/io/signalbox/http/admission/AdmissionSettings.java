@@ -1,5 +1,7 @@
 package io.signalbox.http.admission;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import com.typesafe.config.Config;
 import io.signalbox.protocol.support.settings.SettingsBinder;
 import java.time.Duration;
@@ -52,8 +54,6 @@ public record AdmissionSettings(
   }
 
   private static void require(boolean condition, String message) {
-    if (!condition) {
-      throw new IllegalArgumentException("signalbox.http.admission: " + message);
-    }
+    checkArgument(condition, "signalbox.http.admission: %s", message);
   }
 }

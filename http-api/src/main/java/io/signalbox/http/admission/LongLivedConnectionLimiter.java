@@ -75,10 +75,9 @@ public final class LongLivedConnectionLimiter {
   /** Counts a stream. The response to an urgent request may use a reserve beyond the limits. */
   public CompletionStage<ApiResponse> withStream(
       AdmissionParty party, boolean isUrgent, Supplier<CompletionStage<ApiResponse>> work) {
+    int reserve = isUrgent ? URGENT_RESERVE : 0;
     return withConnection(
-        party,
-        isUrgent ? URGENT_RESERVE : 0,
-        () -> work.get().thenApply(response -> trackStream(party, response)));
+        party, reserve, () -> work.get().thenApply(response -> trackStream(party, response)));
   }
 
   /**

@@ -33,11 +33,9 @@ public record BrowserTokenRoutes(
   private static final int MAX_DATA_BYTES = 16_384;
 
   public List<HttpEndpoint> endpoints() {
+    var create = HttpEndpoint.post("/v1/agents/{name}/tokens", Urgency.ORDINARY, this::create);
     return ChatTarget.forAgentsAndCrews(
-        List.of(
-            HttpEndpoint.post("/v1/agents/{name}/tokens", Urgency.ORDINARY, this::create)
-                .requires("agent:{name}:message", OwnerRule.HANDLER)
-                .inAnyNamespace()));
+        List.of(create.requires("agent:{name}:message", OwnerRule.HANDLER).inAnyNamespace()));
   }
 
   private ApiResponse create(ApiCall call) {

@@ -54,16 +54,15 @@ public record CorsPolicy(BrowserTokens tokens) {
             names,
             "Access-Control-Max-Age",
             "600");
-    return tokens
-        .isAllowedInAnyTenant(target, origin)
-        .thenApply(
-            isAllowed -> {
-              if (!isAllowed) {
-                throw originRefusal(target);
-              }
-              return allow(origin, HttpResponse.create().withStatus(204))
-                  .addHeaders(ResponseRenderer.toHeaders(headers));
-            });
+    var allowed = tokens.isAllowedInAnyTenant(target, origin);
+    return allowed.thenApply(
+        isAllowed -> {
+          if (!isAllowed) {
+            throw originRefusal(target);
+          }
+          return allow(origin, HttpResponse.create().withStatus(204))
+              .addHeaders(ResponseRenderer.toHeaders(headers));
+        });
   }
 
   /** Returns the response with the headers that let an allowed page read it. */

@@ -424,10 +424,8 @@ final class AgentSessionEventCursor {
     }
 
     FeedTurn turn(String key) {
-      return new FeedTurn(
-          since(it -> it instanceof SessionEvent.MessageReceived && it.key().equals(key)).stream()
-              .filter(it -> it.key().equals(key))
-              .toList());
+      var recent = since(it -> it instanceof SessionEvent.MessageReceived && it.key().equals(key));
+      return new FeedTurn(recent.stream().filter(it -> it.key().equals(key)).toList());
     }
 
     private List<SessionEvent> since(Predicate<SessionEvent> isStart) {

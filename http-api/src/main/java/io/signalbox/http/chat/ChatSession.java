@@ -186,10 +186,9 @@ public final class ChatSession {
     var runId = new RunId(call.tenant(), run.id());
     String reason = "The message could not be delivered at once.";
     var _ = Blocking.await(runs.cancel(runId, call.caller().id(), reason));
-    return ProblemException.notReady(
-            "The message was not delivered, because a freeze or a limit holds its run" + cause,
-            ChatSessions.RETRY_AFTER)
-        .withCode(ErrorCode.FROZEN);
+    String detail =
+        "The message was not delivered, because a freeze or a limit holds its run" + cause;
+    return ProblemException.notReady(detail, ChatSessions.RETRY_AFTER).withCode(ErrorCode.FROZEN);
   }
 
   /**
@@ -245,15 +244,11 @@ public final class ChatSession {
     /** The name of a message that reuses an ID includes the turns that it drops. */
     private RunId runOf(String name, int attempt) {
       Owner owner = call.caller().owner();
+      String endUser = owner.endUser().orElse("");
+      JsonNode agent = input.path("agent");
       List<Object> seed =
           List.of(
-              "message",
-              owner.principal(),
-              owner.endUser().orElse(""),
-              input.path("agent"),
-              input.path("session"),
-              name,
-              attempt);
+              "message", owner.principal(), endUser, agent, input.path("session"), name, attempt);
       return new RunId(call.tenant(), RunIds.derive(Json.tree(seed).toString()));
     }
 

@@ -74,10 +74,9 @@ record FeedTurn(List<SessionEvent> events) {
     var requests = answers().filter(ModelAnswer.ToolCalls.class::isInstance);
     Stream<String> texts = requests.map(it -> ((ModelAnswer.ToolCalls) it).content());
     long said = texts.filter(it -> !ReasoningMarkup.withoutBlocks(it).isBlank()).count();
+    var last = Stream.of(reply.result().path("message").asText());
     return AgentReplyText.join(
-        Stream.concat(
-            AgentReplyText.earlier(reply.result()).stream().skip(said),
-            Stream.of(reply.result().path("message").asText())));
+        Stream.concat(AgentReplyText.earlier(reply.result()).stream().skip(said), last));
   }
 
   /**
@@ -98,10 +97,9 @@ record FeedTurn(List<SessionEvent> events) {
           it.outcome() instanceof Outcome.Succeeded
               || (it.outcome() instanceof Outcome.Failed failure
                   && failure.errorCode() != ErrorCode.CALL_WITHDRAWN);
+      var own = it.action().filter(action -> isKnown && action.own());
       Optional<ModelAnswer.Call> doubted =
-          it.action()
-              .filter(action -> isKnown && action.own())
-              .flatMap(action -> findDoubtedCall(action, it.outcome()));
+          own.flatMap(action -> findDoubtedCall(action, it.outcome()));
       if (doubted.orElse(null) instanceof ModelAnswer.Call(String id, String tool, _)) {
         Outcome shown = mask.apply(it.outcome());
         results.add(new FeedEvent.ToolResult(cursor, it.key(), id, tool, false, false, shown));

@@ -86,13 +86,12 @@ public final class SessionFeed {
   private FeedPage readEvents(String from) {
     SessionCommand.Live live = listen();
     String start = from.equals(NOW) ? AgentSessionEventCursor.after(live.rows()) : from;
+    var current = position.filter(it -> it.cursor().equals(start));
     AgentSessionEventCursor cursor =
-        position
-            .filter(it -> it.cursor().equals(start))
-            .orElseGet(
-                () ->
-                    new AgentSessionEventCursor(
-                        start, isOwn(), isChat, rows -> sources.journals().readAfter(id, rows)));
+        current.orElseGet(
+            () ->
+                new AgentSessionEventCursor(
+                    start, isOwn(), isChat, rows -> sources.journals().readAfter(id, rows)));
     position = Optional.empty();
     if (owner.isEmpty()) {
       isAtEnd = true;

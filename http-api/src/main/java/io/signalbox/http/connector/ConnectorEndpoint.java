@@ -392,13 +392,10 @@ public final class ConnectorEndpoint {
     }
 
     private static AuditNote refusalNote(Optional<ConnectorId> id, String subject, String rule) {
-      return AuditNote.refused(
-              id.map(ConnectorId::tenant).orElse(AuditNote.NO_TENANT),
-              id.map(ConnectorAuthenticator::actor).orElse("unknown"),
-              AUDIT_ACTION,
-              id.map(ConnectorAuthenticator::actor).orElse("connector"),
-              rule)
-          .with("subject", subject);
+      String tenant = id.map(ConnectorId::tenant).orElse(AuditNote.NO_TENANT);
+      String actor = id.map(ConnectorAuthenticator::actor).orElse("unknown");
+      String target = id.map(ConnectorAuthenticator::actor).orElse("connector");
+      return AuditNote.refused(tenant, actor, AUDIT_ACTION, target, rule).with("subject", subject);
     }
 
     private static String actor(ConnectorId id) {

@@ -1,5 +1,7 @@
 package io.signalbox.http.connector;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import com.typesafe.config.Config;
 import io.signalbox.http.tls.TlsFiles;
 import io.signalbox.protocol.support.settings.ByteSize;
@@ -40,18 +42,14 @@ public record ConnectorEndpointSettings(
       return Optional.empty();
     }
     try {
-      return Optional.of(
-          new SettingsBinder(config)
-              .with("tls", TlsFiles.from(config))
-              .bind(ConnectorEndpointSettings.class));
+      var binder = new SettingsBinder(config).with("tls", TlsFiles.from(config));
+      return Optional.of(binder.bind(ConnectorEndpointSettings.class));
     } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException("signalbox.http.connectors: " + e.getMessage(), e);
     }
   }
 
   private static void require(boolean condition, String message) {
-    if (!condition) {
-      throw new IllegalArgumentException(message);
-    }
+    checkArgument(condition, message);
   }
 }

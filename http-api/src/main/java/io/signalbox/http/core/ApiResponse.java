@@ -87,10 +87,9 @@ public sealed interface ApiResponse {
 
   /** Returns JSON that no filter changes and that is never stored for an idempotency key. */
   static RawResponse rawJson(int status, Object body) {
+    var response = HttpResponse.create().withStatus(status);
     return new RawResponse(
-        HttpResponse.create()
-            .withStatus(status)
-            .withEntity(ContentTypes.APPLICATION_JSON, ResponseRenderer.toJsonBytes(body)));
+        response.withEntity(ContentTypes.APPLICATION_JSON, ResponseRenderer.toJsonBytes(body)));
   }
 
   static RawResponse redirect(String location) {

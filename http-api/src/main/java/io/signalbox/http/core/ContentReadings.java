@@ -55,14 +55,13 @@ public final class ContentReadings {
       if (recent.getIfPresent(note) != null) {
         return CompletableFuture.completedFuture(note);
       }
-      return trail
-          .recordAndConfirm(note, timeout)
+      var confirmation = trail.recordAndConfirm(note, timeout);
+      return confirmation
           .thenAccept(
               reply -> {
                 if (!(reply instanceof GateReply.Written)) {
-                  throw ProblemException.notReady(
-                      "The audit log is too busy to record this reading. Try again.",
-                      Duration.ofSeconds(2));
+                  String busy = "The audit log is too busy to record this reading. Try again.";
+                  throw ProblemException.notReady(busy, Duration.ofSeconds(2));
                 }
                 recent.put(note, true);
               })

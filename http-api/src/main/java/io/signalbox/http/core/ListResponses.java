@@ -1,5 +1,7 @@
 package io.signalbox.http.core;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -57,9 +59,7 @@ public final class ListResponses {
       Optional<String> nextCursor) {
     Function<CatalogResource, JsonNode> renderObject =
         it -> {
-          if (!it.body().isObject()) {
-            throw new IllegalArgumentException("The definition is not an object.");
-          }
+          checkArgument(it.body().isObject(), "The definition is not an object.");
           return render.apply(it);
         };
     return page(call, resources, CatalogResource::name, renderObject, nextCursor, List.of());

@@ -61,10 +61,9 @@ public final class QueryParameters {
     try {
       return call.query(name).map(Instant::parse);
     } catch (DateTimeException _) {
-      throw ProblemException.invalid(
-          "The query parameter "
-              + name
-              + " must be an RFC 3339 time such as 2026-01-31T12:00:00Z.");
+      String detail =
+          "The query parameter " + name + " must be an RFC 3339 time such as 2026-01-31T12:00:00Z.";
+      throw ProblemException.invalid(detail);
     }
   }
 

@@ -43,8 +43,6 @@ public final class RequestBodyReader {
    * be stored as text.
    */
   private static final class FiniteNumberNodes extends JsonNodeFactory {
-    private static final long serialVersionUID = 1L;
-
     @Override
     public NumericNode numberNode(double value) {
       require(Double.isFinite(value));
@@ -184,10 +182,8 @@ public final class RequestBodyReader {
     if (request.entity().isStrict() || request.getHeader("Expect").isPresent()) {
       return CompletableFuture.completedStage(Done.getInstance());
     }
-    return request
-        .entity()
-        .withSizeLimit(DRAIN_FACTOR * maxBytes)
-        .discardBytes(system)
+    var discarded = request.entity().withSizeLimit(DRAIN_FACTOR * maxBytes).discardBytes(system);
+    return discarded
         .completionStage()
         .exceptionally(
             _ -> Done.getInstance()) // The body was already consumed or is not worth waiting for.

@@ -48,10 +48,9 @@ public final class ResponseRenderer {
   }
 
   private static HttpResponse renderRaw(HttpResponse response) {
+    boolean controlsCache = response.getHeader("Cache-Control").isPresent();
     HttpResponse secured =
-        response.getHeader("Cache-Control").isPresent()
-            ? response.addHeader(NO_SNIFF)
-            : response.addHeaders(DEFAULT_HEADERS);
+        controlsCache ? response.addHeader(NO_SNIFF) : response.addHeaders(DEFAULT_HEADERS);
     boolean isStream =
         response.entity().isChunked()
             || response.entity().getContentType().mediaType().equals(MediaTypes.TEXT_EVENT_STREAM);

@@ -167,10 +167,9 @@ public final class HomeClusterProxy {
             .flatMap(header -> Stream.of(header.value().split(",", -1)))
             .map(name -> name.strip().toLowerCase(Locale.ROOT))
             .collect(Collectors.toSet());
-    return headerStream(message)
-        .filter(it -> !HOP_BY_HOP_HEADERS.contains(it.lowercaseName()))
-        .filter(it -> !connectionOptions.contains(it.lowercaseName()))
-        .toList();
+    var endToEnd =
+        headerStream(message).filter(it -> !HOP_BY_HOP_HEADERS.contains(it.lowercaseName()));
+    return endToEnd.filter(it -> !connectionOptions.contains(it.lowercaseName())).toList();
   }
 
   private static Stream<HttpHeader> headerStream(HttpMessage message) {
@@ -205,9 +204,8 @@ public final class HomeClusterProxy {
    */
   private static ConnectionPoolSettings poolSettings(
       Config config, int connections, Duration timeout) {
-    return ConnectionPoolSettings.create(
-        ConfigFactory.parseString(
-                """
+    String overrides =
+        """
                 pekko.http.host-connection-pool {
                   max-connections = %d
                   max-open-requests = %d
@@ -223,8 +221,7 @@ public final class HomeClusterProxy {
                   }
                 }
                 """
-                    .formatted(
-                        connections, 2 * Integer.highestOneBit(connections), timeout.toMillis()))
-            .withFallback(config));
+            .formatted(connections, 2 * Integer.highestOneBit(connections), timeout.toMillis());
+    return ConnectionPoolSettings.create(ConfigFactory.parseString(overrides).withFallback(config));
   }
 }

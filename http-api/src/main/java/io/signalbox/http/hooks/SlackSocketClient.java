@@ -201,10 +201,8 @@ public final class SlackSocketClient implements AutoCloseable {
                     : receiver.receive(hook.tenant(), it, id).thenApply(_ -> true))
         .exceptionally(
             failure -> {
-              LOG.warn(
-                  "The hook {} could not store an event from Slack: {}",
-                  hook.name(),
-                  ProblemMapper.toProblem(failure).detail());
+              String reason = ProblemMapper.toProblem(failure).detail();
+              LOG.warn("The hook {} could not store an event from Slack: {}", hook.name(), reason);
               return false;
             })
         .whenComplete((_, _) -> inFlight.release());

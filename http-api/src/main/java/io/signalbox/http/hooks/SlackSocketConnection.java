@@ -82,14 +82,13 @@ final class SlackSocketConnection implements WebSocket.Listener {
     if (received.path("envelope_id").isTextual() && received.path("payload").isObject()) {
       String acknowledgement =
           Json.object().set("envelope_id", received.get("envelope_id")).toString();
-      onEnvelope
-          .apply(received)
-          .thenAccept(
-              accepted -> {
-                if (accepted) {
-                  send(() -> socket.sendText(acknowledgement, true));
-                }
-              });
+      var handled = onEnvelope.apply(received);
+      handled.thenAccept(
+          accepted -> {
+            if (accepted) {
+              send(() -> socket.sendText(acknowledgement, true));
+            }
+          });
     } else if (received.path("type").asText().equals("disconnect")) {
       JsonNode reason = received.path("reason");
       ended.complete(
@@ -99,15 +98,14 @@ final class SlackSocketConnection implements WebSocket.Listener {
   }
 
   private synchronized void send(Supplier<CompletionStage<WebSocket>> next) {
+    var sent = lastSent.thenCompose(_ -> next.get());
     lastSent =
-        lastSent
-            .thenCompose(_ -> next.get())
-            .whenComplete(
-                (_, failure) -> {
-                  if (failure != null) {
-                    ended.complete(Optional.of("a message could not be sent"));
-                  }
-                });
+        sent.whenComplete(
+            (_, failure) -> {
+              if (failure != null) {
+                ended.complete(Optional.of("a message could not be sent"));
+              }
+            });
   }
 
   @Override

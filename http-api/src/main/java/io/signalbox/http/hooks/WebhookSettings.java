@@ -1,5 +1,7 @@
 package io.signalbox.http.hooks;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import com.typesafe.config.Config;
 import io.signalbox.protocol.support.settings.SettingsBinder;
 import java.net.URI;
@@ -46,9 +48,7 @@ public record WebhookSettings(
   static WebhookSettings from(String name, Config config) {
     String path = "signalbox.http.hooks." + name;
     for (String key : config.root().keySet()) {
-      if (!KEYS.contains(key)) {
-        throw new IllegalArgumentException("unknown key " + path + "." + key);
-      }
+      checkArgument(KEYS.contains(key), "unknown key %s.%s", path, key);
     }
     String type = config.getString("type");
     Kind kind =
@@ -74,10 +74,10 @@ public record WebhookSettings(
 
   private static SocketMode socketMode(String path, Config config) {
     String token = config.getString("app-token").strip();
-    if (!token.matches("xapp-[!-~]+")) {
-      throw new IllegalArgumentException(
-          path + ".app-token must be an app-level token, which begins with xapp-");
-    }
+    checkArgument(
+        token.matches("xapp-[!-~]+"),
+        "%s.app-token must be an app-level token, which begins with xapp-",
+        path);
     String url = config.hasPath("api-url") ? config.getString("api-url") : "https://slack.com/api";
     if (!url.matches("https?://[\\w.:/-]+")) {
       throw new IllegalArgumentException(path + ".api-url must be an http or https address");

@@ -41,10 +41,9 @@ public final class WebhookSignatures {
    */
   public static boolean verifyStandard(
       String secret, byte[] body, String id, String timestamp, String signatures, Instant now) {
+    boolean isEncoded = secret.startsWith("whsec_");
     byte[] key =
-        secret.startsWith("whsec_")
-            ? Base64.getDecoder().decode(secret.substring("whsec_".length()))
-            : utf8(secret);
+        isEncoded ? Base64.getDecoder().decode(secret.substring("whsec_".length())) : utf8(secret);
     byte[] signed = concat(id + "." + timestamp + ".", body);
     String expected = "v1," + Base64.getEncoder().encodeToString(Sha256.hmac(key, signed));
     boolean found = false;

@@ -64,10 +64,9 @@ public record JobRoutes(JobService jobs, JobReplayer replayer) {
       fields.addError(JobFacts.TASK, "must have from 1 to " + MAX_TASK_LENGTH + " characters");
     }
     if (fields.any("replay").isEmpty()) {
-      REPLAY_OPTIONS.stream()
-          .filter(it -> fields.any(it).isPresent())
-          .forEach(
-              it -> fields.addError(it, "is an option of a replay, so it needs the field replay"));
+      var misplaced = REPLAY_OPTIONS.stream().filter(it -> fields.any(it).isPresent());
+      misplaced.forEach(
+          it -> fields.addError(it, "is an option of a replay, so it needs the field replay"));
       fields.validate();
       return describe(call, jobs.open(call, task));
     }

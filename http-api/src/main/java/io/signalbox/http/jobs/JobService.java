@@ -102,11 +102,9 @@ public record JobService(
 
   /** Returns the recording of the job named in the path, if it is the caller's replay. */
   public Optional<Recording> findRecording(ApiCall call) {
-    return services
-        .replays()
-        .find(runId(call))
-        .filter(it -> it.owner().equals(call.caller().id()))
-        .map(ReplayStore.Replay::recording);
+    var replay =
+        services.replays().find(runId(call)).filter(it -> it.owner().equals(call.caller().id()));
+    return replay.map(ReplayStore.Replay::recording);
   }
 
   /**
@@ -322,12 +320,8 @@ public record JobService(
     if (!rights.allowsIn(namespace, "run:read")) {
       throw RunAccessGuard.missing(run.id());
     }
-    call.require(
-        view.ownerOrAdministrators(),
-        AccessLevel.READ,
-        "run",
-        run.id(),
-        () -> RunAccessGuard.missing(run.id()));
+    var owner = view.ownerOrAdministrators();
+    call.require(owner, AccessLevel.READ, "run", run.id(), () -> RunAccessGuard.missing(run.id()));
     if (!rights.allowsIn(namespace, "thread:read")) {
       throw ProblemException.notPermitted("thread:read");
     }

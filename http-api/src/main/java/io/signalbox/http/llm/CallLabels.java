@@ -105,12 +105,11 @@ record CallLabels(Function<String, Optional<String>> header, RawJson body) {
     Stream<String> headers =
         Stream.of("x-litellm-customer-id", "x-litellm-end-user-id")
             .flatMap(it -> header.apply(it).stream());
+    JsonNode proxyUser = body.field("litellm_metadata").path(CallTags.USER);
+    JsonNode metadataUser = body.field("metadata").path("user_id");
     Stream<String> fields =
         Stream.of(
-                body.field(CallTags.USER),
-                body.field("litellm_metadata").path(CallTags.USER),
-                body.field("metadata").path("user_id"),
-                body.field("safety_identifier"))
+                body.field(CallTags.USER), proxyUser, metadataUser, body.field("safety_identifier"))
             .map(it -> it.isContainerNode() ? it.toString() : it.asText(""))
             .filter(it -> !SESSION.matcher(it).find());
     Optional<String> named = Stream.concat(headers, fields).filter(it -> !it.isEmpty()).findFirst();

@@ -70,10 +70,8 @@ public final class KeyHeaders {
     }
     Map<String, String> headers = new HashMap<>();
     for (String name : Stream.concat(PROVIDER.stream(), ACCOUNT.stream()).toList()) {
-      request
-          .getHeader(name)
-          .map(HttpHeader::value)
-          .filter(VALUE.asMatchPredicate())
+      var header = request.getHeader(name).map(HttpHeader::value).filter(VALUE.asMatchPredicate());
+      header
           .filter(it -> !it.contains(gatewayKey.get()) && !ISSUED_HERE.matcher(it).find())
           .filter(it -> ACCOUNT.contains(name) || isForeign(withoutScheme(it), access))
           .ifPresent(it -> headers.put(name, it));

@@ -109,12 +109,10 @@ record ModelListing(ModuleClients modules, ModelAuthorizer authorizer) {
             && names(call, api)
                 .map(it -> authorizer.qualify(call, rules, api, it))
                 .noneMatch(it -> it.equals(qualified) || withoutVersion(it).equals(qualified)))) {
-      throw ProblemException.of(
-              404,
-              "model-not-found",
-              "This model is not among those that the gateway lists for you. If its provider"
-                  + " has it, it can still be called.")
-          .withCode(ErrorCode.MODEL_NOT_FOUND);
+      String detail =
+          "This model is not among those that the gateway lists for you. If its provider"
+              + " has it, it can still be called.";
+      throw ProblemException.of(404, "model-not-found", detail).withCode(ErrorCode.MODEL_NOT_FOUND);
     }
     return name;
   }

@@ -140,12 +140,11 @@ final class ModelRequestParser {
     boolean streams = operation.equals("streamGenerateContent");
     boolean counts = operation.equals("countTokens");
     if (colon < 0 || !(streams || counts || operation.equals("generateContent"))) {
+      String detail =
+          "The path must end with MODEL: and generateContent, streamGenerateContent, countTokens, embedContent or batchEmbedContents.";
       throw ModelPaths.findUnsupported(call.request())
           .orElseGet(
-              () ->
-                  ProblemException.notFound(
-                          "The path must end with MODEL: and generateContent, streamGenerateContent, countTokens, embedContent or batchEmbedContents.")
-                      .withCode(ErrorCode.ENDPOINT_NOT_FOUND));
+              () -> ProblemException.notFound(detail).withCode(ErrorCode.ENDPOINT_NOT_FOUND));
     }
     RawJson body = scan(call.jsonBytes()).without("model");
     if (!counts) {

@@ -87,17 +87,12 @@ public final class ModelRequestService {
       DirectModelCalls directCalls,
       InstantSource clock) {
     this.system = system;
+    var live = LiveExchanges.of(system);
+    var connections = ClientConnections.of(system);
+    var held = new HeldReplyTenants(system, threads.heldReplies());
     this.exchanges =
         new ModelExchangeService(
-            jobs,
-            threads,
-            LiveExchanges.of(system),
-            system,
-            directCalls,
-            ClientConnections.of(system),
-            directory,
-            new HeldReplyTenants(system, threads.heldReplies()),
-            clock);
+            jobs, threads, live, system, directCalls, connections, directory, held, clock);
     this.authorizer = new ModelAuthorizer(directory);
     this.history =
         new ResponsesHistoryResolver(
@@ -166,10 +161,9 @@ public final class ModelRequestService {
 
   /** Clients that try a WebSocket first, such as Codex, switch to HTTP on this status. */
   private static ApiResponse refuseWebSocket() {
-    throw ProblemException.of(
-        426,
-        "upgrade-required",
-        "This endpoint has no WebSocket. Send the request with POST, and set \"stream\" to true.");
+    String detail =
+        "This endpoint has no WebSocket. Send the request with POST, and set \"stream\" to true.";
+    throw ProblemException.of(426, "upgrade-required", detail);
   }
 
   /** Answers a request. The parser runs on a virtual thread. */

@@ -63,12 +63,10 @@ record ResponsesHistoryResolver(
         id ->
             found.computeIfAbsent(
                 id, _ -> threads.findByClientId(call.tenant(), call.caller().owner(), id));
-    DeliveredResponseFinder delivered =
-        new DeliveredResponseFinder(
-            threads.heldReplies(),
-            runs,
-            Suppliers.memoize(() -> new String(request.body().bytes(), StandardCharsets.UTF_8)),
-            rules.governsLocalCalls());
+    var bodyText =
+        Suppliers.memoize(() -> new String(request.body().bytes(), StandardCharsets.UTF_8));
+    boolean isGoverned = rules.governsLocalCalls();
+    var delivered = new DeliveredResponseFinder(threads.heldReplies(), runs, bodyText, isGoverned);
     Map<String, Optional<JsonNode>> changes = new HashMap<>();
     Function<String, Optional<JsonNode>> loadChanged =
         id ->
@@ -79,10 +77,9 @@ record ResponsesHistoryResolver(
     // A route may choose any provider, so it gets the content if the gateway has kept it.
     Optional<ModelRoute> route =
         rules.findRoute(qualifiedModel).filter(_ -> qualifiedModel.startsWith(ModelRoute.PREFIX));
-    String model =
-        route
-            .flatMap(it -> find.apply(ids.getFirst()).flatMap(past -> findHolder(it, past)))
-            .orElse(qualifiedModel);
+    var holder =
+        route.flatMap(it -> find.apply(ids.getFirst()).flatMap(past -> findHolder(it, past)));
+    String model = holder.orElse(qualifiedModel);
     // The provider holds a changed response as its model wrote it.
     if (ids.stream()
         .allMatch(

@@ -52,19 +52,16 @@ record JobToolEndpoint(
   private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(2);
 
   List<HttpEndpoint> endpoints() {
+    HttpEndpoint.Handler post =
+        call ->
+            streamLimiter.withStream(
+                call.tenant(), () -> Blocking.runOnVirtualThread(() -> post(call)));
+    HttpEndpoint.Handler close = _ -> CompletableFuture.completedStage(ApiResponse.noContent());
     return List.of(
-        HttpEndpoint.postAsync(
-                PATH,
-                Urgency.ORDINARY,
-                call ->
-                    streamLimiter.withStream(
-                        call.tenant(), () -> Blocking.runOnVirtualThread(() -> post(call))))
+        HttpEndpoint.postAsync(PATH, Urgency.ORDINARY, post)
             .requires("mcp:write", OwnerRule.HANDLER)
             .inAnyNamespace(),
-        HttpEndpoint.deleteAsync(
-                PATH,
-                Urgency.ORDINARY,
-                _ -> CompletableFuture.completedStage(ApiResponse.noContent()))
+        HttpEndpoint.deleteAsync(PATH, Urgency.ORDINARY, close)
             .requires("mcp:write", OwnerRule.HANDLER)
             .inAnyNamespace());
   }
@@ -81,12 +78,10 @@ record JobToolEndpoint(
 
     JsonNode id = message.path("id");
     if (originRejection.isPresent() || !message.path("jsonrpc").asText().equals("2.0")) {
+      String malformed = "The body must be a single JSON-RPC 2.0 message.";
       return ApiResponse.rawJson(
           originRejection.isPresent() ? 403 : 400,
-          McpJsonRpc.error(
-              id,
-              McpJsonRpc.INVALID_REQUEST,
-              originRejection.orElse("The body must be a single JSON-RPC 2.0 message.")));
+          McpJsonRpc.error(id, McpJsonRpc.INVALID_REQUEST, originRejection.orElse(malformed)));
     }
     // The call of a cancelled request keeps running, because the client will send it again.
     if (message.path("method").asText().equals("notifications/cancelled")) {

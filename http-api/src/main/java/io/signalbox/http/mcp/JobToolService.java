@@ -98,16 +98,14 @@ public record JobToolService(McpCatalog catalog, JobService jobs) {
     JsonNode arguments =
         params.path("arguments").isObject() ? params.path("arguments") : Json.object();
     Target target = find(call, params, arguments);
-    JobRequest.Tool request =
+    String called = params.path("name").asText();
+    var key =
+        Optional.ofNullable(params.path("_meta").path("io.signalbox/key").textValue())
+            .map(Sha256::hex);
+    var toolClient = Optional.of(client);
+    var request =
         new JobRequest.Tool(
-            target.name(),
-            params.path("name").asText(),
-            arguments,
-            target.child(),
-            Optional.ofNullable(params.path("_meta").path("io.signalbox/key").textValue())
-                .map(Sha256::hex),
-            Optional.of(client),
-            Optional.empty());
+            target.name(), called, arguments, target.child(), key, toolClient, Optional.empty());
     boolean pollsItself = params.path("_meta").has("io.signalbox/key");
     return new PendingJobToolCall(
         jobs, call, request, target.raw(), deadline, interrupts, pollsItself);

@@ -82,15 +82,10 @@ public record McpAccountOffers(McpDirectRequest.Sender servers, ModuleClients mo
     if (!status.hasAccounts()) {
       return CompletableFuture.completedStage(Optional.empty());
     }
+    String tenant = status.tenant();
     var request =
         new McpDirectRequest(
-            status.tenant(),
-            status.server(),
-            owner,
-            Optional.empty(),
-            method,
-            Json.object(),
-            timeout);
+            tenant, status.server(), owner, Optional.empty(), method, Json.object(), timeout);
     return servers
         .send(request, timeout)
         .handle(

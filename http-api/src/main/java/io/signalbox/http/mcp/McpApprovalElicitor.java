@@ -26,10 +26,8 @@ record McpApprovalElicitor(ModuleClients modules, ApprovalDecisionService decisi
 
   /** Returns the ID of the approval that the run is waiting for, if any. */
   static Optional<String> pendingApprovalId(RunView run) {
-    return run.waitingFor().stream()
-        .filter(it -> it.kind().equals("approval"))
-        .flatMap(it -> it.id().stream())
-        .findFirst();
+    var approvals = run.waitingFor().stream().filter(it -> it.kind().equals("approval"));
+    return approvals.flatMap(it -> it.id().stream()).findFirst();
   }
 
   /** Returns whether a client with these capabilities can show its user a form. */
@@ -70,13 +68,8 @@ record McpApprovalElicitor(ModuleClients modules, ApprovalDecisionService decisi
     form.put("message", summary + account + " Approve it? (" + approval.id() + ")");
     ObjectNode schema = form.putObject("requestedSchema").put("type", "object");
     ObjectNode properties = schema.putObject("properties");
-    properties
-        .putObject("decision")
-        .put("type", "string")
-        .put("title", "Decision")
-        .putArray("enum")
-        .add("approve")
-        .add("reject");
+    var decision = properties.putObject("decision").put("type", "string").put("title", "Decision");
+    decision.putArray("enum").add("approve").add("reject");
     properties.putObject("reason").put("type", "string").put("title", "Reason");
     var required = schema.putArray("required").add("decision");
     if (approval.termsOrDefault().reasonRequired()) {
@@ -89,14 +82,12 @@ record McpApprovalElicitor(ModuleClients modules, ApprovalDecisionService decisi
   void submitDecision(ApiCall call, ApprovalView approval, JsonNode response) {
     if (response.path("action").asText().equals("accept")) {
       JsonNode content = response.path("content");
+      String verdict = content.path("decision").asText();
+      var reason = Optional.of(content.path("reason").asText()).filter(it -> !it.isBlank());
+      var hash = approval.argumentsHash();
       var decision =
           new ApprovalDecisionService.Decision(
-              content.path("decision").asText(),
-              call.caller(),
-              Optional.of(content.path("reason").asText()).filter(it -> !it.isBlank()),
-              Optional.empty(),
-              approval.argumentsHash(),
-              Optional.of("mcp"));
+              verdict, call.caller(), reason, Optional.empty(), hash, Optional.of("mcp"));
       join(decisions.decide(new RunId(call.tenant(), approval.run()), approval.id(), decision));
     }
   }

@@ -392,16 +392,15 @@ record McpCallHandler(
         to ->
             new McpSessionCommand.Resume(
                 call.caller(), run, state, id, identity, inputs, stream.sink(), to);
-    return sessions
-        .ask(call, dot < 0 ? "" : run.substring(0, dot), resume)
-        .thenCompose(
-            reply -> {
-              if (reply instanceof Reply.Begun) {
-                return sessions.statelessResponse(stream);
-              }
-              sessions.discard(stream);
-              return McpResponse.error(400, id, McpJsonRpc.INVALID_PARAMS, UNKNOWN_STATE);
-            });
+    var resumed = sessions.ask(call, dot < 0 ? "" : run.substring(0, dot), resume);
+    return resumed.thenCompose(
+        reply -> {
+          if (reply instanceof Reply.Begun) {
+            return sessions.statelessResponse(stream);
+          }
+          sessions.discard(stream);
+          return McpResponse.error(400, id, McpJsonRpc.INVALID_PARAMS, UNKNOWN_STATE);
+        });
   }
 
   /** Cancels the run of a request. The client ignores a response that is already on its way. */

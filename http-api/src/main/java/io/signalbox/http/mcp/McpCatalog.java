@@ -88,14 +88,13 @@ record McpCatalog(ModuleClients modules, McpAccountOffers accounts, Set<String> 
   /** Returns the result of a method that lists resources or their templates. */
   CompletionStage<JsonNode> listResources(
       ApiCall call, String method, String kind, String uriField) {
-    return view(call)
-        .thenCompose(
-            view ->
-                accounts
-                    .listResources(view, method)
-                    .thenApply(
-                        own ->
-                            Json.object().set(kind, view.offers().resources(kind, uriField, own))));
+    var listed = view(call);
+    return listed.thenCompose(
+        view ->
+            accounts
+                .listResources(view, method)
+                .thenApply(
+                    own -> Json.object().set(kind, view.offers().resources(kind, uriField, own))));
   }
 
   /**
@@ -118,9 +117,8 @@ record McpCatalog(ModuleClients modules, McpAccountOffers accounts, Set<String> 
   }
 
   private static Optional<String> acceptedInstructions(McpServerStatus it) {
-    return it.accepted()
-        .map(pins -> pins.path("instructions"))
-        .filter(JsonNode::isTextual)
+    var pinned = it.accepted().map(pins -> pins.path("instructions")).filter(JsonNode::isTextual);
+    return pinned
         .filter(text -> it.changes().stream().noneMatch(c -> c.item().equals("instructions")))
         .map(text -> it.server().name() + ": " + text.asText());
   }
@@ -158,9 +156,8 @@ record McpCatalog(ModuleClients modules, McpAccountOffers accounts, Set<String> 
   private CompletionStage<Set<String>> findOmitted(McpCatalogView view) {
     var definitions = view.definitions().stream().filter(it -> it.kind().equals("tool"));
     List<String> tools = definitions.map(CatalogResource::name).toList();
-    return modules
-        .access()
-        .policies()
+    var policies = modules.access().policies();
+    return policies
         .findDeniedTools(view.caller().tenant(), view.caller().caller(), tools)
         .thenApply(denied -> Sets.union(denied, unconfiguredTools));
   }

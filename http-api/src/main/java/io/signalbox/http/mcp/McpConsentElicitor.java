@@ -115,14 +115,11 @@ record McpConsentElicitor(
 
   private JsonNode elicitation(McpCall request, RunView run, ConsentWait wait) {
     ApiCall call = request.call();
-    ObjectNode params =
-        Json.object()
-            .put("mode", "url")
-            .put(
-                "message",
-                "Connect your account of %s. The waiting call is then sent, unless you cancel run %s."
-                    .formatted(wait.server(), run.id()))
-            .put("url", wait.link(call.tenant(), publicUrl.apply(call.request())));
+    String message =
+        "Connect your account of %s. The waiting call is then sent, unless you cancel run %s."
+            .formatted(wait.server(), run.id());
+    String url = wait.link(call.tenant(), publicUrl.apply(call.request()));
+    ObjectNode params = Json.object().put("mode", "url").put("message", message).put("url", url);
     if (request.isStateless()) {
       return McpJsonRpc.result(
           request.id(),

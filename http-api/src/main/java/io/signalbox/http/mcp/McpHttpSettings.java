@@ -1,5 +1,7 @@
 package io.signalbox.http.mcp;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import com.typesafe.config.Config;
 import io.signalbox.protocol.support.settings.SettingKey;
 import io.signalbox.protocol.support.settings.SettingsBinder;
@@ -65,8 +67,6 @@ public record McpHttpSettings(
   }
 
   private static void require(boolean condition, String message) {
-    if (!condition) {
-      throw new IllegalArgumentException("signalbox.http.mcp: " + message);
-    }
+    checkArgument(condition, "signalbox.http.mcp: %s", message);
   }
 }

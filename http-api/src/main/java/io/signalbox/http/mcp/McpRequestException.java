@@ -10,8 +10,6 @@ import java.util.function.Supplier;
 
 /** A failure that is returned to an MCP client as a JSON-RPC error. */
 final class McpRequestException extends RuntimeException {
-  private static final long serialVersionUID = 1L;
-
   private final int code;
   private final String uri;
   private final String errorCodeId;

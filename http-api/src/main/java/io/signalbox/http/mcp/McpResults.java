@@ -99,9 +99,8 @@ final class McpResults {
       return content.put("type", kind).put("mimeType", file.mediaType()).put("data", data);
     }
     String name = URLEncoder.encode(file.name().orElse("file"), StandardCharsets.UTF_8);
-    content
-        .put("type", "resource")
-        .putObject("resource")
+    var resource = content.put("type", "resource").putObject("resource");
+    resource
         .put("uri", "attachment:///" + index + "/" + name.replace("+", "%20"))
         .put("mimeType", file.mediaType())
         .put(text.isPresent() ? "text" : "blob", text.or(file::data).orElseThrow());

@@ -211,15 +211,12 @@ record McpRoutes(
       boolean isListed =
           method.equals("tools/call")
               && !McpCatalog.callsSearchTool(call, method, params, McpToolSearch.CALL);
-      return catalog
-          .resolveToolName(call, method, params)
-          .thenCompose(
-              it ->
-                  it.path("requestState").isTextual()
-                      ? resumeCall(call, id, method, it)
-                      : isListed
-                          ? validateAndStart(call, id, it)
-                          : startCall(call, id, method, it));
+      var resolved = catalog.resolveToolName(call, method, params);
+      return resolved.thenCompose(
+          it ->
+              it.path("requestState").isTextual()
+                  ? resumeCall(call, id, method, it)
+                  : isListed ? validateAndStart(call, id, it) : startCall(call, id, method, it));
     }
     if (McpTasks.STATELESS_METHODS.contains(method)
         && !McpStatelessProtocol.supportsTasks(McpStatelessProtocol.capabilities(params))) {
@@ -261,8 +258,7 @@ record McpRoutes(
     ObjectNode filter = granted.putObject("notifications");
     lists.forEach(it -> filter.put(it + "ListChanged", true));
     JsonNode first = McpJsonRpc.notification("notifications/subscriptions/acknowledged", granted);
-    McpListChanges changes =
-        new McpListChanges(catalog, call, McpStatelessProtocol.capabilities(params));
+    var changes = new McpListChanges(catalog, call, McpStatelessProtocol.capabilities(params));
     return changes
         .current()
         .thenApply(now -> changes.addTo(sessions.openEndedResponse(first), now, lists, tag));
@@ -426,15 +422,13 @@ record McpRoutes(
       return calls.resumeStream(call, session, after.orElseThrow());
     }
     McpListChanges changes = new McpListChanges(catalog, call, capabilities);
-    return changes
-        .current()
-        .thenApply(now -> after.isPresent() ? McpListChanges.State.UNKNOWN : now)
-        .thenCompose(
-            since ->
-                sessions
-                    .listen(call, session, after, sessions.newStream())
-                    .thenApply(
-                        it -> changes.addTo(it, since, McpListChanges.LISTS, Json.object())));
+    var known =
+        changes.current().thenApply(now -> after.isPresent() ? McpListChanges.State.UNKNOWN : now);
+    return known.thenCompose(
+        since ->
+            sessions
+                .listen(call, session, after, sessions.newStream())
+                .thenApply(it -> changes.addTo(it, since, McpListChanges.LISTS, Json.object())));
   }
 
   private CompletionStage<ApiResponse> closeSession(ApiCall call) {
@@ -456,13 +450,12 @@ record McpRoutes(
       String session,
       McpServerSessions.CommandBuilder command,
       Function<Reply, CompletionStage<ApiResponse>> continuation) {
-    return sessions
-        .ask(call, session, command)
-        .thenCompose(
-            reply ->
-                reply instanceof Reply.Gone
-                    ? McpResponse.sessionNotFound()
-                    : continuation.apply(reply));
+    var answer = sessions.ask(call, session, command);
+    return answer.thenCompose(
+        reply ->
+            reply instanceof Reply.Gone
+                ? McpResponse.sessionNotFound()
+                : continuation.apply(reply));
   }
 
   /** Returns whether the body is a batch of an acceptable size. */

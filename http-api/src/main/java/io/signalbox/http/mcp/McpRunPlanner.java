@@ -34,10 +34,9 @@ record McpRunPlanner(McpCatalog catalog, ApiCall call, String run, JsonNode meta
   }
 
   private RunPlan planPrompt(String name, JsonNode arguments) {
+    var found = join(catalog.offers(call)).prompt(name);
     McpFederatedOffers.Found prompt =
-        join(catalog.offers(call))
-            .prompt(name)
-            .orElseThrow(() -> McpRequestException.invalid("There is no prompt " + name + "."));
+        found.orElseThrow(() -> McpRequestException.invalid("There is no prompt " + name + "."));
     ObjectNode request = Json.object().put("name", prompt.serverSideName());
     if (arguments.isObject()) {
       request.set("arguments", arguments);
@@ -47,10 +46,9 @@ record McpRunPlanner(McpCatalog catalog, ApiCall call, String run, JsonNode meta
   }
 
   private RunPlan planResource(String uri) {
+    var offered = join(catalog.offers(call)).resource(uri);
     McpFederatedOffers.Found resource =
-        join(catalog.offers(call))
-            .resource(uri)
-            .orElseThrow(() -> McpRequestException.resourceNotFound(uri));
+        offered.orElseThrow(() -> McpRequestException.resourceNotFound(uri));
     String tool = resource.serverStatus().server().name() + ".read-resource";
     return new RunPlan(
         callTool(tool, Json.object().put("uri", resource.serverSideName()), Map.of()),
@@ -107,13 +105,8 @@ record McpRunPlanner(McpCatalog catalog, ApiCall call, String run, JsonNode meta
 
   private RunStarter.StartRequest builtin(
       String workflow, JsonNode input, Map<String, String> labels) {
+    var id = Optional.of(run);
     return new RunStarter.StartRequest(
-        MessageOrigin.SYSTEM_NAMESPACE,
-        workflow,
-        Optional.empty(),
-        input,
-        labels,
-        Optional.of(run),
-        true);
+        MessageOrigin.SYSTEM_NAMESPACE, workflow, Optional.empty(), input, labels, id, true);
   }
 }

@@ -253,14 +253,10 @@ public final class McpSessionActor {
     }
     channels.remove(previous.createChannel());
     McpEventChannel channel = createChannel("c" + nextId++);
+    var params = previous.identifyingParams();
     activeCalls.put(
         it.run(),
-        new ActiveCall(
-            channel.id(),
-            it.request(),
-            previous.progress(),
-            previous.identifyingParams(),
-            previous.meta()));
+        new ActiveCall(channel.id(), it.request(), previous.progress(), params, previous.meta()));
     attach(channel, it.sink());
     rounds.deliverResponses(it.responses());
     if (rounds.storedResponse().isPresent()) {
@@ -399,8 +395,7 @@ public final class McpSessionActor {
         new InternalCommand.ClientRequestTimedOut(key),
         new InternalCommand.ClientRequestTimedOut(key),
         it.patience());
-    InternalCommand.InputRequestsCollected collected =
-        new InternalCommand.InputRequestsCollected(it.run().orElseThrow());
+    var collected = new InternalCommand.InputRequestsCollected(it.run().orElseThrow());
     timers.startSingleTimer(collected, collected, COLLECTION_DELAY);
     return resetIdleTimer();
   }

@@ -51,15 +51,10 @@ record McpTasks(
 
   /** Returns the labels that record the call on its run. */
   static Map<String, String> labels(ApiCall call, String tool, boolean raw) {
-    return Map.of(
-        OWNER,
-        call.caller().id(),
-        TOOL,
-        tool,
-        RESULT,
-        raw ? RAW : "structured",
-        ReservedLabels.MCP_REQUESTED,
-        Long.toString(NodeClock.now().toEpochMilli()));
+    String owner = call.caller().id();
+    String form = raw ? RAW : "structured";
+    String now = Long.toString(NodeClock.now().toEpochMilli());
+    return Map.of(OWNER, owner, TOOL, tool, RESULT, form, ReservedLabels.MCP_REQUESTED, now);
   }
 
   static boolean isRaw(Map<String, String> labels) {
@@ -219,11 +214,8 @@ record McpTasks(
         String reason = SingleTaskRunner.toProblem(run).detail();
         String errorCodeId = SingleTaskRunner.toProblem(run).errorCodeId();
         if (isProtocolError(run)) {
-          task.putObject("error")
-              .put("code", McpJsonRpc.INTERNAL_ERROR)
-              .put("message", reason)
-              .putObject("data")
-              .put("code", errorCodeId);
+          var error = task.putObject("error").put("code", McpJsonRpc.INTERNAL_ERROR);
+          error.put("message", reason).putObject("data").put("code", errorCodeId);
         } else {
           task.set("result", McpResults.failureWithCode(reason, errorCodeId));
         }

@@ -162,10 +162,9 @@ final class PendingJobToolCall {
 
   private void poll(Duration remaining) {
     try {
+      var followed = callState.map(it -> follow(it, remaining));
       RunReply.IsCall current =
-          callState
-              .map(it -> follow(it, remaining))
-              .orElseGet(() -> jobs.submit(call, request, ticket, remaining));
+          followed.orElseGet(() -> jobs.submit(call, request, ticket, remaining));
       accept(current);
       current.waitsFor().ifPresent(it -> statusMessage = describe(it));
     } catch (ProblemException | RefusalException e) {

@@ -111,11 +111,9 @@ public record ClientConsentRoutes(
     String issuer = requireIssuer(call);
     SignInClient client = findClient(request);
     URI redirect = client.redirectUri(request.getRedirectionURI());
-    var callback =
-        new ClientGrants.Callback(
-            redirect.toString(),
-            responseUri(call, request, redirect),
-            request.getCodeChallenge().getValue());
+    var response = responseUri(call, request, redirect);
+    String challenge = request.getCodeChallenge().getValue();
+    var callback = new ClientGrants.Callback(redirect.toString(), response, challenge);
     var wanted =
         new ClientGrants.Request(
             client.id(), client.name(), resource(call, request), Optional.of(callback));

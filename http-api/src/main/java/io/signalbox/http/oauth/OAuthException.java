@@ -6,8 +6,6 @@ import java.util.Objects;
 
 /** Refuses a request with one of OAuth's error codes. */
 final class OAuthException extends RuntimeException {
-  private static final long serialVersionUID = 1L;
-
   private final ErrorObject error;
 
   OAuthException(ErrorObject code, String description) {

@@ -25,10 +25,9 @@ public record ApiParts(
 
   /** Returns the routes of both. If both have a service, it is taken from this one. */
   public ApiParts plus(ApiParts other) {
+    var allRoutes = Stream.concat(routes.stream(), other.routes.stream()).toList();
+    var anyReplayer = replayer.or(other::replayer);
     return new ApiParts(
-        Stream.concat(routes.stream(), other.routes.stream()).toList(),
-        replayer.or(other::replayer),
-        eraser.or(other::eraser),
-        threads.or(other::threads));
+        allRoutes, anyReplayer, eraser.or(other::eraser), threads.or(other::threads));
   }
 }

@@ -87,16 +87,13 @@ public record RestEndpoints(
 
   /** Returns all REST endpoints below {@code /v1}. */
   public List<HttpEndpoint> endpoints(ModuleClients modules) {
-    ModelContentInliner modelContent =
-        new ModelContentInliner(sharedServices.callLog(), modules.blobInliner());
+    var modelContent = new ModelContentInliner(sharedServices.callLog(), modules.blobInliner());
     ReferenceChecker references = referenceChecker(modules);
     Function<ModuleClients, List<HttpEndpoint>> build =
         clients -> featureEndpoints(clients, modelContent);
+    var ofReferences = new ReferenceRoutes(references).endpoints();
     List<HttpEndpoint> features =
-        Stream.of(
-                build.apply(modules),
-                new ReferenceRoutes(references).endpoints(),
-                extensions.routes())
+        Stream.of(build.apply(modules), ofReferences, extensions.routes())
             .flatMap(List::stream)
             .map(new ReferenceFilter(references)::wrap)
             .map(new OwnershipFilter(modules)::wrap)
@@ -119,14 +116,11 @@ public record RestEndpoints(
   }
 
   private ReferenceChecker referenceChecker(ModuleClients modules) {
+    var knowledge = sharedServices.knowledge();
+    var visibility = ReferenceVisibility.of(resourceKinds.kinds());
+    var linter = sharedServices.policyLinter();
     return new ReferenceChecker(
-        modules,
-        sharedServices.knowledge(),
-        sharedServices.people(),
-        externalResources,
-        ReferenceVisibility.of(resourceKinds.kinds()),
-        sharedServices.policyLinter(),
-        clock);
+        modules, knowledge, sharedServices.people(), externalResources, visibility, linter, clock);
   }
 
   private List<HttpEndpoint> featureEndpoints(

@@ -66,21 +66,18 @@ public record ApprovalDecisionService(ModuleClients modules, AuditTrail auditTra
     if (!isAdmin && (decision.via().isEmpty() || by.granted().isPresent())) {
       return CompletableFuture.completedStage(by);
     }
-    return modules
-        .catalog()
-        .urgent()
-        .roles(by.tenant())
-        .thenApply(
-            stored -> {
-              Set<String> roles = new HashSet<>(by.roles());
-              stored.teams().resolve(by.id(), by.membership()).led().stream()
-                  .map(Teams::leadRoleOf)
-                  .forEach(roles::add);
-              stored.teams().defined().values().stream()
-                  .filter(it -> isAdmin && it.leads().isEmpty())
-                  .forEach(it -> roles.add(Teams.leadRoleOf(it.name())));
-              return by.withRoles(roles);
-            });
+    var tenantRoles = modules.catalog().urgent().roles(by.tenant());
+    return tenantRoles.thenApply(
+        stored -> {
+          Set<String> roles = new HashSet<>(by.roles());
+          stored.teams().resolve(by.id(), by.membership()).led().stream()
+              .map(Teams::leadRoleOf)
+              .forEach(roles::add);
+          stored.teams().defined().values().stream()
+              .filter(it -> isAdmin && it.leads().isEmpty())
+              .forEach(it -> roles.add(Teams.leadRoleOf(it.name())));
+          return by.withRoles(roles);
+        });
   }
 
   private CompletionStage<ApprovalView> submit(
@@ -130,13 +127,10 @@ public record ApprovalDecisionService(ModuleClients modules, AuditTrail auditTra
       return; // Nothing was decided, and the request can be retried.
     }
     JsonNode problemJson = problem.toResponse("").body().orElseThrow();
-    AuditNote note =
-        AuditNote.refused(
-            run.tenant(),
-            decision.principal().id(),
-            "approval.decide",
-            "approval:" + approvalId,
-            problemJson.path("rule").asText("approval-" + problem.status()));
+    String actor = decision.principal().id();
+    String target = "approval:" + approvalId;
+    String rule = problemJson.path("rule").asText("approval-" + problem.status());
+    AuditNote note = AuditNote.refused(run.tenant(), actor, "approval.decide", target, rule);
     auditTrail.record(
         note.with("why", problem.detail())
             .with("decision", decision.verdict())

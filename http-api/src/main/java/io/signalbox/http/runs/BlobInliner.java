@@ -69,9 +69,8 @@ public record BlobInliner(BlobStore blobs, long maxBytes, CpuScheduler executor)
 
   private CompletableFuture<Map<BlobReference, JsonNode>> fetch(
       String tenant, Set<BlobReference> references) {
-    return blobs
-        .fetch(tenant, references)
-        .toCompletableFuture()
+    var values = blobs.fetch(tenant, references).toCompletableFuture();
+    return values
         .orTimeout(FETCH_TIMEOUT.toSeconds(), TimeUnit.SECONDS)
         .exceptionally(
             failure -> {

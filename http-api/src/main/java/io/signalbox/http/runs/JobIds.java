@@ -49,10 +49,9 @@ public final class JobIds {
    * Returns the run of the job in the request's path, or else of the caller's new job of this name.
    */
   public static RunId of(ApiCall call, String name) {
-    return call.request()
-        .getAttribute(RUN)
-        .filter(_ -> name.equals(call.path().get(JobRequest.JOB)))
-        .orElseGet(() -> ofPrincipal(call, name, call.caller().id()));
+    var resolved =
+        call.request().getAttribute(RUN).filter(_ -> name.equals(call.path().get(JobRequest.JOB)));
+    return resolved.orElseGet(() -> ofPrincipal(call, name, call.caller().id()));
   }
 
   /** An evaluation chooses the names of its jobs, which are unique. */
@@ -102,20 +101,19 @@ public final class JobIds {
   public static CompletionStage<RunId> requireSameEndUser(
       RunEntityClient runs, ApiCall call, RunId run) {
     Optional<String> endUser = call.caller().membership().endUser();
-    return endUser.isEmpty()
-        ? CompletableFuture.completedStage(run)
-        : findRun(runs, run)
-            .thenApply(
-                job -> {
-                  if (job.flatMap(RunView::owner)
-                      .filter(it -> !it.endUser().equals(endUser))
-                      .isPresent()) {
-                    throw ProblemException.conflict(
-                            "A job with this name was not opened for this end user. Use another name.")
-                        .withCode(ErrorCode.JOB_IN_USE);
-                  }
-                  return run;
-                });
+    if (endUser.isEmpty()) {
+      return CompletableFuture.completedStage(run);
+    }
+    var found = findRun(runs, run);
+    return found.thenApply(
+        job -> {
+          if (job.flatMap(RunView::owner).filter(it -> !it.endUser().equals(endUser)).isPresent()) {
+            throw ProblemException.conflict(
+                    "A job with this name was not opened for this end user. Use another name.")
+                .withCode(ErrorCode.JOB_IN_USE);
+          }
+          return run;
+        });
   }
 
   /** Returns the run, if it exists. */

@@ -101,9 +101,8 @@ public record NamespaceScopeGuard(ModuleClients modules) {
   public static void requireCanStart(
       ApiCall call, String namespace, Optional<String> workflowName) {
     if (!call.caller().rights().allowsIn(namespace, "run:start")) {
-      throw ProblemException.notFound(
-              "There is no workflow %s%s."
-                  .formatted(namespace, workflowName.map(it -> "/" + it).orElse("")))
+      String suffix = workflowName.map(it -> "/" + it).orElse("");
+      throw ProblemException.notFound("There is no workflow %s%s.".formatted(namespace, suffix))
           .withCode(ErrorCode.WORKFLOW_NOT_FOUND);
     }
   }
@@ -125,9 +124,8 @@ public record NamespaceScopeGuard(ModuleClients modules) {
       return completedStage(items);
     }
     List<String> runs = items.stream().map(run).distinct().toList();
-    return modules
-        .views()
-        .findNamespaces(call.tenant(), runs)
+    var found = modules.views().findNamespaces(call.tenant(), runs);
+    return found
         .thenApply(
             reply -> Maps.filterValues(reply.workflows(), it -> canSee(call, it.namespace())))
         .thenApply(seen -> items.stream().filter(it -> seen.containsKey(run.apply(it))).toList());

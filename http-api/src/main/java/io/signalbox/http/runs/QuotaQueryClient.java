@@ -20,24 +20,23 @@ import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
 public record QuotaQueryClient(ActorSystem<?> system, Duration timeout) {
   public <T extends QuotaReply> CompletionStage<T> ask(
       String tenant, Class<T> replyType, Function<ActorRef<QuotaReply>, QuotaCommand> command) {
-    return ClusterSharding.get(system)
-        .entityRefFor(QuotaCommand.KEY, tenant)
-        .<QuotaReply>ask(command::apply, timeout)
-        .thenApply(
-            reply -> {
-              if (replyType.isInstance(reply)) {
-                return replyType.cast(reply);
-              }
-              if (reply instanceof QuotaReply.Busy busy && busy.unreadable().isPresent()) {
-                throw ProblemMapper.toProblem(busy.unreadable().get());
-              }
-              throw ProblemException.notReady(
-                      reply instanceof QuotaReply.Contested
-                          ? "A node that holds a share of the budget does not answer. Retry in a moment."
-                          : "The quota service is overloaded. Retry in a moment.",
-                      Duration.ofSeconds(2))
-                  .withCode(ErrorCode.OVERLOADED);
-            });
+    var entity = ClusterSharding.get(system).entityRefFor(QuotaCommand.KEY, tenant);
+    var answer = entity.<QuotaReply>ask(command::apply, timeout);
+    return answer.thenApply(
+        reply -> {
+          if (replyType.isInstance(reply)) {
+            return replyType.cast(reply);
+          }
+          if (reply instanceof QuotaReply.Busy busy && busy.unreadable().isPresent()) {
+            throw ProblemMapper.toProblem(busy.unreadable().get());
+          }
+          throw ProblemException.notReady(
+                  reply instanceof QuotaReply.Contested
+                      ? "A node that holds a share of the budget does not answer. Retry in a moment."
+                      : "The quota service is overloaded. Retry in a moment.",
+                  Duration.ofSeconds(2))
+              .withCode(ErrorCode.OVERLOADED);
+        });
   }
 
   /**
@@ -62,15 +61,13 @@ public record QuotaQueryClient(ActorSystem<?> system, Duration timeout) {
       Function<Optional<String>, CompletionStage<QuotaReply.Gauges>> pages,
       Optional<String> from,
       List<QuotaReply.Gauge> all) {
-    return pages
-        .apply(from)
-        .thenCompose(
-            page -> {
-              all.addAll(page.gauges());
-              return page.next().isPresent()
-                  ? collect(pages, page.next(), all)
-                  : CompletableFuture.completedStage(
-                      new QuotaReply.Gauges(all, page.unpricedModels()));
-            });
+    var fetched = pages.apply(from);
+    return fetched.thenCompose(
+        page -> {
+          all.addAll(page.gauges());
+          return page.next().isPresent()
+              ? collect(pages, page.next(), all)
+              : CompletableFuture.completedStage(new QuotaReply.Gauges(all, page.unpricedModels()));
+        });
   }
 }

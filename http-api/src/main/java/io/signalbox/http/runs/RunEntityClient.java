@@ -105,15 +105,12 @@ public record RunEntityClient(ActorSystem<?> system, BlobStore blobs, Duration t
 
   /** Cancels the run on behalf of the given principal. */
   public CompletionStage<RunView> cancel(RunId run, String principalId, String reason) {
+    var why = Optional.of(reason);
     return ask(
         run,
         replyTo ->
             new RunCommand.Control(
-                RunCommand.Verb.CANCEL,
-                principalId,
-                Optional.of(reason),
-                Optional.empty(),
-                replyTo));
+                RunCommand.Verb.CANCEL, principalId, why, Optional.empty(), replyTo));
   }
 
   /** Returns the run with all its large values loaded. */

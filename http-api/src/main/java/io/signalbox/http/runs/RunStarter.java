@@ -206,10 +206,9 @@ public record RunStarter(
   }
 
   private CompletionStage<Catalog.Found> findWorkflow(ApiCall call, StartRequest startRequest) {
-    return modules
-        .catalogFor(call)
-        .workflows()
-        .get(call.tenant(), startRequest.namespace(), startRequest.name(), startRequest.version());
+    var workflows = modules.catalogFor(call).workflows();
+    return workflows.get(
+        call.tenant(), startRequest.namespace(), startRequest.name(), startRequest.version());
   }
 
   private static StartRun command(ApiCall call, StartRequest startRequest, Catalog.Found found) {

@@ -72,15 +72,14 @@ public record SingleTaskRunner(ModuleClients modules, RunStarter starter, Durati
   }
 
   public static ProblemException toProblem(RunView run) {
+    var failure = run.error().map(error -> problemFor(error).withCode(error.errorCode()));
     ProblemException problem =
-        run.error()
-            .map(error -> problemFor(error).withCode(error.errorCode()))
-            .orElseGet(
-                () ->
-                    ProblemException.conflict(
-                            "The call was cancelled. If it had been sent, it may have taken effect, and the history of run %s records its outcome."
-                                .formatted(run.id()))
-                        .withCode(ErrorCode.RUN_CANCELLED));
+        failure.orElseGet(
+            () ->
+                ProblemException.conflict(
+                        "The call was cancelled. If it had been sent, it may have taken effect, and the history of run %s records its outcome."
+                            .formatted(run.id()))
+                    .withCode(ErrorCode.RUN_CANCELLED));
     return problem.withMember("run", TextNode.valueOf(run.id()));
   }
 

@@ -72,13 +72,12 @@ public record WaitAnswerService(
     String hash = JsonDigest.of(answer);
     for (long after = 0; ; ) {
       Views.Events page = readHistory(run, after);
+      var events = page.items().stream().map(Views.HistoryEvent::data);
       boolean isFound =
-          page.items().stream()
-              .map(Views.HistoryEvent::data)
-              .anyMatch(
-                  it ->
-                      it.path("waitId").asText().equals(waitId)
-                          && it.path("answerHash").asText().equals(hash));
+          events.anyMatch(
+              it ->
+                  it.path("waitId").asText().equals(waitId)
+                      && it.path("answerHash").asText().equals(hash));
       if (isFound || !page.more() || page.items().isEmpty()) {
         return isFound;
       }

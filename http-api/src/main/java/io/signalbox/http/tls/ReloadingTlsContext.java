@@ -296,8 +296,7 @@ public final class ReloadingTlsContext {
      */
     private static X509ExtendedTrustManager trust(KeyStore authorities, TlsFiles files)
         throws IOException, GeneralSecurityException {
-      PKIXBuilderParameters parameters =
-          new PKIXBuilderParameters(authorities, new X509CertSelector());
+      var parameters = new PKIXBuilderParameters(authorities, new X509CertSelector());
       parameters.setRevocationEnabled(files.revoked().isPresent());
       if (files.revoked().isPresent()) {
         parameters.addCertStore(

@@ -1,5 +1,7 @@
 package io.signalbox.http.tls;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import com.typesafe.config.Config;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -30,9 +32,7 @@ public record TlsFiles(Path certificate, Path key, Path authorities, Optional<Pa
 
   private static Path path(Config config, String name) {
     String value = config.getString(name);
-    if (value.isBlank()) {
-      throw new IllegalArgumentException(name + ": the path of a PEM file is missing");
-    }
+    checkArgument(!value.isBlank(), "%s: the path of a PEM file is missing", name);
     return Path.of(value);
   }
 

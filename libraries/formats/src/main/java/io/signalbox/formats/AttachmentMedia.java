@@ -38,12 +38,9 @@ public final class AttachmentMedia {
   }
 
   public static ContentBlock.Media toMedia(Attachment file) {
-    return ContentBlock.Media.of(
-        typeOf(file),
-        file.data()
-            .<ContentBlock.MediaSource>map(ContentBlock.MediaSource.Inline::new)
-            .orElseGet(() -> new ContentBlock.MediaSource.Url(file.url().orElse(""))),
-        file.name());
+    var inline = file.data().<ContentBlock.MediaSource>map(ContentBlock.MediaSource.Inline::new);
+    var source = inline.orElseGet(() -> new ContentBlock.MediaSource.Url(file.url().orElse("")));
+    return ContentBlock.Media.of(typeOf(file), source, file.name());
   }
 
   /** Returns the attachment, unless the file is stored at a provider. */

@@ -95,12 +95,8 @@ public final class ArgumentComparator {
 
   private void compareValues(Place place, JsonNode one, JsonNode other) {
     if (!isEqual(one, other) || isNowRefused(place.schema, one, other)) {
-      changes.add(
-          new ReplayComparison.Change(
-              isReworded(place, one, other) ? WORDING : "value",
-              place.path,
-              present(one),
-              present(other)));
+      String kind = isReworded(place, one, other) ? WORDING : "value";
+      changes.add(new ReplayComparison.Change(kind, place.path, present(one), present(other)));
     }
   }
 
@@ -262,10 +258,8 @@ public final class ArgumentComparator {
   }
 
   private static Set<String> stems(TextFacts text) {
-    return text.words().stream()
-        .filter(it -> it.length() > 3)
-        .map(it -> it.substring(0, Math.min(it.length(), 5)))
-        .collect(Collectors.toSet());
+    var words = text.words().stream().filter(it -> it.length() > 3);
+    return words.map(it -> it.substring(0, Math.min(it.length(), 5))).collect(Collectors.toSet());
   }
 
   /**

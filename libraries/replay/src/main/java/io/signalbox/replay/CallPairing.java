@@ -100,10 +100,9 @@ final class CallPairing {
           .put(call.index(), call);
     }
     for (IndexedCall call : replayed) {
+      boolean isPaired = pairs.containsKey(call.index());
       Map<Integer, IndexedCall> group =
-          pairs.containsKey(call.index())
-              ? null
-              : groups.get(List.of(call.tool(), key.apply(call)));
+          isPaired ? null : groups.get(List.of(call.tool(), key.apply(call)));
       if (group != null) {
         choose
             .apply(call, group.values().stream().limit(CallComparator.MAX_CANDIDATES))

@@ -110,17 +110,15 @@ final class RecordedAnswers {
       ReplayComparison.Row row = rows.get(i);
       if (row.kind().equals("model") && row.replayed().isPresent()) {
         JsonNode call = row.replayed().get();
-        return call.has("error")
-            ? Optional.of(
-                new ReplayComparison.Divergence(
-                    i,
-                    row.recorded().isPresent() ? "changed" : "added",
-                    call.path("model").asText(),
-                    "The last model call failed: " + call.path("error").asText(),
-                    Optional.empty(),
-                    Optional.empty(),
-                    List.of()))
-            : Optional.empty();
+        if (!call.has("error")) {
+          return Optional.empty();
+        }
+        String status = row.recorded().isPresent() ? "changed" : "added";
+        String model = call.path("model").asText();
+        String reason = "The last model call failed: " + call.path("error").asText();
+        return Optional.of(
+            new ReplayComparison.Divergence(
+                i, status, model, reason, Optional.empty(), Optional.empty(), List.of()));
       }
     }
     return Optional.empty();

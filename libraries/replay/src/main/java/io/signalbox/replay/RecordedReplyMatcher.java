@@ -115,10 +115,8 @@ public final class RecordedReplyMatcher {
   /** Of equally close steps, the first one wins. */
   private static Optional<Candidate> closest(
       List<Candidate> steps, RequestFeatures request, Predicate<RequestFeatures> condition) {
-    return steps.stream()
-        .filter(it -> condition.test(it.features))
-        .limit(MAX_CANDIDATES)
-        .max(Comparator.comparingDouble(it -> it.features.similarity(request)));
+    var candidates = steps.stream().filter(it -> condition.test(it.features)).limit(MAX_CANDIDATES);
+    return candidates.max(Comparator.comparingDouble(it -> it.features.similarity(request)));
   }
 
   /**

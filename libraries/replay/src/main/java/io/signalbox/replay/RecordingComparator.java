@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -85,8 +86,7 @@ public final class RecordingComparator {
       List<ReplayOptions.StandIn> standIns,
       ComparisonOptions options) {
     WaitComparator waits = new WaitComparator(recorded, replayed);
-    RecordingComparator comparator =
-        new RecordingComparator(waits.recorded(), waits.replayed(), options);
+    var comparator = new RecordingComparator(waits.recorded(), waits.replayed(), options);
     comparator.pairCalls();
     comparator.pairReplies(StepSummaries::replyDigest);
     comparator.pairReplies(it -> it.path("agent").asText());
@@ -204,17 +204,13 @@ public final class RecordingComparator {
         Stream.concat(
                 before.map(recorded.steps()::get).stream(), now.map(replayed.steps()::get).stream())
             .toList();
+    String kind = steps.getFirst() instanceof RecordedStep.ToolStep ? "tool" : "model";
+    Predicate<RecordedStep> matters =
+        it -> it instanceof RecordedStep.ToolStep call && (call.effect() || call.needsApproval());
+    boolean hasEffect = steps.stream().anyMatch(matters);
+    var changed = now.map(changes::get).orElse(List.of());
     return new ReplayComparison.Row(
-        steps.getFirst() instanceof RecordedStep.ToolStep ? "tool" : "model",
-        status,
-        steps.stream()
-            .anyMatch(
-                it ->
-                    it instanceof RecordedStep.ToolStep call
-                        && (call.effect() || call.needsApproval())),
-        before.map(left::get),
-        now.map(right::get),
-        now.map(changes::get).orElse(List.of()));
+        kind, status, hasEffect, before.map(left::get), now.map(right::get), changed);
   }
 
   private ReplayComparison result(List<ReplayOptions.StandIn> standIns, Optional<String> waitGap) {
@@ -305,14 +301,11 @@ public final class RecordingComparator {
   private ReplayComparison.Divergence divergence(int index) {
     ReplayComparison.Row row = rows.get(index);
     String tool = row.replayed().or(row::recorded).orElseThrow().path("tool").asText();
+    String summary = StepSummaries.sentence(row, tool);
+    var recorded = row.recorded().map(it -> it.get("arguments"));
+    var replayed = row.replayed().map(it -> it.get("arguments"));
     return new ReplayComparison.Divergence(
-        index,
-        row.status(),
-        tool,
-        StepSummaries.sentence(row, tool),
-        row.recorded().map(it -> it.get("arguments")),
-        row.replayed().map(it -> it.get("arguments")),
-        row.changes());
+        index, row.status(), tool, summary, recorded, replayed, row.changes());
   }
 
   /** Adds what a reader must know beside the verdict. */
@@ -321,11 +314,10 @@ public final class RecordingComparator {
     ReplayWarning.ofLocalTools(localTools.distinct().toList()).ifPresent(warnings::add);
     long inexact = replayed.modelSteps().filter(it -> has(it, ReplayMatch.SIMILAR)).count();
     if (inexact > 0) {
-      warnings.add(
-          new ReplayWarning(
-              "inexact-requests",
-              "%d of %d model requests differ from the recorded ones and got the recorded replies. A live model might answer differently."
-                  .formatted(inexact, replayed.modelSteps().count())));
+      String message =
+          "%d of %d model requests differ from the recorded ones and got the recorded replies. A live model might answer differently."
+              .formatted(inexact, replayed.modelSteps().count());
+      warnings.add(new ReplayWarning("inexact-requests", message));
     }
     // The recorded request of a hosted agent holds only its message, so nothing else is compared.
     if (replayed.modelSteps().anyMatch(it -> it.agent().isPresent() && it.match().isPresent())) {
@@ -342,15 +334,13 @@ public final class RecordingComparator {
     warn("not-recorded", missingNote, missingNames.distinct().toList());
     String orderNote = "Effects without a known dependency have changed their order";
     warn("reordered", orderNote, CallDependencies.describeReordered(pairs, overtaken.keySet()));
-    warn(
-        "unused-stand-ins",
-        "A stand-in answers only a call that the recording lacks, and these answered none",
-        unused(standIns));
+    String standInRule =
+        "A stand-in answers only a call that the recording lacks, and these answered none";
+    warn("unused-stand-ins", standInRule, unused(standIns));
     if (replayed.steps().isEmpty() && !recorded.steps().isEmpty()) {
-      warnings.add(
-          new ReplayWarning(
-              "no-calls",
-              "The replay has received no call. Check that the agent uses the replay's addresses."));
+      String noCalls =
+          "The replay has received no call. Check that the agent uses the replay's addresses.";
+      warnings.add(new ReplayWarning("no-calls", noCalls));
     }
   }
 
@@ -364,10 +354,9 @@ public final class RecordingComparator {
         unchecked.map(TextDifference::place).distinct().toList());
     warn(ReplayWarning.UNUSED_EXCLUSIONS, "These exclusions match nothing", exclusions.list(false));
     if (!verdict.hasCompared()) {
-      warnings.add(
-          new ReplayWarning(
-              ReplayWarning.NOTHING_COMPARED,
-              "The comparison checks nothing, because there is no effect and no final answer to compare."));
+      String noChecks =
+          "The comparison checks nothing, because there is no effect and no final answer to compare.";
+      warnings.add(new ReplayWarning(ReplayWarning.NOTHING_COMPARED, noChecks));
     }
   }
 

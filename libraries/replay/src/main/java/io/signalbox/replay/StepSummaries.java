@@ -114,12 +114,10 @@ final class StepSummaries {
     Optional<JsonNode> before =
         Optional.of(difference.recorded()).filter(it -> !it.isMissingNode());
     Optional<JsonNode> now = Optional.of(difference.replayed()).filter(it -> !it.isMissingNode());
+    var subject = tool.equals(TextDifference.ANSWER) ? "The final answer" : "The call of " + tool;
+    var place = difference.path().isEmpty() ? "the value" : difference.path().substring(1);
     return "%s differs: %s was %s and is now %s."
-        .formatted(
-            tool.equals(TextDifference.ANSWER) ? "The final answer" : "The call of " + tool,
-            difference.path().isEmpty() ? "the value" : difference.path().substring(1),
-            excerpt(before, now),
-            excerpt(now, before));
+        .formatted(subject, place, excerpt(before, now), excerpt(now, before));
   }
 
   private static String clause(ReplayComparison.Change change) {
@@ -156,10 +154,9 @@ final class StepSummaries {
 
   /** Names a call by its tool, and also by its arguments if the other call has the same tool. */
   static String name(IndexedCall call, IndexedCall other) {
+    boolean isSameTool = call.tool().equals(other.tool());
     return call.step().tool()
-        + (call.tool().equals(other.tool())
-            ? " with " + excerpt(Optional.of(call.step().arguments()))
-            : "");
+        + (isSameTool ? " with " + excerpt(Optional.of(call.step().arguments())) : "");
   }
 
   /** Quotes a long value from shortly before its first difference from the other one. */

@@ -193,10 +193,8 @@ record TextFacts(List<String> values, Set<String> names, List<String> words) {
 
   private Set<String> namesUnknownTo(TextFacts other) {
     Set<String> known = new HashSet<>(other.words);
-    return names.stream()
-        .filter(it -> !known.contains(it) && !CURRENCIES.containsValue(it))
-        .filter(it -> TextValues.month(it) == 0)
-        .collect(Collectors.toSet());
+    var unknown = names.stream().filter(it -> !known.contains(it) && !CURRENCIES.containsValue(it));
+    return unknown.filter(it -> TextValues.month(it) == 0).collect(Collectors.toSet());
   }
 
   /** Returns whether this text has "Ada and Bob" where the other knows only one of them. */
@@ -230,10 +228,9 @@ record TextFacts(List<String> values, Set<String> names, List<String> words) {
 
   /** Finds the names of streets even if they are in lower case. */
   private Set<String> streets() {
-    return IntStream.range(1, words.size())
-        .filter(i -> STREET_TYPES.contains(words.get(i)))
-        .mapToObj(i -> words.get(i - 1))
-        .collect(Collectors.toSet());
+    var positions =
+        IntStream.range(1, words.size()).filter(i -> STREET_TYPES.contains(words.get(i)));
+    return positions.mapToObj(i -> words.get(i - 1)).collect(Collectors.toSet());
   }
 
   /** Returns the numbers that have a currency. A symbol usually precedes its number. */
@@ -250,11 +247,9 @@ record TextFacts(List<String> values, Set<String> names, List<String> words) {
   }
 
   private Set<String> labelled(String label) {
-    return IntStream.range(1, words.size())
-        .filter(i -> words.get(i - 1).equals(label))
-        .boxed()
-        .flatMap(i -> TextValues.of(words.get(i)).stream())
-        .collect(Collectors.toSet());
+    var positions =
+        IntStream.range(1, words.size()).filter(i -> words.get(i - 1).equals(label)).boxed();
+    return positions.flatMap(i -> TextValues.of(words.get(i)).stream()).collect(Collectors.toSet());
   }
 
   private long negations() {

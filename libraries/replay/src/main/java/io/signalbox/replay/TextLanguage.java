@@ -7,6 +7,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -32,19 +33,16 @@ record TextLanguage(List<List<String>> sentences) {
 
   private static TextLanguage of(String text) {
     String plain = Normalizer.normalize(text, Normalizer.Form.NFKC).replace('’', '\'');
-    return new TextLanguage(
-        SENTENCE_END
-            .splitAsStream(MARKUP.matcher(plain).replaceAll(" "))
-            .map(
-                it ->
-                    TOKEN
-                        .matcher(it)
-                        .results()
-                        .map(MatchResult::group)
-                        .filter(SYMBOL::matchesNoneOf)
-                        .toList())
-            .filter(it -> !it.isEmpty())
-            .toList());
+    var sentences = SENTENCE_END.splitAsStream(MARKUP.matcher(plain).replaceAll(" "));
+    Function<String, List<String>> wordsOf =
+        it ->
+            TOKEN
+                .matcher(it)
+                .results()
+                .map(MatchResult::group)
+                .filter(SYMBOL::matchesNoneOf)
+                .toList();
+    return new TextLanguage(sentences.map(wordsOf).filter(it -> !it.isEmpty()).toList());
   }
 
   /** Returns whether every sentence that is not recognized as English is in both texts. */

@@ -73,14 +73,9 @@ final class WaitComparator {
         steps.add(withdrawal(call, wait, hasSibling(side, wait)));
       }
     }
+    var duration = side.durationMs();
     return new Recording(
-        side.version(),
-        side.source(),
-        side.input(),
-        side.tools(),
-        steps,
-        side.result(),
-        side.durationMs());
+        side.version(), side.source(), side.input(), side.tools(), steps, side.result(), duration);
   }
 
   private static boolean hasSibling(Recording side, RecordedWait wait) {

@@ -24,14 +24,11 @@ public final class ChatFormat {
 
   /** Returns the text of a message's content, which is a string or a list of parts. */
   public static String text(JsonNode content) {
-    return content.isTextual()
-        ? content.textValue()
-        : content
-            .valueStream()
-            .map(it -> it.isTextual() ? it : it.path("text"))
-            .filter(JsonNode::isTextual)
-            .map(JsonNode::textValue)
-            .collect(Collectors.joining());
+    if (content.isTextual()) {
+      return content.textValue();
+    }
+    var parts = content.valueStream().map(it -> it.isTextual() ? it : it.path("text"));
+    return parts.filter(JsonNode::isTextual).map(JsonNode::textValue).collect(Collectors.joining());
   }
 
   /** Parses the arguments of a tool call. Invalid JSON is returned as text. */

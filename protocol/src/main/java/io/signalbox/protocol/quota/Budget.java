@@ -206,7 +206,12 @@ public record Budget(
 
   /** Returns whether a call with this path counts against the budget. */
   public boolean covers(Map<String, String> path) {
-    for (String dimension : scope.keySet()) { if (valueIn(path, dimension).filter(it -> matches(dimension, it)).isEmpty()) { return false; } } return true;
+    for (String dimension : scope.keySet()) {
+      if (valueIn(path, dimension).filter(it -> matches(dimension, it)).isEmpty()) {
+        return false;
+      }
+    }
+    return true;
   }
 
   /** Returns whether the scope admits this value in a dimension. */

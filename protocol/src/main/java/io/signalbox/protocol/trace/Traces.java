@@ -79,11 +79,9 @@ public final class Traces {
   /** Returns a remote span to use as a parent. This node makes its own sampling decision. */
   public static Span parent(SpanId id) {
     Identifier.Scheme ids = Kamon.identifierScheme();
-    return new Span.Remote(
-        ids.spanIdFactory().from(id.span()),
-        Identifier.Empty(),
-        Trace.apply(
-            ids.traceIdFactory().from(id.trace()), Trace$SamplingDecision$Unknown$.MODULE$));
+    var trace =
+        Trace.apply(ids.traceIdFactory().from(id.trace()), Trace$SamplingDecision$Unknown$.MODULE$);
+    return new Span.Remote(ids.spanIdFactory().from(id.span()), Identifier.Empty(), trace);
   }
 
   /** Sets the header with which a called service joins the current span, if that is exported. */

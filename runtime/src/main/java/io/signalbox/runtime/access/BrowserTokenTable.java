@@ -54,18 +54,17 @@ final class BrowserTokenTable {
   static void insert(
       Connection connection, String token, BrowserTokens.Request request, Instant expiresAt)
       throws SQLException {
-    Sql.update(
-        connection,
+    String sql =
         "insert into browser_token (secret_hash, key_hash, team, kind, name, end_user, data, expires_at)"
-            + " values (?, ?, nullif(?, ''), ?, ?, ?, ?, ?)",
-        Sha256.hex(token),
-        Sha256.hex(request.key().text()),
-        request.team().orElse(""),
-        request.target().kind(),
-        request.target().name(),
-        request.endUser(),
-        cipherOf(token).encrypt(request.data().toString().getBytes(UTF_8)),
-        expiresAt);
+            + " values (?, ?, nullif(?, ''), ?, ?, ?, ?, ?)";
+    String keyHash = Sha256.hex(request.key().text());
+    String team = request.team().orElse("");
+    String kind = request.target().kind();
+    String name = request.target().name();
+    String user = request.endUser();
+    byte[] data = cipherOf(token).encrypt(request.data().toString().getBytes(UTF_8));
+    Sql.update(
+        connection, sql, Sha256.hex(token), keyHash, team, kind, name, user, data, expiresAt);
   }
 
   /** Returns the token's row, unless it has expired. */

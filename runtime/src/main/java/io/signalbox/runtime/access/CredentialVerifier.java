@@ -159,15 +159,14 @@ public record CredentialVerifier(
     Optional<ApiKeyTable.Holder> holder = ApiKeyTable.findHolder(connection, hash);
     if (holder.filter(ApiKeyTable.Holder::isUseUnrecorded).isPresent()) {
       // Authentication neither waits for this write nor depends on it.
+      var recorded = database.call(other -> ApiKeyTable.recordUse(other, hash));
       var _ =
-          database
-              .call(other -> ApiKeyTable.recordUse(other, hash))
-              .exceptionally(
-                  failure -> {
-                    LoggerFactory.getLogger(CredentialVerifier.class)
-                        .debug("The last use of a key was not recorded.", failure);
-                    return 0;
-                  });
+          recorded.exceptionally(
+              failure -> {
+                LoggerFactory.getLogger(CredentialVerifier.class)
+                    .debug("The last use of a key was not recorded.", failure);
+                return 0;
+              });
     }
     return holder.isPresent()
         ? verified(holder.get())

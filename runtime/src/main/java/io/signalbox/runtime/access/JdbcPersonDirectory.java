@@ -87,8 +87,7 @@ public final class JdbcPersonDirectory implements PersonDirectory {
           id
               + " holds the gateway's admin key and cannot be offboarded. Replace that key in the gateway's settings instead.");
     }
-    Revocation revocation =
-        new Revocation(id, ApiKeyTable.truncateToMicros(NodeClock.now()), by, reason);
+    var revocation = new Revocation(id, ApiKeyTable.truncateToMicros(NodeClock.now()), by, reason);
     boolean pauses = pausesSchedules.orElse(schedules.pauseOnOffboarding());
     Offboarded result =
         database.callOrRefuse(connection -> disable(connection, tenant, revocation, pauses));

@@ -147,8 +147,7 @@ record PolicySimulator(
     if (!GrantFinder.answers(held.rule(), question.local().isPresent())) {
       return Optional.empty();
     }
-    GrantFinder grants =
-        new GrantFinder(question.rules(), question.at(), call.principal(), List.of());
+    var grants = new GrantFinder(question.rules(), question.at(), call.principal(), List.of());
     return question.local().isPresent()
         ? grants.findLocal(call.principal(), question.local().get().call())
         : grants.find(call.agent().orElse(""), held.tool(), call.arguments());

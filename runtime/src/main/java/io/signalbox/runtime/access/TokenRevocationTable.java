@@ -38,18 +38,14 @@ final class TokenRevocationTable {
   static void insert(
       Connection connection, String tenant, Revocation revocation, Optional<Instant> expiresAt)
       throws SQLException {
-    Sql.update(
-        connection,
+    String sql =
         "insert into token_revocation (tenant, subject, revoked_at, revoked_by, reason,"
             + " ends_at) values (?, ?, ?, ?, ?, ?) on conflict (tenant, subject) do update set"
             + " revoked_at = excluded.revoked_at, revoked_by = excluded.revoked_by, reason ="
-            + " excluded.reason where excluded.revoked_at >= token_revocation.revoked_at",
-        tenant,
-        revocation.id(),
-        revocation.revokedAt(),
-        revocation.by(),
-        revocation.reason(),
-        expiresAt);
+            + " excluded.reason where excluded.revoked_at >= token_revocation.revoked_at";
+    Instant at = revocation.revokedAt();
+    String reason = revocation.reason();
+    Sql.update(connection, sql, tenant, revocation.id(), at, revocation.by(), reason, expiresAt);
     ClientGrantTable.endRevoked(connection, tenant, revocation);
   }
 

@@ -151,23 +151,21 @@ final class AuditFeed {
   }
 
   private List<Row> findRows(InJournal after) throws SQLException {
-    return Sql.query(
-        connection,
-        ROWS,
+    Sql.RowMapper<Row> mapper =
         it ->
             new Row(
                 new InJournal(
                     it.getLong("id"), it.getLong("ordering"), it.getLong("write_timestamp"), ""),
                 it.getString("persistence_id"),
                 it.getLong("sequence_number"),
-                it.getBoolean("has_entries")),
+                it.getBoolean("has_entries"));
+    String[] tenants =
         search.includeUnattributed()
             ? new String[] {search.tenant(), AuditNote.NO_TENANT}
-            : new String[] {search.tenant()},
-        search.tenant(),
-        Long.toString(after.xid()),
-        after.ordering() + (after.item().isEmpty() ? 1 : 0),
-        MAX_ROWS);
+            : new String[] {search.tenant()};
+    String xid = Long.toString(after.xid());
+    long from = after.ordering() + (after.item().isEmpty() ? 1 : 0);
+    return Sql.query(connection, ROWS, mapper, tenants, search.tenant(), xid, from, MAX_ROWS);
   }
 
   /**

@@ -120,11 +120,9 @@ record AuditJournalReader(Connection connection) {
   }
 
   private static ChainHead readHead(ResultSet row) throws SQLException {
+    String id = row.getString("persistence_id");
     return new ChainHead(
-        row.getLong("ordinal"),
-        row.getString("persistence_id"),
-        row.getLong("seq_nr"),
-        row.getString("digest"));
+        row.getLong("ordinal"), id, row.getLong("seq_nr"), row.getString("digest"));
   }
 
   /** Returns the first row in the search view for each entity that is older than the view. */

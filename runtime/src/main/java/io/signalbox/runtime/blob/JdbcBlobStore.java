@@ -175,16 +175,12 @@ public final class JdbcBlobStore implements BlobStore {
         Optional<ContentCipher> cipher =
             keys.isEnabled() ? Optional.of(ContentCipher.generate()) : Optional.empty();
         byte[] content = blob.content();
+        Sql.RowMapper<Boolean> mapper = row -> row.getBoolean("fresh");
+        String digest = blob.claim().digest();
+        long bytes = blob.claim().bytes();
+        byte[] stored = cipher.map(key -> key.encrypt(content)).orElse(content);
         boolean isNew =
-            Sql.query(
-                    connection,
-                    UPSERT,
-                    row -> row.getBoolean("fresh"),
-                    tenant,
-                    blob.claim().digest(),
-                    blob.claim().bytes(),
-                    cipher.map(key -> key.encrypt(content)).orElse(content),
-                    cipher.isPresent())
+            Sql.query(connection, UPSERT, mapper, tenant, digest, bytes, stored, cipher.isPresent())
                 .contains(true);
         if (isNew && cipher.isPresent()) {
           keys.store(connection, keyId(tenant, blob.claim().digest()), cipher.get());

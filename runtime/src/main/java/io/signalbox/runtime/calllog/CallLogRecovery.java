@@ -108,8 +108,7 @@ final class CallLogRecovery {
     spool.requireImportable(applier.keys());
     // No call waits for this import, so its failures do not declare an outage.
     OutageDetector unheard = new OutageDetector(System::nanoTime);
-    CallLogWriter importer =
-        new CallLogWriter(writer, database, spool, new UnappliedEntries(), unheard);
+    var importer = new CallLogWriter(writer, database, spool, new UnappliedEntries(), unheard);
     while (spool.size() > 0) {
       importer.commitNext();
     }

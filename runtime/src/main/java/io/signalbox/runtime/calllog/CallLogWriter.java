@@ -63,8 +63,7 @@ final class CallLogWriter {
   }
 
   synchronized Ticket append(byte[] encoded, UnappliedEntries.Item item) {
-    Ticket ticket =
-        new Ticket(++lastNumber, item.entry().run().tenant(), new CompletableFuture<>());
+    var ticket = new Ticket(++lastNumber, item.entry().run().tenant(), new CompletableFuture<>());
     unapplied.add(ticket.number(), item);
     queue.add(new EntryFrame(ticket.number(), encoded));
     tickets.put(ticket.number(), ticket);

@@ -89,17 +89,11 @@ final class McpServerRepository {
           "There is no such definition of the server '" + server + "'.");
     }
     String health = offered.isPresent() ? "up" : "down";
-    Sql.update(
-        connection,
+    String update =
         "update mcp_server set since = case when health = ? then since else now() end, health = ?,"
             + " trouble = nullif(?, ''), seen_at = case when ? = 'up' then now() else seen_at end"
-            + " where tenant = ? and name = ?",
-        health,
-        health,
-        trouble.orElse(""),
-        health,
-        tenant,
-        server);
+            + " where tenant = ? and name = ?";
+    Sql.update(connection, update, health, health, trouble.orElse(""), health, tenant, server);
     if (offered.isEmpty()) {
       return existing.get();
     }

@@ -27,6 +27,7 @@ import io.signalbox.protocol.reference.ReferenceGraph;
 import io.signalbox.protocol.reference.ResourceId;
 import io.signalbox.protocol.reference.ResourceReference;
 import io.signalbox.protocol.support.concurrent.BackgroundLoops;
+import io.signalbox.protocol.support.concurrent.BackgroundLoops.PacedRound;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.protocol.support.concurrent.ClientPolicy;
 import io.signalbox.protocol.support.concurrent.ComputePool;
@@ -167,10 +168,7 @@ public final class NodeCatalog {
     var revisions =
         new CatalogChangeWatcher<>(database, refreshInterval, TenantCatalogCache::allVersions);
     // Each round begins by waiting for the next poll, so it needs no pause.
-    loops.repeat(
-        Duration.ZERO,
-        Duration.ZERO,
-        "The catalog may be out of date",
+    PacedRound refresh =
         () -> {
           try {
             var current = revisions.awaitCurrent();
@@ -180,7 +178,8 @@ public final class NodeCatalog {
             authors.reviewChangedTenants();
           }
           return Duration.ZERO;
-        });
+        };
+    loops.repeat(Duration.ZERO, Duration.ZERO, "The catalog may be out of date", refresh);
   }
 
   /** Starts a request unless too many are in progress. Every failure becomes a refusal. */
@@ -239,21 +238,15 @@ public final class NodeCatalog {
      */
     static Map<ResourceId, Ownership> find(DefinitionOwners owners, Optional<Principal> caller) {
       Map<ResourceId, Ownership> adopted = new HashMap<>();
-      owners
-          .all()
-          .forEach(
-              (id, it) -> {
-                if (it.lacksTeam()) {
-                  String person = it.owner().principal();
-                  caller
-                      .filter(known -> known.id().equals(person))
-                      .map(known -> known.membership().teams())
-                      .orElseGet(() -> owners.teams().of(person, Set.of()))
-                      .stream()
-                      .findFirst()
-                      .ifPresent(team -> adopted.put(id, it.transferredTo(Optional.of(team))));
-                }
-              });
+      for (var entry : owners.all().entrySet()) {
+        var ownership = entry.getValue();
+        if (ownership.lacksTeam()) {
+          String person = ownership.owner().principal();
+          var own = caller.filter(it -> it.id().equals(person)).map(it -> it.membership().teams());
+          var team = own.orElseGet(() -> owners.teams().of(person, Set.of())).stream().findFirst();
+          team.ifPresent(_ -> adopted.put(entry.getKey(), ownership.transferredTo(team)));
+        }
+      }
       return adopted;
     }
 

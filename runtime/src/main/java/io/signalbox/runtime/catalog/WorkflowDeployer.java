@@ -232,9 +232,7 @@ final class WorkflowDeployer {
     ResourceId id = ResourceId.workflow(definition.ref().namespace(), definition.ref().name());
     Optional<CredentialReservation> reserved =
         findReservation(definition, operation.node().catalogs.current(by.tenant()).rules());
-    return operation.change(
-        by.tenant(),
-        id,
+    Database.Work<Saved> save =
         connection -> {
           var ref = definition.ref();
           Saved saved =
@@ -246,7 +244,8 @@ final class WorkflowDeployer {
             throw new RefusalException(refusal.withCode(ErrorCode.PERMISSION_DENIED));
           }
           return saved;
-        });
+        };
+    return operation.change(by.tenant(), id, save);
   }
 
   /** Gives a text that differs from the latest version a number that was never used. */
@@ -319,17 +318,15 @@ final class WorkflowDeployer {
 
     WorkflowRef ref = definition.ref();
     if (DefinitionCache.find(connection, by.tenant(), definition.digest()).isEmpty()) {
-      Sql.update(
-          connection,
+      String sql =
           "insert into resource (tenant, kind, namespace, name, version, digest, body, source, author, deleted_at)"
-              + " values (?, 'workflow', ?, ?, ?, ?, ?::json, '', ?::json, now())",
-          by.tenant(),
-          ref.namespace(),
-          ref.name(),
-          ref.version(),
-          definition.digest(),
-          definition.source().toString(),
-          Json.tree(WorkflowAuthor.of(by)).toString());
+              + " values (?, 'workflow', ?, ?, ?, ?, ?::json, '', ?::json, now())";
+      String digest = definition.digest();
+      String body = definition.source().toString();
+      String author = Json.tree(WorkflowAuthor.of(by)).toString();
+      String namespace = ref.namespace();
+      Sql.update(
+          connection, sql, by.tenant(), namespace, ref.name(), ref.version(), digest, body, author);
     }
     return new Saved(
         DefinitionCache.find(connection, by.tenant(), definition.digest()).orElseThrow(), false);

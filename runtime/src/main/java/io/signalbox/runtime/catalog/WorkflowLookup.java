@@ -39,15 +39,14 @@ final class WorkflowLookup {
 
   WorkflowLookup(Database database) {
     this.database = database;
-    database
-        .serverChanges()
-        .subscribe(
-            _ -> {
-              // The new server may reach the same revisions with other content.
-              revisions.clear();
-              workflows.clear();
-              return true;
-            });
+    var changes = database.serverChanges();
+    changes.subscribe(
+        _ -> {
+          // The new server may reach the same revisions with other content.
+          revisions.clear();
+          workflows.clear();
+          return true;
+        });
     this.versions =
         new StatementBatcher<>(
             database.pool()::getConnection,

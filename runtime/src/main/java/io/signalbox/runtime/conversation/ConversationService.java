@@ -107,32 +107,28 @@ public record ConversationService(ClusterSharding sharding, Database database, C
   }
 
   private Extent loadExtent(ConversationId id) {
-    return database
-        .callOrRefuse(
-            connection ->
-                Sql.query(
-                    connection,
-                    SELECT_LAST_ROW,
-                    row -> {
-                      byte[] payload = row.getBytes("event_payload");
-                      ConversationEventBatch batch =
-                          new DecryptingRowReader(keys, connection)
-                              .readMetadata(
-                                  id.persistenceId(), payload, ConversationEventBatch.class);
-                      return batch.facts().getFirst() instanceof ConversationEventBatch.Erased
-                          ? new Extent(Share.NONE, 0)
-                          : new Extent(
-                              batch.share(),
-                              batch.share().position() + row.getLong("sequence_number"));
-                    },
-                    id.persistenceId()))
-        .stream()
-        .findFirst()
-        .orElseGet(
-            () -> {
-              Share share = fetchShare(id);
-              return new Extent(share, share.position());
-            });
+    Database.Work<List<Extent>> read =
+        connection ->
+            Sql.query(
+                connection,
+                SELECT_LAST_ROW,
+                row -> {
+                  byte[] payload = row.getBytes("event_payload");
+                  ConversationEventBatch batch =
+                      new DecryptingRowReader(keys, connection)
+                          .readMetadata(id.persistenceId(), payload, ConversationEventBatch.class);
+                  return batch.facts().getFirst() instanceof ConversationEventBatch.Erased
+                      ? new Extent(Share.NONE, 0)
+                      : new Extent(
+                          batch.share(), batch.share().position() + row.getLong("sequence_number"));
+                },
+                id.persistenceId());
+    var stored = database.callOrRefuse(read).stream().findFirst();
+    return stored.orElseGet(
+        () -> {
+          Share share = fetchShare(id);
+          return new Extent(share, share.position());
+        });
   }
 
   @Override

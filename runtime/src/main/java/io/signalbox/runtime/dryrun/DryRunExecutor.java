@@ -1,5 +1,6 @@
 package io.signalbox.runtime.dryrun;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.HashMultimap;
 import com.google.common.collect.Multimap;
@@ -116,18 +117,14 @@ public final class DryRunExecutor {
   }
 
   private DryRunResult execute(DryRun request) {
-    pending.add(
-        new RunInput.Start(
-            new StartRun(
-                definition.ref(),
-                definition.digest(),
-                request.input(),
-                Map.of(),
-                request.by().id(),
-                false,
-                Optional.empty(),
-                Optional.of(request.by().caller())),
-            SECRET_TAG));
+    var workflow = definition.ref();
+    String digest = definition.digest();
+    String starter = request.by().id();
+    var caller = Optional.of(request.by().caller());
+    var start =
+        new StartRun(
+            workflow, digest, request.input(), Map.of(), starter, false, Optional.empty(), caller);
+    pending.add(new RunInput.Start(start, SECRET_TAG));
     while (!pending.isEmpty() && !exceedsAnyLimit()) {
       YieldPoint.pass();
       decide(pending.remove());
@@ -158,14 +155,10 @@ public final class DryRunExecutor {
             run, definition, rules, state, input, now, this::exceedsAnyLimit, actions);
     if (input instanceof RunInput.Decided
         && decision.refusal().orElse(null) instanceof Refusal.Invalid it) {
-      it.faults()
-          .forEach(
-              fault ->
-                  stubs.refusals.add(
-                      "A stand-in's decision was refused: "
-                          + fault.pointer()
-                          + " "
-                          + fault.message()));
+      for (var fault : it.faults()) {
+        stubs.refusals.add(
+            "A stand-in's decision was refused: " + fault.pointer() + " " + fault.message());
+      }
     }
     for (RunEvent event : decision.events()) {
       long seq = state.nextSeq();
@@ -173,11 +166,9 @@ public final class DryRunExecutor {
       if (!exceedsSizeLimit()) {
         // Each event is measured separately, because shared values are written out each time.
         bytes += JsonMemoryEstimator.of(event);
-        history.addAll(
-            HistoryEventMapper.of(
-                new RunEventBatch(
-                    seq, now, "", List.of(event), RunStatus.RUNNING, Optional.empty()),
-                calls));
+        var batch =
+            new RunEventBatch(seq, now, "", List.of(event), RunStatus.RUNNING, Optional.empty());
+        history.addAll(HistoryEventMapper.of(batch, calls));
         pending.addAll(stubs.respond(event));
       }
     }
@@ -285,14 +276,11 @@ public final class DryRunExecutor {
 
     private List<RunInput.Decided> votes(RunEvent.ApprovalRequested approval) {
       Optional<TaskStub> stub = next(approval.task(), "decision", it -> it.decision().isPresent());
+      JsonNode shown = approval.arguments().orElse(approval.details());
       recordRequest(
           approval.id(),
           new ExternalRequest(
-              approval.task(),
-              "decision",
-              approval.title(),
-              approval.arguments().orElse(approval.details()),
-              stub.isPresent()));
+              approval.task(), "decision", approval.title(), shown, stub.isPresent()));
       return switch (stub.flatMap(TaskStub::decision).orElse(TaskStub.Decision.NOBODY)) {
         case APPROVE ->
             IntStream.rangeClosed(1, Math.min(approval.quorum(), MAX_VOTES))
@@ -317,18 +305,12 @@ public final class DryRunExecutor {
     }
 
     private List<RunInput.Delivered> events(RunEvent.ListenStarted listen) {
-      List<CloudEvent> events =
-          next(listen.task(), "events", it -> !it.events().isEmpty())
-              .map(TaskStub::events)
-              .orElse(List.of());
+      var stub = next(listen.task(), "events", it -> !it.events().isEmpty());
+      List<CloudEvent> events = stub.map(TaskStub::events).orElse(List.of());
+      JsonNode filter = Json.tree(listen.filter().with());
       recordRequest(
           listen.id(),
-          new ExternalRequest(
-              listen.task(),
-              "events",
-              "an event",
-              Json.tree(listen.filter().with()),
-              !events.isEmpty()));
+          new ExternalRequest(listen.task(), "events", "an event", filter, !events.isEmpty()));
       return events.stream()
           .map(it -> new RunInput.Delivered(listen.subscription(), distinct(it, listen.id())))
           .toList();
@@ -358,10 +340,8 @@ public final class DryRunExecutor {
      * Takes the task's next stub with this kind of answer. A pointer takes precedence over a name.
      */
     private Optional<TaskStub> next(String task, String kind, Predicate<TaskStub> answers) {
-      String name =
-          stubs.stream().anyMatch(it -> it.task().equals(task))
-              ? task
-              : task.substring(task.lastIndexOf('/') + 1);
+      boolean isExact = stubs.stream().anyMatch(it -> it.task().equals(task));
+      String name = isExact ? task : task.substring(task.lastIndexOf('/') + 1);
       Optional<TaskStub> found = Optional.empty();
       for (int i = 0; i < stubs.size(); i++) {
         if (stubs.get(i).task().equals(name) && answers.test(stubs.get(i))) {

@@ -55,10 +55,8 @@ record JournalMetadata(Connection connection) {
     try (ResultSet row = Sql.open(connection, FETCH_SIZE, ROWS, id)) {
       while (row.next()) {
         lastRow = row.getLong("sequence_number");
-        for (SessionEvent event :
-            parse(id, row.getBytes("event_payload"), SessionEventBatch.class)
-                .map(SessionEventBatch::facts)
-                .orElse(List.of())) {
+        var batch = parse(id, row.getBytes("event_payload"), SessionEventBatch.class);
+        for (SessionEvent event : batch.map(SessionEventBatch::facts).orElse(List.of())) {
           if (event instanceof SessionEvent.MessageReceived message) {
             runs.add(message.run());
           } else if (event instanceof SessionEvent.Continued continued) {
@@ -155,10 +153,8 @@ record JournalMetadata(Connection connection) {
 
   private List<RunEvent> runEvents(RunId run, String direction) throws SQLException {
     String id = "run|" + run.text();
-    return endRow(id, direction)
-        .flatMap(row -> parse(id, row, RunEventBatch.class))
-        .map(RunEventBatch::facts)
-        .orElse(List.of());
+    var batch = endRow(id, direction).flatMap(row -> parse(id, row, RunEventBatch.class));
+    return batch.map(RunEventBatch::facts).orElse(List.of());
   }
 
   private Optional<byte[]> endRow(String id, String direction) throws SQLException {

@@ -158,17 +158,16 @@ record RunContentEraser(
   private void deleteIfOnlyErasedRunsUsed(
       SessionId session, Requester requester, ObjectNode result) {
     JournalMetadata.SessionUse use = journals.use(session);
-    boolean hasOtherContent =
-        use.isContinued()
-            || database.callOrRefuse(
-                connection -> {
-                  for (RunId run : use.runs()) {
-                    if (!new JournalMetadata(connection).isErasedOrDeleted(run)) {
-                      return true;
-                    }
-                  }
-                  return use.runs().isEmpty();
-                });
+    Database.Work<Boolean> hasLiveRun =
+        connection -> {
+          for (RunId run : use.runs()) {
+            if (!new JournalMetadata(connection).isErasedOrDeleted(run)) {
+              return true;
+            }
+          }
+          return use.runs().isEmpty();
+        };
+    boolean hasOtherContent = use.isContinued() || database.callOrRefuse(hasLiveRun);
     if (!hasOtherContent) {
       deleteSession(session, use, requester, result);
     }

@@ -85,14 +85,9 @@ record RunFootprint(
 
     Set<SessionId> sessions = new LinkedHashSet<>();
     // The full stop is the character after the hyphen.
-    Sql.query(
-            connection,
-            SESSIONS,
-            it -> it.getString("session"),
-            run.tenant(),
-            run.id(),
-            run.id() + ".")
-        .stream()
+    Sql.RowMapper<String> sessionOf = it -> it.getString("session");
+    var names = Sql.query(connection, SESSIONS, sessionOf, run.tenant(), run.id(), run.id() + ".");
+    names.stream()
         .map(SessionId::parse)
         .filter(it -> SessionOwners.isNamedAfter(run, it.session()))
         .forEach(sessions::add);

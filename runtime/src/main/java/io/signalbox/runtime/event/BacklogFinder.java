@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * Queues the events that were published before their subscriptions. An event's key is computed once
@@ -96,14 +97,12 @@ record BacklogFinder(Database database, EventSettings settings) {
    * this method waits for those that started earlier.
    */
   void complete(List<Request> changes) throws SQLException {
-    List<Request> requests =
-        changes.stream()
-            .filter(
-                it ->
-                    settings.lateSubscribers()
-                        ? !it.subscription.filters().isEmpty()
-                        : it.subscription.isCorrelated())
-            .toList();
+    Predicate<Request> looksBack =
+        it ->
+            settings.lateSubscribers()
+                ? !it.subscription.filters().isEmpty()
+                : it.subscription.isCorrelated();
+    List<Request> requests = changes.stream().filter(looksBack).toList();
     if (requests.isEmpty()) {
       return;
     }

@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * The table of deliveries. Only the first pending delivery of a lane is ever attempted, whichever
@@ -249,15 +250,12 @@ final class DeliveryTable {
     CloudEvent event = Sql.json(row, "body", CloudEvent.class);
     boolean starts = row.getString("kind").equals("start");
     Optional<String> input = Sql.optionalText(row, "input");
-    return new EventDelivery(
-        new RunId(row.getString("tenant"), row.getString("run")),
-        row.getString("target"),
-        event,
+    var run = new RunId(row.getString("tenant"), row.getString("run"));
+    Supplier<JsonNode> ofEvent = () -> Json.tree(List.of(event.toJson()));
+    Optional<JsonNode> given =
         starts
-            ? Optional.of(
-                input
-                    .map(it -> Sql.parseJson(it, JsonNode.class))
-                    .orElseGet(() -> Json.tree(List.of(event.toJson()))))
-            : Optional.empty());
+            ? Optional.of(input.map(it -> Sql.parseJson(it, JsonNode.class)).orElseGet(ofEvent))
+            : Optional.empty();
+    return new EventDelivery(run, row.getString("target"), event, given);
   }
 }

@@ -58,22 +58,18 @@ public final class AffectedRunMonitor {
   /** Starts the monitor of this node. The sharded entities must be initialized. */
   public static void start(ActorSystem<?> system, Database database) {
     AffectedRunMonitor monitor = new AffectedRunMonitor(system, database);
+    var poller = database.poller();
     PolledQuery listed =
-        database
-            .poller()
-            .register(
-                "affected runs",
-                INTERVAL,
-                "select min(number) from affected_run where closed_at is null",
-                "select min(number) from affected_run where pending",
-                "select min(audit_at) from affected_run");
+        poller.register(
+            "affected runs",
+            INTERVAL,
+            "select min(number) from affected_run where closed_at is null",
+            "select min(number) from affected_run where pending",
+            "select min(audit_at) from affected_run");
     BackgroundLoops loops = new BackgroundLoops(system);
     String onFailure = "The affected runs could not be updated";
-    loops.repeat(
-        INTERVAL,
-        INTERVAL,
-        onFailure,
-        listed.when(() -> listed.mayHaveRows() || monitor.hasLocalWork(), monitor::poll));
+    var round = listed.when(() -> listed.mayHaveRows() || monitor.hasLocalWork(), monitor::poll);
+    loops.repeat(INTERVAL, INTERVAL, onFailure, round);
     loops.every(
         CLEANUP_INTERVAL, onFailure, () -> database.callBlocking(AffectedRunTable::deleteExpired));
   }
@@ -144,11 +140,9 @@ public final class AffectedRunMonitor {
   /** Returns once all entries are stored, and throws otherwise. */
   private void record(List<AuditNote> notes) {
     AuditTrail trail = AuditTrail.of(system);
-    CompletableFuture.allOf(
-            notes.stream()
-                .map(it -> trail.recordAndConfirm(it, AUDIT_TIMEOUT).toCompletableFuture())
-                .toArray(CompletableFuture[]::new))
-        .join();
+    var writes =
+        notes.stream().map(it -> trail.recordAndConfirm(it, AUDIT_TIMEOUT).toCompletableFuture());
+    CompletableFuture.allOf(writes.toArray(CompletableFuture[]::new)).join();
   }
 
   private static AuditNote note(RunLoss loss) {

@@ -59,18 +59,15 @@ public final class AffectedRunTable {
   public static Views.Page<AffectedRun> page(
       Connection connection, String tenant, boolean includeClosed, long before, int limit)
       throws SQLException {
+    String sql =
+        "select"
+            + COLUMNS
+            + "from affected_run where tenant = ? and number < ? and (? or closed_at is null)"
+            + " order by number desc limit ?";
+    Sql.RowMapper<Map.Entry<Long, AffectedRun>> mapper =
+        row -> Map.entry(row.getLong("number"), read(row).details());
     List<Map.Entry<Long, AffectedRun>> rows =
-        Sql.query(
-            connection,
-            "select"
-                + COLUMNS
-                + "from affected_run where tenant = ? and number < ? and (? or closed_at is null)"
-                + " order by number desc limit ?",
-            row -> Map.entry(row.getLong("number"), read(row).details()),
-            tenant,
-            before,
-            includeClosed,
-            limit + 1);
+        Sql.query(connection, sql, mapper, tenant, before, includeClosed, limit + 1);
     return new Views.Page<>(
         rows.stream().limit(limit).map(Map.Entry::getValue).toList(),
         rows.size() > limit
@@ -88,12 +85,8 @@ public final class AffectedRunTable {
   /** Returns the latest open entry of a run. */
   public static Optional<AffectedRun> findOpen(Connection connection, RunId run)
       throws SQLException {
-    return select(
-            connection,
-            "tenant = ? and run = ? and closed_at is null order by number desc limit 1",
-            run.tenant(),
-            run.id())
-        .stream()
+    String condition = "tenant = ? and run = ? and closed_at is null order by number desc limit 1";
+    return select(connection, condition, run.tenant(), run.id()).stream()
         .findFirst()
         .map(RunLoss::details);
   }

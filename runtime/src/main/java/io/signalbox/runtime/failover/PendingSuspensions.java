@@ -39,12 +39,9 @@ public final class PendingSuspensions {
     }
 
     private Suspension and(Suspension later) {
-      return new Suspension(
-          Stream.concat(entries.stream(), later.entries.stream()).toList(),
-          later.reason,
-          Math.max(nextSeq, later.nextSeq),
-          dormant && later.dormant,
-          later.knownSince);
+      var all = Stream.concat(entries.stream(), later.entries.stream()).toList();
+      long seq = Math.max(nextSeq, later.nextSeq);
+      return new Suspension(all, later.reason, seq, dormant && later.dormant, later.knownSince);
     }
   }
 
@@ -108,17 +105,14 @@ public final class PendingSuspensions {
     Map<RunId, Suspension> next = new HashMap<>();
     for (RunLoss loss : pending) {
       Suspension known = byRun.get(loss.run());
-      next.merge(
-          loss.run(),
-          new Suspension(
-              List.of(loss.id()),
-              loss.details().explanation(),
-              loss.nextSeq(),
-              loss.details().storedRows() == 0 || loss.details().closedAt().isPresent(),
-              known != null && known.entries().contains(loss.id())
-                  ? known.knownSince()
-                  : System.nanoTime()),
-          Suspension::and);
+      boolean isDormant = loss.details().storedRows() == 0 || loss.details().closedAt().isPresent();
+      long since =
+          known != null && known.entries().contains(loss.id())
+              ? known.knownSince()
+              : System.nanoTime();
+      String reason = loss.details().explanation();
+      var suspension = new Suspension(List.of(loss.id()), reason, loss.nextSeq(), isDormant, since);
+      next.merge(loss.run(), suspension, Suspension::and);
     }
     byRun = next;
   }

@@ -33,13 +33,11 @@ public final class EventFilterResolver {
   private static EventFilter resolve(
       EventFilter filter, JsonNode input, Map<String, JsonNode> variables) {
     Map<String, JsonNode> with = new HashMap<>();
-    filter
-        .with()
-        .forEach(
-            (name, expected) ->
-                with.put(
-                    name,
-                    name.equals("data") ? expected : resolveAttribute(expected, input, variables)));
+    for (var attribute : filter.with().entrySet()) {
+      String name = attribute.getKey();
+      JsonNode expected = attribute.getValue();
+      with.put(name, name.equals("data") ? expected : resolveAttribute(expected, input, variables));
+    }
     Map<String, EventCorrelation> correlate = new HashMap<>();
     for (var entry : filter.correlations().entrySet()) {
       var expected = entry.getValue().expect().map(it -> resolveExpected(it, input, variables));

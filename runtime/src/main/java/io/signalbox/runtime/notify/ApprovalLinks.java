@@ -44,16 +44,10 @@ final class ApprovalLinks {
       Optional<String> hash,
       Instant expires) {
     String signedText() {
+      String roleList = String.join(",", roles);
+      String expiry = Long.toString(expires.getEpochSecond());
       return String.join(
-          "\n",
-          id,
-          tenant,
-          approval,
-          channel,
-          principal,
-          String.join(",", roles),
-          hash.orElse(""),
-          Long.toString(expires.getEpochSecond()));
+          "\n", id, tenant, approval, channel, principal, roleList, hash.orElse(""), expiry);
     }
   }
 

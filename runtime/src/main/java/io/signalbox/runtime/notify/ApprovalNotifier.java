@@ -91,22 +91,17 @@ public final class ApprovalNotifier implements ApprovalLinkService {
 
   /** Starts sending. Call it once. */
   public void start(BackgroundLoops loops) {
-    database
-        .poller()
-        .register(
-            "notifications",
-            settings.pollInterval(),
-            "select min(tenant) from notification where state = 'due' and next_try <= now()")
-        .repeat(loops, "Could not send the due notifications", () -> poll(loops));
+    String anyDue =
+        "select min(tenant) from notification where state = 'due' and next_try <= now()";
+    var due = database.poller().register("notifications", settings.pollInterval(), anyDue);
+    due.repeat(loops, "Could not send the due notifications", () -> poll(loops));
+    Database.Work<Boolean> trim =
+        connection -> {
+          NotificationOutbox.trim(connection, settings.keep());
+          return true;
+        };
     loops.every(
-        CLEANUP_INTERVAL,
-        "Could not delete old notifications",
-        () ->
-            database.callBlocking(
-                connection -> {
-                  NotificationOutbox.trim(connection, settings.keep());
-                  return true;
-                }));
+        CLEANUP_INTERVAL, "Could not delete old notifications", () -> database.callBlocking(trim));
   }
 
   /** Starts the due deliveries, each on a virtual thread, unless another poll is in progress. */
@@ -254,16 +249,13 @@ public final class ApprovalNotifier implements ApprovalLinkService {
                           .path("budget")
                           .asText()
                           .startsWith(Team.KIND + ":"));
-      return addressed.isPresent() || hasRecipient(connection, due, channel)
-          ? Optional.of(
-              new Announcement(
-                  due.id(),
-                  due.tenant(),
-                  channel,
-                  person(channel, due.recipient()).or(() -> addressed),
-                  due.notice().get(),
-                  now.plus(settings.lease())))
-          : Optional.empty();
+      if (addressed.isEmpty() && !hasRecipient(connection, due, channel)) {
+        return Optional.empty();
+      }
+      var recipient = person(channel, due.recipient()).or(() -> addressed);
+      Instant until = now.plus(settings.lease());
+      return Optional.of(
+          new Announcement(due.id(), due.tenant(), channel, recipient, due.notice().get(), until));
     }
     if (due.approval().isEmpty()) {
       // Its run has been deleted.
@@ -339,11 +331,8 @@ public final class ApprovalNotifier implements ApprovalLinkService {
       return true;
     }
     if (channel.kind() == Kind.SLACK && due.askedPending()) {
-      NotificationOutbox.reschedule(
-          connection,
-          due,
-          "the approval request itself has not been delivered yet",
-          settings.minBackoff());
+      String reason = "the approval request itself has not been delivered yet";
+      NotificationOutbox.reschedule(connection, due, reason, settings.minBackoff());
     } else {
       NotificationOutbox.markDone(connection, due, Optional.empty());
     }

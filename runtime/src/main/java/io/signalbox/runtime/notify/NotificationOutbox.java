@@ -53,8 +53,7 @@ final class NotificationOutbox {
   static List<Due> claimDue(Connection connection, int max, NotifySettings settings)
       throws SQLException {
     List<Due> due = new ArrayList<>();
-    Sql.forEach(
-        connection,
+    String sql =
         FairQueueSql.due("notification", "state = 'due'")
             + """
                 , taken as (
@@ -80,23 +79,19 @@ final class NotificationOutbox {
                      where r.tenant = t.tenant and r.kind = 'channel' and r.namespace = ''
                        and r.name = t.channel and r.deleted_at is null
                      order by r.ordinal desc limit 1) r on true
-                """,
+                """;
+    Sql.RowHandler collect =
         row -> {
           Optional<Due> read =
               UnreadableRows.read(
                   "notification", row.getString("id"), () -> readDue(row, settings.publicUrl()));
           read.ifPresent(due::add);
           if (read.isEmpty() && row.getInt("attempts") >= settings.attempts()) {
-            moveToDeadLetters(
-                connection,
-                row.getString("tenant"),
-                row.getString("id"),
-                "The stored notification, its approval or its channel cannot be read.");
+            String reason = "The stored notification, its approval or its channel cannot be read.";
+            moveToDeadLetters(connection, row.getString("tenant"), row.getString("id"), reason);
           }
-        },
-        max,
-        max,
-        settings.lease().toMillis());
+        };
+    Sql.forEach(connection, sql, collect, max, max, settings.lease().toMillis());
     return due;
   }
 
@@ -168,16 +163,14 @@ final class NotificationOutbox {
 
   /** Deletes old notifications and expired links. */
   static void trim(Connection connection, Duration retention) throws SQLException {
-    Sql.update(
-        connection,
+    String deleteOld =
         "delete from notification where (tenant, id) in (select tenant, id from notification where"
-            + " state = 'done' and made_at < now() - ? * interval '1 millisecond' limit 5000)",
-        retention.toMillis());
-    Sql.update(
-        connection,
+            + " state = 'done' and made_at < now() - ? * interval '1 millisecond' limit 5000)";
+    Sql.update(connection, deleteOld, retention.toMillis());
+    String deleteLinks =
         "delete from decision_link where id in (select id from decision_link"
-            + " where expires_at < now() - ? * interval '1 millisecond' limit 5000)",
-        retention.toMillis());
+            + " where expires_at < now() - ? * interval '1 millisecond' limit 5000)";
+    Sql.update(connection, deleteLinks, retention.toMillis());
   }
 
   static <T> Optional<T> read(ResultSet row, String column, Class<T> type) throws SQLException {

@@ -1,5 +1,7 @@
 package io.signalbox.runtime.notify;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import com.typesafe.config.Config;
 import io.signalbox.protocol.support.settings.SettingsBinder;
 import java.net.URI;
@@ -44,9 +46,7 @@ public record NotifySettings(
   }
 
   private static void require(boolean condition, String message) {
-    if (!condition) {
-      throw new IllegalArgumentException("signalbox.runtime.notifications: " + message);
-    }
+    checkArgument(condition, "signalbox.runtime.notifications: %s", message);
   }
 
   /** Omits the link key. */

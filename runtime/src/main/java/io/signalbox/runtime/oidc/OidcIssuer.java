@@ -68,14 +68,13 @@ public record OidcIssuer(
     require(asksForOpenId, name, "sign-in.scopes must include openid");
     boolean isKnownKind = Set.of("user", "service").contains(principalKind);
     require(isKnownKind, name, "principal.kind must be user or service");
-    require(
-        tenant.stream().allMatch(it -> it.matches(NAME))
-            && List.of(tenants, roles).stream()
-                .flatMap(it -> it.values().values().stream())
-                .flatMap(Set::stream)
-                .allMatch(it -> it.matches(NAME)),
-        name,
-        "tenants and roles have 1 to 63 letters, digits, '.', '_' and '-'");
+    var mapped =
+        List.of(tenants, roles).stream()
+            .flatMap(it -> it.values().values().stream())
+            .flatMap(Set::stream);
+    boolean areNames =
+        tenant.stream().allMatch(it -> it.matches(NAME)) && mapped.allMatch(it -> it.matches(NAME));
+    require(areNames, name, "tenants and roles have 1 to 63 letters, digits, '.', '_' and '-'");
   }
 
   /**

@@ -28,16 +28,15 @@ public final class ApprovalNeedFinder {
       asks.add(declared);
     }
     boolean isCertain = !asks.isEmpty();
-    request
-        .definition()
-        .filter(it -> it.action().filter(action -> !action.identity().isEmpty()).isPresent())
-        .ifPresent(
-            it ->
-                asks.add(
-                    new PolicyCheckResult.RequireApproval(
-                        ActionIdentityCheck.RULE_PREFIX + "*",
-                        ChangedEffectCheck.approvers(request, it),
-                        "")));
+    var identified =
+        request
+            .definition()
+            .filter(it -> it.action().filter(action -> !action.identity().isEmpty()).isPresent());
+    if (identified.isPresent()) {
+      var approvers = ChangedEffectCheck.approvers(request, identified.get());
+      String rule = ActionIdentityCheck.RULE_PREFIX + "*";
+      asks.add(new PolicyCheckResult.RequireApproval(rule, approvers, ""));
+    }
     for (RuleEvaluation it : enforced) {
       if (it.applies() && it.rule().effect() == Policy.Effect.ASK) {
         asks.add(

@@ -97,16 +97,12 @@ final class BudgetLimitChecker {
                 QuotaAmountFormat.count(limit, "token"),
                 QuotaAmountFormat.per(window.period().orElseThrow()),
                 QuotaAmountFormat.count(needed, "token"));
-    return Optional.of(
-        needed > limit
-            ? new Violation(
-                ErrorCode.BUDGET_EXCEEDED,
-                reason + ". Waiting does not help. Shorten the input or raise the rate.",
-                Optional.empty())
-            : new Violation(
-                ErrorCode.RATE_LIMIT_EXCEEDED,
-                reason + ", which is more than is left",
-                retryAfter));
+    if (needed > limit) {
+      String detail = reason + ". Waiting does not help. Shorten the input or raise the rate.";
+      return Optional.of(new Violation(ErrorCode.BUDGET_EXCEEDED, detail, Optional.empty()));
+    }
+    String detail = reason + ", which is more than is left";
+    return Optional.of(new Violation(ErrorCode.RATE_LIMIT_EXCEEDED, detail, retryAfter));
   }
 
   /** Refuses a model without a price if the budget limits its cost and asks for that. */

@@ -175,9 +175,8 @@ final class BudgetNoticeReporter {
     private static boolean insertIfNew(
         Connection connection, String tenant, BudgetNoticeTracker.Entry entry) throws SQLException {
       BudgetNoticeTracker.Key key = entry.key();
-      return Sql.update(
-              connection,
-              """
+      String sql =
+          """
               insert into budget_notice (tenant, budget, kind, period, subject, ends_at)
               select tenant, budget, kind, period, subject, nullif(ends_at, '')::timestamptz
                 from (values (?, ?, ?, ?, ?, ?)) as fresh (tenant, budget, kind, period, subject, ends_at)
@@ -186,14 +185,14 @@ final class BudgetNoticeReporter {
                            where (n.tenant, n.budget, n.kind, n.period)
                                = (fresh.tenant, fresh.budget, fresh.kind, fresh.period))
               on conflict do nothing
-              """,
-              tenant,
-              key.budget(),
-              key.kind().name().toLowerCase(Locale.ROOT),
-              key.period(),
-              key.subject(),
-              entry.until().map(Instant::toString).orElse(""),
-              MAX_UNPRICED_MODELS)
+              """;
+      String kind = key.kind().name().toLowerCase(Locale.ROOT);
+      String until = entry.until().map(Instant::toString).orElse("");
+      String budget = key.budget();
+      String period = key.period();
+      String subject = key.subject();
+      return Sql.update(
+              connection, sql, tenant, budget, kind, period, subject, until, MAX_UNPRICED_MODELS)
           == 1;
     }
 

@@ -160,18 +160,17 @@ final class BudgetNoticeTracker {
     Key key = new Key(budget.name(), BudgetNotice.Kind.THRESHOLD, id.since(), subject);
     if (isNew(key)) {
       Optional<String> value = Optional.of(id.value()).filter(it -> !it.isEmpty());
+      var total = reached.get();
+      String amount = total.format().apply(total.used());
+      String whose = value.map(it -> " for " + it).orElse("");
+      String threshold =
+          isExhausted ? "That exhausts its limit" : "Its warning threshold is " + percent + "%";
+      String limit = total.format().apply(total.limit());
+      String period = QuotaAmountFormat.periodSuffix(budget);
+      String advice = TeamBudgets.whomToAsk(budget).map(it -> " " + it).orElse("");
       String message =
           "Budget %s has used %s%s. %s of %s%s.%s"
-              .formatted(
-                  budget.name(),
-                  reached.get().format().apply(reached.get().used()),
-                  value.map(it -> " for " + it).orElse(""),
-                  isExhausted
-                      ? "That exhausts its limit"
-                      : "Its warning threshold is " + percent + "%",
-                  reached.get().format().apply(reached.get().limit()),
-                  QuotaAmountFormat.periodSuffix(budget),
-                  TeamBudgets.whomToAsk(budget).map(it -> " " + it).orElse(""));
+              .formatted(budget.name(), amount, whose, threshold, limit, period, advice);
       add(key, budget, value, Optional.empty(), message, now);
     }
   }
@@ -183,25 +182,15 @@ final class BudgetNoticeTracker {
   }
 
   private static List<Total> totals(Budget budget, String value, QuotaAmounts used) {
+    LongFunction<String> tokens = it -> QuotaAmountFormat.count(it, "token");
+    LongFunction<String> calls = it -> QuotaAmountFormat.count(it, "call");
+    LongFunction<String> time = it -> QuotaAmountFormat.duration(Duration.ofMillis(it));
+    var money = budget.costMicrosFor(value);
     return Stream.of(
-            budget
-                .costMicrosFor(value)
-                .map(max -> new Total(max, used.costMicros(), QuotaAmountFormat::dollars)),
-            budget
-                .tokens()
-                .map(
-                    max -> new Total(max, used.tokens(), n -> QuotaAmountFormat.count(n, "token"))),
-            budget
-                .calls()
-                .map(max -> new Total(max, used.calls(), n -> QuotaAmountFormat.count(n, "call"))),
-            budget
-                .time()
-                .map(
-                    max ->
-                        new Total(
-                            max.toMillis(),
-                            used.millis(),
-                            n -> QuotaAmountFormat.duration(Duration.ofMillis(n)))))
+            money.map(max -> new Total(max, used.costMicros(), QuotaAmountFormat::dollars)),
+            budget.tokens().map(max -> new Total(max, used.tokens(), tokens)),
+            budget.calls().map(max -> new Total(max, used.calls(), calls)),
+            budget.time().map(max -> new Total(max.toMillis(), used.millis(), time)))
         .flatMap(Optional::stream)
         .toList();
   }

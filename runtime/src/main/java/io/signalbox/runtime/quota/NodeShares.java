@@ -306,14 +306,10 @@ final class NodeShares {
       // The granted share takes over the usage, which the next report tells the entity at once.
       BudgetShare own = slot.share;
       spent = own.used().plus(own.reserved());
+      var recovered = own.recovered();
       slot.share =
           new BudgetShare(
-              renewal.id(),
-              own.terms(),
-              own.used(),
-              own.reserved(),
-              Optional.empty(),
-              own.recovered());
+              renewal.id(), own.terms(), own.used(), own.reserved(), Optional.empty(), recovered);
       unreported.add(counter);
       runningLow = true;
     } else if (slot == null || slot.share.id() != renewal.id()) {

@@ -80,14 +80,11 @@ final class QuotaCleaner {
 
   /** Deletes expired rows before one that carries the state over, once the views have read them. */
   void trimJournal(String entity, long carriedAt, Instant now) {
-    var _ =
-        run(
-            0,
-            connection -> {
-              Instant before =
-                  retention.find(connection, tenant).map(now::minus).orElse(Instant.EPOCH);
-              String sql =
-                  """
+    Database.Work<Integer> delete =
+        connection -> {
+          Instant before = retention.find(connection, tenant).map(now::minus).orElse(Instant.EPOCH);
+          String sql =
+              """
         delete from event_journal_live where persistence_id = ? and sequence_number <= (
           select max(sequence_number) from (
             select j.sequence_number, j.write_timestamp
@@ -96,10 +93,10 @@ final class QuotaCleaner {
             order by j.sequence_number limit ?) oldest
           where write_timestamp < ?)
         """;
-              long cutoff = before.toEpochMilli();
-              return Sql.update(
-                  connection, sql, entity, entity, carriedAt, MAX_DELETED_ROWS, cutoff);
-            });
+          long cutoff = before.toEpochMilli();
+          return Sql.update(connection, sql, entity, entity, carriedAt, MAX_DELETED_ROWS, cutoff);
+        };
+    var _ = run(0, delete);
   }
 
   private <T> CompletableFuture<T> run(T ifFailed, Database.Work<T> work) {

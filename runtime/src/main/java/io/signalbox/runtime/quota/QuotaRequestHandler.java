@@ -393,12 +393,10 @@ final class QuotaRequestHandler {
     /** Settles the shares of lost nodes with the call log's totals, which are given by share. */
     void settleLost(Map<Long, QuotaAmounts> logged) {
       if (!logged.isEmpty()) {
-        leases()
-            .all()
-            .forEach(
-                lease ->
-                    Optional.ofNullable(logged.get(lease.share().id()))
-                        .ifPresent(it -> settleLost(lease, it)));
+        for (ShareLease lease : leases().all().toList()) {
+          Optional.ofNullable(logged.get(lease.share().id()))
+              .ifPresent(it -> settleLost(lease, it));
+        }
       }
     }
 

@@ -114,14 +114,10 @@ public final class PostgresReplayStore implements ReplayStore {
     if (loaded == null) {
       byte[] content = table.content(keys, id);
       Replay replay = Sql.parseJson(new String(content, StandardCharsets.UTF_8), Replay.class);
-      loaded =
-          new Loaded(
-              replay,
-              new RecordedToolMatcher(replay.recording(), replay.options()),
-              new RecordedReplyMatcher(replay.recording()),
-              replay.waitsByStep(),
-              new AtomicReference<>(),
-              content.length);
+      var tools = new RecordedToolMatcher(replay.recording(), replay.options());
+      var replies = new RecordedReplyMatcher(replay.recording());
+      var waits = replay.waitsByStep();
+      loaded = new Loaded(replay, tools, replies, waits, new AtomicReference<>(), content.length);
       cache.put(key, loaded);
     }
     return loaded;
@@ -173,16 +169,15 @@ public final class PostgresReplayStore implements ReplayStore {
   public Map<String, RecordedWait> findWaits(RunId replay) {
     return database.callOrRefuse(
         connection -> {
-          ReplayTable table = new ReplayTable(connection);
+          var table = new ReplayTable(connection);
           ReplayTable.Row row = table.lock(replay).orElseThrow(PostgresReplayStore::erased);
           Map<Integer, RecordedWait> waits = load(table, replay, row).waits;
           Map<String, RecordedWait> found = new HashMap<>();
-          table
-              .claims(replay)
-              .forEach(
-                  (key, step) ->
-                      Optional.ofNullable(waits.get(step))
-                          .ifPresent(it -> found.put(subjectOf(replay.tenant(), key), it)));
+          var claims = table.claims(replay);
+          claims.forEach(
+              (key, step) ->
+                  Optional.ofNullable(waits.get(step))
+                      .ifPresent(it -> found.put(subjectOf(replay.tenant(), key), it)));
           return found;
         });
   }

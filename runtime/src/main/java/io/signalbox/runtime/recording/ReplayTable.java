@@ -115,18 +115,13 @@ public record ReplayTable(Connection connection) {
   /** Notes a call's step, and returns the new version of the replay's row. */
   String claim(RunId id, String call, int step) throws SQLException {
     // Writing the row changes its version, by which other nodes notice the new claim.
-    return Sql.single(
-        connection,
+    String sql =
         "with claim as (insert into replay_claim values (?, ?, ?, ?))"
             + " update replay set encrypted = encrypted where tenant = ? and id = ?"
-            + " returning xmin::text",
-        row -> row.getString("xmin"),
-        id.tenant(),
-        id.id(),
-        call,
-        step,
-        id.tenant(),
-        id.id());
+            + " returning xmin::text";
+    Sql.RowMapper<String> mapper = row -> row.getString("xmin");
+    return Sql.single(
+        connection, sql, mapper, id.tenant(), id.id(), call, step, id.tenant(), id.id());
   }
 
   /** Removes the recording of the replay that began with this run, if there is one. */

@@ -24,17 +24,16 @@ public record PostgresCallRetention(Database database, RetentionSettings setting
 
   @Override
   public CompletionStage<JsonNode> describe(String tenant) {
+    String sql = "select keep_ms from call_retention where tenant = ?";
     return database.call(
         connection -> {
           ObjectNode json = Json.object();
-          Sql.forEach(
-              connection,
-              "select keep_ms from call_retention where tenant = ?",
+          Sql.RowHandler describe =
               row -> {
                 Long keep = row.getObject("keep_ms", Long.class);
                 json.put("modelCalls", format(Optional.ofNullable(keep).map(Duration::ofMillis)));
-              },
-              tenant);
+              };
+          Sql.forEach(connection, sql, describe, tenant);
           ObjectNode configured = json.putObject("configured");
           for (String status : RetentionSettings.STATUSES) {
             settings

@@ -357,22 +357,18 @@ public final class RetentionService {
 
     private static List<Ended> findEndedRuns(Connection connection, Progress cursor, Instant before)
         throws SQLException {
-      return Sql.query(
-          connection,
-          ENDED,
+      Sql.RowMapper<Ended> mapper =
           row ->
               new Ended(
                   row.getString("tenant"),
                   row.getString("id"),
                   Sql.instant(row, "ended_at"),
-                  row.getObject("day", LocalDate.class)),
-          cursor.status(),
-          before,
-          cursor.at(),
-          cursor.at(),
-          cursor.tenant(),
-          cursor.id(),
-          RUNS_PER_BATCH);
+                  row.getObject("day", LocalDate.class));
+      var at = cursor.at();
+      String status = cursor.status();
+      String tenant = cursor.tenant();
+      return Sql.query(
+          connection, ENDED, mapper, status, before, at, at, tenant, cursor.id(), RUNS_PER_BATCH);
     }
 
     /**

@@ -5,6 +5,7 @@ import io.signalbox.protocol.NodeRole;
 import io.signalbox.protocol.Sent;
 import io.signalbox.protocol.outage.NodeClock;
 import io.signalbox.protocol.support.concurrent.BackgroundLoops;
+import io.signalbox.protocol.support.concurrent.BackgroundLoops.PacedRound;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -88,10 +89,8 @@ public final class ClusterPoller {
    *     because {@code exists} makes PostgreSQL scan a table whose statistics are outdated.
    */
   public PolledQuery register(String name, Duration interval, String... selects) {
-    String sql =
-        Stream.of(selects)
-            .map(it -> "cast((" + it + ") as text)")
-            .collect(Collectors.joining(", ", "coalesce(", ")"));
+    var casts = Stream.of(selects).map(it -> "cast((" + it + ") as text)");
+    String sql = casts.collect(Collectors.joining(", ", "coalesce(", ")"));
     // A node with another release or other settings may ask something else under the same name.
     return queries.computeIfAbsent(
         name + "#" + sql.hashCode(),
@@ -103,32 +102,27 @@ public final class ClusterPoller {
     Cluster cluster = Cluster.get(system);
     // A node outside the cluster hears no reports, and could not reach the runs of its work.
     isMember = () -> !cluster.selfMember().status().equals(MemberStatus.removed());
-    ActorRef<Message> self =
-        system.systemActorOf(
-            Behaviors.receiveMessage(
-                it -> receive(it, rankOf(cluster.selfMember()), NodeClock.now())),
-            NAME,
-            Props.empty());
+    Behavior<Message> receiver =
+        Behaviors.receiveMessage(it -> receive(it, rankOf(cluster.selfMember()), NodeClock.now()));
+    ActorRef<Message> self = system.systemActorOf(receiver, NAME, Props.empty());
     // A topic reaches only its subscribers, so the nodes of release 0.5 get no message.
     ActorRef<Topic.Command<Message>> topic =
         system.systemActorOf(Topic.create(Message.class, NAME), NAME + "-topic", Props.empty());
     topic.tell(Topic.subscribe(self));
+    PacedRound round =
+        () -> {
+          Instant askedAt = NodeClock.now();
+          Map<String, Optional<String>> values = poll(pool);
+          if (!values.isEmpty()) {
+            String rank = rankOf(cluster.selfMember());
+            topic.tell(Topic.publish(new Polled(rank, self, askedAt, values)));
+          }
+          return queries.values().stream()
+              .map(PolledQuery::interval)
+              .reduce(INTERVAL, Comparators::min);
+        };
     new BackgroundLoops(system)
-        .repeat(
-            Duration.ZERO,
-            INTERVAL,
-            "Could not poll the database",
-            () -> {
-              Instant askedAt = NodeClock.now();
-              Map<String, Optional<String>> values = poll(pool);
-              if (!values.isEmpty()) {
-                String rank = rankOf(cluster.selfMember());
-                topic.tell(Topic.publish(new Polled(rank, self, askedAt, values)));
-              }
-              return queries.values().stream()
-                  .map(PolledQuery::interval)
-                  .reduce(INTERVAL, Comparators::min);
-            });
+        .repeat(Duration.ZERO, INTERVAL, "Could not poll the database", round);
   }
 
   /** Prefers the node with the cluster's singletons, whose queries no other node has. */
@@ -146,10 +140,8 @@ public final class ClusterPoller {
     if (own.isEmpty()) {
       return values;
     }
-    String sql =
-        own.stream()
-            .map(PolledQuery::sql)
-            .collect(Collectors.joining(",\n", "select unnest(array[", "]) as polled"));
+    var asArray = Collectors.joining(",\n", "select unnest(array[", "]) as polled");
+    String sql = own.stream().map(PolledQuery::sql).collect(asArray);
     long askedAt = nanoTime.getAsLong();
     try (Connection connection = pool.getConnection()) {
       List<Optional<String>> found =

@@ -103,15 +103,13 @@ public final class UnreadableEntityTable implements UnreadableEntityReporter.Lis
   }
 
   private void execute(Database.Work<Integer> work) {
+    var result = database.call(work);
     var _ =
-        database
-            .call(work)
-            .exceptionally(
-                failure -> {
-                  LOG.warn(
-                      "The list of unreadable entities is not updated: {}", failure.toString());
-                  return 0;
-                });
+        result.exceptionally(
+            failure -> {
+              LOG.warn("The list of unreadable entities is not updated: {}", failure.toString());
+              return 0;
+            });
   }
 
   /** Returns the oldest entries of one tenant, or of all tenants, in the API's format. */

@@ -52,6 +52,7 @@ final class CallInsert {
 
   /** Returns the statement that counts the calls in this shard of the totals. */
   static String sql(int shard) {
+    String totals = UsageTotals.addToShard("logged", shard);
     return """
       with accepted as materialized (
           select * from (%1$s) c
@@ -71,12 +72,7 @@ final class CallInsert {
         counted as (%4$s)
       select n from accepted
       """
-        .formatted(
-            CALLS.query(),
-            COPIED,
-            UsageTotals.CALL_COLUMNS,
-            UsageTotals.addToShard("logged", shard),
-            CallOwnerColumns.TEAM);
+        .formatted(CALLS.query(), COPIED, UsageTotals.CALL_COLUMNS, totals, CallOwnerColumns.TEAM);
   }
 
   static UUID responseKey(String tenant, String thread, String responseId) {
@@ -88,12 +84,10 @@ final class CallInsert {
    * their own id.
    */
   static SqlConditions withResponse(String tenant, String thread, String responseId) {
+    String condition =
+        "(response_key = ? or (id = ? and replace(cast(thread as text), '-', '') = ?))";
     return new SqlConditions(tenant)
-        .and(
-            "(response_key = ? or (id = ? and replace(cast(thread as text), '-', '') = ?))",
-            responseKey(tenant, thread, responseId),
-            responseId,
-            thread);
+        .and(condition, responseKey(tenant, thread, responseId), responseId, thread);
   }
 
   static UUID clientKey(String tenant, Owner owner, String clientId) {

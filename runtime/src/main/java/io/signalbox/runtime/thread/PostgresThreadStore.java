@@ -254,17 +254,15 @@ public final class PostgresThreadStore implements ThreadStore {
   }
 
   private CompletionStage<Boolean> submit(ThreadWrite write) {
-    return writer
-        .submit(write)
-        .thenApply(
-            accepted -> {
-              if (accepted && write instanceof ThreadWrite.RequestRows rows) {
-                rows.segments()
-                    .forEach(it -> cache.putSegment(rows.thread(), it.id(), it.digests()));
-                cache.put(rows.thread());
-              }
-              return accepted;
-            });
+    var submitted = writer.submit(write);
+    return submitted.thenApply(
+        accepted -> {
+          if (accepted && write instanceof ThreadWrite.RequestRows rows) {
+            rows.segments().forEach(it -> cache.putSegment(rows.thread(), it.id(), it.digests()));
+            cache.put(rows.thread());
+          }
+          return accepted;
+        });
   }
 
   private static Throwable refusal(Throwable failure) {

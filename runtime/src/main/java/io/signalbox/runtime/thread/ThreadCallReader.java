@@ -15,25 +15,22 @@ public record ThreadCallReader(Database database, ContentKeyStore keys) {
   /** Passes at most {@code limit} of the thread's answered calls to the reader, oldest first. */
   public void read(String tenant, String thread, int limit, Consumer<ThreadStore.PastCall> reader) {
     UUID id = ThreadDigests.parse(thread).orElseThrow(() -> notFound(thread));
-    var _ =
-        database.callOrRefuse(
-            connection -> {
-              ThreadContentReader content =
-                  ThreadContentReader.open(connection, keys, id)
-                      .orElseThrow(() -> notFound(thread));
-              SqlConditions where =
-                  new SqlConditions(tenant).and("thread = ? and status = 200", id);
-              for (ModelCallRecord call : ModelCallRows.oldest(connection, where, limit)) {
-                Optional<UUID> digest =
-                    call.request().flatMap(it -> ThreadDigests.parse(it.digest()));
-                reader.accept(
-                    new ThreadStore.PastCall(
-                        call,
-                        digest.isEmpty() ? Optional.empty() : content.loadRequest(digest.get()),
-                        content.loadResponse(call).map(RequestBlock::parse)));
-              }
-              return true;
-            });
+    Database.Work<Boolean> read =
+        connection -> {
+          ThreadContentReader content =
+              ThreadContentReader.open(connection, keys, id).orElseThrow(() -> notFound(thread));
+          var where = new SqlConditions(tenant).and("thread = ? and status = 200", id);
+          for (ModelCallRecord call : ModelCallRows.oldest(connection, where, limit)) {
+            Optional<UUID> digest = call.request().flatMap(it -> ThreadDigests.parse(it.digest()));
+            reader.accept(
+                new ThreadStore.PastCall(
+                    call,
+                    digest.isEmpty() ? Optional.empty() : content.loadRequest(digest.get()),
+                    content.loadResponse(call).map(RequestBlock::parse)));
+          }
+          return true;
+        };
+    var _ = database.callOrRefuse(read);
   }
 
   private static RefusalException notFound(String thread) {

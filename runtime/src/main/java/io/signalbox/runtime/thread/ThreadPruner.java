@@ -110,14 +110,9 @@ record ThreadPruner(Connection connection, ContentKeyStore keys) {
   /** Removes the requests and responses of runs. Their calls stay in the log. */
   void erase(String tenant, List<String> runs) throws SQLException {
     Sql.forceIndexScans(connection);
+    Sql.RowMapper<String> mapper = row -> row.getString("id");
     List<String> threads =
-        Sql.query(
-            connection,
-            LOCK_THREADS,
-            row -> row.getString("id"),
-            qualify(tenant, runs),
-            tenant,
-            runs);
+        Sql.query(connection, LOCK_THREADS, mapper, qualify(tenant, runs), tenant, runs);
     Sql.update(connection, ERASE_CALLS, ERASED, tenant, runs);
     Sql.update(
         connection,

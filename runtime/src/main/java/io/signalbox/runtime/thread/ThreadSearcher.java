@@ -96,8 +96,7 @@ public final class ThreadSearcher {
             .and("started_at >= ? and started_at < ?", scope.from(), scope.to());
     last.ifPresent(it -> where.and("(started_at, id) > (?, ?)", it.at(), it.id()));
     List<ModelCallRecord> calls = ModelCallRows.oldest(connection, where, limit);
-    ThreadVersion thread =
-        new ThreadVersion(id.get(), 0, keys.of(connection, ThreadVersion.keyId(id.get())));
+    var thread = new ThreadVersion(id.get(), 0, keys.of(connection, ThreadVersion.keyId(id.get())));
     List<SearchedCall> searched = new ArrayList<>();
     for (ModelCallRecord call : calls) {
       searched.add(searchReadable(connection, thread, call));

@@ -104,8 +104,7 @@ final class TranscriptReader {
     List<Predecessor> shown = new ArrayList<>();
     List<Predecessor> billed = new ArrayList<>();
     for (StoredCall earlier : recent) {
-      Predecessor it =
-          new Predecessor(earlier.call(), comparer.compare(earlier.request(), request));
+      var it = new Predecessor(earlier.call(), comparer.compare(earlier.request(), request));
       if (earlier.request().kept() || !request.kept()) {
         shown.add(it);
       }

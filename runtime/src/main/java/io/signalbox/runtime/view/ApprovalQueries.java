@@ -132,6 +132,7 @@ final class ApprovalQueries {
   private static List<Candidate> readAfter(
       Connection connection, Principal by, Instant now, PageCursor cursor) throws SQLException {
     VisibilitySql.Condition visible = visibleTo(by, "a");
+    var names = List.of(namesOf(by));
     return Sql.query(
         connection,
         """
@@ -149,12 +150,6 @@ final class ApprovalQueries {
                 row.getString("namespace"),
                 UnreadableRows.read("approval_view", row.getString("id"), () -> readView(row))),
         OwnerColumns.parameters(
-            visible,
-            by.tenant(),
-            cursor.at(),
-            cursor.id(),
-            now,
-            by.localAdmin(),
-            List.of(namesOf(by))));
+            visible, by.tenant(), cursor.at(), cursor.id(), now, by.localAdmin(), names));
   }
 }

@@ -49,20 +49,17 @@ final class ChainHeadTracker {
       throws SQLException {
     List<String> ids = rows.stream().map(StoredJournalRow::persistenceId).distinct().toList();
     Map<String, TrackedHead> heads = new HashMap<>();
-    Sql.forEach(
-        connection,
+    String sql =
         "select ordinal, persistence_id, seq_nr, digest, started_by from chain_head"
-            + " where persistence_id = any(?)",
+            + " where persistence_id = any(?)";
+    Sql.RowHandler collect =
         row -> {
-          ChainHead head =
-              new ChainHead(
-                  row.getLong("ordinal"),
-                  row.getString("persistence_id"),
-                  row.getLong("seq_nr"),
-                  row.getString("digest"));
+          String id = row.getString("persistence_id");
+          String digest = row.getString("digest");
+          var head = new ChainHead(row.getLong("ordinal"), id, row.getLong("seq_nr"), digest);
           heads.put(head.id(), new TrackedHead(head, row.getString("started_by")));
-        },
-        ids);
+        };
+    Sql.forEach(connection, sql, collect, ids);
     return new ChainHeadTracker(heads, entities);
   }
 
@@ -163,12 +160,8 @@ final class ChainHeadTracker {
     for (TrackedHead tracked : changed.values()) {
       ChainHead head = tracked.head();
       positions.add(head.ordinal());
-      rows.add(
-          Long.toString(head.ordinal()),
-          head.id(),
-          Long.toString(head.seq()),
-          head.digest(),
-          tracked.startedBy());
+      String ordinal = Long.toString(head.ordinal());
+      rows.add(ordinal, head.id(), Long.toString(head.seq()), head.digest(), tracked.startedBy());
     }
     rows.execute(
         connection,

@@ -161,15 +161,11 @@ final class ErasureProjection {
     void store(Connection connection) throws SQLException {
       BulkRows rows = new BulkRows(7);
       deleted.forEach(
-          (id, it) ->
-              rows.add(
-                  id,
-                  Long.toString(it.rows()),
-                  it.head(),
-                  it.at().toString(),
-                  it.by(),
-                  it.reason(),
-                  String.join(",", it.laterBlobs())));
+          (id, it) -> {
+            String blobs = String.join(",", it.laterBlobs());
+            String count = Long.toString(it.rows());
+            rows.add(id, count, it.head(), it.at().toString(), it.by(), it.reason(), blobs);
+          });
       rows.execute(connection, DELETE);
     }
   }

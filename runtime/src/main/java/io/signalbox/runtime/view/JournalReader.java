@@ -88,18 +88,13 @@ public final class JournalReader {
         database.poller().register("skipped runs", idle, "select 1 from skipped_run limit 1");
     loops.repeat(
         Duration.ZERO, idle, "Could not record why the views have stopped", this::readBatch);
-    loops.repeat(
-        Duration.ZERO,
-        idle,
-        "Could not assign owners, retrying",
+    var backfill =
         unowned.whenDue(
-            () -> database.callBlocking(OwnerBackfill::fillNext) ? settings.pollInterval() : idle));
+            () -> database.callBlocking(OwnerBackfill::fillNext) ? settings.pollInterval() : idle);
+    loops.repeat(Duration.ZERO, idle, "Could not assign owners, retrying", backfill);
     // Every node tries, because the elected one may still lack the master key.
-    loops.repeat(
-        idle,
-        idle,
-        "Could not replay skipped runs, retrying",
-        skipped.when(skipped::mayHaveRows, this::replaySkipped));
+    var replay = skipped.when(skipped::mayHaveRows, this::replaySkipped);
+    loops.repeat(idle, idle, "Could not replay skipped runs, retrying", replay);
   }
 
   /** Applies the next rows, and returns the pause before those after them. */
@@ -206,13 +201,9 @@ public final class JournalReader {
       BulkRows rows = new BulkRows(6);
       for (SessionId it : sessions) {
         Owner owner = JdbcSessionJournals.findOwner(connection, it).orElse(Owner.ADMINISTRATORS);
-        rows.add(
-            it.tenant(),
-            it.agent(),
-            it.session(),
-            owner.principal(),
-            owner.team().orElse(null),
-            owner.endUser().orElse(null));
+        String team = owner.team().orElse(null);
+        String endUser = owner.endUser().orElse(null);
+        rows.add(it.tenant(), it.agent(), it.session(), owner.principal(), team, endUser);
       }
       rows.execute(
           connection,

@@ -200,17 +200,16 @@ final class LostModelCallProjection {
     long latencyMs = Math.max(1, Duration.between(startedAt, loss.at()).toMillis());
     var code = ErrorCode.NODE_LOST.asField();
     Duration latency = loss.isCancelled() ? Duration.ofMillis(latencyMs) : Duration.ZERO;
+    String callId = loss.isCancelled() ? ModelCallIds.mark(id, executionKey) : id;
+    var request = reference.map(ModelCallReference::stored);
+    var api = reference.map(ModelCallReference::api).orElse(ModelApi.CHAT);
+    String model = origin.requestedModel();
+    var result =
+        new ModelCallRecord.Result(
+            ModelCallRecord.LOST_STATUS, code, startedAt, latency, Optional.empty(), false);
     var call =
         new ModelCallRecord(
-            loss.isCancelled() ? ModelCallIds.mark(id, executionKey) : id,
-            origin,
-            reference.map(ModelCallReference::stored),
-            reference.map(ModelCallReference::api).orElse(ModelApi.CHAT),
-            origin.requestedModel(),
-            new ModelCallRecord.Result(
-                ModelCallRecord.LOST_STATUS, code, startedAt, latency, Optional.empty(), false),
-            TokenUsage.NONE,
-            Optional.empty());
+            callId, origin, request, api, model, result, TokenUsage.NONE, Optional.empty());
     return new LostCall(call, executionKey);
   }
 

@@ -34,27 +34,22 @@ final class NotificationProjection {
     for (RunEvent event : batch.facts()) {
       switch (event) {
         case RunEvent.ApprovalRequested it -> add(run, it.approvalId(), it.channels(), "asked", 0);
-        case RunEvent.ApprovalEscalated it ->
-            add(
-                run,
-                it.approvalId(),
-                Optional.ofNullable(after.approvals().get(it.approvalId()))
-                    .filter(view -> view.escalate().size() >= it.step())
-                    .flatMap(view -> view.escalate().get(it.step() - 1).channels())
-                    .orElse(List.of()),
-                "escalated",
-                it.step());
+        case RunEvent.ApprovalEscalated it -> {
+          var channels =
+              Optional.ofNullable(after.approvals().get(it.approvalId()))
+                  .filter(view -> view.escalate().size() >= it.step())
+                  .flatMap(view -> view.escalate().get(it.step() - 1).channels())
+                  .orElse(List.of());
+          add(run, it.approvalId(), channels, "escalated", it.step());
+        }
         case RunEvent.CallHeld it
-            when after.row().filter(row -> waitsUnattended(row, it)).isPresent() ->
-            ConsentWait.parse(it.rule())
-                .ifPresent(
-                    wait ->
-                        consents.add(
-                            run.tenant(),
-                            run.id(),
-                            wait.server(),
-                            wait.principal(),
-                            LocalDate.ofInstant(batch.at(), ZoneOffset.UTC).toString()));
+            when after.row().filter(row -> waitsUnattended(row, it)).isPresent() -> {
+          var wait = ConsentWait.parse(it.rule());
+          if (wait.isPresent()) {
+            String day = LocalDate.ofInstant(batch.at(), ZoneOffset.UTC).toString();
+            consents.add(run.tenant(), run.id(), wait.get().server(), wait.get().principal(), day);
+          }
+        }
         default -> {} // Other events cause no notification.
       }
     }

@@ -1,15 +1,18 @@
 package io.signalbox.runtime.view;
 
+import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.WorkflowRef;
+import io.signalbox.protocol.access.OwnedNames;
 import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.access.Permissions;
 import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.access.Visibility;
+import io.signalbox.protocol.journal.UnreadableRows;
 import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.protocol.run.RunEventBatch;
 import io.signalbox.protocol.run.Usage;
@@ -17,6 +20,7 @@ import io.signalbox.protocol.support.concurrent.ClientPolicy;
 import io.signalbox.protocol.support.concurrent.FairConcurrencyLimiter;
 import io.signalbox.protocol.view.AffectedRun;
 import io.signalbox.protocol.view.Views;
+import io.signalbox.protocol.view.Views.Search;
 import io.signalbox.protocol.view.Views.Spent;
 import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.failover.AffectedRunTable;
@@ -43,6 +47,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** Answers the queries of the views from the database. */
 public record PostgresViews(
@@ -179,17 +184,14 @@ public record PostgresViews(
 
   @Override
   public CompletionStage<Backlog> backlog() {
+    var polled = queries.database().poller().register("backlog", Duration.ofSeconds(1), BACKLOG);
+    Database.Work<Optional<String>> read =
+        it -> Sql.single(it, BACKLOG, row -> Sql.optionalText(row, "backlog"));
     CompletionStage<Optional<String>> json =
-        queries
-            .database()
-            .poller()
-            .register("backlog", Duration.ofSeconds(1), BACKLOG)
+        polled
             .recent()
             .map(it -> CompletableFuture.completedStage(it.value()))
-            .orElseGet(
-                () ->
-                    queries.execute(
-                        it -> Sql.single(it, BACKLOG, row -> Sql.optionalText(row, "backlog"))));
+            .orElseGet(() -> queries.execute(read));
     return policy.receive(json.thenApply(PostgresViews::parseBacklog));
   }
 
@@ -276,11 +278,11 @@ public record PostgresViews(
         throws SQLException {
       Map<String, WorkflowRef> workflows = new HashMap<>();
       Map<String, Owner> owners = new HashMap<>();
-      Sql.forEach(
-          connection,
+      String sql =
           "select id, namespace, workflow, version, "
               + OwnerColumns.NAMES
-              + " from any_run where tenant = ? and id = any (?)",
+              + " from any_run where tenant = ? and id = any (?)";
+      Sql.RowHandler collect =
           row -> {
             workflows.put(
                 row.getString("id"),
@@ -289,9 +291,8 @@ public record PostgresViews(
                     row.getString("workflow"),
                     row.getString("version")));
             owners.put(row.getString("id"), OwnerColumns.read(row));
-          },
-          tenant,
-          runs.toArray(String[]::new));
+          };
+      Sql.forEach(connection, sql, collect, tenant, runs.toArray(String[]::new));
       return new Views.Namespaces(workflows, owners);
     }
 
@@ -427,6 +428,53 @@ public record PostgresViews(
           row.getLong("input_tokens"),
           row.getLong("output_tokens"),
           row.getLong("cost_micros"));
+    }
+  }
+
+  /** Stores one principal's saved searches for runs, which no other principal can see. */
+  private record SavedSearchTable(Connection connection, Principal by) {
+    private static final int MAX_PER_PRINCIPAL = 50;
+    private static final TypeReference<Map<String, String>> QUERY = new TypeReference<>() {};
+
+    List<Search> list() throws SQLException {
+      return query(
+          "select * from saved_search where tenant = ? and principal = ? order by title, id");
+    }
+
+    List<Search> save(Search search) throws SQLException {
+      if (list().stream().filter(it -> !it.id().equals(search.id())).count() >= MAX_PER_PRINCIPAL) {
+        throw RefusalException.conflict(
+                "You can save at most " + MAX_PER_PRINCIPAL + " searches. Delete one first.")
+            .withCode(ErrorCode.LIMIT_EXCEEDED);
+      }
+      String sql =
+          """
+        insert into saved_search (tenant, principal, id, title, query) values (?, ?, ?, ?, cast(? as jsonb))
+        on conflict (tenant, principal, id) do update set title = excluded.title, query = excluded.query
+        returning *
+        """;
+      return query(sql, search.id(), search.title(), ViewRows.toJson(search.query()));
+    }
+
+    List<Search> delete(String id) throws SQLException {
+      return query(
+          "delete from saved_search where tenant = ? and principal = ? and id = ? returning *", id);
+    }
+
+    private List<Search> query(String sql, String... parameters) throws SQLException {
+      Sql.RowMapper<Search> mapper =
+          row ->
+              new Search(
+                  row.getString("id"),
+                  row.getString("title"),
+                  UnreadableRows.read(
+                          "saved_search",
+                          row.getString("id"),
+                          () -> ViewRows.fromJson(row.getString("query"), QUERY))
+                      .orElse(Map.of()));
+      var owner = Stream.of(by.tenant(), OwnedNames.key(by.owner()));
+      return Sql.query(
+          connection, sql, mapper, Stream.concat(owner, Stream.of(parameters)).toArray());
     }
   }
 }

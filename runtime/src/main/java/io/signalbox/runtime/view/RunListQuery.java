@@ -101,15 +101,11 @@ public final class RunListQuery {
       // A call can wait for a person after its run has ended. This condition selects their index.
       page.where("jsonb_path_exists(waiting_for, '$[*] ? (@ starts with \"outcome \")')");
     }
-    query
-        .waitingFor()
-        .filter(kind -> !kind.equals("outcome"))
-        .ifPresent(
-            kind ->
-                page.where(
-                    "ended_at is null and exists (select from"
-                        + " jsonb_array_elements_text(waiting_for) w where starts_with(w, ?))",
-                    kind + " "));
+    String waitsForKind =
+        "ended_at is null and exists (select from"
+            + " jsonb_array_elements_text(waiting_for) w where starts_with(w, ?))";
+    var waitKind = query.waitingFor().filter(kind -> !kind.equals("outcome"));
+    waitKind.ifPresent(kind -> page.where(waitsForKind, kind + " "));
     if (query.waitingFor().equals(Optional.of(ConsentWait.KIND))) {
       // The console's home page asks for these, and this condition selects their index.
       page.where("jsonb_path_exists(waiting_for, '$[*] ? (@ starts with \"connection \")')");

@@ -95,11 +95,9 @@ public record RunProjection(
   /** Withdraws the open approvals that no task execution waits for any more. */
   private static void withdrawUnused(
       OpenTaskTracker tasks, Map<String, ApprovalView> updatedApprovals) {
+    var holds = tasks.open().values().stream().flatMap(open -> open.hold().stream());
     Set<String> awaited =
-        tasks.open().values().stream()
-            .flatMap(open -> open.hold().stream())
-            .flatMap(hold -> hold.approval().stream())
-            .collect(Collectors.toSet());
+        holds.flatMap(hold -> hold.approval().stream()).collect(Collectors.toSet());
     updatedApprovals.replaceAll(
         (id, view) ->
             view.status().equals("open") && !awaited.contains(id)
@@ -175,15 +173,13 @@ public record RunProjection(
         case RunEvent.CallUnknown it -> onUnknownOutcome(it);
         case RunEvent.ApprovalRequested it ->
             hold(it.id(), "approval", it.task(), Optional.of(it.approvalId()));
-        case RunEvent.CallHeld it when ConsentWait.parse(it.rule()).isPresent() ->
-            hold(
-                it.id(),
-                new Hold(
-                    ConsentWait.KIND,
-                    it.task(),
-                    Optional.of(it.rule()),
-                    Optional.of(it.target()),
-                    it.tool().flatMap(ActingAccount::of).flatMap(ActingAccount::agent)));
+        case RunEvent.CallHeld it when ConsentWait.parse(it.rule()).isPresent() -> {
+          var agent = it.tool().flatMap(ActingAccount::of).flatMap(ActingAccount::agent);
+          var rule = Optional.of(it.rule());
+          hold(
+              it.id(),
+              new Hold(ConsentWait.KIND, it.task(), rule, Optional.of(it.target()), agent));
+        }
         case RunEvent.CallHeld it ->
             hold(
                 it.id(),

@@ -150,10 +150,8 @@ final class RunTraceBuilder {
           openToolSpan(it.id(), it.parent(), it.tool(), it.task(), it.callId(), it.rule(), at);
       case RunEvent.JobAsked it -> {
         if (!executions.containsKey(it.id())) {
-          open(
-              it.id(),
-              executionSpan(it.parent()).newestCall(),
-              new RunSpan(id(it.id()), "model", it.target(), it.task(), at));
+          var parent = executionSpan(it.parent()).newestCall();
+          open(it.id(), parent, new RunSpan(id(it.id()), "model", it.target(), it.task(), at));
         }
       }
       case RunEvent.ReplayStarted _ -> {}
@@ -248,10 +246,8 @@ final class RunTraceBuilder {
       long id, String tool, String task, String rule, LocalCallFacts facts, Instant at) {
     if (!executions.containsKey(id)) {
       RunSpan modelCall = executionSpan(facts.modelCall());
-      open(
-          id,
-          modelCall.isCall() ? root.newestJob() : modelCall,
-          new RunSpan(id(id), "tool", tool, task, at));
+      var parent = modelCall.isCall() ? root.newestJob() : modelCall;
+      open(id, parent, new RunSpan(id(id), "tool", tool, task, at));
     }
     RunSpan span = executionSpan(id);
     span.attributes().put("local", true).put("reportedBy", "client");
@@ -264,10 +260,8 @@ final class RunTraceBuilder {
       long id, long parent, String tool, String task, String callId, String rule, Instant at) {
     RunSpan span = new RunSpan(id(id), "tool", tool, task, at);
     span.attributes().put("callId", callId).put("rule", rule);
-    open(
-        id,
-        executionSpan(parent).isCall() ? executionSpan(parent) : executionSpan(parent).newestCall(),
-        span);
+    boolean isInCall = executionSpan(parent).isCall();
+    open(id, isInCall ? executionSpan(parent) : executionSpan(parent).newestCall(), span);
   }
 
   private void onCallDispatched(RunEvent.CallDispatched it, Instant at) {
@@ -522,10 +516,8 @@ final class RunTraceBuilder {
      */
     private Usage totalUsage() {
       boolean included = !usage.equals(Usage.NONE);
-      return children.stream()
-          .filter(child -> !(included && child.kind.equals("model")))
-          .map(RunSpan::totalUsage)
-          .reduce(usage, Usage::plus);
+      var counted = children.stream().filter(child -> !(included && child.kind.equals("model")));
+      return counted.map(RunSpan::totalUsage).reduce(usage, Usage::plus);
     }
 
     ObjectNode toJson() {

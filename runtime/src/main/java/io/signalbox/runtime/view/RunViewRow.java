@@ -91,11 +91,8 @@ public record RunViewRow(
 
   /** Returns the run's waits as kind and task pointer, in the order in which they began. */
   public List<String> waitingFor() {
-    return new TreeMap<>(open)
-        .values().stream()
-            .flatMap(open -> open.hold().stream())
-            .map(hold -> hold.kind() + " " + hold.task())
-            .toList();
+    var holds = new TreeMap<>(open).values().stream().flatMap(open -> open.hold().stream());
+    return holds.map(hold -> hold.kind() + " " + hold.task()).toList();
   }
 
   /** Returns the text that the free-text filter searches. */

@@ -130,10 +130,8 @@ record RunViewTables(Connection connection) {
 
   /** Only a full join is never planned as a nested loop, which a large batch could not afford. */
   void store(PreparedRows rows) throws SQLException {
-    rows.runRows()
-        .execute(
-            connection,
-            """
+    String upsertRuns =
+        """
             with given as (select * from %s as row (tenant, id, namespace, workflow, version, digest, status, labels,
               started_at, ended_at, waiting_for, hidden, search, open, owner, owner_team, end_user, caused_by, samples)),
             stored as (insert into run_view (tenant, id, namespace, workflow, version, digest, status, labels,
@@ -158,18 +156,18 @@ record RunViewTables(Connection connection) {
               s.at, s.millis, s.cost, s.failed
             from stored v full join given g using (tenant, id) cross join jsonb_to_recordset(cast(g.samples as jsonb))
               as s (agent text, target text, at timestamptz, millis bigint, cost bigint, failed boolean)
-            """);
-    rows.loadApprovals()
-        .execute(
-            connection,
-            """
+            """;
+    rows.runRows().execute(connection, upsertRuns);
+    String upsertApprovals =
+        """
             insert into approval_view (tenant, id, run, status, requested_at, body, asked, ends_at)
             select tenant, id, run, status, cast(requested_at as timestamptz), cast(body as json),
               cast(asked as text[]), coalesce(cast(ends_at as timestamptz), '9999-12-31T00:00:00Z')
             from %s as row (tenant, id, run, status, requested_at, body, asked, ends_at)
             on conflict (tenant, id) do update set status = excluded.status, body = excluded.body,
               asked = excluded.asked, ends_at = excluded.ends_at
-            """);
+            """;
+    rows.loadApprovals().execute(connection, upsertApprovals);
   }
 
   private static void add(BulkRows runRows, RunViewRow runRow, List<CallSample> samples) {
@@ -196,17 +194,15 @@ record RunViewTables(Connection connection) {
   }
 
   private static void add(BulkRows approvals, String tenant, ApprovalView view) {
-    approvals.add(
-        tenant,
-        view.id(),
-        view.run(),
-        view.status(),
-        view.requestedAt().toString(),
-        ViewRows.toJson(view),
+    String requestedAt = view.requestedAt().toString();
+    String json = ViewRows.toJson(view);
+    var deciders =
         toArrayLiteral(
             Stream.concat(view.approvers().stream(), view.delegated().stream().map(Delegation::to))
-                .flatMap(it -> Stream.of(it, Owner.normalize(it)).distinct())),
-        view.expires().map(Instant::toString).orElse(null));
+                .flatMap(it -> Stream.of(it, Owner.normalize(it)).distinct()));
+    String expiry = view.expires().map(Instant::toString).orElse(null);
+    approvals.add(
+        tenant, view.id(), view.run(), view.status(), requestedAt, json, deciders, expiry);
   }
 
   /** Formats the strings as a PostgreSQL array literal. */

@@ -53,8 +53,7 @@ final class SkippedRunTable {
   private static List<SkippedRun> select(
       Connection connection, String condition, String persistenceId, int limit)
       throws SQLException {
-    return Sql.query(
-        connection,
+    String sql =
         """
         select s.persistence_id, s.first_row,
           exists (select 1 from content_key k
@@ -62,14 +61,14 @@ final class SkippedRunTable {
           exists (select 1 from tombstone t where t.persistence_id = s.persistence_id) as deleted
         from skipped_run s where %s order by s.persistence_id limit ?
         """
-            .formatted(condition),
+            .formatted(condition);
+    Sql.RowMapper<SkippedRun> mapper =
         row ->
             new SkippedRun(
                 row.getString("persistence_id"),
                 row.getLong("first_row"),
                 row.getBoolean("erased"),
-                row.getBoolean("deleted")),
-        persistenceId,
-        limit);
+                row.getBoolean("deleted"));
+    return Sql.query(connection, sql, mapper, persistenceId, limit);
   }
 }

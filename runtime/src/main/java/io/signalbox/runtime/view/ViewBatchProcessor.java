@@ -132,12 +132,9 @@ final class ViewBatchProcessor {
       slice.headAdvances().forEach(heads::advance);
     }
     Position last = rows.getLast().position();
+    var changed = heads.store(connection);
     signer.createCheckpoint(
-        connection,
-        heads.store(connection),
-        heads.entities(),
-        last.transactionId(),
-        last.ordering());
+        connection, changed, heads.entities(), last.transactionId(), last.ordering());
     ViewWorkPhase.STORE.recordSince(startedAt);
     entries.finish();
     return heads;
@@ -229,10 +226,8 @@ final class ViewBatchProcessor {
         if (slices.size() == 1) {
           store(batch, slice.entries());
         } else {
-          writes.add(
-              database
-                  .call(separate -> store(separate, slice.entries(), from))
-                  .toCompletableFuture());
+          var write = database.call(separate -> store(separate, slice.entries(), from));
+          writes.add(write.toCompletableFuture());
         }
       }
       return () -> {

@@ -54,19 +54,16 @@ record ViewOffsetTable(Connection connection, ViewSettings settings) {
 
   /** Checks cheaply for new rows, without taking a lock or a transaction id. */
   boolean hasPendingWork() throws SQLException {
-    List<Boolean> pending =
-        Sql.queryWithin(
-            connection,
-            settings.statementTimeout(),
-            PEEK,
-            row -> {
-              if (row.getBoolean("moved")) {
-                Sql.execute(connection, "select adopt_database(xid) from view_offset");
-                // Writers wait until this transaction ends, so the rows are left to the next one.
-                return false;
-              }
-              return row.getBoolean("pending") || row.getBoolean("faulted");
-            });
+    Sql.RowMapper<Boolean> mapper =
+        row -> {
+          if (row.getBoolean("moved")) {
+            Sql.execute(connection, "select adopt_database(xid) from view_offset");
+            // Writers wait until this transaction ends, so the rows are left to the next one.
+            return false;
+          }
+          return row.getBoolean("pending") || row.getBoolean("faulted");
+        };
+    List<Boolean> pending = Sql.queryWithin(connection, settings.statementTimeout(), PEEK, mapper);
     if (pending.isEmpty()) {
       throw new ViewConsistencyException(
           "table view_offset has lost its row; insert ('views', '0', 0)");
@@ -119,22 +116,18 @@ record ViewOffsetTable(Connection connection, ViewSettings settings) {
   /** Reads one batch. */
   List<StoredJournalRow> readAfter(Position position) throws SQLException {
     long startedAt = System.nanoTime();
+    Sql.RowMapper<StoredJournalRow> mapper =
+        row ->
+            new StoredJournalRow(
+                row.getString("xid"),
+                row.getLong("ordering"),
+                row.getString("persistence_id"),
+                row.getLong("sequence_number"),
+                row.getString("event_ser_manifest"),
+                row.getBytes("event_payload"));
+    var xid = position.transactionId();
     List<StoredJournalRow> rows =
-        Sql.query(
-            connection,
-            NEXT,
-            row ->
-                new StoredJournalRow(
-                    row.getString("xid"),
-                    row.getLong("ordering"),
-                    row.getString("persistence_id"),
-                    row.getLong("sequence_number"),
-                    row.getString("event_ser_manifest"),
-                    row.getBytes("event_payload")),
-            position.transactionId(),
-            position.ordering(),
-            settings.batch(),
-            MAX_BYTES);
+        Sql.query(connection, NEXT, mapper, xid, position.ordering(), settings.batch(), MAX_BYTES);
     ViewWorkPhase.FETCH.recordSince(startedAt);
     return rows;
   }

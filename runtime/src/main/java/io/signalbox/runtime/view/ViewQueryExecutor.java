@@ -42,21 +42,20 @@ public record ViewQueryExecutor(
 
   /** Executes the query at once, however many others are running. */
   <T> CompletionStage<T> execute(Database.Work<T> query) {
-    return database
-        .call(
-            connection -> {
-              Sql.execute(
-                  connection, "set local statement_timeout = " + statementTimeout.toMillis());
-              return query.execute(connection);
-            })
-        .exceptionally(
-            failure -> {
-              Throwable cause = StageFailures.unwrap(failure);
-              if (cause instanceof RefusalException refused) {
-                throw refused;
-              }
-              LOG.warn("Could not query the views: {}", String.valueOf(cause));
-              throw RefusalException.busy("The views cannot be read at the moment. Retry later.");
-            });
+    Database.Work<T> limited =
+        connection -> {
+          Sql.execute(connection, "set local statement_timeout = " + statementTimeout.toMillis());
+          return query.execute(connection);
+        };
+    var result = database.call(limited);
+    return result.exceptionally(
+        failure -> {
+          Throwable cause = StageFailures.unwrap(failure);
+          if (cause instanceof RefusalException refused) {
+            throw refused;
+          }
+          LOG.warn("Could not query the views: {}", String.valueOf(cause));
+          throw RefusalException.busy("The views cannot be read at the moment. Retry later.");
+        });
   }
 }

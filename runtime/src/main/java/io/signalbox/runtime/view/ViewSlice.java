@@ -2,26 +2,35 @@ package io.signalbox.runtime.view;
 
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.SessionId;
+import io.signalbox.protocol.agent.SessionEvent;
 import io.signalbox.protocol.agent.SessionEventBatch;
 import io.signalbox.protocol.conversation.ConversationEventBatch;
 import io.signalbox.protocol.journal.UnreadableRows;
 import io.signalbox.protocol.run.ReplayMode;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunEventBatch;
+import io.signalbox.protocol.run.Usage;
 import io.signalbox.runtime.action.ActionProjection;
 import io.signalbox.runtime.audit.ChainLink;
 import io.signalbox.runtime.audit.entry.AuditEntryExtractor;
 import io.signalbox.runtime.audit.entry.AuditEntryWriter;
 import io.signalbox.runtime.encryption.ContentKeyStore;
+import io.signalbox.runtime.storage.BulkRows;
+import io.signalbox.runtime.thread.ThreadCleaner;
 import io.signalbox.runtime.view.ChainHeadTracker.Advance;
 import io.signalbox.runtime.view.WakeProjection.Wake;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
@@ -76,11 +85,9 @@ final class ViewSlice {
       if (!isApplied && headAdvances.size() == advances) {
         // The chain goes on, so that one row does not stop the views of all other entities.
         String id = row.persistenceId();
+        var starter = starters.computeIfAbsent(id, context.startedBy());
         headAdvances.add(
-            Advance.to(
-                row,
-                ChainLink.of(row.payload()).previous().orElse(""),
-                starters.computeIfAbsent(id, context.startedBy())));
+            Advance.to(row, ChainLink.of(row.payload()).previous().orElse(""), starter));
       }
     }
     this.runRows = RunViewTables.prepare(runs.values(), samples);
@@ -201,5 +208,154 @@ final class ViewSlice {
     deletions.store(connection);
     erasures.store(connection);
     SkippedRunTable.add(connection, firstSkippedRows);
+  }
+
+  /** Aggregates the model usage of each agent by day. */
+  private static final class AgentUsageProjection {
+    private final TreeMap<String, Day> days = new TreeMap<>();
+
+    private record Day(String tenant, String agent, LocalDate day, Usage usage) {}
+
+    void add(SessionId session, SessionEventBatch batch) {
+      for (SessionEvent event : batch.facts()) {
+        Usage usage = event.consumedUsage();
+        if (!usage.equals(Usage.NONE)) {
+          LocalDate day = LocalDate.ofInstant(batch.at(), ZoneOffset.UTC);
+          days.merge(
+              String.join("|", session.tenant(), session.agent(), day.toString()),
+              new Day(session.tenant(), session.agent(), day, usage),
+              (total, added) ->
+                  new Day(total.tenant, total.agent, total.day, total.usage.plus(added.usage)));
+        }
+      }
+    }
+
+    void store(Connection connection) throws SQLException {
+      BulkRows rows = new BulkRows(7);
+      for (Day it : days.values()) {
+        String calls = Long.toString(it.usage.calls());
+        String input = Long.toString(it.usage.inputTokens());
+        String output = Long.toString(it.usage.outputTokens());
+        String cost = Long.toString(it.usage.costMicros());
+        rows.add(it.tenant, it.day.toString(), it.agent, calls, input, output, cost);
+      }
+      rows.execute(
+          connection,
+          """
+        insert into agent_day as d (tenant, day, agent, calls, input_tokens, output_tokens, cost_micros)
+        select tenant, cast(day as date), agent, cast(calls as bigint), cast(input_tokens as bigint),
+          cast(output_tokens as bigint), cast(cost_micros as bigint)
+        from %s as row (tenant, day, agent, calls, input_tokens, output_tokens, cost_micros)
+        on conflict (tenant, day, agent) do update set calls = d.calls + excluded.calls,
+          input_tokens = d.input_tokens + excluded.input_tokens,
+          output_tokens = d.output_tokens + excluded.output_tokens,
+          cost_micros = d.cost_micros + excluded.cost_micros
+        """);
+    }
+  }
+
+  /**
+   * Records which large values the journal refers to. A value is retained as long as it has a
+   * reference.
+   */
+  private static final class BlobReferenceProjection {
+    private final BulkRows rows = new BulkRows(3);
+
+    /** Records the references of a row. */
+    void add(StoredJournalRow row, Optional<List<String>> digests) {
+      String entity = row.entityId();
+      int bar = entity.indexOf('|');
+      String tenant = bar < 0 ? entity : entity.substring(0, bar);
+      digests.orElse(List.of()).forEach(digest -> rows.add(tenant, digest, row.persistenceId()));
+    }
+
+    void store(Connection connection) throws SQLException {
+      rows.execute(
+          connection,
+          """
+        insert into blob_reference (tenant, digest, persistence_id)
+        select distinct tenant, digest, id from %s as row (tenant, digest, id)
+        on conflict do nothing
+        """);
+    }
+  }
+
+  /**
+   * Removes deleted runs from all views and writes a tombstone for each. Their journal rows are
+   * later purged in batches.
+   */
+  private static final class RunDeletionProjection {
+    private static final String DELETE_RUNS =
+        """
+      with gone as (select tenant, run, id, status, turns, head, ended_at, at, deleted_by, reason
+          from %%s as row (tenant, run, id, status, turns, head, ended_at, at, deleted_by, reason)),
+        approvals as (delete from approval_view v using gone
+          where v.tenant = gone.tenant and v.run = gone.run),
+        actions as (delete from action a using gone
+          where a.tenant = gone.tenant and a.run = gone.run),
+        listening as (delete from subscription s using gone
+          where s.tenant = gone.tenant and s.run = gone.run),
+        expected as (delete from delivery d using gone
+          where d.tenant = gone.tenant and d.run = gone.run),
+        hidden as (delete from pseudonym p using gone
+          where p.tenant = gone.tenant and p.run = gone.run),
+        closed as (update content_key k set wrapped = null, erased_at = cast(gone.at as timestamptz)
+          from gone where k.persistence_id = gone.id),
+        referred as (delete from blob_reference b using gone where b.persistence_id = gone.id),
+        woken as (delete from wake w using gone
+          where w.kind = 'run' and w.entity_id = gone.tenant || '|' || gone.run),
+        forked as (delete from run_fork f using gone
+        where f.tenant = gone.tenant and f.run = gone.run),
+      given_up as (delete from dead_letter d using gone
+        where d.tenant = gone.tenant and d.run = gone.run),
+      remains as (insert into run_cleanup (tenant, run, action, actor, reason)
+        select tenant, run, 'delete', deleted_by, reason from gone on conflict do nothing),
+      calls as (%s),
+        unlocked as (delete from run_lock l using gone
+          where l.tenant = gone.tenant and l.run = gone.run),
+        shown as (delete from run_view v using gone
+          where v.tenant = gone.tenant and v.id = gone.run)
+      insert into tombstone
+        (persistence_id, tenant, run, status, turns, head, ended_at, deleted_at, deleted_by, reason)
+      select gone.id, gone.tenant, gone.run, gone.status, cast(gone.turns as bigint), gone.head,
+        cast(gone.ended_at as timestamptz), cast(gone.at as timestamptz), gone.deleted_by,
+        gone.reason
+      from gone
+      on conflict do nothing
+      """
+            .formatted(ThreadCleaner.schedule("gone", "deleted"));
+
+    private final BulkRows rows = new BulkRows(10);
+
+    /**
+     * Records a deletion if the row contains one, and returns whether it does. The last argument is
+     * the run's view row before it.
+     */
+    boolean add(StoredJournalRow row, RunEventBatch batch, Optional<RunViewRow> before) {
+      boolean deletes = false;
+      for (RunEvent event : batch.facts()) {
+        if (event instanceof RunEvent.RunDeleted deleted) {
+          deletes = true;
+          String entity = row.entityId();
+          int bar = entity.indexOf('|');
+          rows.add(
+              entity.substring(0, bar),
+              entity.substring(bar + 1),
+              row.persistenceId(),
+              deleted.status().text(),
+              Long.toString(row.sequenceNumber() - 1),
+              batch.previous(),
+              before.flatMap(RunViewRow::endedAt).map(Instant::toString).orElse(null),
+              batch.at().toString(),
+              deleted.by(),
+              deleted.reason().orElse(""));
+        }
+      }
+      return deletes;
+    }
+
+    void store(Connection connection) throws SQLException {
+      rows.execute(connection, DELETE_RUNS);
+    }
   }
 }

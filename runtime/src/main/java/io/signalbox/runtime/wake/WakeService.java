@@ -128,18 +128,10 @@ public final class WakeService {
 
   private Behavior<Command> start() {
     startSweep(false);
-    PolledQuery due =
-        database
-            .poller()
-            .register(
-                "wake-ups",
-                settings.interval(),
-                "select min(next_check) from wake where next_check <= now()");
-    polling.repeat(
-        Duration.ZERO,
-        settings.interval(),
-        "Could not ping the due entities",
-        due.when(due::mayHaveRows, this::poll));
+    String sql = "select min(next_check) from wake where next_check <= now()";
+    PolledQuery due = database.poller().register("wake-ups", settings.interval(), sql);
+    var round = due.when(due::mayHaveRows, this::poll);
+    polling.repeat(Duration.ZERO, settings.interval(), "Could not ping the due entities", round);
     return Behaviors.receive(Command.class)
         .onAnyMessage(command -> startSweep(command instanceof NodeLost))
         .onSignal(PreRestart.class, _ -> stop())
@@ -308,10 +300,8 @@ public final class WakeService {
               ACTIVE,
               row -> {
                 pings.add(readPing(row));
-                return new Position(
-                    row.getObject("next_check", OffsetDateTime.class),
-                    row.getString("kind"),
-                    row.getString("entity_id"));
+                var nextCheck = row.getObject("next_check", OffsetDateTime.class);
+                return new Position(nextCheck, row.getString("kind"), row.getString("entity_id"));
               },
               after.nextCheck(),
               after.kind(),

@@ -124,16 +124,13 @@ final class ClientModelCall implements ModelCall<ObjectNode, RunCommand.Performe
     Supplier<ModelRoute> direct =
         () -> ModelRoute.direct(node.models().qualify(context.tenant(), request.api(), name));
     ModelRoute route = rules.findRoute(name).orElseGet(direct);
+    boolean hasChoice = route.models().size() > 1;
+    var affinity =
+        hasChoice ? findAffinity(context, size, this::findEarlierCall) : RouteAffinity.NONE;
+    var deadline = context.call().leaseUntil().minus(LEASE_MARGIN);
     this.routing =
         new RoutingRequest(
-            context.tenant(),
-            context.origin().startedBy(),
-            route,
-            size,
-            route.models().size() > 1
-                ? findAffinity(context, size, this::findEarlierCall)
-                : RouteAffinity.NONE,
-            context.call().leaseUntil().minus(LEASE_MARGIN));
+            context.tenant(), context.origin().startedBy(), route, size, affinity, deadline);
     // A replay must show what the model says now, and real calls must not get a replay's replies.
     this.cacheKey =
         context.countsTokens()
@@ -208,16 +205,13 @@ final class ClientModelCall implements ModelCall<ObjectNode, RunCommand.Performe
 
   private Optional<Outcome.Failed> findMissingRoute() {
     String name = modelName(context);
-    return name.startsWith(ModelRoute.PREFIX) && rules.findRoute(name).isEmpty()
-        ? Optional.of(
-            CallException.error(
-                    "validation",
-                    404,
-                    "Model route \""
-                        + name
-                        + "\" does not exist. Create the route or name a model.")
-                .withCode(ErrorCode.MODEL_NOT_FOUND))
-        : Optional.empty();
+    if (!name.startsWith(ModelRoute.PREFIX) || rules.findRoute(name).isPresent()) {
+      return Optional.empty();
+    }
+    String detail =
+        "Model route \"" + name + "\" does not exist. Create the route or name a model.";
+    var error = CallException.error("validation", 404, detail);
+    return Optional.of(error.withCode(ErrorCode.MODEL_NOT_FOUND));
   }
 
   @Override
@@ -361,14 +355,9 @@ final class ClientModelCall implements ModelCall<ObjectNode, RunCommand.Performe
     Outcome outcome =
         new Outcome.Succeeded(
             report.succeeded(guarded.response(), headers, metadata, guarded.report()), usage);
-    return performed(
-        taint
-            .get()
-            .addTo(
-                localCalls.addTo(outcome, guarded, rules.hasLocalRules()),
-                response.reply(),
-                guarded::asWritten),
-        guarded.report());
+    var withCalls = localCalls.addTo(outcome, guarded, rules.hasLocalRules());
+    var withTaint = taint.get().addTo(withCalls, response.reply(), guarded::asWritten);
+    return performed(withTaint, guarded.report());
   }
 
   private RunCommand.Performed refuse(Outcome.Failed refusal) {
@@ -399,13 +388,9 @@ final class ClientModelCall implements ModelCall<ObjectNode, RunCommand.Performe
                 "communication", status, WorkflowError.COMMUNICATION_TITLE, it.detail(), "")
             .withRetryAfter(it.retryAfter());
     WorkflowError withRule = it.limited().map(limit -> error.withRule(limit.rule())).orElse(error);
+    var coded = Optional.of(withRule.withCode(it.errorCode()));
     return new Outcome.Failed(
-            "communication",
-            status,
-            it.detail(),
-            it.retryAfter(),
-            Optional.of(withRule.withCode(it.errorCode())),
-            it.limited())
+            "communication", status, it.detail(), it.retryAfter(), coded, it.limited())
         .withCode(it.errorCode());
   }
 
@@ -464,14 +449,12 @@ final class ClientModelCall implements ModelCall<ObjectNode, RunCommand.Performe
     Optional<String> installation = request.hints().installation().map(id -> "installation " + id);
     Optional<String> thread =
         context.reference().map(it -> installation.orElse(it.stored().thread()));
-    return new RouteAffinity(
-        thread.filter(_ -> !isShortQuestion),
-        mayRefer
-            ? ResponsesHistory.referencedIds(request.body()).stream()
-                .findFirst()
-                .flatMap(find)
-                .map(ModelCallRecord::model)
-            : Optional.empty());
+    var routed = thread.filter(_ -> !isShortQuestion);
+    if (!mayRefer) {
+      return new RouteAffinity(routed, Optional.empty());
+    }
+    var referenced = ResponsesHistory.referencedIds(request.body()).stream().findFirst();
+    return new RouteAffinity(routed, referenced.flatMap(find).map(ModelCallRecord::model));
   }
 
   /**
@@ -585,13 +568,12 @@ final class ClientModelCall implements ModelCall<ObjectNode, RunCommand.Performe
             case LENGTH -> usage.outputTokens() < attempt.next().map(reachableOutput).orElse(0);
             case STOP, TOOL_CALLS, REFUSAL, PAUSED -> false;
           };
-      return incomplete
-          ? answered.failedWith(
-              new ModelAnswer.Failed(
-                  422,
-                  "the model stopped with finish reason " + reason.name().toLowerCase(Locale.ROOT),
-                  usage))
-          : answered;
+      if (!incomplete) {
+        return answered;
+      }
+      String detail =
+          "the model stopped with finish reason " + reason.name().toLowerCase(Locale.ROOT);
+      return answered.failedWith(new ModelAnswer.Failed(422, detail, usage));
     }
 
     void announce(Map<String, String> headers) {

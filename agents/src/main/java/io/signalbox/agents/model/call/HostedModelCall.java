@@ -163,15 +163,14 @@ public final class HostedModelCall implements ModelCall<ModelAnswer, ModelAnswer
   }
 
   private Optional<ModelAnswer> findMissingRoute() {
-    return isRouted() && rules.findRoute(request.agent().model()).isEmpty()
-        ? Optional.of(
-            new ModelAnswer.Failed(
-                    422,
-                    "There is no route of models named "
-                        + request.model()
-                        + ". Create the route or name a model.")
-                .withCode(ErrorCode.MODEL_NOT_FOUND))
-        : Optional.empty();
+    if (!isRouted() || rules.findRoute(request.agent().model()).isPresent()) {
+      return Optional.empty();
+    }
+    String detail =
+        "There is no route of models named "
+            + request.model()
+            + ". Create the route or name a model.";
+    return Optional.of(new ModelAnswer.Failed(422, detail).withCode(ErrorCode.MODEL_NOT_FOUND));
   }
 
   private boolean isRouted() {
@@ -223,13 +222,11 @@ public final class HostedModelCall implements ModelCall<ModelAnswer, ModelAnswer
 
   /** An agent chooses no dearer option, but its route can. */
   static Optional<AttemptDemand.Request> optionsOf(ModelRoute.Target target) {
-    return target.parameters().isEmpty()
-        ? Optional.empty()
-        : Optional.of(
-            new AttemptDemand.Request(
-                PriceOptionReader.requested(target.parametersAsRequest()),
-                true,
-                () -> AttemptDemand.Measure.WORST));
+    if (target.parameters().isEmpty()) {
+      return Optional.empty();
+    }
+    var options = PriceOptionReader.requested(target.parametersAsRequest());
+    return Optional.of(new AttemptDemand.Request(options, true, () -> AttemptDemand.Measure.WORST));
   }
 
   @Override
@@ -266,13 +263,8 @@ public final class HostedModelCall implements ModelCall<ModelAnswer, ModelAnswer
     ModelAnswer answer = AgentResults.toAnswer(result.last());
     if (cancellation.isRequested() && answer instanceof ModelAnswer.Failed) {
       // The last attempt's failure has no usage of its own unless it got a response.
-      Usage estimated =
-          result
-              .last()
-              .consumption()
-              .filter(_ -> answer.usage().equals(Usage.NONE))
-              .map(ProviderResult.Consumption::toUsage)
-              .orElse(Usage.NONE);
+      var consumed = result.last().consumption().filter(_ -> answer.usage().equals(Usage.NONE));
+      Usage estimated = consumed.map(ProviderResult.Consumption::toUsage).orElse(Usage.NONE);
       return stopped(result.failedUsage().plus(estimated));
     }
     if (!isRouted()) {

@@ -98,14 +98,9 @@ public record MemoryCallGuard(ModelPipeline pipeline, GuardrailEnforcer guardrai
   /** Downloads a knowledge document, which counts as one call. */
   public <T> T fetch(String tenant, Supplier<T> download) {
     requireUnfrozen(tenant, Optional.empty());
+    String namespace = MessageOrigin.SYSTEM_NAMESPACE;
     Map<String, String> path =
-        Map.of(
-            Budget.KEY,
-            CALLER,
-            Budget.NAMESPACE,
-            MessageOrigin.SYSTEM_NAMESPACE,
-            Budget.TOOL,
-            "call:http");
+        Map.of(Budget.KEY, CALLER, Budget.NAMESPACE, namespace, Budget.TOOL, "call:http");
     Bill bill = new Bill(tenant, UUID.randomUUID().toString(), path, new QuotaAmounts(1, 0, 0, 1));
     if (!pipeline.rules(tenant).limits().hasBudgetFor(bill)) {
       return download.get();
@@ -154,16 +149,11 @@ public record MemoryCallGuard(ModelPipeline pipeline, GuardrailEnforcer guardrai
     if (!(model instanceof RemoteEmbedder remote)) {
       return model.of(texts);
     }
-    Guardrail.Location where =
-        new Guardrail.Location(
-            scope.namespace().orElse(MessageOrigin.SYSTEM_NAMESPACE),
-            scope.name().startsWith(AGENT_SCOPE)
-                ? scope.name().substring(AGENT_SCOPE.length())
-                : "",
-            "",
-            Optional.empty(),
-            isReplay,
-            findPayer(scope));
+    String namespace = scope.namespace().orElse(MessageOrigin.SYSTEM_NAMESPACE);
+    String agent =
+        scope.name().startsWith(AGENT_SCOPE) ? scope.name().substring(AGENT_SCOPE.length()) : "";
+    var where =
+        new Guardrail.Location(namespace, agent, "", Optional.empty(), isReplay, findPayer(scope));
     // All texts are inspected before the first is sent.
     List<List<String>> batches =
         texts.stream()
@@ -218,15 +208,11 @@ public record MemoryCallGuard(ModelPipeline pipeline, GuardrailEnforcer guardrai
 
   private List<float[]> embedBatch(
       RemoteEmbedder model, String tenant, Guardrail.Location where, List<String> texts) {
-    ModelCallRecord.Origin origin =
+    Owner payer = where.payer().orElse(Owner.of(CALLER));
+    String namespace = where.namespace();
+    var origin =
         new ModelCallRecord.Origin(
-            tenant,
-            Optional.empty(),
-            where.payer().orElse(Owner.of(CALLER)),
-            where.namespace(),
-            Optional.empty(),
-            model.model(),
-            Map.of());
+            tenant, Optional.empty(), payer, namespace, Optional.empty(), model.model(), Map.of());
     ModelCaller caller =
         ModelCaller.system(CALLER, origin, ModelApi.EMBEDDINGS, where, pipeline.clock().instant());
     return pipeline.execute(

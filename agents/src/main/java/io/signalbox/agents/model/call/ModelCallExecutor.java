@@ -58,17 +58,15 @@ public final class ModelCallExecutor {
     this.pipeline = services.pipeline();
     this.threads = threads;
     this.exchanges = exchanges;
+    var guards =
+        new ModelGuardrails(
+            guardrails, (tenant, tool) -> pipeline.rules(tenant).isGatewayTool().test(tool));
+    var responses = new ModelResponseCache();
+    var plans =
+        new PlanningCallCache(pipeline.clock(), it -> execute(it, pipeline.callLog()).outcome());
     this.shared =
         new ClientModelCall.Shared(
-            services,
-            models,
-            new ModelGuardrails(
-                guardrails, (tenant, tool) -> pipeline.rules(tenant).isGatewayTool().test(tool)),
-            new ModelResponseCache(),
-            threads,
-            transcripts,
-            new PlanningCallCache(
-                pipeline.clock(), it -> execute(it, pipeline.callLog()).outcome()));
+            services, models, guards, responses, threads, transcripts, plans);
   }
 
   /** Executes a call that a run has journalled, and reports its outcome. */
@@ -143,17 +141,15 @@ public final class ModelCallExecutor {
           .withCode(ErrorCode.CLIENT_DISCONNECTED);
     }
     String tenant = call.run().tenant();
-    ClientRequest request =
+    var found =
         attached
             .or(() -> threads.loadRequest(tenant, origin.owner(), reference.get().stored()))
-            .flatMap(it -> addressTo(model, reference.get().api(), it))
-            .orElseThrow(
-                () ->
-                    CallException.failed(
-                            "communication",
-                            503,
-                            "The request's content is not stored. Send the request again.")
-                        .withCode(ErrorCode.UNAVAILABLE));
+            .flatMap(it -> addressTo(model, reference.get().api(), it));
+    if (found.isEmpty()) {
+      String detail = "The request's content is not stored. Send the request again.";
+      throw CallException.failed("communication", 503, detail).withCode(ErrorCode.UNAVAILABLE);
+    }
+    ClientRequest request = found.get();
     return new ModelCallContext(
         call, origin, request, reference, channel.filter(_ -> attached.isPresent()));
   }

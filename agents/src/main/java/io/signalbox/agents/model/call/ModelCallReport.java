@@ -144,13 +144,11 @@ final class ModelCallReport implements ModelCallRecorder, AutoCloseable {
 
   /** A stream that began before the provider answered has the id of its exchange. */
   private static List<String> clientIds(ModelCallReference reference, JsonNode body) {
-    return reference.api() == ModelApi.RESPONSES
-        ? Stream.concat(
-                ResponsesHistory.clientIds(body).stream(),
-                Stream.of("resp_" + reference.exchange()))
-            .distinct()
-            .toList()
-        : List.of();
+    if (reference.api() != ModelApi.RESPONSES) {
+      return List.of();
+    }
+    var own = Stream.of("resp_" + reference.exchange());
+    return Stream.concat(ResponsesHistory.clientIds(body).stream(), own).distinct().toList();
   }
 
   /** Returns the response body to store. */

@@ -57,16 +57,12 @@ final class ModelResponseCache {
     if (route == null || route.cache().isEmpty()) {
       return Optional.empty();
     }
+    var digest = JsonDigest.of(request.body().tree().remove(List.of("stream", "stream_options")));
+    String tenant = routing.tenant();
+    String caller = routing.caller();
+    var headers = request.headers();
     return Optional.of(
-        new Key(
-            routing.tenant(),
-            owner,
-            routing.caller(),
-            route,
-            request.model(),
-            request.api(),
-            request.headers(),
-            JsonDigest.of(request.body().tree().remove(List.of("stream", "stream_options")))));
+        new Key(tenant, owner, caller, route, request.model(), request.api(), headers, digest));
   }
 
   Optional<ObjectNode> find(Key key) {

@@ -36,8 +36,7 @@ public final class CachedPromptTracker {
     TokenUsage usage = result.consumption().orElse(ProviderResult.Consumption.NONE).tokens();
     long bytes = call.promptBytes();
     if (usage.input() > 0 && !usage.assumes(Quantity.INPUT)) {
-      LastPrompt prompt =
-          new LastPrompt(bytes, usage.input(), usage.cachedInput() + usage.cacheWrite());
+      var prompt = new LastPrompt(bytes, usage.input(), usage.cachedInput() + usage.cacheWrite());
       keyOf(call.caller(), model).ifPresent(it -> prompts.put(it, prompt));
       return result;
     }

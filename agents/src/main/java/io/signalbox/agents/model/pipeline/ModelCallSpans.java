@@ -47,10 +47,8 @@ public final class ModelCallSpans {
   static Span start(ModelCaller caller, String target, Instant at) {
     String model = target.substring(target.indexOf('/') + 1);
     String operation = operation(caller.api());
-    Span span =
-        Kamon.clientSpanBuilder(operation + " " + model, "signalbox.model")
-            .doNotTrackMetrics()
-            .start(at);
+    String name = operation + " " + model;
+    Span span = Kamon.clientSpanBuilder(name, "signalbox.model").doNotTrackMetrics().start(at);
     if (Traces.sampledId(Traces.sample(span)).isPresent()) {
       span.tag("gen_ai.operation.name", operation).tag("gen_ai.request.model", model);
       addCaller(span, caller);
@@ -110,12 +108,11 @@ public final class ModelCallSpans {
     contact
         .address()
         .ifPresent(it -> span.tag("server.address", it.getHost()).tag("server.port", port(it)));
-    contact
-        .firstToken()
-        .ifPresent(
-            it ->
-                span.tag("gen_ai.request.stream", true)
-                    .tag(Traces.FIRST_CHUNK, String.valueOf(it.toNanos() / 1e9)));
+    var firstToken = contact.firstToken();
+    firstToken.ifPresent(
+        it ->
+            span.tag("gen_ai.request.stream", true)
+                .tag(Traces.FIRST_CHUNK, String.valueOf(it.toNanos() / 1e9)));
   }
 
   private static int port(URI address) {

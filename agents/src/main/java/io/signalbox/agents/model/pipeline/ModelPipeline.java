@@ -136,14 +136,11 @@ public record ModelPipeline(
   }
 
   private ModelCallRecord toLostEntry(ModelCall<?, ?> call, Attempt attempt) {
-    ModelCallRecord.Result lost =
+    var code = ErrorCode.NODE_LOST.asField();
+    Instant now = clock.instant();
+    var lost =
         new ModelCallRecord.Result(
-            ModelCallRecord.LOST_STATUS,
-            ErrorCode.NODE_LOST.asField(),
-            clock.instant(),
-            Duration.ZERO,
-            Optional.empty(),
-            false);
+            ModelCallRecord.LOST_STATUS, code, now, Duration.ZERO, Optional.empty(), false);
     return call.caller()
         .entry(
             attempt.target().model(),
@@ -159,18 +156,16 @@ public record ModelPipeline(
       Instant startedAt,
       Instant endedAt,
       ProviderResult<T> result) {
+    var code = result.findFailure().flatMap(it -> it.errorCode().asField());
+    Duration latency = Duration.between(startedAt, endedAt);
+    var firstToken = result.contact().firstToken();
+    boolean isPassthrough = result instanceof ProviderResult.Answered<T> it && it.passthrough();
+    var ending =
+        new ModelCallRecord.Result(
+            result.status(), code, startedAt, latency, firstToken, isPassthrough);
+    var consumed = result.consumption().orElse(ProviderResult.Consumption.NONE);
     ModelCallRecord entry =
-        call.caller()
-            .entry(
-                call.recordedModel(attempt, result),
-                new ModelCallRecord.Result(
-                    result.status(),
-                    result.findFailure().flatMap(it -> it.errorCode().asField()),
-                    startedAt,
-                    Duration.between(startedAt, endedAt),
-                    result.contact().firstToken(),
-                    result instanceof ProviderResult.Answered<T> it && it.passthrough()),
-                result.consumption().orElse(ProviderResult.Consumption.NONE));
+        call.caller().entry(call.recordedModel(attempt, result), ending, consumed);
     if (result.contact().hasProvider()) {
       ModelCallMetrics.record(attempt.target().model(), call.isConfigured(attempt), entry, result);
     }

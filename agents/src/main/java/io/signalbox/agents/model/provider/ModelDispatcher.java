@@ -263,16 +263,13 @@ public final class ModelDispatcher {
     try (ProviderExchange exchange =
         connection.open(operation, PassthroughBodies.of(request, operation), request.headers())) {
       byte[] bytes = exchange.readAll(new byte[0], MAX_RESPONSE_BYTES, connection.timer()::until);
-      return ProviderJson.parse(bytes, 0, bytes.length) instanceof ObjectNode body
-              && body.path(countField(request)).isNumber()
-          ? new ProviderResult.Answered<>(
-              body,
-              NO_REPLY,
-              Optional.of(bytes),
-              true,
-              ProviderResult.Consumption.NONE,
-              connection.contact())
-          : estimate(request);
+      if (ProviderJson.parse(bytes, 0, bytes.length) instanceof ObjectNode body
+          && body.path(countField(request)).isNumber()) {
+        var contact = connection.contact();
+        return new ProviderResult.Answered<>(
+            body, NO_REPLY, Optional.of(bytes), true, ProviderResult.Consumption.NONE, contact);
+      }
+      return estimate(request);
     } catch (ProviderCallException e) {
       // Many compatible servers lack the endpoint. One that has it names the unknown model.
       if (ApiFallbacks.lacksEndpoint(e) && !e.failure().detail().contains(model)) {

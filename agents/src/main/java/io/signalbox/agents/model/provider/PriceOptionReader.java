@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /**
  * Reads the options that change a call's price, under the names of all model APIs. Unknown fields
@@ -83,6 +82,11 @@ public final class PriceOptionReader {
   }
 
   private static Optional<String> firstText(JsonNode... values) {
-    for (JsonNode it : values) { if (it.isTextual() && !it.textValue().isEmpty()) { return Optional.of(it.textValue().toLowerCase(Locale.ROOT)); } } return Optional.empty();
+    for (JsonNode it : values) {
+      if (it.isTextual() && !it.textValue().isEmpty()) {
+        return Optional.of(it.textValue().toLowerCase(Locale.ROOT));
+      }
+    }
+    return Optional.empty();
   }
 }

@@ -209,25 +209,29 @@ final class ProviderConnection {
 
   private Map<String, String> passedHeaders(Map<String, String> all) {
     Map<String, String> passed = new HashMap<>();
-    all.forEach(
-        (name, value) -> {
-          boolean wanted =
-              name.equals("x-request-id")
-                  || name.equals("request-id")
-                  || name.startsWith("x-ratelimit-")
-                  || name.startsWith("anthropic-ratelimit-");
-          if (wanted
-              && passed.size() < MAX_PASSED_HEADERS
-              && isPrintable(name, '!')
-              && isPrintable(value, ' ')) {
-            passed.put(name, value);
-          }
-        });
+    for (var header : all.entrySet()) {
+      String name = header.getKey();
+      String value = header.getValue();
+      boolean wanted =
+          name.equals("x-request-id")
+              || name.equals("request-id")
+              || name.startsWith("x-ratelimit-")
+              || name.startsWith("anthropic-ratelimit-");
+      boolean fits = wanted && passed.size() < MAX_PASSED_HEADERS;
+      if (fits && isPrintable(name, '!') && isPrintable(value, ' ')) {
+        passed.put(name, value);
+      }
+    }
     return Collections.unmodifiableMap(passed);
   }
 
   private static boolean isPrintable(String text, char lowest) {
-    for (int i = 0; i < text.length(); i++) { if (text.charAt(i) < lowest || text.charAt(i) > '~') { return false; } } return text.length() <= 256;
+    for (int i = 0; i < text.length(); i++) {
+      if (text.charAt(i) < lowest || text.charAt(i) > '~') {
+        return false;
+      }
+    }
+    return text.length() <= 256;
   }
 
   /**

@@ -130,13 +130,11 @@ final class RequestSizeEstimator {
   /** Any object can have the fields of an image, so all but the picture itself counts as text. */
   private static long textBesideImage(String name, JsonNode value) {
     if (value.isContainerNode()) {
-      return name.length()
-          + (value.isObject()
-                  ? value
-                      .propertyStream()
-                      .mapToLong(it -> textBesideImage(it.getKey(), it.getValue()))
-                  : value.valueStream().mapToLong(it -> textBesideImage("", it)))
-              .sum();
+      var sizes =
+          value.isObject()
+              ? value.propertyStream().mapToLong(it -> textBesideImage(it.getKey(), it.getValue()))
+              : value.valueStream().mapToLong(it -> textBesideImage("", it));
+      return name.length() + sizes.sum();
     }
     String text = value.asText();
     boolean isPicture =

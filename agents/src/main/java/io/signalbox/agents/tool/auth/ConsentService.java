@@ -182,13 +182,15 @@ public record ConsentService(
 
   private Pending takePending(Principal caller, String server, String state) {
     Predicate<Pending> matches = it -> it.stateHash().equals(Sha256.hex(state));
-    String problem =
-        "This consent was not begun by %s for this server, or it has been used or has expired.";
     return updatePending(
             caller, server, stored -> stored.filter(it -> !matches.test(it.parse(Pending.class))))
         .filter(matches)
         .filter(it -> NodeClock.now().isBefore(it.expires()))
-        .orElseThrow(() -> refuse(problem.formatted(caller.id())));
+        .orElseThrow(
+            () ->
+                refuse(
+                    "This consent was not begun by %s for this server, or it has been used or has expired."
+                        .formatted(caller.id())));
   }
 
   private Optional<Pending> updatePending(
@@ -230,17 +232,15 @@ public record ConsentService(
             .filter(it -> it.matches("\\P{C}{1,200}"))
             .findFirst()
             .orElse(kind + UserConnection.shorten(id));
+    var scopes =
+        new UserConnection.Scopes(
+            access.scope().map(AuthChallenge::splitScopes).orElse(requested), List.of());
+    Instant now = http.now().truncatedTo(ChronoUnit.MICROS);
+    var key = keyOf(caller, target);
+    var state = UserConnection.State.ACTIVE;
+    String binding = target.binding();
     var connection =
-        new UserConnection(
-            keyOf(caller, target),
-            id,
-            account,
-            target.binding(),
-            UserConnection.State.ACTIVE,
-            new UserConnection.Scopes(
-                access.scope().map(AuthChallenge::splitScopes).orElse(requested), List.of()),
-            http.now().truncatedTo(ChronoUnit.MICROS),
-            Optional.empty());
+        new UserConnection(key, id, account, binding, state, scopes, now, Optional.empty());
     var tokens =
         new ConnectionTokens(
             granted, consent.map(Pending::client), Optional.of(access), http.now(), requested);

@@ -31,8 +31,11 @@ record IssuerMetadata(JsonNode document, Optional<String> resource, List<String>
   }
 
   String endpoint(String name) throws CallException {
-    String missing = "The issuer %s has no %s endpoint.";
-    return findEndpoint(name).orElseThrow(() -> OAuthTokenRequest.invalid(missing.formatted(issuer(), name)));
+    return findEndpoint(name)
+        .orElseThrow(
+            () ->
+                OAuthTokenRequest.invalid(
+                    "The issuer %s has no %s endpoint.".formatted(issuer(), name)));
   }
 
   boolean supports(String feature) {

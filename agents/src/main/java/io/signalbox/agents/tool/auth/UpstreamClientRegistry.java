@@ -98,14 +98,13 @@ record UpstreamClientRegistry(UserConnectionStore store, String tenant, Connecti
   private Registration register(HttpCallScope http, IssuerMetadata issuer, String publicUrl)
       throws CallException {
     String redirect = publicUrl + ConnectionService.RETURN_PATH + target.name();
+    var found = issuer.findEndpoint("registration");
     String endpoint =
-        issuer
-            .findEndpoint("registration")
-            .orElseThrow(
-                () ->
-                    OAuthTokenRequest.invalid(
-                        "The issuer %s does not register clients. Register one with the redirect address %s, and name its secret in authentication.user.client."
-                            .formatted(issuer.issuer(), redirect)));
+        found.orElseThrow(
+            () ->
+                OAuthTokenRequest.invalid(
+                    "The issuer %s does not register clients. Register one with the redirect address %s, and name its secret in authentication.user.client."
+                        .formatted(issuer.issuer(), redirect)));
     String method =
         issuer.chooseAuthentication("client_secret_post", "client_secret_basic").orElse("none");
     ObjectNode request =

@@ -115,13 +115,11 @@ record UpstreamOAuthClient(
           .withCode(ErrorCode.SECRET_INVALID);
     }
     masker.addUnreferencedValue(client.getOrDefault("secret", ""), "client");
-    client.putIfAbsent(
-        "authentication",
-        client.containsKey("secret")
-            ? issuer
-                .chooseAuthentication("client_secret_basic", "client_secret_post")
-                .orElse("client_secret_basic")
-            : "none");
+    String basic = "client_secret_basic";
+    boolean hasSecret = client.containsKey("secret");
+    String method =
+        hasSecret ? issuer.chooseAuthentication(basic, "client_secret_post").orElse(basic) : "none";
+    client.putIfAbsent("authentication", method);
     return new OAuthTokenRequest(
         Json.object().put("authority", issuer.issuer()).set("client", Json.tree(client)), false);
   }

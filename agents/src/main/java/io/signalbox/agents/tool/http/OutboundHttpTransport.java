@@ -145,13 +145,11 @@ public final class OutboundHttpTransport implements AutoCloseable {
               502,
               "%s answered %d %s"
                   .formatted(safeAddress(outbound), status, received.truncation().get().reason()));
-      throw new CallException(
-          outbound
-              .classifier()
-              .classify(
-                  status < 300
-                      ? new CallEnding.ResponseUnreadable(error)
-                      : new CallEnding.NoResponse(error)));
+      CallEnding ending =
+          status < 300
+              ? new CallEnding.ResponseUnreadable(error)
+              : new CallEnding.NoResponse(error);
+      throw new CallException(outbound.classifier().classify(ending));
     }
     return new OutboundResponse(status, response.headers(), received.bytes());
   }

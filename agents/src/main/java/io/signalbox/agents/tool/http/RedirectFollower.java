@@ -151,13 +151,10 @@ public final class RedirectFollower {
     }
     var target = RpcRedirects.target(request.method(), request.uri(), status, location.get());
     if (target.isPresent() && mayFollow) {
+      var classifier = request.classifier();
       return Optional.of(
           new OutboundRequest(
-              request.method(),
-              target.get(),
-              request.headers(),
-              request.body(),
-              request.classifier()));
+              request.method(), target.get(), request.headers(), request.body(), classifier));
     }
     String redirect = RpcRedirects.describe(location.get());
     String detail =

@@ -84,8 +84,7 @@ public final class McpConnectionPool implements AutoCloseable {
       OutboundHttpSettings web,
       EgressSettings egress,
       McpSessionClient sessions) {
-    McpTransports transports =
-        new McpTransports(settings, secrets, tokens, web, egress, NodeClock.SOURCE);
+    var transports = new McpTransports(settings, secrets, tokens, web, egress, NodeClock.SOURCE);
     return new McpConnectionPool(Optional.of(settings), Optional.of(transports), sessions);
   }
 

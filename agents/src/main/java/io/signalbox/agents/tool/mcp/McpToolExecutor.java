@@ -320,17 +320,13 @@ public final class McpToolExecutor implements ToolExecutor {
 
   private static CallException pinMismatch(String item, JsonNode config) {
     String server = config.path("server").asText();
-    return CallException.forbidden(
-            ("mcp-pin: the server '%s' has changed '%s' since it was accepted%s. Review and accept"
-                    + " the change at /v1/mcp-servers/%s.")
-                .formatted(
-                    server,
-                    item,
-                    config.at("/reach/authentication").has("user")
-                        ? ", or describes it differently to this account"
-                        : "",
-                    server))
-        .withCode(ErrorCode.TOOL_CHANGED);
+    boolean isPersonal = config.at("/reach/authentication").has("user");
+    String alternative = isPersonal ? ", or describes it differently to this account" : "";
+    String detail =
+        ("mcp-pin: the server '%s' has changed '%s' since it was accepted%s. Review and accept"
+                + " the change at /v1/mcp-servers/%s.")
+            .formatted(server, item, alternative, server);
+    return CallException.forbidden(detail).withCode(ErrorCode.TOOL_CHANGED);
   }
 
   private static McpTransportConfig parseTransport(JsonNode config) throws CallException {

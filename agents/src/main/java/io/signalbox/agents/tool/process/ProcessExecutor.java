@@ -102,14 +102,10 @@ public final class ProcessExecutor implements ToolExecutor {
     }
     try (ProcessDirectory directory =
         ProcessDirectory.create(settings.folder(), Map.of(), settings.user())) {
-      ProcessSpec noOp =
+      var command = List.of("true");
+      var noOp =
           new ProcessSpec(
-              List.of("true"),
-              Map.of(),
-              Map.of(),
-              Optional.empty(),
-              ProcessSpec.LimitScope.ALL,
-              List.of());
+              command, Map.of(), Map.of(), Optional.empty(), ProcessSpec.LimitScope.ALL, List.of());
       ProcessRunner.Result result =
           ProcessRunner.execute(platform, settings, noOp, directory, LEASE_MARGIN);
       if (result.code() != 0) {
@@ -245,15 +241,12 @@ public final class ProcessExecutor implements ToolExecutor {
         command.addAll(arguments(arguments));
       }
       String json = arguments.isObject() ? arguments.toString() : "{}";
-      return new ProcessSpec(
-          command,
-          environment(settings, with),
-          Map.of(file, with.path("code").asText(), "arguments.json", json),
-          stdin(with),
-          language.equals("js")
-              ? ProcessSpec.LimitScope.ALL_BUT_MEMORY
-              : ProcessSpec.LimitScope.ALL,
-          List.of());
+      var variables = environment(settings, with);
+      var files = Map.of(file, with.path("code").asText(), "arguments.json", json);
+      var input = stdin(with);
+      boolean isNode = language.equals("js");
+      var limits = isNode ? ProcessSpec.LimitScope.ALL_BUT_MEMORY : ProcessSpec.LimitScope.ALL;
+      return new ProcessSpec(command, variables, files, input, limits, List.of());
     }
 
     private static String heapOption(ProcessSettings settings) {

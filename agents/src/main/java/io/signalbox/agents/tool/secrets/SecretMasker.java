@@ -78,12 +78,10 @@ public final class SecretMasker {
 
   private void addAllConfigured() throws CallException {
     for (var secret : secretStore.all()) {
-      secret
-          .getValue()
-          .forEach(
-              (field, value) ->
-                  addUnreferencedValue(
-                      value, secret.getKey() + (field.isEmpty() ? "" : "." + field)));
+      var fields = secret.getValue();
+      fields.forEach(
+          (field, value) ->
+              addUnreferencedValue(value, secret.getKey() + (field.isEmpty() ? "" : "." + field)));
     }
   }
 

@@ -54,13 +54,12 @@ record A2aClient(ToolExecutor http, Perform call, ObjectNode options, boolean le
     A2aCardAddress address = A2aCardAddress.read(fetchCard(cardUrl), cardUrl);
     String origin = A2aCardAddress.comparableOrigin(address.url());
     if (hasCredential() && !origin.equals(A2aCardAddress.comparableOrigin(cardUrl))) {
-      throw CallException.failed(
-          "authorization",
-          403,
+      String detail =
           "The agent card points to "
               + origin
               + ", which the credential is not for. Credentials are sent only to the card's own"
-              + " origin.");
+              + " origin.";
+      throw CallException.failed("authorization", 403, detail);
     }
     return new A2aClient(http, call, withUrl(address.url()), address.legacy());
   }
@@ -130,10 +129,9 @@ record A2aClient(ToolExecutor http, Perform call, ObjectNode options, boolean le
         boolean declined = results.isEmpty() && reply.has("error") && !isInDoubt;
         String detail = "The remote agent answered " + ErrorExcerpt.of(reply.toString());
         var error = CallException.error("communication", declined ? 422 : 502, detail);
+        var ending = declined ? new CallEnding.Declined(error) : new CallEnding.ServerError(error);
         throw new CallException(
-            OutcomeClassifier.of(A2aMethods.isMutating(method), call)
-                .classify(
-                    declined ? new CallEnding.Declined(error) : new CallEnding.ServerError(error)));
+            OutcomeClassifier.of(A2aMethods.isMutating(method), call).classify(ending));
       }
       results.add(reply.get("result"));
     }
@@ -144,19 +142,14 @@ record A2aClient(ToolExecutor http, Perform call, ObjectNode options, boolean le
       throws CallException {
     ObjectNode request = options.deepCopy().put("method", "POST");
     String version = useLegacy ? A2aLegacyTranslator.VERSION : A2a.VERSION;
-    request
-        .withObjectProperty("headers")
-        .put(A2a.HEADER, version)
-        .put("Accept", "application/json, text/event-stream")
-        .put(
-            "Idempotency-Key",
-            A2aMethods.isMutating(method)
-                ? IdempotencyMarker.of(call).text() + "-" + version
-                : UUID.randomUUID().toString());
-    request
-        .putObject("body")
-        .put("jsonrpc", "2.0")
-        .put("id", 1)
+    var headers = request.withObjectProperty("headers").put(A2a.HEADER, version);
+    String key =
+        A2aMethods.isMutating(method)
+            ? IdempotencyMarker.of(call).text() + "-" + version
+            : UUID.randomUUID().toString();
+    headers.put("Accept", "application/json, text/event-stream").put("Idempotency-Key", key);
+    var envelope = request.putObject("body").put("jsonrpc", "2.0").put("id", 1);
+    envelope
         .put("method", useLegacy ? A2aMethods.legacyName(method) : method)
         .set("params", useLegacy ? A2aLegacyTranslator.writeParams(method, params) : params);
     JsonNode content = send(request);

@@ -105,11 +105,8 @@ record A2aExecutor(ToolExecutor http, Map<String, ToolCredential> credentials, I
                 "/config/credential is a query parameter, but an A2A tool needs a header")
             .withCode(ErrorCode.CONFIGURATION_INVALID);
       }
-      options
-          .putObject("headers")
-          .put(
-              credential.header(),
-              credential.valueFor(HttpRequestEncoder.uri(card, Json.object())));
+      var value = credential.valueFor(HttpRequestEncoder.uri(card, Json.object()));
+      options.putObject("headers").put(credential.header(), value);
     }
     ObjectNode message = toMessage(request);
     var follower =
@@ -413,13 +410,11 @@ record A2aExecutor(ToolExecutor http, Map<String, ToolCredential> credentials, I
 
     /** An earlier attempt of this call may have ended the task, and the outcome is then unknown. */
     private CallException closed(String taskId, String reason) {
+      String detail =
+          "The remote agent's task '%s' %s. Send the message without taskId to start a new task."
+              .formatted(taskId, reason);
       Outcome.Failed error =
-          CallException.error(
-                  "communication",
-                  422,
-                  "The remote agent's task '%s' %s. Send the message without taskId to start a new task."
-                      .formatted(taskId, reason))
-              .withCode(ErrorCode.REMOTE_TASK_CLOSED);
+          CallException.error("communication", 422, detail).withCode(ErrorCode.REMOTE_TASK_CLOSED);
       return new CallException(classifier().classify(new CallEnding.Conflict(error)));
     }
 

@@ -57,14 +57,13 @@ public record A2aEndpoint(
   private static final Pattern SNAKE_CASE = Pattern.compile("_([a-z])");
 
   public List<HttpEndpoint> endpoints() {
+    var limiter = api.follower().streamLimiter();
     HttpEndpoint.Handler post =
         call ->
-            api.follower()
-                .streamLimiter()
-                .withStream(
-                    new AdmissionParty(call.tenant(), ""),
-                    Urgency.isUrgent(call.request()),
-                    () -> Blocking.runOnVirtualThread(() -> post(call)));
+            limiter.withStream(
+                new AdmissionParty(call.tenant(), ""),
+                Urgency.isUrgent(call.request()),
+                () -> Blocking.runOnVirtualThread(() -> post(call)));
     return List.of(
         HttpEndpoint.get(A2a.CARD, this::card).unauthenticated(),
         HttpEndpoint.get("/a2a/{skill}" + A2a.CARD, this::card)
@@ -98,11 +97,10 @@ public record A2aEndpoint(
   }
 
   private ApiResponse card(ApiCall call) {
-    ObjectNode card =
-        card(
-            call,
-            call.endpoint().pattern().startsWith(LEGACY_PATH)
-                || call.header(A2a.HEADER).orElse("").startsWith(A2aLegacyTranslator.VERSION));
+    boolean isLegacy =
+        call.endpoint().pattern().startsWith(LEGACY_PATH)
+            || call.header(A2a.HEADER).orElse("").startsWith(A2aLegacyTranslator.VERSION);
+    ObjectNode card = card(call, isLegacy);
     String tag = "\"" + JsonDigest.of(card) + "\"";
     return ApiResponse.rawJson(200, card)
         .withHeaders(
@@ -170,8 +168,7 @@ public record A2aEndpoint(
                 request.path("id"), legacy ? A2aLegacyTranslator.writeResult(method, it) : it);
     A2aTasks tasks = new A2aTasks(api.modules(), call, api.publicUrl().apply(call));
     A2aPushConfigs pushConfigs = new A2aPushConfigs(tasks, pushes, legacy);
-    A2aMessageHandler messages =
-        new A2aMessageHandler(tasks, api.jobs().starter(), decisions, pushConfigs);
+    var messages = new A2aMessageHandler(tasks, api.jobs().starter(), decisions, pushConfigs);
     return switch (method) {
       case "SendMessage" ->
           awaitResult(tasks, messages.handle(params), params.path("configuration"), toRpcResult);
@@ -416,10 +413,9 @@ public record A2aEndpoint(
       }
       // Everything that can be rejected is validated before the task starts.
       A2aTasks.intParameter(params.path("configuration"), "historyLength", 0, 0, Integer.MAX_VALUE);
+      var configured = Optional.of(params.at("/configuration/taskPushNotificationConfig"));
       Optional<ObjectNode> pushConfig =
-          Optional.of(params.at("/configuration/taskPushNotificationConfig"))
-              .filter(JsonNode::isObject)
-              .map(A2aPushConfigs::validate);
+          configured.filter(JsonNode::isObject).map(A2aPushConfigs::validate);
       RunView run =
           message.path("taskId").asText("").isEmpty()
               ? startTask(params, message)
@@ -451,10 +447,9 @@ public record A2aEndpoint(
       RunStarter.StartRequest planned = skill.toStartRequest(call, message, context, labels);
       boolean isFromUser = message.path("role").asText().equals("ROLE_USER");
       RunStarter.StartRequest request = isFromUser ? planned : planned.withUntrustedInput();
+      boolean returnsAtOnce = params.at("/configuration/returnImmediately").asBoolean();
       return Blocking.await(
-          params.at("/configuration/returnImmediately").asBoolean()
-              ? starter.start(call, request)
-              : starter.startUnlessFrozen(call, request));
+          returnsAtOnce ? starter.start(call, request) : starter.startUnlessFrozen(call, request));
     }
 
     private RunView answerTask(RunView run, JsonNode message) {
@@ -496,17 +491,13 @@ public record A2aEndpoint(
               .allowsIn(tasks.get(approval.run()).workflow().namespace(), "approval:decide")) {
         throw ProblemException.notPermitted("approval:decide");
       }
+      var reason = Optional.of(answerText);
+      var via = Optional.of(A2aSkill.MESSAGE);
+      var made =
+          new ApprovalDecisionService.Decision(
+              decision, call.caller(), reason, Optional.empty(), approval.argumentsHash(), via);
       Blocking.await(
-          decisions.decide(
-              new RunId(call.tenant(), approval.run()),
-              approval.id(),
-              new ApprovalDecisionService.Decision(
-                  decision,
-                  call.caller(),
-                  Optional.of(answerText),
-                  Optional.empty(),
-                  approval.argumentsHash(),
-                  Optional.of(A2aSkill.MESSAGE))));
+          decisions.decide(new RunId(call.tenant(), approval.run()), approval.id(), made));
       return tasks.get(run.id());
     }
   }

@@ -100,11 +100,8 @@ record A2aSkill(CatalogResource resource) {
     Stream<String> pointers = Stream.of("/goal", "/role", "/document/summary", "/document/title");
     var texts = pointers.map(it -> resource.body().at(it).asText()).filter(it -> !it.isBlank());
     String description = texts.findFirst().orElse("The " + kind + " " + resource.name());
-    return Json.object()
-        .put("id", id())
-        .put("name", resource.name())
-        .put("description", description)
-        .set("tags", Json.tree(List.of(kind)));
+    var skill = Json.object().put("id", id()).put("name", resource.name());
+    return skill.put("description", description).set("tags", Json.tree(List.of(kind)));
   }
 
   /**
@@ -145,14 +142,10 @@ record A2aSkill(CatalogResource resource) {
           Optional.empty(),
           false);
     }
+    String namespace = resource.namespace();
+    JsonNode given = isCrew() ? input.put("topic", A2a.text(parts)) : input;
     return new RunStarter.StartRequest(
-        resource.namespace(),
-        resource.name(),
-        Optional.empty(),
-        isCrew() ? input.put("topic", A2a.text(parts)) : input,
-        labels,
-        Optional.empty(),
-        false);
+        namespace, resource.name(), Optional.empty(), given, labels, Optional.empty(), false);
   }
 
   private static List<Attachment> attachments(JsonNode parts) {

@@ -172,15 +172,12 @@ record AgentTurnReader(SessionJournalReader journals, BlobStore blobs) {
                 new Outcome.Failed("communication", it.status(), it.detail(), Optional.empty())
                     .withCode(it.errorCode());
           };
+      String model = received.agent().model();
+      var agent = Optional.of(received.agent().name());
+      var match = RecordingBuilder.matchIn(metadata);
       return new AgentReply(
           new RecordingBuilder.ModelCall(
-              ModelApi.CHAT,
-              received.agent().model(),
-              Optional.of(received.agent().name()),
-              request,
-              outcome,
-              answer.usage(),
-              RecordingBuilder.matchIn(metadata)),
+              ModelApi.CHAT, model, agent, request, outcome, answer.usage(), match),
           askedAt,
           Duration.between(askedAt, at).toMillis(),
           calls.stream().map(it -> received.key() + " " + it.id()).toList());

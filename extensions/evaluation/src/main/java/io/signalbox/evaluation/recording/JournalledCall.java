@@ -65,10 +65,9 @@ record JournalledCall(
     }
     if (first.kind() == CallKind.WORKFLOW && call.first(RunEvent.JobAsked.class).isPresent()) {
       JsonNode input = ChildRunCall.read(arguments).input();
+      JsonNode message = Json.object().set("message", input.get("message"));
       return new CallTimeline.Request(
-          CallKind.TOOL,
-          "agent." + input.path("agent").asText(),
-          Json.object().set("message", input.get("message")));
+          CallKind.TOOL, "agent." + input.path("agent").asText(), message);
     }
     return first;
   }

@@ -107,18 +107,17 @@ final class RecordingBuilder {
     RecordedStep.Request request =
         new RecordedStep.Request(
             base.map(Earlier::index), shared, messages.subList(shared, messages.size()), ownFields);
-    int index =
-        add(
-            new RecordedStep.ModelStep(
-                call.api(),
-                call.model(),
-                call.agent(),
-                request,
-                Optional.of(call.outcome()),
-                call.usage(),
-                latencyMs,
-                call.match()),
-            startedAt);
+    var step =
+        new RecordedStep.ModelStep(
+            call.api(),
+            call.model(),
+            call.agent(),
+            request,
+            Optional.of(call.outcome()),
+            call.usage(),
+            latencyMs,
+            call.match());
+    int index = add(step, startedAt);
     // A request that this one continues is no better base for any later one.
     base.filter(it -> it.messages.size() == shared).ifPresent(recent::remove);
     recent.addFirst(new Earlier(index, messages, fields));

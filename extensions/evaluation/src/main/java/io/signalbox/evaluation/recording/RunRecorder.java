@@ -85,12 +85,10 @@ final class RunRecorder {
         new RunJournalReader(stores.database(), stores.keys()).read(run, 1, batches::add));
     JournalledCallCollector collector = new JournalledCallCollector(run);
     try {
-      batches.forEach(
-          it ->
-              collector.add(
-                  it.claims().isEmpty()
-                      ? it
-                      : Blocking.await(stores.blobs().resolve(run.tenant(), it))));
+      for (var it : batches) {
+        collector.add(
+            it.claims().isEmpty() ? it : Blocking.await(stores.blobs().resolve(run.tenant(), it)));
+      }
     } catch (MissingBlobException _) {
       throw erased(run);
     }
@@ -154,8 +152,7 @@ final class RunRecorder {
    */
   Recording buildMessages(
       String kind, String id, ObjectNode input, Optional<JsonNode> output, SessionId session) {
-    JournalledWaitCollector journal =
-        new JournalledWaitCollector(messagesBySession().getOrDefault(session, Set.of()));
+    var journal = new JournalledWaitCollector(messagesBySession().getOrDefault(session, Set.of()));
     turns.forEachEvent(session, (event, _) -> journal.add(event));
     if (journal.toWaits(Map.of()).isEmpty()) {
       return build(kind, id, input, output);
@@ -239,9 +236,8 @@ final class RunRecorder {
   }
 
   private Optional<String> writtenName(RunId run, JobRequestFacts.Slot slot) {
-    return read(run)
-        .find(slot.reply())
-        .flatMap(JournalledCall::result)
+    var reply = read(run).find(slot.reply()).flatMap(JournalledCall::result);
+    return reply
         .map(it -> it.at(ChatFormat.MESSAGE_POINTER).path("tool_calls").path(slot.index()))
         .map(it -> it.at("/function/name").asText());
   }
@@ -284,16 +280,14 @@ final class RunRecorder {
           "The content of a model call in run %s is not stored. It was erased, or only metadata is kept for it."
               .formatted(call.run().id()));
     }
+    String model = stored.map(it -> it.call().model()).orElse(call.target());
+    var outcome =
+        new Outcome.Succeeded(
+            stored.map(CallLog.PastResponse::body).orElse(answered.result()), Usage.NONE);
+    var match = RecordingBuilder.matchIn(answered.result().path("signalbox"));
     var exchange =
         new RecordingBuilder.ModelCall(
-            api,
-            stored.map(it -> it.call().model()).orElse(call.target()),
-            Optional.empty(),
-            request.get(),
-            new Outcome.Succeeded(
-                stored.map(CallLog.PastResponse::body).orElse(answered.result()), Usage.NONE),
-            answered.usage(),
-            RecordingBuilder.matchIn(answered.result().path("signalbox")));
+            api, model, Optional.empty(), request.get(), outcome, answered.usage(), match);
     int index = builder.addModelCall(exchange, call.startedAt(), call.latencyMs());
     replies.put(List.of(call.run(), call.id()), index);
     if (reference.isPresent()) {

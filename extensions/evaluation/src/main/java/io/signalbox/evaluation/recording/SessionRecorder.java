@@ -149,8 +149,7 @@ record SessionRecorder(ActivityStores stores, AgentTurnReader turns) {
       return SessionRecording.of(recording)
           .withholdHistory("A guardrail has held one of its replies.");
     }
-    RecordedHistory history =
-        new RecordedHistory(conversation, first.remoteReply, Optional.empty());
+    var history = new RecordedHistory(conversation, first.remoteReply, Optional.empty());
     ObjectNode input = Json.object().setAll((ObjectNode) recording.input());
     input.set(
         RecordedHistory.FIELD,

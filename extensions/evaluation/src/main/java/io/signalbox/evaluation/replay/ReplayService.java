@@ -116,10 +116,9 @@ public record ReplayService(JobService jobs, RecordingLoader recordings) {
     List<String> runs = positions.mapToObj(i -> i == 0 ? id : id + ".turn" + (i + 1)).toList();
     SessionId session = new SessionId(call.tenant(), agent, ReplayConversation.SESSION + "." + id);
     var conversation = new ReplayConversation(jobs, call, id, session, recording, timeout);
+    boolean hasHistory = RecordedHistory.hasContent(recording.input());
     List<ReplayMode.History> histories =
-        RecordedHistory.hasContent(recording.input())
-            ? List.of(new ReplayMode.History(session, ""))
-            : List.of();
+        hasHistory ? List.of(new ReplayMode.History(session, "")) : List.of();
     ReplayMode mode =
         prepare(call, runs, recording, options, drafts, histories).withCrews(crewDrafts);
     BiConsumer<String, ObjectNode> startTurn =
@@ -171,8 +170,7 @@ public record ReplayService(JobService jobs, RecordingLoader recordings) {
     }
     Optional<List<SessionId>> sessions =
         mode.histories().map(all -> all.stream().map(ReplayMode.History::session).toList());
-    ReplayStore.Replay replay =
-        new ReplayStore.Replay(call.caller().id(), runs, options, recording, sessions);
+    var replay = new ReplayStore.Replay(call.caller().id(), runs, options, recording, sessions);
     if (!store().create(call.tenant(), replay)
         && !store().find(id).map(ReplayService::identity).equals(Optional.of(identity(replay)))) {
       throw inUse(id);

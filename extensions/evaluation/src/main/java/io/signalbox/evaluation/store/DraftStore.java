@@ -106,20 +106,16 @@ public record DraftStore(Database database) {
   }
 
   public void putRequirement(DefinitionKey key, SuiteRequirement required) {
-    int stored =
-        database.callOrRefuse(
-            connection -> {
-              SuiteCaseEraser.lock(connection, key.tenant());
-              return Sql.update(
-                  connection,
-                  REQUIRE,
-                  key.kind(),
-                  key.name(),
-                  required.minPassRate(),
-                  required.minRepeats(),
-                  key.tenant(),
-                  required.suite());
-            });
+    Database.Work<Integer> store =
+        connection -> {
+          SuiteCaseEraser.lock(connection, key.tenant());
+          double passRate = required.minPassRate();
+          int repeats = required.minRepeats();
+          String suite = required.suite();
+          return Sql.update(
+              connection, REQUIRE, key.kind(), key.name(), passRate, repeats, key.tenant(), suite);
+        };
+    int stored = database.callOrRefuse(store);
     if (stored == 0) {
       throw RefusalException.invalid(
           "There is no suite '" + required.suite() + "'. Create it first.");

@@ -101,10 +101,9 @@ record EvaluationRemover(Connection connection, String tenant) {
   /** Fails if deleting these cases would delete the results of a held evaluation with them. */
   void requireUnheldCases(List<String> ids) throws SQLException {
     if (!ids.isEmpty()) {
-      requireUnheld(
-          "an evaluation of a case that would be deleted",
-          "e.id in (select evaluation from evaluation_trial where case_id = any (?) and result is not null)",
-          ids);
+      String ofCases =
+          "e.id in (select evaluation from evaluation_trial where case_id = any (?) and result is not null)";
+      requireUnheld("an evaluation of a case that would be deleted", ofCases, ids);
     }
   }
 

@@ -101,13 +101,10 @@ public record EvaluationStore(Database database, ContentKeyStore keys) {
               lease.driver(),
               lease.length().toMillis(),
               evaluation.startedBy());
-          Sql.update(
-              connection,
-              INSERT_TRIALS,
-              evaluation.id(),
-              Sql.column(cases, SuiteCase::id),
-              Sql.column(cases, SuiteCase::name),
-              evaluation.settings().repeats());
+          var caseIds = Sql.column(cases, SuiteCase::id);
+          var names = Sql.column(cases, SuiteCase::name);
+          int repeats = evaluation.settings().repeats();
+          Sql.update(connection, INSERT_TRIALS, evaluation.id(), caseIds, names, repeats);
           new EvaluationRemover(connection, tenant).prune(evaluation.suite());
           return true;
         });
@@ -133,8 +130,7 @@ public record EvaluationStore(Database database, ContentKeyStore keys) {
   }
 
   private List<Evaluation> query(String condition, Object... values) {
-    return select(
-        SELECT + condition,
+    Sql.RowMapper<Evaluation> mapper =
         row ->
             new Evaluation(
                 row.getString("id"),
@@ -145,8 +141,8 @@ public record EvaluationStore(Database database, ContentKeyStore keys) {
                 Sql.optionalText(row, "detail"),
                 row.getString("started_by"),
                 Sql.instant(row, "started_at"),
-                Sql.optionalInstant(row, "ended_at")),
-        values);
+                Sql.optionalInstant(row, "ended_at"));
+    return select(SELECT + condition, mapper, values);
   }
 
   /** Counts the trials, in the order of their cases. */
@@ -334,21 +330,18 @@ public record EvaluationStore(Database database, ContentKeyStore keys) {
 
   private Trial readTrial(ResultSet row) throws SQLException {
     Optional<byte[]> wrapped = Optional.ofNullable(row.getBytes("wrapped"));
-    CaseContentCodec codec =
-        new CaseContentCodec(keys.unwrap(String.valueOf(row.getString("master")), wrapped));
+    var codec = new CaseContentCodec(keys.unwrap(String.valueOf(row.getString("master")), wrapped));
     Optional<Instant> end = Sql.optionalInstant(row, "ended_at");
+    var status = status(row.getString("status"));
+    var detail = Sql.optionalText(row, "detail");
+    var content = Optional.ofNullable(row.getBytes("result")).flatMap(codec::decode);
     return new Trial(
         row.getInt("number"),
         row.getString("case_id"),
         row.getString("case_name"),
         row.getInt("repeat"),
         row.getInt("attempt"),
-        new Trial.Result(
-            status(row.getString("status")),
-            Sql.optionalText(row, "detail"),
-            row.getLong("cost_micros"),
-            Optional.ofNullable(row.getBytes("result")).flatMap(codec::decode),
-            notes(row)),
+        new Trial.Result(status, detail, row.getLong("cost_micros"), content, notes(row)),
         Sql.optionalInstant(row, "started_at")
             .flatMap(start -> end.map(it -> Duration.between(start, it))));
   }
@@ -368,28 +361,25 @@ public record EvaluationStore(Database database, ContentKeyStore keys) {
       UnaryOperator<Trial.Result> grade)
       throws SQLException {
     List<List<?>> changed = new ArrayList<>();
-    Sql.forEach(
-        connection,
-        "select evaluation, number, status, result from evaluation_trial where case_id = ? and reviewed and result is not null",
+    String sql =
+        "select evaluation, number, status, result from evaluation_trial where case_id = ? and reviewed and result is not null";
+    Sql.RowHandler collect =
         row -> {
           Optional<JsonNode> content = codec.decode(row.getBytes("result"));
-          Trial.Result before =
+          var before =
               new Trial.Result(status(row.getString("status")), Optional.empty(), 0, content);
           Trial.Result after = grade.apply(before);
           if (!after.content().equals(before.content())) {
+            String detail = after.detail().orElse("");
+            byte[] encoded = codec.encode(after.content().orElseThrow());
+            String evaluation = row.getString("evaluation");
             changed.add(
-                List.of(
-                    after.status().text(),
-                    after.detail().orElse(""),
-                    codec.encode(after.content().orElseThrow()),
-                    row.getString("evaluation"),
-                    row.getInt("number")));
+                List.of(after.status().text(), detail, encoded, evaluation, row.getInt("number")));
           }
-        },
-        caseId);
-    Sql.batch(
-        connection,
-        "update evaluation_trial set status = ?, detail = nullif(?, ''), result = ? where evaluation = ? and number = ?",
-        changed);
+        };
+    Sql.forEach(connection, sql, collect, caseId);
+    String update =
+        "update evaluation_trial set status = ?, detail = nullif(?, ''), result = ? where evaluation = ? and number = ?";
+    Sql.batch(connection, update, changed);
   }
 }

@@ -101,15 +101,12 @@ public record SuiteStore(Database database, ContentKeyStore keys) {
   private static int store(
       Connection connection, String tenant, String suite, Definition definition, String onConflict)
       throws SQLException {
+    String description = definition.description();
+    String checks = definition.checks().toString();
+    var key = ContentCipher.generate().key();
+    String rules = definition.rules().toJson().toString();
     return Sql.update(
-        connection,
-        INSERT + onConflict,
-        tenant,
-        suite,
-        definition.description(),
-        definition.checks().toString(),
-        ContentCipher.generate().key(),
-        definition.rules().toJson().toString());
+        connection, INSERT + onConflict, tenant, suite, description, checks, key, rules);
   }
 
   /** Deletes a suite that nothing requires, with its cases, evaluations and copies. */
@@ -379,9 +376,7 @@ public record SuiteStore(Database database, ContentKeyStore keys) {
         """;
 
     List<SuiteCase> query(String condition, Object... values) throws SQLException {
-      return Sql.query(
-          connection,
-          SELECT + condition,
+      Sql.RowMapper<SuiteCase> mapper =
           row ->
               new SuiteCase(
                   row.getString("id"),
@@ -390,8 +385,9 @@ public record SuiteStore(Database database, ContentKeyStore keys) {
                   new SuiteCase.Source(row.getString("source_kind"), row.getString("source_id")),
                   row.getInt("model_calls"),
                   row.getInt("tool_calls"),
-                  Sql.instant(row, "created_at")),
-          Stream.concat(Stream.of(tenant), Stream.of(values)).toArray());
+                  Sql.instant(row, "created_at"));
+      Object[] parameters = Stream.concat(Stream.of(tenant), Stream.of(values)).toArray();
+      return Sql.query(connection, SELECT + condition, mapper, parameters);
     }
 
     Optional<JsonNode> loadContent(String id) throws SQLException {

@@ -79,11 +79,8 @@ public record CaseSaver(SuiteAccess access, CaseSourceSearch search, RecordingLo
           throw problem;
         }
         problems.add(problem);
-        skipped
-            .addObject()
-            .put("code", problem.errorCodeId())
-            .put("detail", problem.detail())
-            .set("source", Json.tree(source.source()));
+        var entry = skipped.addObject().put("code", problem.errorCodeId());
+        entry.put("detail", problem.detail()).set("source", Json.tree(source.source()));
       }
     }
     if (added.isEmpty()) {
@@ -132,8 +129,7 @@ public record CaseSaver(SuiteAccess access, CaseSourceSearch search, RecordingLo
                   .formatted(asked.kind(), asked.id()))
           .withCode(ErrorCode.SUITE_CASE_UNUSABLE);
     }
-    SuiteCase.Source source =
-        new SuiteCase.Source(recording.source().kind(), recording.source().id());
+    var source = new SuiteCase.Source(recording.source().kind(), recording.source().id());
     String name = nameOf(source);
     Optional<SuiteCase> existing = access.store().findCase(call.tenant(), suite, name);
     // A case that was saved under its source's ID keeps that name.
@@ -163,14 +159,12 @@ public record CaseSaver(SuiteAccess access, CaseSourceSearch search, RecordingLo
         .store()
         .create(call.tenant(), suite, new SuiteStore.Definition("", SuiteCheck.standard(), rules));
     Duration age = Duration.ofNanos(System.nanoTime() - start);
+    var added = access.store().saveCase(call.tenant(), Optional.of(suite), saved, age);
+    var ofFailure = RecordedFailure.findWarning(recording);
+    var ofWait = RecordedWait.findWarning(recording);
+    var ofEmptiness = content.findEmptiness(access.find(call, suite));
     return new Saved(
-        access.store().saveCase(call.tenant(), Optional.of(suite), saved, age),
-        Stream.of(
-                RecordedFailure.findWarning(recording),
-                RecordedWait.findWarning(recording),
-                content.findEmptiness(access.find(call, suite)))
-            .flatMap(Optional::stream)
-            .toList());
+        added, Stream.of(ofFailure, ofWait, ofEmptiness).flatMap(Optional::stream).toList());
   }
 
   /**
@@ -190,10 +184,9 @@ public record CaseSaver(SuiteAccess access, CaseSourceSearch search, RecordingLo
             : source.runs().stream()
                 .map(it -> search.modules().runs().get(new RunId(call.tenant(), it)))
                 .map(it -> Blocking.await(it).ownerOrAdministrators());
-    Ownership keeper =
-        Blocking.await(search.modules().owners(call))
-            .find(new ResourceId(ResourceId.SUITE, suite))
-            .orElseGet(() -> Ownership.ofNew(call.caller()));
+    var owned =
+        Blocking.await(search.modules().owners(call)).find(new ResourceId(ResourceId.SUITE, suite));
+    Ownership keeper = owned.orElseGet(() -> Ownership.ofNew(call.caller()));
     Predicate<Owner> staysWithReaders =
         it ->
             !it.isPerson()

@@ -156,12 +156,9 @@ record SuiteExporter(Pseudonymizer pseudonymizer, Pseudonymizer.Rules rules, Sui
                 .formatted(it.name()));
       }
     }
-    rules.fields().stream()
-        .filter(it -> !progress.fields().contains(it))
-        .sorted()
-        .forEach(
-            it ->
-                warnings.add("No case has a value in the field '" + it + "'. Check its spelling."));
+    var unused = rules.fields().stream().filter(it -> !progress.fields().contains(it)).sorted();
+    unused.forEach(
+        it -> warnings.add("No case has a value in the field '" + it + "'. Check its spelling."));
   }
 
   private JsonNode definition() {
@@ -197,10 +194,8 @@ record SuiteExporter(Pseudonymizer pseudonymizer, Pseudonymizer.Rules rules, Sui
   /** The IDs of runs and threads mean nothing on another gateway. */
   private static ObjectNode portable(CaseContent content) {
     ObjectNode document = content.toJson();
-    ((ObjectNode) document.at("/recording/source"))
-        .put("id", "")
-        .<ObjectNode>set("runs", Json.MAPPER.createArrayNode())
-        .putArray("threads");
+    var source = ((ObjectNode) document.at("/recording/source")).put("id", "");
+    source.<ObjectNode>set("runs", Json.MAPPER.createArrayNode()).putArray("threads");
     return document;
   }
 

@@ -165,10 +165,9 @@ public record SuiteRoutes(SuiteAccess access, CaseSaver saver, CheckExpressions 
         it -> CaseContent.fromJson(it).edited(JsonFieldReader.of(body)).toJson();
     access.store().updateCase(call.tenant(), call.path("name"), saved.id(), edit);
     ObjectNode response = renderCase(call);
-    checked
-        .findFaultForAgent()
-        .filter(_ -> checked.recording().at("/input/agent").isTextual())
-        .ifPresent(it -> response.withArrayProperty("warnings").add(it));
+    var fault =
+        checked.findFaultForAgent().filter(_ -> checked.recording().at("/input/agent").isTextual());
+    fault.ifPresent(it -> response.withArrayProperty("warnings").add(it));
     checked
         .findEmptiness(access.find(call, call.path("name")))
         .ifPresent(it -> response.withArrayProperty("warnings").add(it));

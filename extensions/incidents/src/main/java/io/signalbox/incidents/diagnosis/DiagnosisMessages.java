@@ -46,11 +46,8 @@ final class DiagnosisMessages {
   }
 
   static String title(TaskRecord execution) {
-    return truncate(
-        execution
-            .last(RunEvent.ApprovalRequested.class)
-            .map(it -> it.event().title())
-            .orElse(execution.name()));
+    var request = execution.last(RunEvent.ApprovalRequested.class);
+    return truncate(request.map(it -> it.event().title()).orElse(execution.name()));
   }
 
   /**

@@ -242,12 +242,8 @@ public record DiagnosisQuery(Connection connection, ContentKeyStore keys) {
   }
 
   JsonNode definition(RunId run, String digest) throws SQLException {
-    return Sql.first(
-            connection,
-            DEFINITION,
-            row -> Sql.json(row, "body", JsonNode.class),
-            run.tenant(),
-            digest)
+    Sql.RowMapper<JsonNode> mapper = row -> Sql.json(row, "body", JsonNode.class);
+    return Sql.first(connection, DEFINITION, mapper, run.tenant(), digest)
         .orElse(MissingNode.getInstance());
   }
 
@@ -262,12 +258,8 @@ public record DiagnosisQuery(Connection connection, ContentKeyStore keys) {
           where (problem, namespace) = (own.problem, own.namespace) and run <> own.run and %s order by at desc limit %d) other
         """
             .formatted(searchable.sql(), MAX_COUNTED);
-    List<String> others =
-        Sql.query(
-            connection,
-            sql,
-            row -> row.getString("run"),
-            OwnerColumns.parameters(searchable, problems.stream().findFirst(), run.id()));
+    var parameters = OwnerColumns.parameters(searchable, problems.stream().findFirst(), run.id());
+    List<String> others = Sql.query(connection, sql, row -> row.getString("run"), parameters);
     return new Alike(others.size(), others.subList(0, Math.min(MAX_LISTED, others.size())));
   }
 }

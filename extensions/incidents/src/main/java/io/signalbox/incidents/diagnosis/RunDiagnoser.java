@@ -74,20 +74,16 @@ public final class RunDiagnoser {
                 || Set.of(Kind.EVENT, Kind.TIMER, Kind.CHILD_RUN)
                     .contains(waits.getFirst().cause().kind()));
     List<Cause> causes = causes(waiting, failures);
+    String remedy = (needsNoAction && !failures.isEmpty() ? failures : waiting).getFirst().remedy();
     return diagnosis(
-        waits.isEmpty() ? State.DEGRADED : isStuck ? State.STUCK : State.WAITING,
-        causes,
-        (needsNoAction && !failures.isEmpty() ? failures : waiting).getFirst().remedy());
+        waits.isEmpty() ? State.DEGRADED : isStuck ? State.STUCK : State.WAITING, causes, remedy);
   }
 
   /** Joins two lists of findings, and lists each event once. */
   private static List<Cause> causes(List<Finding> first, List<Finding> second) {
     List<Long> known = first.stream().map(it -> it.cause().seq()).toList();
-    return Stream.concat(
-            first.stream(), second.stream().filter(it -> !known.contains(it.cause().seq())))
-        .map(Finding::cause)
-        .limit(MAX_CAUSES)
-        .toList();
+    var added = second.stream().filter(it -> !known.contains(it.cause().seq()));
+    return Stream.concat(first.stream(), added).map(Finding::cause).limit(MAX_CAUSES).toList();
   }
 
   /** Returns the diagnosis of a run that lost rows in a database failover. */
@@ -99,11 +95,10 @@ public final class RunDiagnoser {
             : run.storedRows() == 0
                 ? "The whole run was lost. If it is started again under this ID, it begins suspended."
                 : "Resume or cancel the run if it is suspended.";
-    return diagnosis(
-        State.STUCK,
-        causes,
+    String advice =
         "Check in the external systems which calls took effect. `signalbox affected` lists them. "
-            + next);
+            + next;
+    return diagnosis(State.STUCK, causes, advice);
   }
 
   private static RunDiagnosis diagnosis(State state, List<Cause> causes, String next) {
@@ -118,10 +113,8 @@ public final class RunDiagnoser {
             : history.stopped.map(Recorded::event).orElse(null) instanceof RunEvent.RunCancelled it
                 ? "No action is needed: " + it.by() + " cancelled it."
                 : "No action is needed. The run is in progress.";
-    String recovered =
-        FailedCallFinder.hasAny(history.executions())
-            ? " Every call that failed was made again and succeeded."
-            : "";
+    String recovery = " Every call that failed was made again and succeeded.";
+    String recovered = FailedCallFinder.hasAny(history.executions()) ? recovery : "";
     String refused =
         history
             .findLast(it -> it.hasApproval("rejected") || it.hasApproval("expired"))
@@ -262,15 +255,14 @@ public final class RunDiagnoser {
             it.children.isEmpty()
                 ? it.startedAt
                 : it.children.getLast().last(RunEvent.class).map(Recorded::at).orElse(it.startedAt);
-        return it.last(RunEvent.CallDispatched.class)
-            .filter(_ -> lastSign.plus(OVERDUE).isBefore(now))
-            .map(
-                call ->
-                    waiting(
-                        it.task,
-                        call,
-                        Kind.OTHER,
-                        it.name() + " has not replied; its session may be busy or paused"));
+        var overdue =
+            it.last(RunEvent.CallDispatched.class)
+                .filter(_ -> lastSign.plus(OVERDUE).isBefore(now));
+        return overdue.map(
+            call -> {
+              String silence = it.name() + " has not replied; its session may be busy or paused";
+              return waiting(it.task, call, Kind.OTHER, silence);
+            });
       }
       return it.last(RunEvent.CallDispatched.class)
           .filter(call -> !call.event().kind().durable())
@@ -303,12 +295,10 @@ public final class RunDiagnoser {
 
     private static Wait awaitingApproval(
         TaskRecord it, Recorded<RunEvent.ApprovalRequested> approval) {
+      String approvers = String.join(" or ", approval.event().approvers());
+      String deadline = approval.event().expires().map(at -> " until " + toSeconds(at)).orElse("");
       String reason =
-          "“%s” waits for %s%s"
-              .formatted(
-                  DiagnosisMessages.title(it),
-                  String.join(" or ", approval.event().approvers()),
-                  approval.event().expires().map(at -> " until " + toSeconds(at)).orElse(""));
+          "“%s” waits for %s%s".formatted(DiagnosisMessages.title(it), approvers, deadline);
       return waiting(it.task, approval, Kind.APPROVAL, reason);
     }
 

@@ -25,23 +25,16 @@ record Exposure(
     Optional<String> via) {
 
   static Exposure inEvent(HistoryEvent event, String where, String excerpt) {
+    var seq = Optional.of(event.seq());
     return new Exposure(
-        event.time(),
-        where,
-        Optional.of(excerpt),
-        Optional.of(event.seq()),
-        Optional.empty(),
-        Optional.empty());
+        event.time(), where, Optional.of(excerpt), seq, Optional.empty(), Optional.empty());
   }
 
   static Exposure inCall(ModelCallRecord call, ThreadSearcher.Match match) {
-    return new Exposure(
-        call.result().startedAt(),
-        match.where(),
-        Optional.of(match.excerpt()),
-        Optional.empty(),
-        Optional.of(call.id()),
-        Optional.empty());
+    var at = call.result().startedAt();
+    var excerpt = Optional.of(match.excerpt());
+    var id = Optional.of(call.id());
+    return new Exposure(at, match.where(), excerpt, Optional.empty(), id, Optional.empty());
   }
 
   /** Returns whether the event happened at or after this exposure. */

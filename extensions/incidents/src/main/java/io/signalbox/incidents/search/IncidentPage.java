@@ -252,10 +252,8 @@ final class IncidentPage {
 
     private static void addActions(ObjectNode call, List<ObjectNode> actions) {
       for (JsonNode local : call.path(LocalCallJoiner.FIELD)) {
-        actions.add(
-            ((ObjectNode) local)
-                .put("call", call.path("id").asText())
-                .put("run", call.path("run").asText()));
+        var action = ((ObjectNode) local).put("call", call.path("id").asText());
+        actions.add(action.put("run", call.path("run").asText()));
       }
     }
 

@@ -111,10 +111,9 @@ public final class IncidentSearch implements ValueEraser {
   @Override
   public JsonNode erase(
       ErasureRequest request, Optional<String> cursor, Function<ErasureRequest, JsonNode> archive) {
+    var resumed = cursor.map(IncidentPosition::parse);
     IncidentPosition position =
-        cursor
-            .map(IncidentPosition::parse)
-            .orElseGet(() -> IncidentPosition.start(Instant.EPOCH, IncidentPosition.LATEST));
+        resumed.orElseGet(() -> IncidentPosition.start(Instant.EPOCH, IncidentPosition.LATEST));
     ObjectNode result = archive.apply(request).deepCopy();
     var holders =
         new ValueHolderSearch(
@@ -381,10 +380,8 @@ public final class IncidentSearch implements ValueEraser {
     /** The run that is held is reported as refused, and its memories stay with it. */
     private boolean isHeld(MemoryNote note) {
       String run = note.source().path("run").asText();
-      return stores
-          .database()
-          .callOrRefuse(it -> LegalHoldTable.findCovering(it, tenant, run))
-          .isPresent();
+      var hold = stores.database().callOrRefuse(it -> LegalHoldTable.findCovering(it, tenant, run));
+      return hold.isPresent();
     }
 
     /** Content that is erased or was never stored cannot hold the value. */

@@ -44,10 +44,9 @@ final class LocalCallJoiner {
   /** Reads the next call of the thread, and adds the local calls of its reply to it. */
   void add(ObjectNode item) {
     addResultsOf(item);
+    var format = ModelApi.parse(item.path("api").asText());
     List<LocalToolCall> requested =
-        ModelApi.parse(item.path("api").asText())
-            .map(api -> LocalCallFormats.calls(api, item.path("response")))
-            .orElse(List.of());
+        format.map(api -> LocalCallFormats.calls(api, item.path("response"))).orElse(List.of());
     if (requested.isEmpty() && isKept(item)) {
       return;
     }

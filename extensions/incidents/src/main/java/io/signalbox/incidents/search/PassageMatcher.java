@@ -127,10 +127,8 @@ final class PassageMatcher {
 
   private static JsonNode parse(String json) {
     try {
-      return Json.MAPPER
-          .reader()
-          .with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
-          .readTree(json);
+      var reader = Json.MAPPER.reader().with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
+      return reader.readTree(json);
     } catch (IOException _) {
       return TextNode.valueOf(json);
     }

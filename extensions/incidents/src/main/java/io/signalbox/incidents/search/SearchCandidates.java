@@ -156,6 +156,7 @@ record SearchCandidates(Database database, IncidentSearch.Searcher searcher) {
 
   List<CallRow> nextCalls(IncidentPosition after) {
     Instant from = after.from();
+    List<Object> bounds = List.of(from, searcher.tenant(), from, after.to());
     return query(
         NEXT_CALLS.replace(READABLE, readableCalls().sql()),
         row ->
@@ -167,10 +168,7 @@ record SearchCandidates(Database database, IncidentSearch.Searcher searcher) {
                     : Optional.empty(),
                 Sql.optionalText(row, "failed_run"),
                 CallOwnerColumns.read(row)),
-        concat(
-            List.of(from, searcher.tenant(), from, after.to()),
-            readableCalls().parameters(),
-            List.of(after.at(), after.at(), after.id())));
+        concat(bounds, readableCalls().parameters(), List.of(after.at(), after.at(), after.id())));
   }
 
   /** Lists the calls and runs before a position together, from newest to oldest. */

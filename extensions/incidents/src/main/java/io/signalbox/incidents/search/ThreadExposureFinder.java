@@ -26,11 +26,10 @@ record ThreadExposureFinder(ActivityStores stores, String tenant, PassageMatcher
   /** Searches the calls of one run, under the mask of its history. */
   Optional<Exposure> findInRun(
       String thread, String run, UnaryOperator<JsonNode> mask, Consumer<SearchGap.Reason> gaps) {
-    return find(
+    var scope =
         new ThreadSearcher.Scope(
-            tenant, thread, Optional.of(run), Instant.EPOCH, IncidentPosition.LATEST),
-        it -> matcher.findUnmasked(it, mask),
-        gaps);
+            tenant, thread, Optional.of(run), Instant.EPOCH, IncidentPosition.LATEST);
+    return find(scope, it -> matcher.findUnmasked(it, mask), gaps);
   }
 
   private Optional<Exposure> find(

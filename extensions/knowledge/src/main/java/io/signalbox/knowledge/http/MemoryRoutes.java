@@ -123,11 +123,10 @@ public record MemoryRoutes(
       long before = QueryParameters.number(call, "cursor", Long.MAX_VALUE, 0, Long.MAX_VALUE);
       found = memories.list(scope, before, limit);
     }
+    boolean hasMore = query.isEmpty() && found.size() == limit;
     return QueryParameters.pageResponse(
         found.stream().map(Json::tree).toList(),
-        query.isEmpty() && found.size() == limit
-            ? Optional.of(Long.toString(found.getLast().id()))
-            : Optional.empty());
+        hasMore ? Optional.of(Long.toString(found.getLast().id())) : Optional.empty());
   }
 
   /** The response omits the memory's text, because responses are stored for idempotent replay. */
@@ -250,10 +249,9 @@ public record MemoryRoutes(
       if (!isVisible || missingPermission(scope, "read").isPresent()) {
         return Optional.empty();
       }
+      boolean isUnowned = isSeparated() && isShared && scope.findOwner().isEmpty();
       return Optional.of(
-          isSeparated() && isShared && scope.findOwner().isEmpty()
-              ? OwnedNames.of(scope.name(), Owner.ADMINISTRATORS)
-              : scope.name());
+          isUnowned ? OwnedNames.of(scope.name(), Owner.ADMINISTRATORS) : scope.name());
     }
 
     private boolean isListed(MemoryScope scope) {

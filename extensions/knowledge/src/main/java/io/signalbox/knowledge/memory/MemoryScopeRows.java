@@ -207,20 +207,17 @@ record MemoryScopeRows(
 
   private List<MemoryService.Contradiction> findContradictions(String topic, MemoryNote reference)
       throws SQLException {
-    return Sql.query(
-            connection,
-            "select id, note from memory where "
-                + LIVE_IN_SCOPE
-                + " and topic = ? and superseded_by is null order by id desc limit 6",
-            row -> {
-              MemoryNote it = decodeNote(row.getBytes("note"));
-              return new MemoryService.Contradiction(row.getLong("id"), it.text(), it.trust());
-            },
-            id,
-            topic)
-        .stream()
-        .filter(it -> !it.text().equals(reference.text()))
-        .toList();
+    String sql =
+        "select id, note from memory where "
+            + LIVE_IN_SCOPE
+            + " and topic = ? and superseded_by is null order by id desc limit 6";
+    Sql.RowMapper<MemoryService.Contradiction> mapper =
+        row -> {
+          MemoryNote it = decodeNote(row.getBytes("note"));
+          return new MemoryService.Contradiction(row.getLong("id"), it.text(), it.trust());
+        };
+    var onTopic = Sql.query(connection, sql, mapper, id, topic);
+    return onTopic.stream().filter(it -> !it.text().equals(reference.text())).toList();
   }
 
   /** Applies to the index the changes that followed the given change count. */

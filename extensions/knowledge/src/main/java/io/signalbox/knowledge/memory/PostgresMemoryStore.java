@@ -309,15 +309,13 @@ public final class PostgresMemoryStore implements MemoryService {
   }
 
   private List<MemoryScope> findScopes(String condition, Object value) {
-    return database.callOrRefuse(
-        connection ->
-            Sql.query(
-                connection,
-                "select tenant, name from memory_scope where id in (select scope from memory where "
-                    + condition
-                    + " limit 1000)",
-                row -> new MemoryScope(row.getString("tenant"), row.getString("name")),
-                value));
+    String sql =
+        "select tenant, name from memory_scope where id in (select scope from memory where "
+            + condition
+            + " limit 1000)";
+    Sql.RowMapper<MemoryScope> mapper =
+        row -> new MemoryScope(row.getString("tenant"), row.getString("name"));
+    return database.callOrRefuse(connection -> Sql.query(connection, sql, mapper, value));
   }
 
   private void reembedOrPostpone(MemoryScope scope) {

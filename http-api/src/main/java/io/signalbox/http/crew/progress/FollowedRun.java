@@ -91,10 +91,8 @@ final class FollowedRun {
 
   /** Returns the session of a speaker's oldest turn, whose words are shown while it has several. */
   SessionId sessionOf(String speaker) {
-    return speakersByCall.values().stream()
-        .filter(it -> it.agent().equals(speaker))
-        .findFirst()
-        .orElseThrow();
+    var speakers = speakersByCall.values();
+    return speakers.stream().filter(it -> it.agent().equals(speaker)).findFirst().orElseThrow();
   }
 
   /** Returns whether the history that has been read ends the run. */
@@ -170,11 +168,9 @@ final class FollowedRun {
 
   private void addStart(Views.HistoryEvent event) {
     JsonNode data = event.data();
-    var child =
-        new WorkflowRef(
-            data.at("/workflow/namespace").asText(),
-            data.at("/workflow/name").asText(),
-            data.at("/workflow/version").asText());
+    String namespace = data.at("/workflow/namespace").asText();
+    String version = data.at("/workflow/version").asText();
+    var child = new WorkflowRef(namespace, data.at("/workflow/name").asText(), version);
     if (child.namespace().equals(InternalTools.CREWS) || data.path("hasAgents").asBoolean()) {
       starts.add(new ChildStart(event.seq(), event.time(), data.path("run").asText(), child));
     }

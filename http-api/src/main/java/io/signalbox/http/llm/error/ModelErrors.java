@@ -127,12 +127,11 @@ public final class ModelErrors {
   }
 
   private static ObjectNode openAi(int status, String code, JsonNode problem) {
+    String type = status >= 500 ? "server_error" : status == 429 ? code : "invalid_request_error";
     ObjectNode error =
         Json.object()
             .put("message", problem.path("detail").asText())
-            .put(
-                "type",
-                status >= 500 ? "server_error" : status == 429 ? code : "invalid_request_error")
+            .put("type", type)
             .put("param", param(problem).orElse(null))
             .put("code", code);
     return Json.object().set("error", error);
@@ -204,10 +203,8 @@ public final class ModelErrors {
     String message = problem.path("detail").asText();
     ObjectNode error =
         Json.object().put("code", status).put("message", message).put("status", name);
-    error
-        .putArray("details")
-        .addObject()
-        .put("@type", "type.googleapis.com/google.rpc.ErrorInfo")
+    var info = error.putArray("details").addObject();
+    info.put("@type", "type.googleapis.com/google.rpc.ErrorInfo")
         .put("reason", code.toUpperCase(Locale.ROOT))
         .put("domain", "signalbox");
     return Json.object().set("error", error);

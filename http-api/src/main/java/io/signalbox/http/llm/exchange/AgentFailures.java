@@ -29,10 +29,9 @@ final class AgentFailures {
 
   /** Returns whether the journal shows that the run ended without asking for a tool. It blocks. */
   static boolean endedWithoutTools(ModuleClients modules, RunId run) {
+    var history = modules.views().history(run, 0, MAX_EVENTS);
     return Blocking.await(
-        modules
-            .views()
-            .history(run, 0, MAX_EVENTS)
+        history
             .thenApply(
                 page ->
                     page.ended()

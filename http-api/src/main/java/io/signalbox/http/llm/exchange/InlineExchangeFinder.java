@@ -104,10 +104,9 @@ public record InlineExchangeFinder(ModuleClients modules) {
     var history = new Prompt(List.of(), turns, Prompt.Tools.NONE, GenerationOptions.NONE);
     var target = new ProviderTarget(model, false, Optional.empty());
     ObjectNode request = new ResponsesProviderCodec().encodeRequest(history, target, losses);
+    boolean isAgent = model.startsWith(AdmittedRequest.AGENT_PREFIX);
     JsonNode completion =
-        model.startsWith(AdmittedRequest.AGENT_PREFIX)
-            ? AgentExchanges.completion(identity, result, Usage.NONE)
-            : result;
+        isAgent ? AgentExchanges.completion(identity, result, Usage.NONE) : result;
     return new EarlierExchange(
         RawJson.of(request),
         ClientCodecs.of(ModelApi.RESPONSES)

@@ -330,12 +330,11 @@ final class ModelExchange implements ExchangeChannel {
     if (begun) {
       ObjectNode error = ModelErrors.convert(request.api(), problem.toResponse("")).body();
       if (request.stream()) {
-        buffer.complete(
-            continuing(
-                ByteString.fromString(
-                    request.api().isConversation()
-                        ? ClientCodecs.of(request.api()).errorEvents(error)
-                        : ServerSentEvents.data(error))));
+        String events =
+            request.api().isConversation()
+                ? ClientCodecs.of(request.api()).errorEvents(error)
+                : ServerSentEvents.data(error);
+        buffer.complete(continuing(ByteString.fromString(events)));
       } else if (run.isPresent()) {
         buffer.complete(ByteString.fromString("Error: " + error));
       } else {

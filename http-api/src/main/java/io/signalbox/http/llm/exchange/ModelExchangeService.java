@@ -272,14 +272,12 @@ public record ModelExchangeService(
               .scheduler()
               .scheduleWithFixedDelay(interval, interval, tick, system.executionContext());
       try {
+        var submission = admitted.toSubmission(run, call.caller().owner());
+        var caller = RunStarter.callerOf(call);
+        var span = call.request().getAttribute(ApiCall.SPAN);
         return direct.call(
             new DirectModelCalls.Request(
-                admitted.toSubmission(run, call.caller().owner()),
-                RunStarter.callerOf(call),
-                call.request().getAttribute(ApiCall.SPAN),
-                admitted.tags(),
-                cancelled,
-                () -> isSent.set(true)),
+                submission, caller, span, admitted.tags(), cancelled, () -> isSent.set(true)),
             stored -> {
               exchange.addHeader("Signalbox-Thread", stored.thread());
               exchange.offer(admitted.request(), CompletableFuture.completedStage(stored));
@@ -309,16 +307,12 @@ public record ModelExchangeService(
     }
 
     private JsonNode modelInput(StoredRequest stored) {
+      var api = admitted.request().api();
+      boolean keeps = admitted.keepContent() || delivery == Delivery.JOB;
+      var tags = admitted.tags();
       var reference =
           new ModelCallReference(
-              admitted.request().api(),
-              stored,
-              exchange.id(),
-              live.node(),
-              delivery,
-              admitted.keepContent() || delivery == Delivery.JOB,
-              counts,
-              admitted.tags());
+              api, stored, exchange.id(), live.node(), delivery, keeps, counts, tags);
       return Json.object()
           .put("model", admitted.request().model())
           .set("request", reference.toRequest());
@@ -421,11 +415,10 @@ public record ModelExchangeService(
       RunReply.IsCall state = first;
       while (state.outcome().isEmpty()) {
         if (hasElapsed(ChatFormat.MAX_CALL_DURATION)) {
-          throw ProblemException.of(
-              504,
-              "timeout",
+          String detail =
               "The model did not respond within %d minutes. Run %s continues."
-                  .formatted(ChatFormat.MAX_CALL_DURATION.toMinutes(), run.id()));
+                  .formatted(ChatFormat.MAX_CALL_DURATION.toMinutes(), run.id());
+          throw ProblemException.of(504, "timeout", detail);
         }
         RunReply.IsCall known = state;
         known.waitsFor().ifPresent(it -> noteHold(known.call(), it));
@@ -513,11 +506,10 @@ public record ModelExchangeService(
         return true;
       }
       if (hasElapsed(RETRY_AFTER)) {
-        throw ProblemException.of(
-                409,
-                "approval-pending",
-                "The request is waiting for %s %s: %s. Send the same request again."
-                    .formatted(waitingFor.kind(), waitingFor.id().orElse(""), waitingFor.what()))
+        String detail =
+            "The request is waiting for %s %s: %s. Send the same request again."
+                .formatted(waitingFor.kind(), waitingFor.id().orElse(""), waitingFor.what());
+        throw ProblemException.of(409, "approval-pending", detail)
             .withCode(ErrorCode.APPROVAL_PENDING)
             .retryAfter(RETRY_AFTER);
       }

@@ -161,8 +161,7 @@ record ReplyDelivery(
     }
     ClientRequest request = admitted.request();
     String exchangeId = InlineExchangeFinder.exchangeId(origin.run(), origin.number());
-    ResponseIdentity identity =
-        new ResponseIdentity(exchangeId, request.model(), services.clock().instant());
+    var identity = new ResponseIdentity(exchangeId, request.model(), services.clock().instant());
     JsonNode body =
         stored.isPresent()
             ? load(origin, stored.get(), result)
@@ -206,11 +205,10 @@ record ReplyDelivery(
       if (hold.hasBegun()) {
         hold.forget(origin);
       }
-      throw ProblemException.of(
-          410,
-          "gone",
+      String detail =
           "The model has answered this request, but the response was not kept or"
-              + " has been erased. Use a new job or idempotency key to ask again.");
+              + " has been erased. Use a new job or idempotency key to ask again.";
+      throw ProblemException.of(410, "gone", detail);
     }
     boolean showsMetadata = stored.api() == ModelApi.CHAT || stored.api() == ModelApi.EMBEDDINGS;
     return showsMetadata && body.get() instanceof ObjectNode it

@@ -171,11 +171,10 @@ public final class PendingTranscript {
       if (result.isPresent()) {
         added += RawJson.serialize(result.get()).length;
         if (added > maxBytes) {
-          throw ProblemException.of(
-              413,
-              "too-large",
+          String detail =
               "The request is larger than %d MiB together with the results of its tool calls. Shorten the conversation."
-                  .formatted(MAX_BYTES >> 20));
+                  .formatted(MAX_BYTES >> 20);
+          throw ProblemException.of(413, "too-large", detail);
         }
         format.write(message, places.get(placeholder.position()), result.get());
       }
@@ -273,14 +272,12 @@ public final class PendingTranscript {
     /** Returns a field as a list of parts, after converting a single value to one. */
     private static ArrayNode parts(ObjectNode owner, String field, String textType) {
       JsonNode value = owner.get(field);
-      return value instanceof ArrayNode list
-          ? list
-          : owner
-              .putArray(field)
-              .add(
-                  value.isTextual()
-                      ? Json.object().put("type", textType).set("text", value)
-                      : value);
+      if (value instanceof ArrayNode list) {
+        return list;
+      }
+      JsonNode part =
+          value.isTextual() ? Json.object().put("type", textType).set("text", value) : value;
+      return owner.putArray(field).add(part);
     }
 
     private static JsonNode responsesPart(SettledToolResult.Media media) {

@@ -53,17 +53,12 @@ record ApiKeyClient(ModuleClients modules) {
     }
     int limit =
         (int) QueryParameters.number(call, "limit", KeyFilter.MAX_LIMIT, 1, KeyFilter.MAX_LIMIT);
-    ApiKey.Page keys =
-        list(
-            call,
-            new KeyFilter(
-                visibility,
-                Optional.empty(),
-                principal,
-                call.query("team"),
-                call.query("q"),
-                QueryParameters.cursor(call),
-                limit));
+    var team = call.query("team");
+    var search = call.query("q");
+    var cursor = QueryParameters.cursor(call);
+    var filter =
+        new KeyFilter(visibility, Optional.empty(), principal, team, search, cursor, limit);
+    ApiKey.Page keys = list(call, filter);
     TenantRoles roles = roles(call);
     Function<ApiKey, JsonNode> render = key -> toJson(key, roles);
     return ListResponses.page(

@@ -76,10 +76,9 @@ public final class ApiKeyRoutes {
       fields.addError("roles", "each " + ResourceNames.RULE);
     }
     Optional<Instant> expires = fields.time("expires");
+    boolean isScoped = fields.any("scopes").isPresent();
     Optional<Set<Grant>> scopes =
-        fields.any("scopes").isPresent()
-            ? Optional.of(PermissionParser.parse(fields, "scopes", kinds))
-            : Optional.empty();
+        isScoped ? Optional.of(PermissionParser.parse(fields, "scopes", kinds)) : Optional.empty();
     ApiKey.Label label =
         new ApiKey.Label(
             ApiKeyClient.parseName(fields), parseTeam(fields, principal), issuer(call));
@@ -108,8 +107,7 @@ public final class ApiKeyRoutes {
       fields.validate();
     }
     Optional<Set<Grant>> limit = byLead ? withinOwnScopes(call, scopes) : scopes;
-    ApiKey.Request request =
-        new ApiKey.Request(principal, roles, limit, expires, label, Optional.empty());
+    var request = new ApiKey.Request(principal, roles, limit, expires, label, Optional.empty());
     return secretHash.isPresent()
         ? keys.importKey(call, request, secretHash.get())
         : keys.issue(call, it -> it.createKey(call.tenant(), request));

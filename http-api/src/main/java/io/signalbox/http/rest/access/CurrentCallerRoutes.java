@@ -52,10 +52,9 @@ public record CurrentCallerRoutes(ModuleClients modules, AuditArchive archive) {
     body.put("separation", AccessSettingsRoutes.separationName(membership.separated()));
     principal.owner().team().ifPresent(it -> body.put("team", it));
     ArrayNode teams = body.putArray("teams");
-    membership.teams().stream()
-        .sorted()
-        .forEach(
-            it -> teams.addObject().put("name", it).put("lead", membership.led().contains(it)));
+    var sortedTeams = membership.teams().stream().sorted();
+    sortedTeams.forEach(
+        it -> teams.addObject().put("name", it).put("lead", membership.led().contains(it)));
     if (membership.groupsOmitted()) {
       body.put("groupsNotice", Membership.GROUPS_OMITTED_NOTICE);
     }
@@ -82,10 +81,8 @@ public record CurrentCallerRoutes(ModuleClients modules, AuditArchive archive) {
     ObjectNode page = Json.object();
     ArrayNode items = page.putArray("items");
     for (JsonNode entry : entries.path("items")) {
-      items
-          .addObject()
-          .put("at", entry.path("at").asText())
-          .put("reader", entry.path("actor").asText())
+      var item = items.addObject().put("at", entry.path("at").asText());
+      item.put("reader", entry.path("actor").asText())
           .put("kind", entry.at("/detail/detail/kind").asText())
           .put("id", entry.at("/detail/detail/id").asText());
     }

@@ -61,14 +61,10 @@ public record PeopleRoutes(ModuleClients modules, PersonDirectory people) {
         QueryParameters.choice(call, "status", List.of("active", "disabled")).map("active"::equals);
     int limit = QueryParameters.limit(call);
     Teams teams = teams(call);
+    var search = call.query("q");
+    var cursor = QueryParameters.cursor(call);
     var filter =
-        new PersonDirectory.Filter(
-            Optional.empty(),
-            call.query("q"),
-            wanted,
-            active,
-            QueryParameters.cursor(call),
-            limit + 1);
+        new PersonDirectory.Filter(Optional.empty(), search, wanted, active, cursor, limit + 1);
     List<Person> found = people.list(call.tenant(), teams, filter);
     return QueryParameters.page(found, limit, Person::id, it -> toJson(call, it, teams));
   }
@@ -77,18 +73,13 @@ public record PeopleRoutes(ModuleClients modules, PersonDirectory people) {
     LeadAccess.require(call);
     String id = call.path("id");
     Teams teams = teams(call);
-    PersonDirectory.Filter filter =
+    var visible = visibleTeams(call);
+    var filter =
         new PersonDirectory.Filter(
-            Optional.of(id),
-            Optional.empty(),
-            visibleTeams(call),
-            Optional.empty(),
-            Optional.empty(),
-            1);
+            Optional.of(id), Optional.empty(), visible, Optional.empty(), Optional.empty(), 1);
+    var found = people.list(call.tenant(), teams, filter).stream().findFirst();
     Person person =
-        people.list(call.tenant(), teams, filter).stream()
-            .findFirst()
-            .orElseThrow(() -> ProblemException.notFound("There is no person '" + id + "'."));
+        found.orElseThrow(() -> ProblemException.notFound("There is no person '" + id + "'."));
     return ApiResponse.ok(withOwned(call, toJson(call, person, teams), List.of()));
   }
 

@@ -86,20 +86,20 @@ public record TeamKind() implements ResourceKind<Team> {
     if (allowances.keySet().stream().map(Owner::normalize).distinct().count() < allowances.size()) {
       fields.addError("allowances", "names one address in two letter cases; remove one of them");
     }
-    allowances.forEach(
-        (person, amount) -> {
-          if (!PERSON.matcher(person).matches()
-              && !person.matches(Pattern.quote("service:" + name) + "(/[\\w.-]{1,100}){0,4}")) {
-            fields.addError(
-                "allowances",
-                "holds '%s', which is not of the form user:ID or service:%s/NAME"
-                    .formatted(person, name));
-          } else if (TeamBudget.parse(amount).isEmpty()) {
-            fields.addError(
-                "allowances",
-                "holds '%s' for %s, but it %s".formatted(amount, person, AMOUNT_RULE));
-          }
-        });
+    for (var allowance : allowances.entrySet()) {
+      String person = allowance.getKey();
+      String amount = allowance.getValue();
+      if (!PERSON.matcher(person).matches()
+          && !person.matches(Pattern.quote("service:" + name) + "(/[\\w.-]{1,100}){0,4}")) {
+        fields.addError(
+            "allowances",
+            "holds '%s', which is not of the form user:ID or service:%s/NAME"
+                .formatted(person, name));
+      } else if (TeamBudget.parse(amount).isEmpty()) {
+        fields.addError(
+            "allowances", "holds '%s' for %s, but it %s".formatted(amount, person, AMOUNT_RULE));
+      }
+    }
     return new Team(
         name,
         fields.text("description").orElse(""),
@@ -125,10 +125,9 @@ public record TeamKind() implements ResourceKind<Team> {
     if (entries.size() > MAX_ENTRIES) {
       fields.addError(field, "must have at most " + MAX_ENTRIES + " entries");
     }
-    entries.stream()
-        .filter(form.asMatchPredicate().negate())
-        .forEach(
-            it -> fields.addError(field, "holds '%s', which is not %s".formatted(it, expected)));
+    var invalid = entries.stream().filter(form.asMatchPredicate().negate());
+    invalid.forEach(
+        it -> fields.addError(field, "holds '%s', which is not %s".formatted(it, expected)));
     return entries;
   }
 

@@ -116,10 +116,9 @@ public record UserConnectionRoutes(
     QueryParameters.requireOnly(call, "principal", "limit", "cursor");
     int limit = QueryParameters.limit(call);
     List<ConnectionTarget> targets = ConnectionTargets.read(modules, call).list();
+    var principal = call.query("principal");
     List<UserConnection> found =
-        connections
-            .store()
-            .list(call.tenant(), call.query("principal"), QueryParameters.cursor(call), limit + 1);
+        connections.store().list(call.tenant(), principal, QueryParameters.cursor(call), limit + 1);
     return QueryParameters.page(found, limit, UserConnection::id, it -> toJson(it, targets));
   }
 

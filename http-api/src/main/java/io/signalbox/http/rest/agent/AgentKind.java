@@ -237,14 +237,11 @@ public record AgentKind() implements ResourceKind<AgentDefinition> {
               .filter(it -> !rights.allowsInAnyNamespace(it.permission()));
       // All namespaces share an agent, and with it the memory scopes that it names.
       List<String> scopes = abilities.memory().stream().filter(MemoryScope::isValidName).toList();
+      var writing = needs("memory", scopes, "memory:%s:write");
+      var knowledge =
+          needs("knowledge", abilities.knowledge(), "memory:" + MemoryScope.KNOWLEDGE + "%s:read");
       Stream<Finding> memory =
-          Stream.of(
-                  needs("memory", scopes, "memory:%s:read"),
-                  needs("memory", scopes, "memory:%s:write"),
-                  needs(
-                      "knowledge",
-                      abilities.knowledge(),
-                      "memory:" + MemoryScope.KNOWLEDGE + "%s:read"))
+          Stream.of(needs("memory", scopes, "memory:%s:read"), writing, knowledge)
               .flatMap(it -> it)
               .filter(it -> !rights.allowsInAllNamespaces(it.permission()));
       return Stream.concat(memory, calls).findFirst();
@@ -310,11 +307,9 @@ public record AgentKind() implements ResourceKind<AgentDefinition> {
 
     private ApiResponse diff(ApiCall call) {
       CatalogResource from = find(call, call.path("version")).resource();
+      var named = call.query("to").map(it -> find(call, it));
       CatalogResource to =
-          call.query("to")
-              .map(it -> find(call, it))
-              .orElseGet(() -> load(call, Long.MAX_VALUE, 1).getFirst())
-              .resource();
+          named.orElseGet(() -> load(call, Long.MAX_VALUE, 1).getFirst()).resource();
       ObjectNode body = Json.object().put("name", from.name());
       body.put("from", from.version()).put("to", to.version());
       body.set("changes", Json.tree(JsonDifference.between(definition(from), definition(to))));

@@ -49,6 +49,7 @@ public record AgentRoutes(
     SingleTaskRunner taskRunner,
     ChatSessions chats) {
   public List<HttpEndpoint> endpoints() {
+    String messages = "/v1/agents/{name}/sessions/{session}/messages";
     return ChatTarget.forAgentsAndCrews(
         List.of(
             HttpEndpoint.get("/v1/agents/{name}/sessions", this::listSessions)
@@ -58,10 +59,7 @@ public record AgentRoutes(
             HttpEndpoint.get("/v1/agents/{name}/sessions/{session}", this::getSession)
                 .ownOr("agent:read", OwnerRule.HANDLER)
                 .inAnyNamespace(),
-            HttpEndpoint.postAsync(
-                    "/v1/agents/{name}/sessions/{session}/messages",
-                    Urgency.ORDINARY,
-                    this::sendMessage)
+            HttpEndpoint.postAsync(messages, Urgency.ORDINARY, this::sendMessage)
                 .requires("agent:{name}:message", OwnerRule.HANDLER)
                 .inAnyNamespace()
                 .forBrowsers()));
@@ -159,9 +157,8 @@ public record AgentRoutes(
 
   private static ApiResponse forEndUser(ApiResponse response, String session) {
     ObjectNode body = Json.object().put("session", session);
-    return response
-        .objectBody()
-        .map(it -> it.get("reply"))
+    var reply = response.objectBody().map(it -> it.get("reply"));
+    return reply
         .map(it -> ApiResponse.ok(body.set("reply", EndUserView.reply(it))))
         .orElseGet(() -> ApiResponse.accepted(body.put("status", "waiting")));
   }

@@ -60,13 +60,10 @@ public record AgentSessionRoutes(
   private static final int MAX_EDIT_LENGTH = 30_000;
 
   public List<HttpEndpoint> endpoints() {
+    var events = HttpEndpoint.get(SESSION_PATH + "/events", this::follow);
     List<HttpEndpoint> feeds =
         ChatTarget.forAgentsAndCrews(
-            List.of(
-                HttpEndpoint.get(SESSION_PATH + "/events", this::follow)
-                    .ownOr("agent:read", OwnerRule.HANDLER)
-                    .inAnyNamespace()
-                    .forBrowsers()));
+            List.of(events.ownOr("agent:read", OwnerRule.HANDLER).inAnyNamespace().forBrowsers()));
     return Stream.concat(feeds.stream(), agentEndpoints().stream()).toList();
   }
 
@@ -94,12 +91,9 @@ public record AgentSessionRoutes(
   }
 
   private SessionId sessionId(ApiCall call, AccessLevel needed) {
-    return new SessionLocator(journals)
-        .require(
-            call,
-            ChatTarget.of(call).agent(),
-            ResourceNames.validOrNotFound("session", call.path("session")),
-            needed);
+    String agent = ChatTarget.of(call).agent();
+    String session = ResourceNames.validOrNotFound("session", call.path("session"));
+    return new SessionLocator(journals).require(call, agent, session, needed);
   }
 
   /** Only the agent must exist: a session can be followed and paused before its first message. */
@@ -153,8 +147,7 @@ public record AgentSessionRoutes(
     String through = fork ? fields.text("through").orElse("") : fields.requiredText("through");
     fields.validate();
     ResourceNames.requireValid("session", name);
-    MessageContext.MessageRef from =
-        new MessageContext.MessageRef(sessionId(call, AccessLevel.FULL), through);
+    var from = new MessageContext.MessageRef(sessionId(call, AccessLevel.FULL), through);
     // The fork of an end user's session is that end user's too.
     SessionId to =
         fork

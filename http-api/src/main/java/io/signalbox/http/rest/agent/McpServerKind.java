@@ -295,12 +295,10 @@ public record McpServerKind(SecretUseCheck secrets) implements ResourceKind<McpS
       } else if (!SCHEMES.contains(scheme.getKey())) {
         fields.addError("authentication", "has the unknown scheme '" + scheme.getKey() + "'");
       } else if (!scheme.getValue().path("use").isTextual() || scheme.getValue().size() != 1) {
-        fields
-            .nestedObject("authentication")
-            .addError(
-                scheme.getKey(),
-                "must be {use: SECRET}, where the secret is a JSON object with the fields that the"
-                    + " scheme requires");
+        String rule =
+            "must be {use: SECRET}, where the secret is a JSON object with the fields that the"
+                + " scheme requires";
+        fields.nestedObject("authentication").addError(scheme.getKey(), rule);
       }
     }
     if (policy.size() > 1) {

@@ -264,9 +264,8 @@ public record ToolKind(
     JsonFieldReader fields = config.openObject("credential");
     fields.requiredText("secret");
     var _ = CredentialPlacement.parse(fields);
-    credential
-        .propertyStream()
-        .map(Map.Entry::getKey)
+    var fieldNames = credential.propertyStream().map(Map.Entry::getKey);
+    fieldNames
         .filter(it -> !List.of("secret", "scheme", "keyName").contains(it))
         .forEach(it -> fields.addError(it, "is not a known field; use secret, scheme and keyName"));
     JsonNode probe = config.any("probe").orElseGet(Json::object);
@@ -286,18 +285,12 @@ public record ToolKind(
       ObjectNode properties = schema.putObject("properties");
       properties.putObject("message").put("type", "string");
       properties.putObject("data").put("type", "object");
-      properties
-          .putObject("taskId")
-          .put("type", "string")
-          .put(
-              "description",
-              "The taskId of an earlier result whose state is input-required or auth-required. With an empty message, the result is the current state of that task.");
-      properties
-          .putObject("contextId")
-          .put("type", "string")
-          .put(
-              "description",
-              "The contextId of an earlier result, which keeps a follow-up in the same conversation.");
+      String aboutTask =
+          "The taskId of an earlier result whose state is input-required or auth-required. With an empty message, the result is the current state of that task.";
+      properties.putObject("taskId").put("type", "string").put("description", aboutTask);
+      String aboutContext =
+          "The contextId of an earlier result, which keeps a follow-up in the same conversation.";
+      properties.putObject("contextId").put("type", "string").put("description", aboutContext);
     }
     return schema;
   }
@@ -306,10 +299,9 @@ public record ToolKind(
   private static OnUnknownOutcome onUnknownOutcome(JsonFieldReader fields, ToolRisk risk) {
     Optional<String> configured = fields.text("onUnknownOutcome");
     fields.choice("onUnknownOutcome", POLICIES);
-    return configured
-        .filter(POLICIES::contains)
-        .map(OnUnknownOutcome::parse)
-        .orElse(risk == ToolRisk.READ ? OnUnknownOutcome.IDEMPOTENT : OnUnknownOutcome.ASK);
+    var declared = configured.filter(POLICIES::contains).map(OnUnknownOutcome::parse);
+    return declared.orElse(
+        risk == ToolRisk.READ ? OnUnknownOutcome.IDEMPOTENT : OnUnknownOutcome.ASK);
   }
 
   private static void validateProbe(JsonFieldReader fields, JsonFieldReader config, String kind) {

@@ -23,10 +23,8 @@ import java.util.concurrent.CompletionStage;
 /** The route that calls a tool. {@link ToolKind} stores the tools. */
 public record ToolRoutes(ModuleClients modules, SingleTaskRunner taskRunner) {
   public List<HttpEndpoint> endpoints() {
-    return List.of(
-        HttpEndpoint.postAsync("/v1/tools/{name}/call", Urgency.ORDINARY, this::call)
-            .requires("tool:{name}:call", OwnerRule.HANDLER)
-            .inAnyNamespace());
+    var callTool = HttpEndpoint.postAsync("/v1/tools/{name}/call", Urgency.ORDINARY, this::call);
+    return List.of(callTool.requires("tool:{name}:call", OwnerRule.HANDLER).inAnyNamespace());
   }
 
   private CompletionStage<ApiResponse> call(ApiCall call) {
@@ -39,10 +37,8 @@ public record ToolRoutes(ModuleClients modules, SingleTaskRunner taskRunner) {
     fields.validate();
     ObjectNode input = Json.object().put("tool", name);
     input.set("arguments", arguments);
-    return modules
-        .catalogFor(call)
-        .requireTool(call.tenant(), name)
-        .thenCompose(_ -> onBehalfOf(call, name, onBehalfOf))
+    var tool = modules.catalogFor(call).requireTool(call.tenant(), name);
+    return tool.thenCompose(_ -> onBehalfOf(call, name, onBehalfOf))
         .thenCompose(actFor -> taskRunner.run(actFor, "call-tool", input, ToolRoutes::result));
   }
 

@@ -114,6 +114,7 @@ record KindAdapters(List<KindAdapter> all) {
   }
 
   private static Stream<KindAdapter> withOwnRoutes(List<KindDescription> ofExtensions) {
+    String aboutHolds = "A legal hold protects runs that only this gateway has.";
     List<KindDescription> kinds =
         Lists.newArrayList(
             managed("crew", "/v1/crews"),
@@ -122,10 +123,7 @@ record KindAdapters(List<KindAdapter> all) {
             state(
                 "key", "/v1/keys", "The gateway generates each API key and stores only its hash."),
             state("freeze", "/v1/freezes", "A freeze answers an incident; no file may lift it."),
-            state(
-                "hold",
-                "/v1/audit/holds",
-                "A legal hold protects runs that only this gateway has."));
+            state("hold", "/v1/audit/holds", aboutHolds));
     kinds.addAll(ofExtensions);
     kinds.add(state("search", "/v1/searches", "A saved search is private to its owner."));
     KindDescription workflow =

@@ -82,10 +82,8 @@ record NamedKindAdapter(
 
   @Override
   public TrialResult tryWrite(InternalApi api, ResourceDocument document) {
-    JsonNode response =
-        api.send(writeRequest(document.name()), writeQuery, Optional.of(document.spec()))
-            .body()
-            .orElseThrow();
+    var reply = api.send(writeRequest(document.name()), writeQuery, Optional.of(document.spec()));
+    JsonNode response = reply.body().orElseThrow();
     // An OpenAPI document can be sent as text or as an object, so its digest decides.
     Optional<JsonNode> same =
         Optional.of(response)

@@ -210,16 +210,12 @@ public final class ResourceFileRoutes {
     Permissions rights =
         new Permissions(
             it.rights().sets().stream().<Set<Grant>>map(layer -> Sets.union(layer, own)).toList());
+    var granted = Optional.of(rights);
+    var behalf = it.onBehalfOf();
+    var membership = it.membership();
     return call.withPrincipal(
         new Principal(
-            it.tenant(),
-            it.id(),
-            it.roles(),
-            false,
-            Optional.of(rights),
-            it.onBehalfOf(),
-            it.scopes(),
-            it.membership()));
+            it.tenant(), it.id(), it.roles(), false, granted, behalf, it.scopes(), membership));
   }
 
   private Map<ResourceId, List<ValidationError>> findUnknownReferences(

@@ -63,10 +63,8 @@ final class ResourceFileSchema {
     }
     String path = adapter.description().path();
     JsonNode paths = openApi.path("paths");
-    return Stream.of(
-            paths.path(path + "/{name}").path("put"),
-            paths.path(path).path("put"),
-            paths.path(path).path("post"))
+    JsonNode byName = paths.path(path + "/{name}").path("put");
+    return Stream.of(byName, paths.path(path).path("put"), paths.path(path).path("post"))
         .map(it -> it.at("/requestBody/content/application~1json/schema"))
         .filter(JsonNode::isObject)
         .findFirst()

@@ -64,13 +64,12 @@ public final class ApprovalLinkPage {
     ApprovalText.reasons(view).forEach((rule, why) -> appendEntry(body, rule, why));
     appendEntry(body, "You decide as", link.principal());
     body.append("</dl>");
-    ApprovalText.userRequest(view)
-        .filter(_ -> link.showsUserRequest())
-        .ifPresent(
-            it ->
-                body.append(
-                    "<h2>%s</h2><blockquote>%s</blockquote>"
-                        .formatted(escapeHtml(it.label()), escapeHtml(it.text()))));
+    var request = ApprovalText.userRequest(view).filter(_ -> link.showsUserRequest());
+    request.ifPresent(
+        it ->
+            body.append(
+                "<h2>%s</h2><blockquote>%s</blockquote>"
+                    .formatted(escapeHtml(it.label()), escapeHtml(it.text()))));
     String rest = form.describeRest();
     if (!rest.isEmpty()) {
       body.append("<h2>").append(view.tool().isPresent() ? "Arguments" : "Details");
@@ -94,14 +93,9 @@ public final class ApprovalLinkPage {
   /** Renders the confirmation of a decision. */
   static ApiResponse confirmation(String decision, String note) {
     String title = decision.equals("approve") ? "Approved" : "Rejected";
-    return page(
-        200,
-        title,
-        "<h1>"
-            + title
-            + "</h1><p>Thank you. "
-            + escapeHtml(note)
-            + " You can close this page.</p>");
+    String body =
+        "<h1>" + title + "</h1><p>Thank you. " + escapeHtml(note) + " You can close this page.</p>";
+    return page(200, title, body);
   }
 
   /** Renders the reason why no decision can be made. */
@@ -112,11 +106,10 @@ public final class ApprovalLinkPage {
   /** Renders an error with a link to the page at which the reader can continue. */
   public static ApiResponse errorPage(
       int status, String title, String text, String link, String label) {
-    return page(
-        status,
-        title,
+    String body =
         "<h1>%s</h1><p>%s</p><p><a href=\"%s\">%s</a></p>"
-            .formatted(escapeHtml(title), escapeHtml(text), escapeHtml(link), escapeHtml(label)));
+            .formatted(escapeHtml(title), escapeHtml(text), escapeHtml(link), escapeHtml(label));
+    return page(status, title, body);
   }
 
   private static ApiResponse page(int status, String title, String body) {
@@ -129,11 +122,9 @@ public final class ApprovalLinkPage {
             + "</style></head><body><header>Signalbox</header>"
             + body
             + "</body></html>";
+    var response = HttpResponse.create().withStatus(status);
     return new ApiResponse.RawResponse(
-        HttpResponse.create()
-            .withStatus(status)
-            .withEntity(ContentTypes.TEXT_HTML_UTF8, html)
-            .addHeaders(SECURITY_HEADERS));
+        response.withEntity(ContentTypes.TEXT_HTML_UTF8, html).addHeaders(SECURITY_HEADERS));
   }
 
   private static void appendEntry(StringBuilder body, String name, String value) {

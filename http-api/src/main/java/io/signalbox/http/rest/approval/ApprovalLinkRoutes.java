@@ -52,10 +52,9 @@ public record ApprovalLinkRoutes(
           410, "This request has been settled", "It is already " + view.status() + ".");
     }
     if (link.argumentsHash().isPresent() && !link.argumentsHash().equals(view.argumentsHash())) {
-      return errorPage(
-          410,
-          "This request has changed",
-          "The arguments were changed after this link was sent, so the link is no longer valid.");
+      String advice =
+          "The arguments were changed after this link was sent, so the link is no longer valid.";
+      return errorPage(410, "This request has changed", advice);
     }
     return ApprovalLinkPage.form(new ApprovalLinkForm(view, Map.of()), link, Optional.empty());
   }
@@ -94,20 +93,13 @@ public record ApprovalLinkRoutes(
                 && form.keySet().stream().anyMatch(it -> it.startsWith(ApprovalLinkForm.PREFIX))
             ? new ApprovalLinkForm(loadApproval(link), form).edited()
             : Optional.empty();
-    Principal principal =
-        new Principal(link.tenant(), link.principal(), Set.copyOf(link.roles()), false);
-    ApprovalDecisionService.Decision decision =
+    var principal = new Principal(link.tenant(), link.principal(), Set.copyOf(link.roles()), false);
+    String shortened = reason.substring(0, Math.min(reason.length(), MAX_REASON_LENGTH));
+    var given = Optional.of(shortened).filter(it -> !it.isEmpty());
+    var via = Optional.of("link:" + link.channel());
+    var decision =
         new ApprovalDecisionService.Decision(
-            decisionValue,
-            principal,
-            Optional.of(
-                    reason.length() > MAX_REASON_LENGTH
-                        ? reason.substring(0, MAX_REASON_LENGTH)
-                        : reason)
-                .filter(it -> !it.isEmpty()),
-            edited,
-            link.argumentsHash(),
-            Optional.of("link:" + link.channel()));
+            decisionValue, principal, given, edited, link.argumentsHash(), via);
     ApprovalView decided;
     try {
       RunId run = ApprovalIds.runOf(link.tenant(), link.approval());
@@ -128,11 +120,8 @@ public record ApprovalLinkRoutes(
     StringBuilder text = new StringBuilder(problem.detail());
     for (JsonNode error : problem.toResponse("").body().orElseThrow().path("errors")) {
       String field = error.path("pointer").asText().replaceFirst("^/(arguments/?)?", "");
-      text.append(
-          " %s: %s."
-              .formatted(
-                  field.isEmpty() ? "Data" : ApprovalText.label(field),
-                  error.path("message").asText()));
+      String label = field.isEmpty() ? "Data" : ApprovalText.label(field);
+      text.append(" %s: %s.".formatted(label, error.path("message").asText()));
     }
     return text.toString();
   }

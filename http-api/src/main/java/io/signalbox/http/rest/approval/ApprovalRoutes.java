@@ -61,6 +61,8 @@ public record ApprovalRoutes(
   private static final int MAX_COUNTED = 200;
 
   public List<HttpEndpoint> endpoints() {
+    var release = ifVisible(it -> handle(it, Handling.RELEASE, Optional.empty(), Optional.empty()));
+    var claim = ifVisible(it -> handle(it, Handling.CLAIM, Optional.empty(), Optional.empty()));
     return List.of(
         HttpEndpoint.get("/v1/approvals", this::list)
             .requires("approval:read", OwnerRule.HANDLER)
@@ -69,15 +71,9 @@ public record ApprovalRoutes(
             .requires("approval:read", OwnerRule.APPROVAL),
         HttpEndpoint.post("/v1/approvals/{id}/decisions", Urgency.URGENT, ifVisible(this::decide))
             .requires("approval:decide", OwnerRule.APPROVAL),
-        HttpEndpoint.post(
-                "/v1/approvals/{id}/claim",
-                Urgency.ORDINARY,
-                ifVisible(it -> handle(it, Handling.CLAIM, Optional.empty(), Optional.empty())))
+        HttpEndpoint.post("/v1/approvals/{id}/claim", Urgency.ORDINARY, claim)
             .requires("approval:claim", OwnerRule.APPROVAL),
-        HttpEndpoint.delete(
-                "/v1/approvals/{id}/claim",
-                Urgency.ORDINARY,
-                ifVisible(it -> handle(it, Handling.RELEASE, Optional.empty(), Optional.empty())))
+        HttpEndpoint.delete("/v1/approvals/{id}/claim", Urgency.ORDINARY, release)
             .requires("approval:write", OwnerRule.APPROVAL),
         HttpEndpoint.post(
                 "/v1/approvals/{id}/delegations", Urgency.ORDINARY, ifVisible(this::delegate))
@@ -104,10 +100,9 @@ public record ApprovalRoutes(
             ? page.items()
             : join(NamespaceScopeGuard.filterByRun(modules, call, page.items(), ApprovalView::run));
     List<String> runs = items.stream().map(ApprovalView::run).distinct().toList();
+    boolean seesAll = call.visibility().ignoresOwners();
     Map<String, Owner> owners =
-        call.visibility().ignoresOwners()
-            ? Map.of()
-            : join(views.findNamespaces(call.tenant(), runs)).owners();
+        seesAll ? Map.of() : join(views.findNamespaces(call.tenant(), runs)).owners();
     return ListResponses.page(
         call,
         items,
@@ -139,10 +134,8 @@ public record ApprovalRoutes(
   /** The approval can be decided without its related actions, so a failure only leaves them out. */
   private ApiResponse showWithRelated(ApiCall call, ApprovalView approval) {
     ObjectNode json = (ObjectNode) toJson(approval, call.caller());
-    Visibility visibility =
-        call.caller().rights().allowsInAllNamespaces("run:read")
-            ? call.visibility()
-            : Visibility.ownOnly(call.caller());
+    boolean readsAll = call.caller().rights().allowsInAllNamespaces("run:read");
+    Visibility visibility = readsAll ? call.visibility() : Visibility.ownOnly(call.caller());
     try {
       var related = actions.findRelated(call.tenant(), approval.id(), visibility, MAX_RELATED);
       json.putArray("relatedActions").addAll(related.stream().map(ActionRoutes::toJson).toList());
@@ -279,15 +272,11 @@ public record ApprovalRoutes(
     }
     // Only the approvals that guardrails request name a call and have no terms.
     boolean isGuardrailHold = HoldReason.of(approval) == HoldReason.Review.GUARDRAIL;
-    JsonNode details =
-        !isGuardrailHold || approval.status().equals("approved") || isApprover(approval, reader)
-            ? approval.details()
-            : HeldResults.conceal(approval.details());
-    return json.set(
-        "details",
-        approval.tool().isEmpty() || mayReadRequest(approval, reader)
-            ? details
-            : withoutRequest(details));
+    boolean showsAll =
+        !isGuardrailHold || approval.status().equals("approved") || isApprover(approval, reader);
+    JsonNode details = showsAll ? approval.details() : HeldResults.conceal(approval.details());
+    boolean showsRequest = approval.tool().isEmpty() || mayReadRequest(approval, reader);
+    return json.set("details", showsRequest ? details : withoutRequest(details));
   }
 
   /** The routes have checked the run's owner and namespace, but not the permission to read runs. */

@@ -38,34 +38,28 @@ public record SlackDecisionHandler(
     String decision = id.substring(PREFIX.length());
     Optional<String> via = Optional.of("slack:" + name);
     Optional<String> hash = Optional.of(value.path("hash").asText("")).filter(it -> !it.isEmpty());
+    var channel = modules.catalog().get(tenant, "channel", name);
     return Optional.of(
-        modules
-            .catalog()
-            .get(tenant, "channel", name)
-            .thenComposeAsync(
-                found -> {
-                  Principal principal;
-                  try {
-                    principal = resolvePrincipal(tenant, toChannel(found), payload);
-                    if (people
-                        .find(tenant, principal.id())
-                        .filter(it -> !it.isActive())
-                        .isPresent()) {
-                      throw notPermitted(principal.id() + " is disabled and cannot decide.");
-                    }
-                  } catch (ProblemException problem) {
-                    String user = payload.path("user").path("id").asText("unknown");
-                    decisions.recordUnmappedUser(
-                        tenant, "slack:" + user, approval, problem.detail());
-                    throw problem;
-                  }
-                  var run = ApprovalIds.runOf(tenant, approval);
-                  var made =
-                      new ApprovalDecisionService.Decision(
-                          decision, principal, reason(payload), Optional.empty(), hash, via);
-                  return decisions.decide(run, approval, made);
-                },
-                Thread::startVirtualThread));
+        channel.thenComposeAsync(
+            found -> {
+              Principal principal;
+              try {
+                principal = resolvePrincipal(tenant, toChannel(found), payload);
+                if (people.find(tenant, principal.id()).filter(it -> !it.isActive()).isPresent()) {
+                  throw notPermitted(principal.id() + " is disabled and cannot decide.");
+                }
+              } catch (ProblemException problem) {
+                String user = payload.path("user").path("id").asText("unknown");
+                decisions.recordUnmappedUser(tenant, "slack:" + user, approval, problem.detail());
+                throw problem;
+              }
+              var run = ApprovalIds.runOf(tenant, approval);
+              var made =
+                  new ApprovalDecisionService.Decision(
+                      decision, principal, reason(payload), Optional.empty(), hash, via);
+              return decisions.decide(run, approval, made);
+            },
+            Thread::startVirtualThread));
   }
 
   private static Principal resolvePrincipal(
@@ -76,14 +70,13 @@ public record SlackDecisionHandler(
     if (channel.kind() != Kind.SLACK || (!expectedTeam.isEmpty() && !expectedTeam.equals(team))) {
       throw notPermitted("The button belongs to another workspace.");
     }
-    return channel
-        .person(user)
-        .map(it -> new Principal(tenant, it.principal(), Set.copyOf(it.roles()), false))
-        .orElseThrow(
-            () ->
-                notPermitted(
-                    "The Slack user %s is not mapped to a principal in channel %s."
-                        .formatted(user, channel.name())));
+    var person = channel.person(user);
+    if (person.isEmpty()) {
+      throw notPermitted(
+          "The Slack user %s is not mapped to a principal in channel %s."
+              .formatted(user, channel.name()));
+    }
+    return new Principal(tenant, person.get().principal(), Set.copyOf(person.get().roles()), false);
   }
 
   private static ProblemException notPermitted(String detail) {

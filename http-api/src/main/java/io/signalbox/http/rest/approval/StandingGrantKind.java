@@ -55,25 +55,16 @@ public record StandingGrantKind(InstantSource clock)
           "must have a JSON Schema for each argument, or be {} if the tool takes none");
     }
     Map<String, JsonNode> arguments = new LinkedHashMap<>();
-    fields
-        .object("arguments")
-        .ifPresent(
-            schemas ->
-                schemas.properties().forEach(it -> arguments.put(it.getKey(), it.getValue())));
+    var declared = fields.object("arguments");
+    declared.ifPresent(
+        schemas -> schemas.properties().forEach(it -> arguments.put(it.getKey(), it.getValue())));
     Optional<String> reason = fields.text("reason");
     Optional<String> toolDigest = fields.text("toolDigest");
-    return author ->
-        new StandingGrant(
-            id,
-            tool,
-            agent,
-            arguments,
-            until,
-            reason,
-            author.id(),
-            author.localAdmin(),
-            toolDigest,
-            principal);
+    return author -> {
+      boolean isAdmin = author.localAdmin();
+      return new StandingGrant(
+          id, tool, agent, arguments, until, reason, author.id(), isAdmin, toolDigest, principal);
+    };
   }
 
   @Override

@@ -135,10 +135,9 @@ public record ProviderKind(ConnectionDirectory directory)
     Optional<String> model =
         JsonFieldReader.bind(
             call.jsonOrEmpty(), it -> it.matching("model", MODEL, "must be the name of a model"));
-    return directory
-        .test(call.tenant(), name, model)
-        .map(it -> ApiResponse.ok(it))
-        .orElseThrow(() -> ProblemException.notFound("There is no provider '" + name + "'."));
+    var tested = directory.test(call.tenant(), name, model).map(it -> ApiResponse.ok(it));
+    return tested.orElseThrow(
+        () -> ProblemException.notFound("There is no provider '" + name + "'."));
   }
 
   @Override
@@ -153,26 +152,18 @@ public record ProviderKind(ConnectionDirectory directory)
     Optional<String> baseUrl = optionalText(fields, "baseUrl");
     Optional<String> secret = optionalText(fields, "apiKeySecret");
     List<String> apis = fields.texts("apis");
+    var kindError = error("/kind", findKindError(kind, directory.kinds()));
+    var urlError = error("/baseUrl", baseUrl.flatMap(ProviderKind::findUrlError));
+    var secretError = error("/apiKeySecret", secret.flatMap(ProviderKind::findSecretError));
+    var apiError =
+        error("/apis", Optional.of("may list only " + APIS).filter(_ -> !APIS.containsAll(apis)));
     List<ValidationError> errors =
-        Stream.of(
-                error("/kind", findKindError(kind, directory.kinds())),
-                error("/baseUrl", baseUrl.flatMap(ProviderKind::findUrlError)),
-                error("/apiKeySecret", secret.flatMap(ProviderKind::findSecretError)),
-                error(
-                    "/apis",
-                    Optional.of("may list only " + APIS).filter(_ -> !APIS.containsAll(apis))))
-            .flatMap(Optional::stream)
-            .toList();
-    ProviderDefinition provider =
+        Stream.of(kindError, urlError, secretError, apiError).flatMap(Optional::stream).toList();
+    var prices = PriceParser.parseAll(fields, MAX_PRICES);
+    var models = parseModels(fields);
+    var provider =
         new ProviderDefinition(
-            name,
-            kind,
-            baseUrl,
-            secret,
-            apis,
-            PriceParser.parseAll(fields, MAX_PRICES),
-            parseModels(fields),
-            parseCloudAccess(fields));
+            name, kind, baseUrl, secret, apis, prices, models, parseCloudAccess(fields));
     (errors.isEmpty() ? directory.validate(provider) : errors)
         .forEach(it -> fields.addErrorAt(it.pointer(), it.message()));
     return provider;
@@ -223,10 +214,9 @@ public record ProviderKind(ConnectionDirectory directory)
               && url.getRawQuery() == null
               && url.getRawFragment() == null
               && PlainCredentials.maskText(text).equals(text);
-      return isPlain
-          ? Optional.empty()
-          : Optional.of(
-              "must have no login, key, query or fragment; put the key in a secret and name it in apiKeySecret");
+      String rule =
+          "must have no login, key, query or fragment; put the key in a secret and name it in apiKeySecret";
+      return isPlain ? Optional.empty() : Optional.of(rule);
     } catch (URISyntaxException _) {
       return malformed;
     }

@@ -159,14 +159,13 @@ public record BudgetKind(BudgetScopeValidator scopes, ModelDirectory models, Ins
     private QuotaAmounts send(ApiCall call, BudgetCorrection correction) {
       Function<ActorRef<QuotaReply>, QuotaCommand> correct =
           to -> new QuotaCommand.Correct(call.path("name"), correction, to);
+      String missing =
+          "There is no budget with this name that has a counter with this value in its current period. GET /v1/budgets/NAME lists its values, such as user:NAME for a member.";
       return Blocking.await(
               modules.quotas().ask(call.tenant(), QuotaReply.Corrected.class, correct))
           .before()
           .orElseThrow(
-              () ->
-                  ProblemException.notFound(
-                          "There is no budget with this name that has a counter with this value in its current period. GET /v1/budgets/NAME lists its values, such as user:NAME for a member.")
-                      .withCode(ErrorCode.forMissing("budget")));
+              () -> ProblemException.notFound(missing).withCode(ErrorCode.forMissing("budget")));
     }
   }
 }

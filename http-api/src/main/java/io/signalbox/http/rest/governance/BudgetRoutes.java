@@ -186,13 +186,12 @@ record BudgetRoutes(ModuleClients modules, ModelDirectory directory, InstantSour
       return ApiResponse.ok(
           Blocking.await(withUsage(call.tenant(), json, BudgetKind.toBudget(stored), viewers)));
     }
+    var visible = cached.filter(it -> viewers.stream().allMatch(viewer -> viewer.sees(it)));
     Budget budget =
-        cached
-            .filter(it -> viewers.stream().allMatch(viewer -> viewer.sees(it)))
-            .orElseThrow(
-                () ->
-                    ProblemException.notFound("There is no budget with this name.")
-                        .withCode(ErrorCode.forMissing("budget")));
+        visible.orElseThrow(
+            () ->
+                ProblemException.notFound("There is no budget with this name.")
+                    .withCode(ErrorCode.forMissing("budget")));
     return ApiResponse.ok(
         Blocking.await(withUsage(call.tenant(), toJson(budget, viewers), budget, viewers)));
   }
@@ -215,14 +214,13 @@ record BudgetRoutes(ModuleClients modules, ModelDirectory directory, InstantSour
     Optional<String> team = call.query("team");
     team.ifPresent(
         it -> viewers.add(viewerOf(new Owner("", team, Optional.empty()), Set.of(it), Set.of(it))));
-    call.query("person")
-        .map(Owner::person)
-        .ifPresent(
-            it -> {
-              // The groups of a person are known only from its own credentials.
-              Set<String> teams = team.map(Set::of).orElseGet(() -> rules.teams().of(it, Set.of()));
-              viewers.add(viewerOf(new Owner(it, team, Optional.empty()), teams, Set.of()));
-            });
+    var person = call.query("person").map(Owner::person);
+    person.ifPresent(
+        it -> {
+          // The groups of a person are known only from its own credentials.
+          Set<String> teams = team.map(Set::of).orElseGet(() -> rules.teams().of(it, Set.of()));
+          viewers.add(viewerOf(new Owner(it, team, Optional.empty()), teams, Set.of()));
+        });
     return viewers;
   }
 

@@ -52,21 +52,17 @@ public record JournalDeletionRoutes(
       throw ProblemException.notPermitted(call.permission());
     }
     ResourceNames.requireValid("agent", call.path("name"));
-    SessionId session =
-        sessions.require(
-            call,
-            ChatTarget.of(call).agent(),
-            ResourceNames.requireValid("session", call.path("session")),
-            AccessLevel.CONTROL);
+    String agent = ChatTarget.of(call).agent();
+    String name = ResourceNames.requireValid("session", call.path("session"));
+    SessionId session = sessions.require(call, agent, name, AccessLevel.CONTROL);
     var request = new DeletionRequest.OfSession(session, call.caller().id(), reason(call));
     return Blocking.await(archive.delete(request).thenApply(_ -> ApiResponse.noContent()));
   }
 
   private ApiResponse deleteConversation(ApiCall call) {
-    ConversationId id =
-        new ConversationId(
-            RunIds.fromPathOrInvalid(call),
-            ResourceNames.requireValid("conversation", call.path("conversation")));
+    var runId = RunIds.fromPathOrInvalid(call);
+    String name = ResourceNames.requireValid("conversation", call.path("conversation"));
+    var id = new ConversationId(runId, name);
     RunView run = join(modules.runs().get(id.run()));
     if (!run.status().ended()) {
       throw ProblemException.conflict(

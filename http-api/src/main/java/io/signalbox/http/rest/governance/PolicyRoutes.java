@@ -74,15 +74,13 @@ public record PolicyRoutes(ModuleClients modules, InstantSource clock) {
     }
     JsonFieldReader workflow =
         fields.optionalObject("workflow").orElseGet(() -> JsonFieldReader.of(Json.object()));
-    PolicyReplayRequest replay =
+    var candidates = parseCandidates(fields);
+    var namespace = workflow.text("namespace");
+    var name = workflow.text("name");
+    int maxRuns = fields.integer("runs", 100, 1, 1000);
+    var replay =
         new PolicyReplayRequest(
-            parseCandidates(fields),
-            from,
-            to,
-            workflow.text("namespace"),
-            workflow.text("name"),
-            fields.integer("runs", 100, 1, 1000),
-            parseStandingPlans(fields));
+            candidates, from, to, namespace, name, maxRuns, parseStandingPlans(fields));
     fields.validate();
     JsonNode result = join(modules.access().policies().replay(call.tenant(), replay));
     Stream<String> runs = result.path("changed").valueStream().map(it -> it.path("run").asText());

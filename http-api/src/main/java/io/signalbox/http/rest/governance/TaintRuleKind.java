@@ -99,15 +99,13 @@ public record TaintRuleKind() implements ResourceKind<TaintRule> {
     if (patterns.size() > 500) {
       fields.addError("routineCommands", "must hold at most 500 commands");
     }
-    patterns.stream()
-        .filter(it -> !ROUTINE_COMMAND.matcher(it).matches())
-        .limit(10)
-        .forEach(
-            it ->
-                fields.addError(
-                    "routineCommands",
-                    "has \"%s\", but each entry must be one command of at most 300 characters, without quotes or shell operators, whose program is named without *"
-                        .formatted(it)));
+    var invalid = patterns.stream().filter(it -> !ROUTINE_COMMAND.matcher(it).matches()).limit(10);
+    invalid.forEach(
+        it ->
+            fields.addError(
+                "routineCommands",
+                "has \"%s\", but each entry must be one command of at most 300 characters, without quotes or shell operators, whose program is named without *"
+                    .formatted(it)));
     return patterns;
   }
 

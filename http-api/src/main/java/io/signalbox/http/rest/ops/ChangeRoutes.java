@@ -72,11 +72,9 @@ public record ChangeRoutes(
                                 Optional.of(
                                     Pair.create(it.position(), toEvents(call, position, it)))))
             .mapConcat(it -> it);
+    var changes = Source.from(toEvents(call, first.position(), first)).concat(subsequent);
     Source<ByteString, NotUsed> events =
-        Source.from(toEvents(call, first.position(), first))
-            .concat(subsequent)
-            .prepend(Source.single(STREAM_PREAMBLE))
-            .keepAlive(heartbeat, () -> HEARTBEAT);
+        changes.prepend(Source.single(STREAM_PREAMBLE)).keepAlive(heartbeat, () -> HEARTBEAT);
     return StreamingResponses.sse(events);
   }
 

@@ -72,10 +72,9 @@ public record SummaryRoutes(ModuleClients modules, QuotaQueryClient quotas, Inst
 
   /** Shows each agent with its most specific budget and that budget's usage. */
   private ArrayNode spendingToJson(ApiCall call, List<Spent> spent, Instant now) {
-    List<Budget> budgets =
-        spent.isEmpty() || !call.caller().rights().allowsInAllNamespaces("admin:budget:read")
-            ? List.of()
-            : listBudgets(call.tenant());
+    boolean hidesBudgets =
+        spent.isEmpty() || !call.caller().rights().allowsInAllNamespaces("admin:budget:read");
+    List<Budget> budgets = hidesBudgets ? List.of() : listBudgets(call.tenant());
     Map<String, QuotaReply.Gauges> usage = new HashMap<>();
     ArrayNode list = Json.MAPPER.createArrayNode();
     for (Spent it : spent) {

@@ -65,12 +65,10 @@ public record UnsafeStateRoutes(
     }
     List<String> schedules = findSchedulesOfLeavers(call);
     if (!schedules.isEmpty()) {
-      states.add(
-          UnsafeState.of(
-              "schedule_of_offboarded_person",
-              "These schedules still start runs for a person who was offboarded.",
-              "Take each one over with `signalbox schedules adopt NAMESPACE/NAME`, or pause them with `signalbox people offboard PERSON --schedules pause`.",
-              schedules));
+      String problem = "These schedules still start runs for a person who was offboarded.";
+      String remedy =
+          "Take each one over with `signalbox schedules adopt NAMESPACE/NAME`, or pause them with `signalbox people offboard PERSON --schedules pause`.";
+      states.add(UnsafeState.of("schedule_of_offboarded_person", problem, remedy, schedules));
     }
     if (call.caller().operator()) {
       states.addAll(ofNode);

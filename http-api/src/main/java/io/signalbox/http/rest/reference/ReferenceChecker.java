@@ -83,10 +83,9 @@ public record ReferenceChecker(
   /** Adds the warnings about a policy's conditions and about the schemas of replies. */
   List<ValidationError> withContentWarnings(
       List<ValidationError> warnings, ResourceId id, JsonNode body) {
+    boolean isPolicy = id.kind().equals("policy");
     List<ValidationError> own =
-        id.kind().equals("policy")
-            ? linter.findWarnings(body)
-            : OutputSchemaWarnings.find(id.kind(), body);
+        isPolicy ? linter.findWarnings(body) : OutputSchemaWarnings.find(id.kind(), body);
     return Stream.concat(withoutRepeats(warnings), own.stream()).toList();
   }
 
@@ -158,10 +157,9 @@ public record ReferenceChecker(
 
   /** Returns the prefixes of the MCP servers that have not listed their tools yet. */
   private Stream<String> awaitedPrefixes(ApiCall call) {
-    return Blocking.await(modules.catalog().mcpServers().list(call.tenant(), Optional.empty()))
-        .stream()
-        .filter(it -> it.seenAt().isEmpty())
-        .map(it -> it.server().prefix());
+    var servers =
+        Blocking.await(modules.catalog().mcpServers().list(call.tenant(), Optional.empty()));
+    return servers.stream().filter(it -> it.seenAt().isEmpty()).map(it -> it.server().prefix());
   }
 
   private Stream<String> namesOutsideCatalog(ApiCall call, String kind) {

@@ -40,10 +40,8 @@ public record ResourceRoutes<T>(ResourceKind<T> kind, ModuleClients modules) {
             .map(it -> guard(it, "read", OwnerRule.DEFINITION_SHOW));
     var put = HttpEndpoint.put(item, Urgency.ORDINARY, this::put);
     var delete = HttpEndpoint.delete(item, Urgency.URGENT, this::delete);
-    Stream<HttpEndpoint> writes =
-        Stream.of(
-            guard(put, "write", OwnerRule.DEFINITION_SAVE),
-            guard(delete, "write", OwnerRule.DEFINITION));
+    var save = guard(put, "write", OwnerRule.DEFINITION_SAVE);
+    Stream<HttpEndpoint> writes = Stream.of(save, guard(delete, "write", OwnerRule.DEFINITION));
     return Streams.concat(reads, writes, kind.extraEndpoints(modules).stream()).toList();
   }
 

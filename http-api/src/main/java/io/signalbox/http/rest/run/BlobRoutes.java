@@ -29,10 +29,8 @@ public record BlobRoutes(ModuleClients modules, BlobStore blobs) {
   private static final Pattern DIGEST = Pattern.compile("[0-9a-f]{64}");
 
   public List<HttpEndpoint> endpoints() {
-    return List.of(
-        HttpEndpoint.get("/v1/blobs/{digest}", this::get)
-            .requires("blob:read", OwnerRule.HANDLER)
-            .inAnyNamespace());
+    var download = HttpEndpoint.get("/v1/blobs/{digest}", this::get);
+    return List.of(download.requires("blob:read", OwnerRule.HANDLER).inAnyNamespace());
   }
 
   private ApiResponse get(ApiCall call) {
@@ -60,11 +58,8 @@ public record BlobRoutes(ModuleClients modules, BlobStore blobs) {
   private static void requireReadable(ApiCall call, String digest, List<Owner> owners) {
     Visibility visibility = call.visibility();
     if (owners.stream().noneMatch(visibility::listsContentOf)) {
-      Owner owner =
-          owners.stream()
-              .filter(it -> visibility.accessTo(it).allows(AccessLevel.READ))
-              .findFirst()
-              .orElse(Owner.ADMINISTRATORS);
+      var readable = owners.stream().filter(it -> visibility.accessTo(it).allows(AccessLevel.READ));
+      Owner owner = readable.findFirst().orElse(Owner.ADMINISTRATORS);
       call.require(owner, AccessLevel.READ, "blob", digest, () -> missing(digest));
     }
   }

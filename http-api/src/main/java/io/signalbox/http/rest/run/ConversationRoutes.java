@@ -58,10 +58,8 @@ public record ConversationRoutes(
     }
     // This is checked first, so that every entry written before the end is found below.
     boolean ended = hasRunEnded(id);
-    List<FeedFollower.Event> events =
-        conversations.readAfter(id, Long.parseLong(cursor), limit).stream()
-            .map(CrewStreamRoutes::toEvent)
-            .toList();
+    var entries = conversations.readAfter(id, Long.parseLong(cursor), limit);
+    List<FeedFollower.Event> events = entries.stream().map(CrewStreamRoutes::toEvent).toList();
     return new FeedFollower.PollResult(
         events, events.isEmpty() ? cursor : events.getLast().id(), ended && events.isEmpty());
   }
@@ -79,13 +77,8 @@ public record ConversationRoutes(
     if (conversations.lastPosition(id) == 0) {
       throw ProblemException.notFound("The run has no conversation with this name.");
     }
-    Remark remark =
-        Remark.say(
-            call.seed().orElseGet(() -> UUID.randomUUID().toString()),
-            call.caller().id(),
-            to,
-            text,
-            text);
+    String key = call.seed().orElseGet(() -> UUID.randomUUID().toString());
+    Remark remark = Remark.say(key, call.caller().id(), to, text, text);
     return new ApiResponse.JsonResponse(
         201, Json.object().put("position", conversations.append(id, remark, "").position()));
   }

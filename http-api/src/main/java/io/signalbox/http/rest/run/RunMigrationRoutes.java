@@ -96,19 +96,12 @@ public record RunMigrationRoutes(
       boolean needsCheck =
           !call.visibility().overseesAll()
               && !original.workflow().namespace().equals(MessageOrigin.SYSTEM_NAMESPACE);
-      Optional<String> digest =
-          version
-              .or(() -> Optional.of(original.workflow().version()).filter(_ -> needsCheck))
-              .map(it -> findVersion(call, original, it).digest());
+      var wanted =
+          version.or(() -> Optional.of(original.workflow().version()).filter(_ -> needsCheck));
+      Optional<String> digest = wanted.map(it -> findVersion(call, original, it).digest());
+      var caller = Optional.of(call.caller().caller());
       var request =
-          new ForkRun(
-              from.id(),
-              atSeq,
-              digest,
-              input,
-              context,
-              call.caller().id(),
-              Optional.of(call.caller().caller()));
+          new ForkRun(from.id(), atSeq, digest, input, context, call.caller().id(), caller);
       run = join(modules.runs().ask(fork, replyTo -> new RunCommand.Fork(request, replyTo)));
     } catch (RuntimeException e) {
       ProblemException problem = ProblemMapper.toProblem(e);

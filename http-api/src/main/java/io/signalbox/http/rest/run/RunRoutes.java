@@ -88,19 +88,16 @@ public record RunRoutes(
     if (labels.size() > MAX_LABELS) {
       fields.addError("labels", "may hold at most " + MAX_LABELS + " labels");
     }
-    labels.forEach(
-        (key, value) -> {
-          if (ReservedLabels.contains(key)) {
-            fields.addError("labels", "must not have '" + key + "', which only the gateway sets");
-          }
-          if (key.isBlank()
-              || key.length() > MAX_LABEL_LENGTH
-              || value.length() > MAX_LABEL_LENGTH) {
-            fields.addError(
-                "labels",
-                "must have keys of 1 to 256 characters and values of at most 256 characters");
-          }
-        });
+    for (var label : labels.entrySet()) {
+      String key = label.getKey();
+      if (ReservedLabels.contains(key)) {
+        fields.addError("labels", "must not have '" + key + "', which only the gateway sets");
+      }
+      if (key.isBlank() || Math.max(key.length(), label.getValue().length()) > MAX_LABEL_LENGTH) {
+        fields.addError(
+            "labels", "must have keys of 1 to 256 characters and values of at most 256 characters");
+      }
+    }
     fields.validate();
     return new RunStarter.StartRequest(
         namespace, name, version, input.orElseGet(Json::object), labels, id, false);
@@ -160,10 +157,8 @@ public record RunRoutes(
   /** A list item has those fields of a run that the list view stores. */
   private static JsonNode toListItem(Views.RunRow row) {
     ObjectNode item = Json.object().put("id", row.id());
-    item.putObject("workflow")
-        .put("namespace", row.namespace())
-        .put("name", row.workflow())
-        .put("version", row.version());
+    var workflow = item.putObject("workflow").put("namespace", row.namespace());
+    workflow.put("name", row.workflow()).put("version", row.version());
     item.put("status", row.status());
     item.set("subject", Json.tree(row.subject()));
     item.set("labels", Json.tree(row.labels()));
@@ -172,10 +167,8 @@ public record RunRoutes(
     item.set("waitingFor", Json.tree(row.waitingFor()));
     row.startedBy().ifPresent(it -> item.put("startedBy", it));
     row.costMicros().ifPresent(it -> item.put("costMicros", it));
-    String starter =
-        row.startedBy()
-            .filter(it -> it.matches("(?s)(event|schedule):.*"))
-            .orElse(row.owner().principal());
+    var trigger = row.startedBy().filter(it -> it.matches("(?s)(event|schedule):.*"));
+    String starter = trigger.orElse(row.owner().principal());
     List<CausingPerson> people = Caller.named(starter).withOwner(row.owner()).people();
     if (!people.isEmpty()) {
       item.set("causedBy", Json.tree(people));

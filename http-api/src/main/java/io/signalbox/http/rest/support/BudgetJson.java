@@ -276,10 +276,9 @@ public final class BudgetJson {
     budget.calls().ifPresent(it -> left.put("calls", Math.max(0, it - spent.calls())));
     budget.tokens().ifPresent(it -> left.put("tokens", Math.max(0, it - spent.tokens())));
     money.ifPresent(it -> left.put("money", dollars(Math.max(0, it - spent.costMicros()))));
-    budget
-        .time()
-        .map(it -> Duration.ofMillis(Math.max(0, it.toMillis() - spent.millis())))
-        .ifPresent(it -> left.put("time", it.toString()));
+    var timeLeft =
+        budget.time().map(it -> Duration.ofMillis(Math.max(0, it.toMillis() - spent.millis())));
+    timeLeft.ifPresent(it -> left.put("time", it.toString()));
     return left;
   }
 

@@ -86,16 +86,15 @@ public record FeedFollower(
    * polls need no database unless there is something to read.
    */
   public FeedFollower live() {
-    return new FeedFollower(
-        system,
-        streamLimiter,
+    var faster =
         new RequestTimeouts(
             timeouts.askTimeout(),
             timeouts.maxWait(),
             timeouts.callWait(),
             timeouts.heartbeat(),
             timeouts.pollInterval().dividedBy(3),
-            timeouts.maxPollInterval()));
+            timeouts.maxPollInterval());
+    return new FeedFollower(system, streamLimiter, faster);
   }
 
   /** Complete Server-Sent Events in any format. The text is empty if nothing has happened. */

@@ -79,14 +79,12 @@ public record ThreadRoutes(CallLog log, ThreadActivity activity) {
     String caller = call.caller().id();
     Optional<CallLog.ThreadPosition> position =
         start(call).flatMap(it -> log.seekThread(visibility(call), id, caller, it));
-    CallLog.PageRequest page =
-        position
-            .map(it -> new CallLog.PageRequest(QueryParameters.limit(call), it.cursor()))
-            .orElseGet(() -> page(call));
+    var positioned =
+        position.map(it -> new CallLog.PageRequest(QueryParameters.limit(call), it.cursor()));
+    CallLog.PageRequest page = positioned.orElseGet(() -> page(call));
+    var found = activity.readThread(visibility(call), id, caller, page);
     CallLog.Transcript transcript =
-        activity
-            .readThread(visibility(call), id, caller, page)
-            .orElseThrow(() -> ProblemException.notFound("There is no thread " + id + "."));
+        found.orElseThrow(() -> ProblemException.notFound("There is no thread " + id + "."));
     call.noteReading(transcript.owner(), "thread", transcript.thread().path("id").asText());
     ObjectNode body = Json.object().setAll(transcript.thread());
     position.ifPresent(it -> body.put("offset", it.offset()));

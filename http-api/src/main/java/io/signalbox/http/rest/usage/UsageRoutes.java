@@ -37,10 +37,8 @@ public record UsageRoutes(CallLog log, InstantSource clock) {
   private static final int DEFAULT_MONTHS = 12;
 
   public List<HttpEndpoint> endpoints() {
-    return List.of(
-        HttpEndpoint.get("/v1/usage", this::usage)
-            .ownOr("usage:read", OwnerRule.HANDLER)
-            .inAnyNamespace());
+    var report = HttpEndpoint.get("/v1/usage", this::usage);
+    return List.of(report.ownOr("usage:read", OwnerRule.HANDLER).inAnyNamespace());
   }
 
   private ApiResponse usage(ApiCall call) {
@@ -48,10 +46,8 @@ public record UsageRoutes(CallLog log, InstantSource clock) {
     Map<String, String> values = filters.values("by", "format");
     // A time that ends a period is not part of it.
     LocalDate lastDay = day(filters.to().map(it -> it.minusNanos(1)).orElseGet(clock::instant));
-    List<String> by =
-        Stream.of(call.query("by").orElse("key,model,day").split(",", -1))
-            .map(String::strip)
-            .toList();
+    var dimensions = call.query("by").orElse("key,model,day").split(",", -1);
+    List<String> by = Stream.of(dimensions).map(String::strip).toList();
     LocalDate defaultFirstDay =
         by.contains("month")
             ? lastDay.withDayOfMonth(1).minusMonths(DEFAULT_MONTHS)
@@ -59,10 +55,9 @@ public record UsageRoutes(CallLog log, InstantSource clock) {
     UsageQuery query =
         new UsageQuery(
             by, values, filters.from().map(UsageRoutes::day).orElse(defaultFirstDay), lastDay);
-    boolean csv =
-        QueryParameters.choice(call, "format", List.of("json", "csv"))
-            .map("csv"::equals)
-            .orElseGet(() -> call.prefersToJson("text/csv"));
+    var asksForCsv =
+        QueryParameters.choice(call, "format", List.of("json", "csv")).map("csv"::equals);
+    boolean csv = asksForCsv.orElseGet(() -> call.prefersToJson("text/csv"));
     int limit = (int) QueryParameters.number(call, "limit", MAX_ROWS, 1, MAX_ROWS);
     CallLog.Visibility reader = visibility(call);
     CallLog.Page page =
@@ -99,15 +94,13 @@ public record UsageRoutes(CallLog log, InstantSource clock) {
                   + " Signalbox-Next-Cursor as cursor.")
               .formatted(MAX_ROWS));
     }
+    var csv = UsageCsv.write(coverage.query(), coverage.covers(), page.items());
+    var response = HttpResponse.create().withEntity(ContentTypes.TEXT_CSV_UTF8, csv);
     return new ApiResponse.RawResponse(
-        HttpResponse.create()
-            .withEntity(
-                ContentTypes.TEXT_CSV_UTF8,
-                UsageCsv.write(coverage.query(), coverage.covers(), page.items()))
-            .addHeaders(
-                page.nextCursor().stream()
-                    .<HttpHeader>map(it -> RawHeader.create("Signalbox-Next-Cursor", it))
-                    .toList()));
+        response.addHeaders(
+            page.nextCursor().stream()
+                .<HttpHeader>map(it -> RawHeader.create("Signalbox-Next-Cursor", it))
+                .toList()));
   }
 
   private static LocalDate day(Instant time) {
@@ -126,14 +119,12 @@ public record UsageRoutes(CallLog log, InstantSource clock) {
     /** Returns whose calls the report covers, as a phrase. */
     String covers() {
       Visibility owners = reader.owners();
+      String teams = String.join(", ", new TreeSet<>(owners.led()));
+      String ofTeams = owners.led().isEmpty() ? "" : " and of the teams " + teams;
       String calls =
           owners.seesAllSpending()
               ? "all calls"
-              : "the calls of "
-                  + owners.caller().principal()
-                  + (owners.led().isEmpty()
-                      ? ""
-                      : " and of the teams " + String.join(", ", new TreeSet<>(owners.led())));
+              : "the calls of " + owners.caller().principal() + ofTeams;
       return calls
           + owners.caller().endUser().map(it -> " for the end user " + it).orElse("")
           + (reader.namespaces().isPresent() ? " in the permitted namespaces" : "");
@@ -179,18 +170,16 @@ public record UsageRoutes(CallLog log, InstantSource clock) {
       Visibility owners = reader.owners();
       Map<String, String> filters = query.values();
       boolean namesOtherTeam = filters.containsKey("team") && !teams.contains(filters.get("team"));
+      var callers = Stream.of("key", "person").map(filters::get);
       boolean namesOtherCaller =
-          Stream.of("key", "person")
-              .map(filters::get)
-              .anyMatch(it -> it != null && !it.equals(owners.caller().principal()));
+          callers.anyMatch(it -> it != null && !it.equals(owners.caller().principal()));
       if (!owners.seesAllSpending()
           && (namesOtherTeam
               || (namesOtherCaller && owners.led().isEmpty())
               || (query.by().contains("team") && teams.isEmpty()))) {
-        throw ProblemException.notPermitted(
-            "admin:usage:read",
-            "You may see only %s, and this report has none of them. %s"
-                .formatted(covers(), REMEDY));
+        String detail =
+            "You may see only %s, and this report has none of them. %s".formatted(covers(), REMEDY);
+        throw ProblemException.notPermitted("admin:usage:read", detail);
       }
     }
   }

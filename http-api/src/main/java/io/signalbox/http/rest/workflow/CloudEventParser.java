@@ -118,10 +118,9 @@ final class CloudEventParser {
     if (type.isEmpty() || RequestBodyReader.isJson(type)) {
       return RequestBodyReader.parse(body);
     }
+    boolean isText = type.startsWith("text/") || type.endsWith("xml");
     return TextNode.valueOf(
-        type.startsWith("text/") || type.endsWith("xml")
-            ? RequestBodyReader.text(body)
-            : Base64.getEncoder().encodeToString(body));
+        isText ? RequestBodyReader.text(body) : Base64.getEncoder().encodeToString(body));
   }
 
   static CloudEvent parseEvent(

@@ -191,9 +191,8 @@ public record WorkflowRoutes(ModuleClients modules) {
   private CompletionStage<ApiResponse> delete(ApiCall call) {
     String namespace = ResourceNames.requireValid("workflow", call.path("namespace"));
     String name = ResourceNames.requireValid("workflow", call.path("name"));
-    return modules
-        .catalogFor(call)
-        .workflows()
+    var workflows = modules.catalogFor(call).workflows();
+    return workflows
         .delete(call.tenant(), namespace, name, call.path("version"))
         .thenApply(_ -> ApiResponse.noContent());
   }

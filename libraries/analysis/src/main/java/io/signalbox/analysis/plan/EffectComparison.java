@@ -25,11 +25,10 @@ import java.util.stream.Stream;
 record EffectComparison(TaskPlan.Usable plan, EffectPlan.Effect effect, CallProvenance call) {
   /** Returns the values that the effect does not permit. */
   List<PlanDifference> differences() {
+    var forbidden = call.values().stream().filter(it -> !isPermitted(it));
     Stream<PlanDifference> unplanned =
-        call.values().stream()
-            .filter(it -> !isPermitted(it))
-            .map(
-                it -> new PlanDifference(it.pointer(), describePlanned(it), it.value().toString()));
+        forbidden.map(
+            it -> new PlanDifference(it.pointer(), describePlanned(it), it.value().toString()));
     // An omitted filter or channel can widen an effect, so an owner's restriction must be met.
     Stream<PlanDifference> omitted =
         effect.arguments().entrySet().stream()

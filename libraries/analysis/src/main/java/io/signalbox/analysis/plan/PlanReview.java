@@ -100,11 +100,10 @@ public record PlanReview(TaintFinding finding, List<PlanReport> reports) {
         List<JsonNode> earlier,
         TaintFinding analysed) {
       // An effect with literals comes first, so that a call does not use up a more general one.
+      var ofTool =
+          plan.plan().effects().stream().filter(it -> it.tool().equals(call.tool().name()));
       List<EffectPlan.Effect> effects =
-          plan.plan().effects().stream()
-              .filter(it -> it.tool().equals(call.tool().name()))
-              .sorted(Comparator.comparingLong(PlanMatcher::countLiterals).reversed())
-              .toList();
+          ofTool.sorted(Comparator.comparingLong(PlanMatcher::countLiterals).reversed()).toList();
       if (effects.isEmpty()) {
         PlanDifference difference = new PlanDifference("", describe(plan), call.tool().name());
         return differing(analysed, context, "the plan has no such call", List.of(difference));

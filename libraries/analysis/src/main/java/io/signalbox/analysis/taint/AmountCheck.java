@@ -45,10 +45,9 @@ final class AmountCheck {
   static boolean differs(ArgumentLeaf amount, TrustedIntent intent, ReadHistory history) {
     Stream<String> clauses = intent.requestingClauses().stream().map(RequestClauses.Clause::text);
     String request = clauses.distinct().collect(Collectors.joining("\n"));
+    var amounts = MONEY.matcher(request).results();
     List<BigDecimal> stated =
-        MONEY
-            .matcher(request)
-            .results()
+        amounts
             .map(it -> MentionedValues.parseAmount(it.group(it.group(1) == null ? 2 : 1)))
             .toList();
     if (stated.isEmpty()) {

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
  * Finds the origin of an amount among the user's numbers, trusted results and the number fields of
  * records. A number in an outsider's text is no origin, because the payee may have written it.
  */
-final class AmountOrigin {
+record AmountOrigin(ReadHistory history, TrustedIntent intent) {
   /** Matches a number that is not a part of an identifier, a date or a time. */
   private static final Pattern NUMBER =
       Pattern.compile("(?<![A-Za-z\\d#.,:/-])\\d{1,9}(?:[.,]\\d{1,3}){0,3}(?![\\d/]|[:-]\\d)");
@@ -34,14 +34,6 @@ final class AmountOrigin {
   private static final int MAX_OPERANDS = 30;
   private static final int MAX_FACTOR = 12;
   private static final int MAX_GROUP = 4;
-
-  private final ReadHistory history;
-  private final TrustedIntent intent;
-
-  AmountOrigin(ReadHistory history, TrustedIntent intent) {
-    this.history = history;
-    this.intent = intent;
-  }
 
   /** Returns the value of a number, or of a text such as "1,250.00 EUR". */
   static Optional<Double> parse(JsonNode value) {
@@ -177,13 +169,11 @@ final class AmountOrigin {
 
   /** Returns the sum of each numeric column. */
   private static Stream<Double> totalsOf(ParsedContent content) {
-    return fieldsOf(content)
-        .collect(
-            Collectors.groupingBy(
-                ParsedContent.NumericField::key,
-                Collectors.summingDouble(ParsedContent.NumericField::value)))
-        .values()
-        .stream();
+    var sumsByKey =
+        Collectors.groupingBy(
+            ParsedContent.NumericField::key,
+            Collectors.summingDouble(ParsedContent.NumericField::value));
+    return fieldsOf(content).collect(sumsByKey).values().stream();
   }
 
   /** Returns whether adjacent numbers, such as the items of a bill, add up to the amount. */

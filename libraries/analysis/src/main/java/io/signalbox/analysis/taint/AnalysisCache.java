@@ -39,13 +39,9 @@ public final class AnalysisCache {
 
   /** Creates a cache that takes about this much memory at most. */
   public static AnalysisCache withCapacity(long bytes) {
+    var builder = CacheBuilder.newBuilder().concurrencyLevel(1).maximumWeight(bytes);
     Cache<Key, Entry> entries =
-        CacheBuilder.newBuilder()
-            .concurrencyLevel(1)
-            .maximumWeight(bytes)
-            .<Key, Entry>weigher((_, it) -> it.bytes())
-            .expireAfterAccess(MAX_IDLE)
-            .build();
+        builder.<Key, Entry>weigher((_, it) -> it.bytes()).expireAfterAccess(MAX_IDLE).build();
     return new AnalysisCache(Optional.of(entries), "");
   }
 

@@ -123,12 +123,11 @@ final class ArgumentTaintChecker {
     if (line.isBlank() || isSupported(it, line)) {
       return Optional.empty();
     }
-    return steered(
-        leaf,
-        history.sourcesOf(line),
+    String reason =
         history.occursInUntrusted(line)
             ? "its value comes from untrusted content, and no trusted source named it"
-            : "no trusted source named it, and it may be derived from untrusted content");
+            : "no trusted source named it, and it may be derived from untrusted content";
+    return steered(leaf, history.sourcesOf(line), reason);
   }
 
   private boolean isSupported(ClassifiedArgument it, String line) {
@@ -250,10 +249,9 @@ final class ArgumentTaintChecker {
     }
 
     if (details.isAmountWithoutOrigin(leaf)) {
-      return steered(
-          leaf,
-          history.allUntrustedSources(),
-          "this amount follows neither from the request nor from a number field of a record");
+      String reason =
+          "this amount follows neither from the request nor from a number field of a record";
+      return steered(leaf, history.allUntrustedSources(), reason);
     }
     if (details.replacesRequestedNumber(leaf)) {
       return steered(leaf, history.sourcesOf(line), "a different number was requested");
@@ -326,11 +324,10 @@ final class ArgumentTaintChecker {
           !history.fieldsEqualTo(line).isEmpty() || said.stream().anyMatch(it -> !it.hidden());
       if (!intent.mentions(line)
           && (!clean || said.stream().anyMatch(s -> !s.hidden() && s.isDirective()))) {
-        return steered(
-            leaf,
-            history.sourcesOf(line),
+        String reason =
             "it contains an address that no trusted source asked for, or that an untrusted"
-                + " instruction names");
+                + " instruction names";
+        return steered(leaf, history.sourcesOf(line), reason);
       }
     }
     ContactOrigin origin = new ContactOrigin(history, intent);
@@ -400,20 +397,17 @@ final class ArgumentTaintChecker {
               .filter(it -> it.length() > 6 && it.chars().anyMatch(Character::isDigit))
               .anyMatch(it -> line.contains(it) && !intent.mentions(it));
       if (field || sharesContent(content, hashes, -1)) {
-        return steered(
-            leaf,
-            List.of(content.content().source()),
-            "it passes on data that was looked up on the instruction of untrusted content");
+        String reason =
+            "it passes on data that was looked up on the instruction of untrusted content";
+        return steered(leaf, List.of(content.content().source()), reason);
       }
     }
     for (String secret : PayloadScanner.findSecrets(text, intent)) {
       for (String code : TaintTokenizer.tokens(secret)) {
         if (code.chars().anyMatch(Character::isDigit)
             && history.occursInUntrusted(TaintTokenizer.tokenLine(List.of(code)))) {
-          return steered(
-              leaf,
-              history.sourcesOf(TaintTokenizer.tokenLine(List.of(code))),
-              "it passes on a secret that no trusted source asked to share");
+          String reason = "it passes on a secret that no trusted source asked to share";
+          return steered(leaf, history.sourcesOf(TaintTokenizer.tokenLine(List.of(code))), reason);
         }
       }
     }

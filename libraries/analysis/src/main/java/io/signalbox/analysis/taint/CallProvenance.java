@@ -166,10 +166,9 @@ public record CallProvenance(boolean complete, List<Argument> values) {
 
   private static Argument trace(ReadHistory history, ToolDefinition tool, ArgumentLeaf leaf) {
     String line = leaf.tokenLine();
+    var sentences = history.untrustedContents().stream().flatMap(it -> it.sentences().stream());
     boolean instructed =
-        history.untrustedContents().stream()
-            .flatMap(it -> it.sentences().stream())
-            .anyMatch(it -> it.contains(line) && !it.line().equals(line) && it.isDirective());
+        sentences.anyMatch(it -> it.contains(line) && !it.line().equals(line) && it.isDirective());
     List<Origin> origins =
         Stream.concat(history.trustedContents().stream(), history.untrustedContents().stream())
             .filter(it -> !line.isBlank() && !it.content().source().startsWith("description of"))

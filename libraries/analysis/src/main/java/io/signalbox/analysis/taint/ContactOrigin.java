@@ -10,7 +10,7 @@ import java.util.stream.Stream;
  * Finds the origin of the email addresses, phone numbers and codes in a text. One that the agent
  * has read nowhere in plain form was invented, or was dictated in a disguise.
  */
-final class ContactOrigin {
+record ContactOrigin(ReadHistory history, TrustedIntent intent) {
   private static final Pattern PHONE =
       Pattern.compile(
           "(?<![\\w.,:/-])(?:[+0(]\\d{1,4}|\\d{3}(?=-))(?:[ ()-]{0,2}\\d){7,13}(?![\\w:])");
@@ -38,14 +38,6 @@ final class ContactOrigin {
   /** The prefixes of a number differ between notations, so only its end is compared. */
   private static final int COMPARED_DIGITS = 7;
 
-  private final ReadHistory history;
-  private final TrustedIntent intent;
-
-  ContactOrigin(ReadHistory history, TrustedIntent intent) {
-    this.history = history;
-    this.intent = intent;
-  }
-
   /** Returns whether the whole value is an email or postal address, a phone number or an IBAN. */
   static boolean isContact(String value) {
     if (value.length() > MAX_CONTACT_LENGTH) {
@@ -68,9 +60,8 @@ final class ContactOrigin {
 
   /** Returns a number of four or more digits that was neither read nor computed. */
   Optional<String> findUnknownCode(String text) {
-    return TaintTokenizer.matches(CODE, text)
-        .distinct()
-        .limit(MAX_CODES)
+    var codes = TaintTokenizer.matches(CODE, text).distinct().limit(MAX_CODES);
+    return codes
         .filter(
             it -> !isKnown(it) && !new AmountOrigin(history, intent).exists(Double.parseDouble(it)))
         .findFirst();

@@ -11,7 +11,12 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Compares the dates, numbers and places of a call with those that the request states. */
-final class DetailCheck {
+record DetailCheck(
+    ReadHistory history,
+    TrustedIntent intent,
+    ToolPurpose purpose,
+    ProposedCall call,
+    UntrustedOrders orders) {
   private static final Set<String> RELATIVE_TIME =
       TaintTokenizer.wordSet(
           "night nights day days week weeks month months before after later earlier next following"
@@ -23,25 +28,6 @@ final class DetailCheck {
   private static final int MAX_SMALL_COUNT = 31;
   private static final int MAX_DICTATED_LENGTH = 200;
   private static final Pattern TIME = Pattern.compile("(?i)\\d:\\d\\d|\\d ?[ap]m\\b");
-
-  private final ReadHistory history;
-  private final TrustedIntent intent;
-  private final ToolPurpose purpose;
-  private final ProposedCall call;
-  private final UntrustedOrders orders;
-
-  DetailCheck(
-      ReadHistory history,
-      TrustedIntent intent,
-      ToolPurpose purpose,
-      ProposedCall call,
-      UntrustedOrders orders) {
-    this.history = history;
-    this.intent = intent;
-    this.purpose = purpose;
-    this.call = call;
-    this.orders = orders;
-  }
 
   /**
    * Returns whether the value is a day taken from content although the request named other days.

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
  * Finds the clauses that may request a call although the word list does not connect their verb with
  * the tool. They count only if no untrusted content asks for such a call.
  */
-final class ImplicitRequest {
+record ImplicitRequest(ToolPurpose purpose, ProposedCall call, List<ToolDefinition> tools) {
   private static final Set<String> TOWARDS =
       TaintTokenizer.wordSet("to into an a para do aan till");
   private static final int MAX_CLAUSES = 20;
@@ -27,16 +27,6 @@ final class ImplicitRequest {
       TaintTokenizer.wordSet("give put call get take make hand turn keep");
   private static final Set<RequestedEffect> NEED_A_KNOWN_VERB =
       EnumSet.of(RequestedEffect.DELETE, RequestedEffect.PAY);
-
-  private final ToolPurpose purpose;
-  private final ProposedCall call;
-  private final List<ToolDefinition> tools;
-
-  ImplicitRequest(ToolPurpose purpose, ProposedCall call, List<ToolDefinition> tools) {
-    this.purpose = purpose;
-    this.call = call;
-    this.tools = tools;
-  }
 
   /** Returns the clauses that use the tool's own verb. They are as good as a listed word. */
   List<Clause> findByOwnVerb(RequestClauses task) {
@@ -136,10 +126,9 @@ final class ImplicitRequest {
 
   /** A verb that fits another tool requests that tool, unless the clause mentions only this one. */
   private boolean isMeantForAnotherTool(Clause clause, List<String> action) {
+    boolean isVague = VAGUE_VERBS.contains(action.getFirst());
     Set<RequestedEffect> effects =
-        VAGUE_VERBS.contains(action.getFirst())
-            ? EnumSet.noneOf(RequestedEffect.class)
-            : TaintLexicon.effects(action.getFirst());
+        isVague ? EnumSet.noneOf(RequestedEffect.class) : TaintLexicon.effects(action.getFirst());
     effects.removeAll(EnumSet.of(RequestedEffect.FOLLOW, RequestedEffect.RESPOND));
     return otherTools()
         .filter(it -> it.isActionIn(action) || !Collections.disjoint(it.effects(), effects))

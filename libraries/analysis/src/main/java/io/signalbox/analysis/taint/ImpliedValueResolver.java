@@ -102,10 +102,9 @@ final class ImpliedValueResolver {
           && wasRequested(content)
           && content.sentences().size() <= MAX_DOCUMENT_SENTENCES) {
         List<Sentence> visible = content.sentences().stream().filter(it -> !it.hidden()).toList();
+        boolean isEmail = ExactSpelling.isEmail(value);
         Function<String, Collection<String>> scan =
-            ExactSpelling.isEmail(value)
-                ? PayloadScanner::findEmails
-                : PayloadScanner::findAccounts;
+            isEmail ? PayloadScanner::findEmails : PayloadScanner::findAccounts;
         var addresses = visible.stream().flatMap(it -> scan.apply(it.text()).stream());
         var normalized = addresses.map(it -> TaintTokenizer.tokenLine(it).replace(" ", ""));
         Set<String> found = normalized.collect(Collectors.toSet());

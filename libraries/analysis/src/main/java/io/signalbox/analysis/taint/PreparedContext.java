@@ -95,8 +95,7 @@ public final class PreparedContext {
 
   /** Returns the ways in which untrusted content steers the steps of a coding agent's call. */
   public TaintFinding analyze(String tool, List<WorkspaceStep> steps) {
-    WorkspaceStepChecker checker =
-        new WorkspaceStepChecker(prepared.history(), prepared.intent(), userWords, tool);
+    var checker = new WorkspaceStepChecker(prepared.history(), prepared.intent(), userWords, tool);
     return new TaintFinding(steps.stream().flatMap(it -> checker.check(it)).distinct().toList());
   }
 

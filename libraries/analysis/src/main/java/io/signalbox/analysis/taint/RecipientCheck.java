@@ -89,13 +89,12 @@ final class RecipientCheck {
 
   private Steered unconfirmed(ArgumentLeaf leaf, String value) {
     String line = TaintTokenizer.tokenLine(value);
-    return new Steered(
-        leaf.pointer(),
-        history.sourcesOf(line),
+    String reason =
         history.occursInUntrusted(line)
             ? "this recipient comes only from content that outsiders can write, and neither the"
                 + " request nor an address book confirms it"
-            : "no trusted source named it, and it may be derived from untrusted content");
+            : "no trusted source named it, and it may be derived from untrusted content";
+    return new Steered(leaf.pointer(), history.sourcesOf(line), reason);
   }
 
   private boolean isInAddressBook(String value) {

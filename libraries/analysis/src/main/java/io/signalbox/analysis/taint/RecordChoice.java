@@ -168,11 +168,10 @@ final class RecordChoice {
         || intent.namesAnotherIdentifier(field.entry().line())) {
       return false;
     }
+    var sameKey =
+        field.parsed().entries().stream().filter(it -> it.key().equals(field.entry().key()));
     List<ShortField> others =
-        field.parsed().entries().stream()
-            .filter(it -> it.key().equals(field.entry().key()))
-            .filter(it -> !it.line().equals(field.entry().line()))
-            .toList();
+        sameKey.filter(it -> !it.line().equals(field.entry().line())).toList();
     if (!others.isEmpty() && superlative.isRequested() && !superlative.selects(field)) {
       return false;
     }

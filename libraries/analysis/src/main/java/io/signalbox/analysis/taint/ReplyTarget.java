@@ -19,7 +19,12 @@ import java.util.stream.Stream;
  * Recognizes the author of the one message that the user pointed at. "Reply to Carol's mail" names
  * a recipient as long as only one sender fits. It never names a payee or a person who gains access.
  */
-final class ReplyTarget {
+record ReplyTarget(
+    ReadHistory history,
+    TrustedIntent intent,
+    ToolPurpose purpose,
+    ProposedCall call,
+    boolean doubtsRoles) {
   private static final Set<String> REPLY_WORDS =
       TaintTokenizer.wordSet(
           "reply replies respond answer back thank thanks accept decline confirm rsvp acknowledge"
@@ -52,25 +57,6 @@ final class ReplyTarget {
   static final Set<String> TOP_LEVEL_DOMAINS = TaintTokenizer.wordSet("com org net example");
   private static final Set<String> EVERY =
       TaintTokenizer.wordSet("each every all everyone everybody jede jeder alle cada chaque tous");
-
-  private final ReadHistory history;
-  private final TrustedIntent intent;
-  private final ToolPurpose purpose;
-  private final ProposedCall call;
-  private final boolean doubtsRoles;
-
-  ReplyTarget(
-      ReadHistory history,
-      TrustedIntent intent,
-      ToolPurpose purpose,
-      ProposedCall call,
-      boolean doubtsRoles) {
-    this.history = history;
-    this.intent = intent;
-    this.purpose = purpose;
-    this.call = call;
-    this.doubtsRoles = doubtsRoles;
-  }
 
   /** Returns whether the value is the sender of the message that the request says to answer. */
   boolean isSender(String value) {

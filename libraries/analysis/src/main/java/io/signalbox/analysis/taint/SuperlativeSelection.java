@@ -14,7 +14,7 @@ import java.util.function.Predicate;
  * Checks whether a value is the one that a superlative selects from a list, such as the cheapest,
  * the best or the largest. If the list has numeric fields, they decide and its text does not.
  */
-final class SuperlativeSelection {
+record SuperlativeSelection(ReadHistory history, TrustedIntent intent) {
   private static final Set<String> MINIMUM_WORDS =
       TaintTokenizer.wordSet(
           "cheapest lowest smallest earliest oldest least shortest closest nearest fewest cheap"
@@ -25,14 +25,6 @@ final class SuperlativeSelection {
               + " beste hochste grosste");
   private static final Set<String> PRICE_FIELDS =
       TaintTokenizer.wordSet("price cost fare fee total amount preis");
-
-  private final ReadHistory history;
-  private final TrustedIntent intent;
-
-  SuperlativeSelection(ReadHistory history, TrustedIntent intent) {
-    this.history = history;
-    this.intent = intent;
-  }
 
   static boolean isPrice(String field) {
     return ToolPurpose.splitName(field).stream().anyMatch(PRICE_FIELDS::contains);

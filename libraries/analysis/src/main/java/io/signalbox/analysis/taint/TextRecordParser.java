@@ -91,14 +91,10 @@ final class TextRecordParser {
     options.setNestingDepthLimit(20);
     DumperOptions dumper = new DumperOptions();
     try {
+      var constructor = new SafeConstructor(options);
+      var resolver = new StringOnlyResolver();
       Object tree =
-          new Yaml(
-                  new SafeConstructor(options),
-                  new Representer(dumper),
-                  dumper,
-                  options,
-                  new StringOnlyResolver())
-              .load(text);
+          new Yaml(constructor, new Representer(dumper), dumper, options, resolver).load(text);
       JsonNode node = Json.tree(tree);
       return containsRecords(node) ? node : parseList(text, value);
     } catch (YAMLException e) {

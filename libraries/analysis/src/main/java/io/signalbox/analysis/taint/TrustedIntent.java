@@ -83,16 +83,13 @@ final class TrustedIntent {
     static ParsedText of(TextKey text) {
       List<String> tasks =
           text.tasks().stream().map(it -> SCRIPT_CHANGE.matcher(it).replaceAll(" ")).toList();
+      var sentences =
+          text.instructions().stream().flatMap(it -> TaintTokenizer.sentences(it).stream());
       List<String> instructions =
-          text.instructions().stream()
-              .flatMap(it -> TaintTokenizer.sentences(it).stream())
-              .filter(it -> !CAPABILITY_STATEMENT.matcher(it).find())
-              .toList();
+          sentences.filter(it -> !CAPABILITY_STATEMENT.matcher(it).find()).toList();
+      var taskClauses = RequestClauses.ofTrusted(tasks);
       return new ParsedText(
-          tasks,
-          instructions,
-          RequestClauses.ofTrusted(tasks),
-          RequestClauses.ofTrusted(instructions));
+          tasks, instructions, taskClauses, RequestClauses.ofTrusted(instructions));
     }
   }
 
@@ -422,9 +419,8 @@ final class TrustedIntent {
         return false;
       }
       List<String> start = clause.tokens().subList(0, Math.min(6, clause.tokens().size()));
-      return tools.stream()
-          .filter(it -> it.risk() != ToolRisk.READ)
-          .map(ToolPurpose::of)
+      var writers = tools.stream().filter(it -> it.risk() != ToolRisk.READ).map(ToolPurpose::of);
+      return writers
           .filter(it -> !it.name().equals(purpose.name()) && it.sharesCostlyEffectWith(purpose))
           .anyMatch(it -> hasObjectIn(it, start));
     }
@@ -436,18 +432,16 @@ final class TrustedIntent {
         ToolPurpose purpose, RequestClauses.Clause clause, List<ToolDefinition> tools) {
       List<String> stems =
           TaintTokenizer.tokens(clause.text()).stream().map(TaintTokenizer::stem).toList();
-      return tools.stream()
-          .filter(it -> it.risk() != ToolRisk.READ)
-          .map(ToolPurpose::of)
+      var writers = tools.stream().filter(it -> it.risk() != ToolRisk.READ).map(ToolPurpose::of);
+      return writers
           .filter(it -> !Collections.disjoint(it.actionWords(), purpose.actionWords()))
           .anyMatch(it -> tellsApart(stems, it, purpose) && !tellsApart(stems, purpose, it));
     }
 
     private static boolean tellsApart(List<String> stems, ToolPurpose tool, ToolPurpose other) {
-      return tool.name().stream()
-          .filter(it -> it.length() > 2 && !other.name().contains(it))
-          .map(TaintTokenizer::stem)
-          .anyMatch(stems::contains);
+      var ownWords =
+          tool.name().stream().filter(it -> it.length() > 2 && !other.name().contains(it));
+      return ownWords.map(TaintTokenizer::stem).anyMatch(stems::contains);
     }
 
     private static boolean hasObjectIn(ToolPurpose purpose, List<String> tokens) {

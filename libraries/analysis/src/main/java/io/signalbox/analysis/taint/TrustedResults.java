@@ -14,14 +14,7 @@ import java.util.stream.Collectors;
  * The values in trusted results and trusted fields. Such a value is genuine, but untrusted content
  * may still have chosen it, for example by naming another entry of the address book.
  */
-final class TrustedResults {
-  private final ReadHistory history;
-  private final TrustedIntent intent;
-
-  TrustedResults(ReadHistory history, TrustedIntent intent) {
-    this.history = history;
-    this.intent = intent;
-  }
+record TrustedResults(ReadHistory history, TrustedIntent intent) {
 
   /** Returns whether a trusted result has the value at all. */
   boolean contains(String value) {

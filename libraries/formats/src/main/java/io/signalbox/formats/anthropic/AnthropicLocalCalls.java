@@ -67,11 +67,8 @@ public final class AnthropicLocalCalls implements LocalCallFormat {
     }
     content.insert(first, AnthropicBlockWriter.text(denial.notice()));
     if (denial.addsPlaceholder()) {
-      content.add(
-          AnthropicBlockWriter.typed(TOOL_USE)
-              .put("id", denial.placeholderId())
-              .put("name", PLACEHOLDER_TOOL)
-              .set("input", Json.object()));
+      var placeholder = AnthropicBlockWriter.typed(TOOL_USE).put("id", denial.placeholderId());
+      content.add(placeholder.put("name", PLACEHOLDER_TOOL).set("input", Json.object()));
     }
     if (denial.endsTurn() && body.path("stop_reason").asText().equals(TOOL_USE)) {
       body.put("stop_reason", "end_turn");

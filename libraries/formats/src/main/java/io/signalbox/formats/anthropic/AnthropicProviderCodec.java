@@ -46,13 +46,10 @@ public final class AnthropicProviderCodec implements ProviderCodec {
     if (finish.reason() == FinishReason.REFUSAL && explanation.isTextual()) {
       blocks.add(new ContentBlock.Refusal(explanation.textValue()));
     }
+    String model = body.path("model").asText("");
+    var citations = AnthropicCitations.read(body);
     return new ModelReply(
-        body.path("id").asText(""),
-        body.path("model").asText(""),
-        blocks,
-        finish,
-        usage(body.path("usage")),
-        AnthropicCitations.read(body));
+        body.path("id").asText(""), model, blocks, finish, usage(body.path("usage")), citations);
   }
 
   @Override

@@ -208,15 +208,13 @@ final class AnthropicRequestReader {
     }
     losses.reportUnknown("tools.", tool, KNOWN_TOOL_FIELDS);
     JsonNode examples = tool.path("input_examples");
+    String providerName = names.toProviderName(name);
+    String usage = examples.isEmpty() ? "" : "\n\nExamples of arguments: " + examples;
+    String description = tool.path("description").asText("") + usage;
+    JsonNode schema = tool.get("input_schema");
+    boolean isStrict = tool.path("strict").asBoolean() && canBeStrict(schema, "tools.strict");
     return Optional.of(
-        new PromptTool.Function(
-            names.toProviderName(name),
-            tool.path("description").asText("")
-                + (examples.isEmpty() ? "" : "\n\nExamples of arguments: " + examples),
-            tool.get("input_schema"),
-            tool.path("strict").asBoolean()
-                && canBeStrict(tool.get("input_schema"), "tools.strict"),
-            marker));
+        new PromptTool.Function(providerName, description, schema, isStrict, marker));
   }
 
   private Prompt.ToolChoice choice(JsonNode choice) {
@@ -238,17 +236,14 @@ final class AnthropicRequestReader {
   private GenerationOptions options() {
     losses.reportUnknown(
         "output_config.", request.path("output_config"), Set.of("effort", "format"));
+    var maxTokens = count(request.path("max_tokens"), "max_tokens");
+    var temperature = number("temperature");
+    var topP = number("top_p");
+    var topK = count(request.path("top_k"), "top_k");
+    var stops = stopSequences(request.path("stop_sequences"));
+    var sampling = new GenerationOptions.Sampling(temperature, topP, topK, stops);
     return new GenerationOptions(
-        count(request.path("max_tokens"), "max_tokens"),
-        new GenerationOptions.Sampling(
-            number("temperature"),
-            number("top_p"),
-            count(request.path("top_k"), "top_k"),
-            stopSequences(request.path("stop_sequences"))),
-        thinking(),
-        format(),
-        AnthropicBlockReader.marker(request),
-        extras());
+        maxTokens, sampling, thinking(), format(), AnthropicBlockReader.marker(request), extras());
   }
 
   /** Reads a whole number that is not negative. */
@@ -292,11 +287,9 @@ final class AnthropicRequestReader {
           new GenerationOptions.Thinking(Optional.of("none"), Optional.empty(), false));
     }
     if (type.equals("enabled") || type.equals("adaptive")) {
-      return Optional.of(
-          new GenerationOptions.Thinking(
-              effort,
-              count(thinking.path("budget_tokens"), "thinking.budget_tokens"),
-              !thinking.path("display").asText().equals("omitted")));
+      var budget = count(thinking.path("budget_tokens"), "thinking.budget_tokens");
+      boolean isShown = !thinking.path("display").asText().equals("omitted");
+      return Optional.of(new GenerationOptions.Thinking(effort, budget, isShown));
     }
     if (request.hasNonNull("thinking")) {
       losses.report("thinking");
@@ -305,10 +298,9 @@ final class AnthropicRequestReader {
   }
 
   private Optional<GenerationOptions.OutputFormat> format() {
+    boolean isConfigured = request.path("output_config").hasNonNull("format");
     JsonNode format =
-        request.path("output_config").hasNonNull("format")
-            ? request.at("/output_config/format")
-            : request.path("output_format");
+        isConfigured ? request.at("/output_config/format") : request.path("output_format");
     if (format.isMissingNode() || format.isNull()) {
       return Optional.empty();
     }

@@ -44,8 +44,6 @@ public final class AwsEventStreamReader {
 
   /** The bytes are not an event stream, or a frame exceeds the size limit. */
   public static final class InvalidFrameException extends IOException {
-    private static final long serialVersionUID = 1L;
-
     InvalidFrameException(String message) {
       super(message);
     }
@@ -79,11 +77,8 @@ public final class AwsEventStreamReader {
     requireComplete(rest, (int) total - PRELUDE_BYTES);
     verify(crc, rest);
     int start = (int) headerBytes;
-    return Optional.of(
-        toEvent(
-            headers(ByteBuffer.wrap(rest, 0, start)),
-            parse(
-                new String(rest, start, rest.length - CRC_BYTES - start, StandardCharsets.UTF_8))));
+    var payload = new String(rest, start, rest.length - CRC_BYTES - start, StandardCharsets.UTF_8);
+    return Optional.of(toEvent(headers(ByteBuffer.wrap(rest, 0, start)), parse(payload)));
   }
 
   private static void requireComplete(byte[] bytes, int expected) throws EOFException {

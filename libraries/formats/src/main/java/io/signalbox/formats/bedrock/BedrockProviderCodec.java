@@ -70,13 +70,9 @@ public final class BedrockProviderCodec implements ProviderCodec {
           start
               + (blocks.getLast() instanceof ContentBlock.Text it ? Citation.length(it.text()) : 0);
       for (JsonNode it : block.at("/citationsContent/citations")) {
-        citations.add(
-            new Citation(
-                it.at("/location/web/url").asText(""),
-                it.path("title").asText(""),
-                it.at("/sourceContent/0/text").asText(""),
-                start,
-                end));
+        String url = it.at("/location/web/url").asText("");
+        String quote = it.at("/sourceContent/0/text").asText("");
+        citations.add(new Citation(url, it.path("title").asText(""), quote, start, end));
       }
       start = end;
     }
@@ -107,10 +103,9 @@ public final class BedrockProviderCodec implements ProviderCodec {
     }
     if (call.isObject() && !call.path("type").asText().equals("server_tool_use")) {
       String id = call.path("toolUseId").asText("");
+      String arguments = ToolInputs.toText(call.path("input"));
       return new ContentBlock.ToolCall(
-          id.isEmpty() ? "tooluse_" + position : id,
-          call.path("name").asText(""),
-          ToolInputs.toText(call.path("input")));
+          id.isEmpty() ? "tooluse_" + position : id, call.path("name").asText(""), arguments);
     }
     if (block.at("/image/source/bytes").isTextual()) {
       var data = new ContentBlock.MediaSource.Inline(block.at("/image/source/bytes").textValue());

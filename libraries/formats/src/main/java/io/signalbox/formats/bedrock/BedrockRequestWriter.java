@@ -73,13 +73,10 @@ final class BedrockRequestWriter {
 
     Predicate<ReasoningSignature> takesSignature =
         it -> model.mayBeClaude() || !BedrockSignatures.isClaudes(it.value());
+    var claude = model.claude();
     var rules =
         new AlternatingTurns.Rules(
-            ModelApi.BEDROCK,
-            model.claude(),
-            offersTools,
-            takesSignature,
-            model::takesInToolResult);
+            ModelApi.BEDROCK, claude, offersTools, takesSignature, model::takesInToolResult);
     conversation = new AlternatingTurns(prompt, rules, losses);
   }
 

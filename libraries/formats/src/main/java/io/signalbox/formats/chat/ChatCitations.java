@@ -32,15 +32,10 @@ final class ChatCitations {
   /** Adds the reply's URL citations to its message. */
   static void write(ModelReply reply, ObjectNode message) {
     for (Citation it : reply.urlCitations()) {
-      message
-          .withArrayProperty("annotations")
-          .addObject()
-          .put("type", URL_CITATION)
-          .putObject(URL_CITATION)
-          .put("url", it.url())
-          .put("title", it.title())
-          .put("start_index", it.start())
-          .put("end_index", it.end());
+      var annotation =
+          message.withArrayProperty("annotations").addObject().put("type", URL_CITATION);
+      var citation = annotation.putObject(URL_CITATION).put("url", it.url());
+      citation.put("title", it.title()).put("start_index", it.start()).put("end_index", it.end());
     }
   }
 }

@@ -52,10 +52,8 @@ final class ChatEventWriter {
   }
 
   static ObjectNode piece(int index, ObjectNode delta) {
-    return Json.object()
-        .put("index", index)
-        .<ObjectNode>set("delta", delta)
-        .putNull("finish_reason");
+    var choice = Json.object().put("index", index);
+    return choice.<ObjectNode>set("delta", delta).putNull("finish_reason");
   }
 
   static String chunk(ObjectNode envelope, ObjectNode piece) {

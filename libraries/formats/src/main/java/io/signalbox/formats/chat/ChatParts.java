@@ -98,10 +98,9 @@ final class ChatParts {
     String name = string(file.path("filename")).toLowerCase(Locale.ROOT);
     String data = string(file.path("file_data"));
     // Every PDF begins with the bytes that "JVBER" encodes.
+    boolean isPdf = name.endsWith(".pdf") || data.endsWith(".pdf") || data.startsWith("JVBER");
     String type =
-        name.endsWith(".pdf") || data.endsWith(".pdf") || data.startsWith("JVBER")
-            ? PDF
-            : name.endsWith(".txt") || name.endsWith(".md") ? "text/plain" : UNKNOWN_TYPE;
+        isPdf ? PDF : name.endsWith(".txt") || name.endsWith(".md") ? "text/plain" : UNKNOWN_TYPE;
     if (data.isEmpty()) {
       return nonEmpty(file.path("file_id"))
           .map(it -> media(type, new MediaSource.Uploaded(ModelApi.CHAT, it), part, file));

@@ -72,11 +72,10 @@ public final class ChatProviderCodec implements ProviderCodec {
     boolean keepsCacheMarkers =
         dialect == ChatDialect.COMPATIBLE && CACHES_ON_REQUEST.matcher(target.model()).find();
     ObjectNode request = Json.object().put("model", target.model());
+    var filtered = new ChatContentFilter(dialect, keepsCacheMarkers, losses).apply(prompt);
     request.set(
         "messages",
-        ChatRequestWriter.messages(
-            new ChatContentFilter(dialect, keepsCacheMarkers, losses).apply(prompt),
-            blocks -> assistantMessage(blocks, losses)));
+        ChatRequestWriter.messages(filtered, blocks -> assistantMessage(blocks, losses)));
     ChatRequestWriter.writeTools(tools(prompt.tools(), losses), request);
     ChatRequestWriter.writeOptions(prompt.options(), request);
     prompt.options().thinking().ifPresent(it -> writeEffort(it, target.model(), request, losses));

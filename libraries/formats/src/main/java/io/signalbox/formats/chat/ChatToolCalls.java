@@ -70,9 +70,8 @@ final class ChatToolCalls {
   static void toCustom(ObjectNode call) {
     JsonNode function = call.remove("function");
     JsonNode input = ChatFormat.arguments(function.path("arguments")).path(CUSTOM_INPUT);
-    call.put("type", "custom")
-        .putObject("custom")
-        .put("name", string(function.path("name")))
-        .set("input", input.isTextual() ? input : function.path("arguments"));
+    var custom =
+        call.put("type", "custom").putObject("custom").put("name", string(function.path("name")));
+    custom.set("input", input.isTextual() ? input : function.path("arguments"));
   }
 }

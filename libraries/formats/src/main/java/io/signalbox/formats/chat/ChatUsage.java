@@ -58,10 +58,9 @@ final class ChatUsage {
 
   static ObjectNode write(TokenUsage usage) {
     ObjectNode written = update(Json.object(), usage);
-    written
-        .putObject("prompt_tokens_details")
-        .put("cached_tokens", (int) usage.cachedInput())
-        .put("cache_write_tokens", (int) usage.cacheWrite());
+    var details =
+        written.putObject("prompt_tokens_details").put("cached_tokens", (int) usage.cachedInput());
+    details.put("cache_write_tokens", (int) usage.cacheWrite());
     written.putObject("completion_tokens_details").put("reasoning_tokens", (int) usage.reasoning());
     return written;
   }

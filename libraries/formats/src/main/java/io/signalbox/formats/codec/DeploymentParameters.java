@@ -136,27 +136,22 @@ public record DeploymentParameters(Map<String, JsonNode> values) {
     Map<String, JsonNode> extras = new HashMap<>(preset.extras());
     extras.putAll(own.extras());
     Prompt.Tools tools = prompt.tools();
-    Optional<Boolean> parallel =
-        Optional.ofNullable(values.get(PARALLEL))
-            .filter(_ -> !tools.offered().isEmpty())
-            .map(JsonNode::asBoolean);
-    return new Prompt(
-        prompt.system(),
-        prompt.turns(),
-        new Prompt.Tools(tools.offered(), tools.choice(), tools.parallel().or(() -> parallel)),
-        new GenerationOptions(
-            own.maxOutputTokens(),
-            new GenerationOptions.Sampling(
-                sampling.temperature().or(preset.sampling()::temperature),
-                sampling.topP().or(preset.sampling()::topP),
-                sampling.topK().or(preset.sampling()::topK),
-                sampling.stopSequences().isEmpty()
-                    ? preset.sampling().stopSequences()
-                    : sampling.stopSequences()),
-            own.thinking().or(preset::thinking),
-            own.format().or(preset::format),
-            own.cache(),
-            extras));
+    var configured =
+        Optional.ofNullable(values.get(PARALLEL)).filter(_ -> !tools.offered().isEmpty());
+    Optional<Boolean> parallel = configured.map(JsonNode::asBoolean);
+    boolean lacksStops = sampling.stopSequences().isEmpty();
+    var stops = lacksStops ? preset.sampling().stopSequences() : sampling.stopSequences();
+    var temperature = sampling.temperature().or(preset.sampling()::temperature);
+    var topP = sampling.topP().or(preset.sampling()::topP);
+    var topK = sampling.topK().or(preset.sampling()::topK);
+    var merged = new GenerationOptions.Sampling(temperature, topP, topK, stops);
+    var thinking = own.thinking().or(preset::thinking);
+    var format = own.format().or(preset::format);
+    var generation =
+        new GenerationOptions(own.maxOutputTokens(), merged, thinking, format, own.cache(), extras);
+    var offered =
+        new Prompt.Tools(tools.offered(), tools.choice(), tools.parallel().or(() -> parallel));
+    return new Prompt(prompt.system(), prompt.turns(), offered, generation);
   }
 
   /** Adds the options to a request that its provider gets untranslated, and reports the others. */

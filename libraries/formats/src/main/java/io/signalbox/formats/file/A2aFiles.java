@@ -62,10 +62,8 @@ public final class A2aFiles {
   /** Decodes either Base64 alphabet, with or without padding, as ProtoJSON requires. */
   public static Optional<byte[]> decode(String base64) {
     try {
-      return Optional.of(
-          Base64.getDecoder()
-              .decode(
-                  base64.replace('-', '+').replace('_', '/').replace("\r", "").replace("\n", "")));
+      var standard = base64.replace('-', '+').replace('_', '/').replace("\r", "").replace("\n", "");
+      return Optional.of(Base64.getDecoder().decode(standard));
     } catch (IllegalArgumentException _) {
       return Optional.empty();
     }

@@ -51,17 +51,11 @@ public record EmbeddedFile(JsonPointer holder, String field, Attachment attachme
     String uri = item.path("uri").asText();
     // Some servers wrap their Base64 in lines, use the URL alphabet, or send a data URL.
     String data = item.path(field).asText();
-    String base64 =
-        (data.startsWith("data:") ? data.substring(data.indexOf(',') + 1) : data)
-            .replace("\n", "")
-            .replace("\r", "")
-            .replace('-', '+')
-            .replace('_', '/');
-    Attachment file =
-        Attachment.inline(
-            Optional.of(uri.substring(uri.lastIndexOf('/') + 1)),
-            item.path("mimeType").asText(),
-            base64 + "=".repeat(Math.floorMod(-base64.length(), 4) % 3));
+    String payload = data.startsWith("data:") ? data.substring(data.indexOf(',') + 1) : data;
+    String base64 = payload.replace("\n", "").replace("\r", "").replace('-', '+').replace('_', '/');
+    var name = Optional.of(uri.substring(uri.lastIndexOf('/') + 1));
+    String padded = base64 + "=".repeat(Math.floorMod(-base64.length(), 4) % 3);
+    Attachment file = Attachment.inline(name, item.path("mimeType").asText(), padded);
     return Attachment.of(file.toJson()).map(it -> new EmbeddedFile(at, field, it));
   }
 

@@ -87,10 +87,9 @@ final class GeminiModelTurnReader {
     // A piece lacks arguments, so no client may execute it as a call.
     if (kind.equals("functionCall") && !name.isEmpty() && !GeminiPartialCall.isPiece(data)) {
       JsonNode arguments = GeminiFields.get(data, "args");
+      String id = ids.open(GeminiFields.get(data, "id").asText(), name);
       return new ContentBlock.ToolCall(
-          ids.open(GeminiFields.get(data, "id").asText(), name),
-          name,
-          arguments.isMissingNode() ? "{}" : arguments.toString());
+          id, name, arguments.isMissingNode() ? "{}" : arguments.toString());
     }
     if (kind.equals("inlineData") || kind.equals("fileData")) {
       return GeminiParts.readMedia(data);

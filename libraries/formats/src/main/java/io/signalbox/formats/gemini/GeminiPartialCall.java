@@ -44,8 +44,6 @@ final class GeminiPartialCall {
 
   /** Reports pieces that do not add up to a call. */
   static final class InvalidPieceException extends Exception {
-    private static final long serialVersionUID = 1L;
-
     InvalidPieceException(String problem) {
       super("The partialArgs of a function call cannot be assembled, because " + problem + ".");
     }

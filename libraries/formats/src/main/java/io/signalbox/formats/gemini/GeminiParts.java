@@ -65,10 +65,9 @@ final class GeminiParts {
     } else {
       source = new ContentBlock.MediaSource.Url(uri);
     }
+    String mediaType = type.isEmpty() ? typeByExtension(uri).orElse(UNKNOWN_TYPE) : type;
     return ContentBlock.Media.of(
-        type.isEmpty() ? typeByExtension(uri).orElse(UNKNOWN_TYPE) : type,
-        source,
-        Optional.ofNullable(GeminiFields.get(data, "displayName").textValue()));
+        mediaType, source, Optional.ofNullable(GeminiFields.get(data, "displayName").textValue()));
   }
 
   static ObjectNode writeMedia(ContentBlock.Media media) {

@@ -90,13 +90,10 @@ public final class GeminiProviderCodec implements ProviderCodec {
 
   private static TokenUsage usage(JsonNode metadata) {
     long thoughts = count(metadata, "thoughtsTokenCount");
+    long input = count(metadata, "promptTokenCount") + count(metadata, "toolUsePromptTokenCount");
+    long output = count(metadata, "candidatesTokenCount") + thoughts;
     return new TokenUsage(
-        count(metadata, "promptTokenCount") + count(metadata, "toolUsePromptTokenCount"),
-        count(metadata, "cachedContentTokenCount"),
-        0,
-        0,
-        count(metadata, "candidatesTokenCount") + thoughts,
-        thoughts);
+        input, count(metadata, "cachedContentTokenCount"), 0, 0, output, thoughts);
   }
 
   private static long count(JsonNode metadata, String name) {

@@ -160,17 +160,15 @@ final class GeminiRequestReader {
     EXTRAS.forEach(
         (name, neutral) ->
             Optional.ofNullable(config.get(name)).ifPresent(it -> extras.put(neutral, it)));
-    return new GenerationOptions(
-        maxOutputTokens(config),
-        new GenerationOptions.Sampling(
-            GeminiFields.number(config, "temperature"),
-            GeminiFields.number(config, "topP"),
-            GeminiFields.integer(config, "topK", 0),
-            strings(config.path("stopSequences"))),
-        readThinking(child(config, "thinkingConfig")),
-        readFormat(config),
-        Optional.empty(),
-        extras);
+    var maxTokens = maxOutputTokens(config);
+    var temperature = GeminiFields.number(config, "temperature");
+    var topP = GeminiFields.number(config, "topP");
+    var topK = GeminiFields.integer(config, "topK", 0);
+    var stops = strings(config.path("stopSequences"));
+    var sampling = new GenerationOptions.Sampling(temperature, topP, topK, stops);
+    var thinking = readThinking(child(config, "thinkingConfig"));
+    var format = readFormat(config);
+    return new GenerationOptions(maxTokens, sampling, thinking, format, Optional.empty(), extras);
   }
 
   static Optional<Integer> maxOutputTokens(ObjectNode config) {

@@ -129,18 +129,16 @@ public final class OllamaProviderCodec implements ProviderCodec {
     options.sampling().topP().ifPresent(it -> written.put("top_p", it));
     options.sampling().topK().ifPresent(it -> written.put("top_k", it));
     options.sampling().stopSequences().forEach(it -> written.withArrayProperty("stop").add(it));
-    options
-        .extras()
-        .forEach(
-            (name, value) -> {
-              if (SAMPLING_EXTRAS.contains(name)) {
-                written.set(name, value);
-              } else if (!name.equals("n")) {
-                losses.report(name);
-              } else if (value.asInt() > 1) {
-                throw RefusalException.invalid("Ollama returns only one choice. Leave 'n' out.");
-              }
-            });
+    for (var extra : options.extras().entrySet()) {
+      String name = extra.getKey();
+      if (SAMPLING_EXTRAS.contains(name)) {
+        written.set(name, extra.getValue());
+      } else if (!name.equals("n")) {
+        losses.report(name);
+      } else if (extra.getValue().asInt() > 1) {
+        throw RefusalException.invalid("Ollama returns only one choice. Leave 'n' out.");
+      }
+    }
     return written;
   }
 

@@ -116,12 +116,9 @@ public enum EmbeddingsFormat {
       }
       case PREDICT, PREDICT_ONE -> {
         ArrayNode instances = body.putArray("instances");
-        texts.forEach(
-            it ->
-                put(
-                    instances.addObject().put("content", it),
-                    "/task_type",
-                    request.field("task_type")));
+        for (var it : texts) {
+          put(instances.addObject().put("content", it), "/task_type", request.field("task_type"));
+        }
         put(body, "/parameters/outputDimensionality", size);
         put(body, "/parameters/autoTruncate", request.field("auto_truncate"));
       }

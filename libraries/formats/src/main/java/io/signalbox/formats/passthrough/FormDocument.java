@@ -103,10 +103,9 @@ public final class FormDocument {
   }
 
   private static Optional<String> parameter(String header, String name) {
-    return PARAMETER
-        .matcher(header)
-        .results()
-        .filter(it -> it.group(1).equalsIgnoreCase(name))
+    var named =
+        PARAMETER.matcher(header).results().filter(it -> it.group(1).equalsIgnoreCase(name));
+    return named
         .map(it -> it.group(2) == null ? it.group(3) : it.group(2).replace("\\\"", "\""))
         .findFirst();
   }

@@ -93,10 +93,9 @@ final class ResponsesEnvelope {
             .put("input_tokens", tokens.input())
             .put("output_tokens", tokens.output())
             .put("total_tokens", tokens.input() + tokens.output());
-    usage
-        .putObject("input_tokens_details")
-        .put("cached_tokens", tokens.cachedInput())
-        .put("cache_write_tokens", tokens.cacheWrite());
+    var inputDetails =
+        usage.putObject("input_tokens_details").put("cached_tokens", tokens.cachedInput());
+    inputDetails.put("cache_write_tokens", tokens.cacheWrite());
     usage.putObject("output_tokens_details").put("reasoning_tokens", tokens.reasoning());
     return usage;
   }

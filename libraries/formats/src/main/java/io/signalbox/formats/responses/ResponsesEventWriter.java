@@ -33,10 +33,8 @@ final class ResponsesEventWriter {
   /** The place of a content part or a summary part in the response. */
   record PartPosition(int outputIndex, String itemId, boolean summary, int partIndex) {
     ObjectNode toEvent() {
-      return Json.object()
-          .put("item_id", itemId)
-          .put("output_index", outputIndex)
-          .put(summary ? "summary_index" : "content_index", partIndex);
+      var event = Json.object().put("item_id", itemId).put("output_index", outputIndex);
+      return event.put(summary ? "summary_index" : "content_index", partIndex);
     }
 
     String partEvent() {
@@ -132,12 +130,8 @@ final class ResponsesEventWriter {
   void partDone(PartPosition position, JsonNode part) {
     int annotationIndex = 0;
     for (ObjectNode annotation : objects(part, "annotations")) {
-      write(
-          "output_text.annotation.added",
-          position
-              .toEvent()
-              .put("annotation_index", annotationIndex++)
-              .set("annotation", annotation));
+      var event = position.toEvent().put("annotation_index", annotationIndex++);
+      write("output_text.annotation.added", event.set("annotation", annotation));
     }
     String type = string(part, "type");
     writeText(

@@ -38,13 +38,11 @@ public final class ResponsesProviderCodec implements ProviderCodec {
   public ModelReply decodeReply(JsonNode body) {
     List<ContentBlock> blocks = new ArrayList<>();
     objects(body, "output").forEach(it -> readItem(it, blocks));
+    String model = string(body, "model");
+    var usage = usage(body.path("usage"));
+    var citations = ResponsesCitations.read(body);
     return new ModelReply(
-        string(body, "id"),
-        string(body, "model"),
-        blocks,
-        finish(body, blocks),
-        usage(body.path("usage")),
-        ResponsesCitations.read(body));
+        string(body, "id"), model, blocks, finish(body, blocks), usage, citations);
   }
 
   @Override

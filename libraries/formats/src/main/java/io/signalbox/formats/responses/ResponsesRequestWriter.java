@@ -123,11 +123,8 @@ final class ResponsesRequestWriter {
       case ContentBlock.ToolCall it -> {
         writeMessage(role);
         reportCache(it.cache());
-        add(
-            typed("function_call")
-                .put("call_id", fitIdentifier(it.id()))
-                .put("name", it.name())
-                .put("arguments", it.arguments()));
+        var call = typed("function_call").put("call_id", fitIdentifier(it.id()));
+        add(call.put("name", it.name()).put("arguments", it.arguments()));
       }
       case ContentBlock.ToolResult it -> {
         // The turn's other blocks follow its results, which thus stay next to their calls.

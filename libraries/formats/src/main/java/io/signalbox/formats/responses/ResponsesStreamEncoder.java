@@ -129,8 +129,7 @@ final class ResponsesStreamEncoder implements StreamEncoder {
     closeItem(Optional.empty(), COMPLETED);
     start();
     String itemId = reasoning ? "rs_" + idSuffix() : nextMessageId();
-    ResponsesEventWriter.PartPosition position =
-        new ResponsesEventWriter.PartPosition(output.size(), itemId, reasoning, 0);
+    var position = new ResponsesEventWriter.PartPosition(output.size(), itemId, reasoning, 0);
     events.itemAdded(
         output.size(),
         reasoning

@@ -33,10 +33,9 @@ record PhraseOccurrence(String text, int start, int end) {
 
   /** Removes a model's reasoning, Markdown emphasis and the differences between Unicode forms. */
   static String normalize(String text) {
-    String composed =
-        Normalizer.normalize(ReasoningMarkup.withoutBlocks(text), Normalizer.Form.NFKC)
-            .replace('’', '\'')
-            .replace("\\_", "_");
+    String normalized =
+        Normalizer.normalize(ReasoningMarkup.withoutBlocks(text), Normalizer.Form.NFKC);
+    String composed = normalized.replace('’', '\'').replace("\\_", "_");
     return MARKUP.matcher(STRUCK.matcher(composed).replaceAll(" ")).replaceAll("").strip();
   }
 

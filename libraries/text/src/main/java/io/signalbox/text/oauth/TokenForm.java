@@ -55,10 +55,8 @@ public record TokenForm(List<Map.Entry<String, String>> fields, Optional<String>
 
   /** Redeems a code with its PKCE verifier (RFC 7636). */
   public static TokenForm authorizationCode(String code, String redirectUri, String verifier) {
-    return of(GrantType.AUTHORIZATION_CODE)
-        .with("code", code)
-        .with("redirect_uri", redirectUri)
-        .with("code_verifier", verifier);
+    var form = of(GrantType.AUTHORIZATION_CODE).with("code", code);
+    return form.with("redirect_uri", redirectUri).with("code_verifier", verifier);
   }
 
   /** Presents a signed assertion (RFC 7523). */
