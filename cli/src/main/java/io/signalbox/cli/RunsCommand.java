@@ -1,7 +1,6 @@
 package io.signalbox.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.signalbox.cli.admin.SearchCommand;
 import java.util.Optional;
 import picocli.CommandLine;
 import picocli.CommandLine.Option;

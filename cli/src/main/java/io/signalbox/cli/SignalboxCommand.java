@@ -4,7 +4,6 @@ import io.signalbox.cli.admin.AuditCommand;
 import io.signalbox.cli.admin.CallToolCommand;
 import io.signalbox.cli.admin.CallsCommand;
 import io.signalbox.cli.admin.CorrectBudgetCommand;
-import io.signalbox.cli.admin.IncidentCommand;
 import io.signalbox.cli.admin.KeysCommand;
 import io.signalbox.cli.admin.KnowledgeCommand;
 import io.signalbox.cli.admin.OpenJobCommand;

@@ -59,11 +59,18 @@ final class Poms {
     }
   }
 
-  /** What is not managed by name comes from the one imported list. */
+  /** What is not managed by name comes from the imported list of its group. */
   private String version(String name) {
-    String bom = "com.fasterxml.jackson:jackson-bom";
-    return managed.getOrDefault(
-        name, name.startsWith("com.fasterxml.jackson.") ? managed.getOrDefault(bom, "?") : "?");
+    String imported =
+        managed.entrySet().stream()
+            .filter(
+                it ->
+                    it.getKey().endsWith("-bom")
+                        && name.startsWith(it.getKey().replaceFirst(":.*", "")))
+            .map(Map.Entry::getValue)
+            .findFirst()
+            .orElse("?");
+    return managed.getOrDefault(name, imported);
   }
 
   private String name(Element dependency) {

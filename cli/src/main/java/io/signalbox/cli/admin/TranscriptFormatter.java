@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import io.signalbox.cli.AnsiStyle;
 import io.signalbox.cli.DisplayFormat;
+import io.signalbox.cli.IncidentReport;
 import io.signalbox.cli.JsonText;
 import io.signalbox.cli.StyledText;
 import java.util.ArrayList;

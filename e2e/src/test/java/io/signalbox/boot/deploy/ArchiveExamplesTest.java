@@ -42,6 +42,7 @@ class ArchiveExamplesTest {
     }
     List<Path> shipped = list(archive).stream().map(archive::relativize).toList();
 
+    named.replaceAll(it -> it.replaceFirst("/target/.*", "/pom.xml")); // The reader builds the jar.
     assertThat(named).contains("examples/get-started/stub.py");
     assertThat(named.stream().distinct().filter(it -> !it.startsWith(NEEDS_CHECKOUT)))
         .filteredOn(

@@ -1,13 +1,8 @@
-package io.signalbox.cli.admin;
+package io.signalbox.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.signalbox.cli.AnsiStyle;
-import io.signalbox.cli.CliJson;
-import io.signalbox.cli.DisplayFormat;
-import io.signalbox.cli.JsonText;
-import io.signalbox.cli.StyledText;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -20,7 +15,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Adds up the pages of an incident search, and formats them as lines of text. */
-final class IncidentReport {
+public final class IncidentReport {
   private static final int MAX_ARGUMENTS_LENGTH = 160;
   private static final int MAX_LISTED_IDS = 5;
 
@@ -144,7 +139,7 @@ final class IncidentReport {
   }
 
   /** Describes the decision on a call and its outcome, as in "approved by user:ada, succeeded". */
-  static String describeStatus(JsonNode action) {
+  public static String describeStatus(JsonNode action) {
     String decision = words(action, "decision");
     if (decision.equals("denied")) {
       return "denied by " + action.path("rule").asText();

@@ -1,12 +1,7 @@
-package io.signalbox.cli.admin;
+package io.signalbox.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.signalbox.cli.CliException;
-import io.signalbox.cli.CliJson;
-import io.signalbox.cli.GatewayClient;
-import io.signalbox.cli.ServerCommand;
-import io.signalbox.cli.TerminalWriter;
 import java.util.Optional;
 import picocli.CommandLine;
 import picocli.CommandLine.Option;
@@ -14,7 +9,7 @@ import picocli.CommandLine.Parameters;
 
 /** The {@code runs search} command, which reads back in time until a page has results. */
 @CommandLine.Command(name = "search", description = "Find the runs and threads that hold a text.")
-public final class SearchCommand extends ServerCommand {
+final class SearchCommand extends ServerCommand {
   @Parameters(paramLabel = "TEXT", description = "A phrase or a word, such as an order number.")
   private String text = "";
 

@@ -1,14 +1,7 @@
-package io.signalbox.cli.admin;
+package io.signalbox.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.signalbox.cli.AnsiStyle;
-import io.signalbox.cli.CliException;
-import io.signalbox.cli.CliJson;
-import io.signalbox.cli.GatewayClient;
-import io.signalbox.cli.PollDelay;
-import io.signalbox.cli.ServerCommand;
-import io.signalbox.cli.TerminalWriter;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Optional;
@@ -23,7 +16,7 @@ import picocli.CommandLine.Parameters;
 @CommandLine.Command(
     name = "incident",
     description = "List the threads and runs that read some content, and what each did afterwards.")
-public final class IncidentCommand extends ServerCommand {
+final class IncidentCommand extends ServerCommand {
   private static final int MAX_RETRIES = 15;
   private static final Duration RETRY_DELAY = Duration.ofSeconds(2);
   private static final Pattern CALL = Pattern.compile("(.+)-(\\d{1,9})");

@@ -1,9 +1,8 @@
-package io.signalbox.cli.admin;
+package io.signalbox.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.signalbox.cli.CliJson;
 import org.junit.jupiter.api.Test;
 
 class IncidentReportTest {
