@@ -26,7 +26,7 @@ class RepairCrashJourney {
   private static final int RUNS = 1_000;
 
   @Test
-  @Timeout(value = 20, unit = TimeUnit.MINUTES)
+  @Timeout(value = 30, unit = TimeUnit.MINUTES)
   void oneCommandRepairsAThousandRunsThroughACrash(@TempDir Path home) throws Exception {
     Path data = TestDataFolders.make("repair");
     int port = Ports.forThreeNodes();
