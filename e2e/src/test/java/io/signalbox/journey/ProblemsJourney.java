@@ -232,6 +232,85 @@ class ProblemsJourney {
     assertThat(after).isLessThan(3 * before);
   }
 
+  @Test
+  @Order(10)
+  void refusedRequestsOpenProblemsThatAreAnnouncedOnceTheFormatAllows() throws Exception {
+    company.outside.on("/chat", _ -> StubOpenAiModel.says("ok"));
+    String team = "{models: [p/m, 'nowhere/*'%s], tools: [%s], warn: {channels: [gray]}}";
+    company.put("channels/gray", "{kind: webhook, config: {url: 'URL/hook/gray', secret: hook}}");
+    company.put("teams/gray", team.formatted(", p/dear", "order"));
+    Client app = admin.keyFor("service:gray/app", "");
+    Client poor = admin.keyFor("service:gray/poor", "");
+    Client hasty = admin.keyFor("service:gray/hasty", "");
+    ask(app, "p/dear", "Hi").expect(200);
+    company.put("teams/gray", team.formatted("", ""));
+    company.put("budgets/poor", "{scope: 'key:service:gray/poor', limits: {tokens: 1}}");
+    company.put("budgets/hasty", "{scope: 'key:service:gray/hasty', rate: {calls: 1, per: PT1H}}");
+    company.put(
+        "guardrails/words",
+        "{checks: [{detector: words, any: [zqbad], 'on': [input], action: block}]}");
+    Eventually.get(
+        "the refusal", () -> ask(app, "p/dear", "Hi").response().statusCode(), it -> it == 403);
+    for (int i = 0; i < 12; i++) {
+      ask(app, "p/dear", "Hi").expect(403);
+      ask(app, "nowhere/m", "Hi");
+      ask(app, "p/m", "zqbad");
+      ask(poor, "p/m", "Hi");
+      ask(hasty, "p/m", "Hi");
+      app.post(
+          "/jobs/gray/mcp", "{jsonrpc: '2.0', id: 1, method: tools/call, params: {name: order}}");
+    }
+    Eventually.get(
+        "six problems",
+        () -> list(admin, "team=gray"),
+        it -> it.stream().filter(problem -> problem.has("openedAt")).count() == 6);
+    awaitMonitor();
+    assertThat(list(admin, "team=gray"))
+        .extracting(it -> it.path("code").asText() + " [" + it.at("/suspect/name").asText() + "]")
+        .containsExactlyInAnyOrder(
+            "permission_denied [gray]",
+            "tool_not_found [gray]",
+            "model_not_found []",
+            "guardrail_blocked [words]",
+            "budget_exceeded [poor]",
+            "rate_limit_exceeded [hasty]");
+    assertThat(company.outside.received("/hook/gray")).hasSize(6);
+    String hidden = pathOf("team=gray&tool=order");
+    assertThat(get(hidden).has("failedRun")).isFalse();
+    admin.keyFor("user:red-lead", "worker").get(hidden).problem(404);
+
+    // A problem that opened during an upgrade is in this state.
+    sql(
+        "update problem set notice_due = true, confirmed_at = now() - interval '2 minutes' where code = 'permission_denied'");
+    ask(app, "p/dear", "Hi").expect(403);
+    Eventually.get(
+        "the notice", () -> company.outside.received("/hook/gray"), it -> it.size() == 7);
+
+    sql(
+        "update problem_occurrence set at = at - interval '9 days' where owner_team = 'gray'; update call_total set at = at - interval '9 days' where team = 'gray'");
+    Eventually.get("the expiry", () -> list(admin, "team=gray"), it -> it.size() == 4);
+  }
+
+  @Test
+  @Order(11)
+  void aServicesRefusalsAreKeptApartFromItsOutageAndNoDescriptionIsBlamed() throws Exception {
+    String tool = "{kind: http, description: d%d, risk: read, config: {url: 'URL/parcel', method: get}}";
+    for (int status : List.of(404, 500)) {
+      company.put("tools/parcel", tool.formatted(status));
+      company.outside.on("/parcel", _ -> RecordingService.Said.json(status, "{}"));
+      admin.post("/v1/tools/parcel/call", "{arguments: {}}");
+    }
+    awaitMonitor();
+    assertThat(list(admin, "tool=parcel")).noneMatch(it -> it.has("suspect"))
+        .extracting(it -> it.path("rule").asText()).containsExactlyInAnyOrder("status:404", "");
+  }
+
+  private static Client.Reply ask(Client by, String model, String text) throws Exception {
+    return by.post(
+        "/v1/chat/completions",
+        "{model: %s, messages: [{role: user, content: %s}]}".formatted(model, text));
+  }
+
   private double measureListAfterAdding(int first, int last) throws Exception {
     sql(
         """
@@ -283,7 +362,7 @@ class ProblemsJourney {
     String pending =
         """
         select from call_stage union all select from call_sample union all select from problem_check
-        union all select from notification where state = 'due'
+        union all select from refused_request union all select from notification where state = 'due'
         union all select from event_journal_live j, view_offset o where (j.xid, j.ordering) > (o.xid, o.ordering)
         """;
     Eventually.get(

@@ -5,6 +5,7 @@ import io.signalbox.agents.model.call.MemoryCallGuard;
 import io.signalbox.agents.tool.ToolSettings;
 import io.signalbox.protocol.NodeRole;
 import io.signalbox.protocol.audit.AuditTrail;
+import io.signalbox.protocol.audit.RefusalQueue;
 import io.signalbox.protocol.blob.BlobStore;
 import io.signalbox.protocol.thread.CallLog;
 import io.signalbox.runtime.SharedServicesModule;
@@ -45,6 +46,11 @@ public record ExtensionContext(
   /** Returns the writer of the audit log. */
   public AuditTrail audit() {
     return AuditTrail.of(system);
+  }
+
+  /** Returns the requests that this node has refused without a run. */
+  public RefusalQueue refusals() {
+    return RefusalQueue.of(system);
   }
 
   /** Returns whether the tenant is frozen, so that no request may be sent for it. It blocks. */

@@ -26,6 +26,7 @@ import io.signalbox.http.runs.FreezeGuard;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.Sha256;
 import io.signalbox.protocol.access.ModelPermissions;
+import io.signalbox.protocol.audit.RefusalQueue;
 import io.signalbox.protocol.calllog.DirectModelCalls;
 import io.signalbox.protocol.job.JobRequest;
 import io.signalbox.protocol.llm.ModelApi;
@@ -192,8 +193,21 @@ public final class ModelRequestService {
                       .settings()
                       .choosesContinue(call.tenant(), authorizer.rules(call).findRoute(model));
           call.request().getAttribute(OutageGate.KEY).ifPresent(it -> it.pass(continues));
-          return admit(call, sent);
+          return admitOrCount(call, sent);
         });
+  }
+
+  /** A forbidden request gets neither a run nor a logged call, which would count it. */
+  private ModelExchangeService.Admission admitOrCount(ApiCall call, ModelEndpointRequest sent) {
+    try {
+      return admit(call, sent);
+    } catch (ProblemException e) {
+      if (e.status() == 403) {
+        String target = "model:" + sent.request().model();
+        RefusalQueue.of(system).add(call.caller(), target, e.errorCodeId());
+      }
+      throw e;
+    }
   }
 
   private ModelExchangeService.Admission admit(ApiCall received, ModelEndpointRequest sent) {

@@ -135,9 +135,12 @@ public record JobToolService(McpCatalog catalog, JobService jobs) {
               .map(it -> Blocking.await(sessions.withOwnSession(call, it)).toChildWorkflowJson());
       return new Target(name, workflow, McpTasks.isRaw(request.labels()));
     } catch (McpRequestException unknown) {
+      Optional<Recording> replayed = jobs.findRecording(call);
+      if (replayed.isEmpty()) {
+        catalog.countIfUnknown(call, name);
+      }
       // A replay journals even a call of an unknown tool, so that its comparison shows the attempt.
-      Recording recording =
-          jobs.findRecording(call).filter(_ -> isName(name)).orElseThrow(() -> unknown);
+      Recording recording = replayed.filter(_ -> isName(name)).orElseThrow(() -> unknown);
       Optional<Recording.Tool> tool =
           recording.tools().stream().filter(it -> isCalled(it.name(), name)).findFirst();
       Stream<String> called =

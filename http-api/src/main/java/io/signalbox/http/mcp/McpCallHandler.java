@@ -179,6 +179,9 @@ record McpCallHandler(
     if (isResumed && request.isToolCall()) {
       return fetch(request, findResumedRun(request));
     }
+    if (request.isToolCall()) {
+      catalog.countIfUnknown(request.call(), request.target());
+    }
     if (request.isToolCall()
         && (request.target().contains("\0")
             || !join(catalog.view(request.call())).addressCovers(request.target()))) {

@@ -6,7 +6,9 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.Sets;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.runs.ModuleClients;
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.audit.RefusalQueue;
 import io.signalbox.protocol.catalog.CatalogResource;
 import io.signalbox.protocol.catalog.McpServerCatalog;
 import io.signalbox.protocol.mcp.McpServerStatus;
@@ -26,7 +28,11 @@ import org.apache.pekko.http.javadsl.model.AttributeKey;
  * Lists the tools, agents, workflows, prompts and resources that an MCP caller may use, so that
  * each role sees its own view of the server.
  */
-record McpCatalog(ModuleClients modules, McpAccountOffers accounts, Set<String> unconfiguredTools) {
+record McpCatalog(
+    ModuleClients modules,
+    McpAccountOffers accounts,
+    Set<String> unconfiguredTools,
+    RefusalQueue refusals) {
   static final String AGENT_PREFIX = "agent.";
   static final String WORKFLOW_PREFIX = "workflow.";
 
@@ -53,6 +59,14 @@ record McpCatalog(ModuleClients modules, McpAccountOffers accounts, Set<String> 
             .filter(_ -> tool.startsWith(WORKFLOW_PREFIX))
             .filter(it -> McpCatalogView.canonicalName(it).equals(tool))
             .allMatch(it -> Blocking.join(workflows.mayWrite(call.tenant(), it.digest())));
+  }
+
+  /** Counts the call of a missing or forbidden tool, which gets no run. It blocks. */
+  void countIfUnknown(ApiCall call, String tool) {
+    McpCatalogView view = Blocking.join(view(call));
+    if (!view.includes(tool) || (view.tool(tool).isEmpty() && !isIndirect(tool))) {
+      refusals.add(call.caller(), "tool:" + tool, ErrorCode.TOOL_NOT_FOUND.id());
+    }
   }
 
   CompletionStage<McpCatalogView> view(ApiCall call) {

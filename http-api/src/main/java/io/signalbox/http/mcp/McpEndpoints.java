@@ -6,6 +6,7 @@ import io.signalbox.http.jobs.JobService;
 import io.signalbox.http.runs.ApprovalDecisionService;
 import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.http.runs.RunStarter;
+import io.signalbox.protocol.audit.RefusalQueue;
 import io.signalbox.protocol.mcp.McpDirectRequest;
 import java.time.Duration;
 import java.util.List;
@@ -79,7 +80,8 @@ public record McpEndpoints(
   }
 
   private McpCatalog catalog(ModuleClients modules) {
-    return new McpCatalog(modules, accountOffers(modules), unconfiguredTools);
+    return new McpCatalog(
+        modules, accountOffers(modules), unconfiguredTools, RefusalQueue.of(system));
   }
 
   /** Returns the service that asks servers for the items of personal accounts. */

@@ -1,5 +1,6 @@
 package io.signalbox.incidents.activity;
 
+import com.google.common.collect.Range;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
@@ -91,6 +92,27 @@ public record Onset(
                 >= MIN_RUNS;
     return Optional.of(new Onset(since, affected, count, true, Optional.of(levels)))
         .filter(_ -> isSignificant);
+  }
+
+  /**
+   * Returns the latest failure with which the trouble may really have begun. A failure that a success followed may have been ordinary noise, and so may any denial.
+   *
+   * @param failures the first few since this onset, oldest first
+   */
+  public Instant findLatestStart(ProblemKind kind, List<Instant> failures, List<Instant> successes) {
+    Instant start = since;
+    for (Instant failure : failures) {
+      Range<Instant> gap = Range.openClosed(start, failure);
+      if (kind == ProblemKind.DENIAL || successes.stream().anyMatch(gap::contains)) {
+        start = failure;
+      }
+    }
+    return start;
+  }
+
+  /** Returns the onset without the noise before its cause. */
+  public Onset notBefore(Instant cause) {
+    return cause.isAfter(since) ? new Onset(cause, affected, calls, isSignificant, levels) : this;
   }
 
   /** Returns how many of the first values are nearer to their own level than to half of it. */

@@ -7,8 +7,10 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /**
  * Finds the changes that can explain some trouble, for a problem and for a single run alike. A
@@ -69,16 +71,23 @@ public record SuspectFinder(Connection connection, String tenant) {
   public record Bodies(ObjectNode before, ObjectNode after) {}
 
   /**
-   * Returns the suspects: first those of a refusing rule, and then the latest.
+   * Returns the changes that explain the symptom best, the latest first.
    *
    * @param used resources as {@code KIND}, {@code KIND:NAME} or {@code KIND:NAME@VERSION}
    */
   public List<Change> findSuspects(
-      List<String> used, Optional<Instant> lastGood, Instant firstFailure) throws SQLException {
-    return findChanges(
-        used,
-        lastGood.map(it -> it.minus(PROPAGATION)).orElse(firstFailure.minus(WITHOUT_GOOD_RUN)),
-        firstFailure);
+      Symptom symptom, List<String> used, Optional<Instant> lastGood, Instant firstFailure)
+      throws SQLException {
+    Instant after =
+        lastGood.map(it -> it.minus(PROPAGATION)).orElse(firstFailure.minus(WITHOUT_GOOD_RUN));
+    var ranked = new TreeMap<Symptom.Influence, List<Change>>();
+    for (Change change : findChanges(used, after, firstFailure)) {
+      findBodies(change)
+          .map(it -> symptom.judge(it, RULES.contains(change.kind())))
+          .filter(it -> it != Symptom.Influence.NONE)
+          .ifPresent(it -> ranked.computeIfAbsent(it, _ -> new ArrayList<>()).add(change));
+    }
+    return ranked.isEmpty() ? List.of() : ranked.lastEntry().getValue();
   }
 
   /** Returns up to ten changes of the resources in this period. */

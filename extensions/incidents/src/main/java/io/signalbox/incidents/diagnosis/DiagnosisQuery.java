@@ -6,6 +6,7 @@ import io.signalbox.incidents.activity.CallSeries;
 import io.signalbox.incidents.activity.ProblemKind;
 import io.signalbox.incidents.activity.SuspectFinder;
 import io.signalbox.incidents.activity.SuspectFinder.Change;
+import io.signalbox.incidents.activity.Symptom;
 import io.signalbox.incidents.diagnosis.RunDiagnosis.Alike;
 import io.signalbox.incidents.diagnosis.RunDiagnosis.Difference;
 import io.signalbox.incidents.diagnosis.RunDiagnosis.Kind;
@@ -198,7 +199,8 @@ public record DiagnosisQuery(Connection connection, ContentKeyStore keys) {
           good.isPresent()
               ? Optional.of(finder.findClearedUntil(good.get()))
               : baseline.stream().findFirst().map(RunEventBatch::at);
-      suspects = Optional.of(finder.findSuspects(it.used(), lastGood, it.at()));
+      Symptom symptom = new Symptom(it.series(), it.reason().kind(), it.reason().code());
+      suspects = Optional.of(finder.findSuspects(symptom, it.used(), lastGood, it.at()));
     }
     List<Difference> differences = new ArrayList<>(RunDiagnoser.compare(history, baseline, task));
     for (Change change : suspects.orElse(List.of())) {
@@ -255,7 +257,8 @@ public record DiagnosisQuery(Connection connection, ContentKeyStore keys) {
         """
         with own as (select problem, run, namespace from problem_occurrence where problem = ? and run = ?)
         select other.run from own cross join lateral (select run from problem_occurrence
-          where (problem, namespace) = (own.problem, own.namespace) and run <> own.run and %s order by at desc limit %d) other
+          where (problem, namespace) = (own.problem, own.namespace) and run <> own.run
+            and not starts_with(run, 'refused|') and %s order by at desc limit %d) other
         """
             .formatted(searchable.sql(), MAX_COUNTED);
     var parameters = OwnerColumns.parameters(searchable, problems.stream().findFirst(), run.id());

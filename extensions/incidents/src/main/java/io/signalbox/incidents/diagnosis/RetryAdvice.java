@@ -34,7 +34,11 @@ record RetryAdvice(String text, Optional<String> from, boolean needsMigration) {
                     it.isIn(CallState.UNKNOWN)
                         && !it.calls(CallKind.MODEL)
                         && it.last(RunEvent.CallUnknown.class).isPresent());
-    String remedy = finding.remedy();
+    // The author of a crew has written no workflow to correct.
+    String remedy =
+        history.isCrew() && Set.of(Kind.RAISED, Kind.EXPRESSION).contains(finding.cause().kind())
+            ? "Read the members' last results. Then correct the crew's task, its acceptance check or the member's instructions, and start the crew again."
+            : finding.remedy();
     if (doubted.isPresent()
         && !Set.of(Kind.UNKNOWN_OUTCOME, Kind.LOST_NODE).contains(finding.cause().kind())) {
       remedy =

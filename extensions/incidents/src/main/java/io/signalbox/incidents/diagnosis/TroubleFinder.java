@@ -93,6 +93,10 @@ record TroubleFinder(RunFacts facts, DiagnosisHistory history) {
   }
 
   private static Reason reasonOf(TaskRecord task, WorkflowError error) {
+    // A service's ordinary refusals, such as that of an unknown order, are no part of its outage.
+    if (error.errorCode() == ErrorCode.COMMUNICATION_FAILED && error.status() / 100 == 4) {
+      return Reason.of(error.errorCode(), Optional.of("status:" + error.status()));
+    }
     Optional<String> limit =
         task.outcome().orElse(null) instanceof Outcome.Failed it
             ? it.limited().map(LimitExceeded::rule)

@@ -6,6 +6,7 @@ import io.signalbox.incidents.activity.Onset;
 import io.signalbox.incidents.activity.Onset.Tally;
 import io.signalbox.incidents.activity.ProblemKind;
 import io.signalbox.incidents.activity.SuspectFinder;
+import io.signalbox.incidents.activity.Symptom;
 import io.signalbox.incidents.diagnosis.Trouble;
 import io.signalbox.incidents.problem.ProblemTable.Candidate;
 import io.signalbox.protocol.connection.PriceList;
@@ -46,6 +47,8 @@ record ProblemAssessor(Connection connection, Instant now) {
       select at, case when calls < 20 then 1 else calls end as calls from problem_occurrence
       where problem = ? and at > greatest(?, now() - interval '7 days') order by at desc limit 5000
       """;
+
+  private static final String FIRST_FAILURES = "select at from problem_occurrence where problem = ? and at > ? order by at limit 2";
 
   /** Resolving accepts the new level, and one doubling is enough for a series. */
   private static final String IS_SETTLED =
@@ -152,11 +155,12 @@ record ProblemAssessor(Connection connection, Instant now) {
   }
 
   private void conclude(Candidate problem, Onset onset, boolean exceedsNoise) throws SQLException {
-    if (exceedsNoise) {
-      Sql.update(connection, "update problem set confirmed_at = now() where id = ?", problem.id());
-    }
     if (problem.state() == Problem.State.WATCHING || problem.state() == Problem.State.RESOLVED) {
       ProblemTable.update(connection, problem, explain(problem, onset), exceedsNoise);
+    }
+    if (exceedsNoise) {
+      Sql.update(connection, "update problem set confirmed_at = now() where id = ?", problem.id());
+      ProblemTable.announce(connection, problem.id());
     }
   }
 
@@ -181,10 +185,14 @@ record ProblemAssessor(Connection connection, Instant now) {
             .map(Success::run)
             .limit(MAX_GOOD_RUNS)
             .toList();
+    List<Instant> failures = Sql.query(connection, FIRST_FAILURES, row -> Sql.instant(row, "at"), problem.id(), onset.since());
+    Instant until = onset.findLatestStart(problem.kind(), failures, all.stream().map(Success::startedAt).toList());
+    Symptom symptom = new Symptom(problem.series(), problem.kind(), problem.code());
     Savepoint start = connection.setSavepoint();
     try {
-      return new Problem.Evidence(
-          onset, finder.findSuspects(used, lastGood, onset.since()), used, examples);
+      var suspects = finder.findSuspects(symptom, used, lastGood, until);
+      Onset caused = suspects.isEmpty() ? onset : onset.notBefore(suspects.getLast().at());
+      return new Problem.Evidence(caused, suspects, used, examples);
     } catch (SQLException e) {
       if (!Database.isCausedByData(e)) {
         throw e;

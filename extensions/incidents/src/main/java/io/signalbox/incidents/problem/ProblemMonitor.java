@@ -34,7 +34,8 @@ public record ProblemMonitor(Database database, ContentKeyStore keys) {
   private static final String DUE =
       """
       select coalesce((select min(queued_at) from call_sample where queued_at < now() - interval '4 seconds'),
-        (select min(due) from problem_check where due < now()))
+        (select min(due) from problem_check where due < now()),
+        (select min(at) from refused_request where at < now() - interval '10 seconds'))
       """;
 
   /**
@@ -91,6 +92,7 @@ public record ProblemMonitor(Database database, ContentKeyStore keys) {
 
   /**
    * A problem ends by itself only if its subject has worked since, because silence proves nothing.
+   * Refused requests have no run with which they could be deleted; the range finds them by index.
    */
   private static final String CLEAN_UP =
       """
@@ -102,6 +104,10 @@ public record ProblemMonitor(Database database, ContentKeyStore keys) {
         jsonb_path_query_array(jsonb_path_query_array(jsonb_agg(samples order by at desc), '$[*][*]'), '$[0 to 9]'), true
       from old group by 1, 2, 3, 4, 5, 6, 7, date_bin('5 minutes', at, 'epoch');
       delete from call_total where merged and at < now() - interval '8 days';
+      delete from problem_occurrence where (problem, run) in (select problem, run from (
+        select problem, run, at, row_number() over (partition by problem order by at desc) as place
+        from problem_occurrence where run between 'refused' and 'refusee' and starts_with(run, 'refused|')) o
+        where place > 10000 or at < now() - interval '8 days');
       delete from problem p where state <> 'muted' and not exists (select from problem_share where problem = p.id and runs > 0);
       update problem p set state = 'resolved', resolved_at = now()
       where state = 'open' and confirmed_at < now() - interval '30 minutes' and 5 <= (
@@ -116,6 +122,8 @@ public record ProblemMonitor(Database database, ContentKeyStore keys) {
    * Starts the rounds and the gauge. While nothing is due, they only add to the cluster's one poll.
    */
   public static void start(ExtensionContext node) {
+    node.schedule(
+        "refusals", () -> RefusedRequestTable.store(node.database(), node.refusals().drain()));
     if (node.hasRuntimeRole()) {
       ProblemMonitor monitor = new ProblemMonitor(node.database(), node.keys());
       node.scheduleWhenDue("problems", monitor::catchUp, DUE);
@@ -165,6 +173,9 @@ public record ProblemMonitor(Database database, ContentKeyStore keys) {
       for (var problem : ProblemTable.record(connection, examine(connection, runs), runs)) {
         assessor.assessFailures(problem);
       }
+    }
+    for (var problem : RefusedRequestTable.record(connection)) {
+      assessor.assessFailures(problem);
     }
     for (CallSeries series : raised) {
       assessor.assessDoubling(series);

@@ -127,7 +127,7 @@ public record ProblemQuery(Connection connection, Principal caller) {
         step,
         read(Point.class, points, series.team(), series.subject(), target, from),
         read(Affected.class, affected, problem.id(), from),
-        changes);
+        changes.stream().distinct().toList());
   }
 
   Optional<String> findFailedRun(Problem problem) throws SQLException {

@@ -73,6 +73,13 @@ public final class ProblemTable {
       """;
 
   /** Nodes of release 0.5 cannot read the notice, so it needs format level 9. */
+  private static final String TAKE_NOTICE =
+      """
+      update problem p set notice_due = false
+      where id = ? and notice_due and state = 'open' and (select level >= 9 from format_level)
+      returning *, (select sum(runs) from problem_share where problem = p.id) as runs
+      """;
+
   private static final String NOTIFY =
       """
       with latest as (select distinct on (kind, name) tenant, kind, name, body from resource
@@ -86,12 +93,12 @@ public final class ProblemTable {
         union select tenant, name, '', 3 from latest where kind = 'channel' and name = 'problems')
       insert into notification (tenant, run, approval, channel, recipient, what, notice)
       select tenant, '', gen_random_uuid(), channel, address, 'problem', cast(? as json) from recipient
-      where choice = (select min(choice) from recipient) and (select level >= 9 from format_level)
+      where choice = (select min(choice) from recipient)
       """;
 
   private static final String OPEN =
       """
-      update problem p set state = 'open', opened_at = now(), openings = openings + 1 where id = ?
+      update problem p set state = 'open', opened_at = now(), openings = openings + 1, notice_due = true where id = ?
         and (select count(*) from problem o where (o.tenant, o.team, o.state) = (p.tenant, p.team, 'open')) < ?
       returning *, (select sum(runs) from problem_share where problem = p.id) as runs
       """;
@@ -101,6 +108,7 @@ public final class ProblemTable {
       String id,
       CallSeries series,
       ProblemKind kind,
+      String code,
       Problem.State state,
       Instant resolvedAt,
       boolean isNew) {
@@ -109,6 +117,7 @@ public final class ProblemTable {
           row.getString("id"),
           CallSeries.read(row),
           ProblemKind.parse(row.getString("kind")),
+          row.getString("code"),
           Problem.State.parse(row.getString("state")),
           Sql.instant(row, "resolved_at"),
           row.getBoolean("is_new"));
@@ -145,7 +154,15 @@ public final class ProblemTable {
         Sql.column(checked, RunId::id));
   }
 
-  /** Stores an assessment. A problem that opens gets its notices in the same transaction. */
+  /** Queues the notices of an open problem, unless its team has been told. */
+  static void announce(Connection connection, String id) throws SQLException {
+    for (Problem it : Sql.query(connection, TAKE_NOTICE, Problem::read, id)) {
+      CallSeries series = it.series();
+      Sql.update(connection, NOTIFY, series.tenant(), series.team(), Json.tree(it).toString());
+    }
+  }
+
+  /** Stores an assessment, which may open the problem. */
   static void update(
       Connection connection, Candidate problem, Problem.Evidence evidence, boolean opens)
       throws SQLException {
@@ -161,7 +178,6 @@ public final class ProblemTable {
             series.tenant(),
             it.title(),
             it.summary());
-        Sql.update(connection, NOTIFY, series.tenant(), series.team(), Json.tree(it).toString());
       }
     }
     if (problem.isNew()

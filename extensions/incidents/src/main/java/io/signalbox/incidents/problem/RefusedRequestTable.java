@@ -1,0 +1,57 @@
+package io.signalbox.incidents.problem;
+
+import io.signalbox.incidents.activity.CallSeries;
+import io.signalbox.incidents.activity.ProblemKind;
+import io.signalbox.incidents.diagnosis.Trouble;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.audit.RefusalQueue;
+import io.signalbox.runtime.storage.Database;
+import io.signalbox.runtime.storage.Sql;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Optional;
+
+/** Passes the refusals of all nodes to the monitor, where each takes the place of a run. */
+final class RefusedRequestTable {
+  private static final String INSERT =
+      """
+      with added as (insert into refused_request (tenant, at, owner, team, subject, target, code, used)
+        select tenant, at, owner, coalesce(team, ''), call_subject('', 'signalbox', '', owner, team), target, code,
+          array[target, concat('team:', team)] || array(select 'role:' || unnest(roles))
+        from jsonb_to_recordset(cast(? as jsonb))
+          as r (tenant text, at timestamptz, owner text, team text, roles text[], target text, code text) returning *)
+      insert into call_sample (tenant, namespace, owner, team, subject, target, at, millis, failed)
+      select tenant, 'signalbox', owner, team, subject, target, at, 0, true from added
+      """;
+
+  private RefusedRequestTable() {}
+
+  /** Stores a node's refusals with one statement. */
+  static void store(Database database, List<RefusalQueue.Entry> entries) {
+    if (!entries.isEmpty()) {
+      database.callOrRefuse(it -> Sql.update(it, INSERT, Json.tree(entries).toString()));
+    }
+  }
+
+  /** Turns the stored refusals into occurrences, and returns the problems to assess. */
+  static List<ProblemTable.Candidate> record(Connection connection) throws SQLException {
+    String sql = "select * from refused_request limit 10000";
+    List<Trouble> troubles = Sql.query(connection, sql, RefusedRequestTable::read);
+    if (troubles.isEmpty()) {
+      return List.of();
+    }
+    var problems = ProblemTable.record(connection, troubles, List.of());
+    List<String> ids = troubles.stream().map(Trouble::run).toList();
+    Sql.update(connection, "delete from refused_request where id = any (?)", ids);
+    return problems;
+  }
+
+  private static Trouble read(ResultSet row) throws SQLException {
+    var reason = new Trouble.Reason(ProblemKind.DENIAL, row.getString("code"), Optional.empty());
+    List<String> used = Sql.texts(row, "used");
+    return new Trouble(
+        row.getString("id"), CallSeries.read(row), reason, Sql.instant(row, "at"), "", 1, used);
+  }
+}
