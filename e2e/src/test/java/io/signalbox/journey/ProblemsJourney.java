@@ -243,6 +243,7 @@ class ProblemsJourney {
     Client poor = admin.keyFor("service:gray/poor", "");
     Client hasty = admin.keyFor("service:gray/hasty", "");
     ask(app, "p/dear", "Hi").expect(200);
+    ask(hasty, "p/m", "Hi").expect(200);
     company.put("teams/gray", team.formatted("", ""));
     company.put("budgets/poor", "{scope: 'key:service:gray/poor', limits: {tokens: 1}}");
     company.put("budgets/hasty", "{scope: 'key:service:gray/hasty', rate: {calls: 1, per: PT1H}}");
@@ -265,7 +266,7 @@ class ProblemsJourney {
         () -> list(admin, "team=gray"),
         it -> it.stream().filter(problem -> problem.has("openedAt")).count() == 6);
     awaitMonitor();
-    assertThat(list(admin, "team=gray"))
+    assertThat(list(admin, "team=gray&state=open"))
         .extracting(it -> it.path("code").asText() + " [" + it.at("/suspect/name").asText() + "]")
         .containsExactlyInAnyOrder(
             "permission_denied [gray]",
@@ -288,21 +289,25 @@ class ProblemsJourney {
 
     sql(
         "update problem_occurrence set at = at - interval '9 days' where owner_team = 'gray'; update call_total set at = at - interval '9 days' where team = 'gray'");
-    Eventually.get("the expiry", () -> list(admin, "team=gray"), it -> it.size() == 4);
+    Eventually.get("the expiry", () -> list(admin, "team=gray&state=open"), it -> it.size() == 4);
   }
 
   @Test
   @Order(11)
   void aServicesRefusalsAreKeptApartFromItsOutageAndNoDescriptionIsBlamed() throws Exception {
-    String tool = "{kind: http, description: d%d, risk: read, config: {url: 'URL/parcel', method: get}}";
     for (int status : List.of(404, 500)) {
-      company.put("tools/parcel", tool.formatted(status));
+      company.put(
+          "tools/parcel",
+          "{kind: http, description: d%d, risk: read, config: {url: 'URL/parcel', method: get}}"
+              .formatted(status));
       company.outside.on("/parcel", _ -> RecordingService.Said.json(status, "{}"));
       admin.post("/v1/tools/parcel/call", "{arguments: {}}");
     }
     awaitMonitor();
-    assertThat(list(admin, "tool=parcel")).noneMatch(it -> it.has("suspect"))
-        .extracting(it -> it.path("rule").asText()).containsExactlyInAnyOrder("status:404", "");
+    assertThat(list(admin, "tool=parcel"))
+        .noneMatch(it -> it.has("suspect"))
+        .extracting(it -> it.path("rule").asText())
+        .containsExactlyInAnyOrder("status:404", "");
   }
 
   private static Client.Reply ask(Client by, String model, String text) throws Exception {

@@ -95,15 +95,17 @@ public record Onset(
   }
 
   /**
-   * Returns the latest failure with which the trouble may really have begun. A failure that a success followed may have been ordinary noise, and so may any denial.
+   * Returns the latest failure with which the trouble may really have begun. A failure that a
+   * success followed may have been ordinary noise, and so may any denial.
    *
    * @param failures the first few since this onset, oldest first
    */
-  public Instant findLatestStart(ProblemKind kind, List<Instant> failures, List<Instant> successes) {
+  public Instant findLatestStart(
+      ProblemKind kind, List<Instant> failures, List<Instant> successes) {
     Instant start = since;
     for (Instant failure : failures) {
       Range<Instant> gap = Range.openClosed(start, failure);
-      if (kind == ProblemKind.DENIAL || successes.stream().anyMatch(gap::contains)) {
+      if (kind == ProblemKind.DENIAL || successes.stream().anyMatch(gap)) {
         start = failure;
       }
     }

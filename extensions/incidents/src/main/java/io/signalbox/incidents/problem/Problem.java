@@ -100,7 +100,14 @@ public record Problem(
     String cause = reason.rule().orElse(reason.code());
     String predicate =
         switch (reason.kind()) {
-          case FAILURE -> "fails with " + reason.code() + reason.rule().filter(it -> it.startsWith("status:")).map(it -> " (" + it + ")").orElse("");
+          case FAILURE ->
+              "fails with "
+                  + reason.code()
+                  + reason
+                      .rule()
+                      .filter(it -> it.startsWith("status:"))
+                      .map(it -> " (" + it + ")")
+                      .orElse("");
           case DENIAL -> "is denied (" + cause + ")";
           case LIMIT -> "reaches a limit (" + cause + ")";
           case FALLBACK -> "falls back to another model";
@@ -125,7 +132,9 @@ public record Problem(
                 "Affected calls at its start: %d of %d."
                     .formatted(onset.affected(), onset.calls()));
     var suspects = evidence.suspects().stream().map(SuspectFinder.Change::describe).toList();
-    return suspects.isEmpty() ? extent + " Nothing changed in the gateway for these runs." : extent + " It began after " + String.join(" and ", suspects) + ".";
+    return suspects.isEmpty()
+        ? extent + " Nothing changed in the gateway for these runs."
+        : extent + " It began after " + String.join(" and ", suspects) + ".";
   }
 
   private String format(long level) {

@@ -48,7 +48,8 @@ record ProblemAssessor(Connection connection, Instant now) {
       where problem = ? and at > greatest(?, now() - interval '7 days') order by at desc limit 5000
       """;
 
-  private static final String FIRST_FAILURES = "select at from problem_occurrence where problem = ? and at > ? order by at limit 2";
+  private static final String FIRST_FAILURES =
+      "select at from problem_occurrence where problem = ? and at > ? order by at limit 2";
 
   /** Resolving accepts the new level, and one doubling is enough for a series. */
   private static final String IS_SETTLED =
@@ -185,12 +186,21 @@ record ProblemAssessor(Connection connection, Instant now) {
             .map(Success::run)
             .limit(MAX_GOOD_RUNS)
             .toList();
-    List<Instant> failures = Sql.query(connection, FIRST_FAILURES, row -> Sql.instant(row, "at"), problem.id(), onset.since());
-    Instant until = onset.findLatestStart(problem.kind(), failures, all.stream().map(Success::startedAt).toList());
+    List<Instant> failures =
+        Sql.query(
+            connection, FIRST_FAILURES, row -> Sql.instant(row, "at"), problem.id(), onset.since());
+    Instant until =
+        onset.findLatestStart(
+            problem.kind(), failures, all.stream().map(Success::startedAt).toList());
     Symptom symptom = new Symptom(problem.series(), problem.kind(), problem.code());
     Savepoint start = connection.setSavepoint();
     try {
       var suspects = finder.findSuspects(symptom, used, lastGood, until);
+      if (suspects.isEmpty() && problem.kind() == ProblemKind.LIMIT && !before.isEmpty()) {
+        // Calls succeed until a new limit is used up, so they do not clear it.
+        List<String> budgets = used.stream().filter(it -> it.startsWith("budget:")).toList();
+        suspects = finder.findChanges(budgets, before.getLast().startedAt(), until);
+      }
       Onset caused = suspects.isEmpty() ? onset : onset.notBefore(suspects.getLast().at());
       return new Problem.Evidence(caused, suspects, used, examples);
     } catch (SQLException e) {

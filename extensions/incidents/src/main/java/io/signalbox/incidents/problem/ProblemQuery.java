@@ -130,9 +130,15 @@ public record ProblemQuery(Connection connection, Principal caller) {
         changes.stream().distinct().toList());
   }
 
+  /** Prefers the first failures, because later ones may only report an open circuit. */
   Optional<String> findFailedRun(Problem problem) throws SQLException {
-    String sql = "select run from occurrence where problem = ? order by at desc limit 100";
-    return findReadable(query(sql, row -> row.getString("run"), problem.id()));
+    String sql =
+        """
+        (select run from occurrence where problem = ? and at >= ? order by at limit 100)
+        union all (select run from occurrence where problem = ? order by at desc limit 100)
+        """;
+    return findReadable(
+        query(sql, row -> row.getString("run"), problem.id(), problem.since(), problem.id()));
   }
 
   /** Returns the first of the runs whose content the caller may read. */

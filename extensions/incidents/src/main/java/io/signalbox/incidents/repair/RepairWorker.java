@@ -140,7 +140,8 @@ record RepairWorker(RepairStore store, ContentKeyStore keys, ModuleClients modul
   private void onFailed(RepairStore.Item item, Fault before, Fault now) {
     // The stop is stored first, so that a crash cannot let the repair go on.
     if (now.error().equals(before.error()) && now.task().equals(before.task())) {
-      stop("The failure has returned. Remove its cause, and repair again.");
+      stop(
+          "The failure has returned. Remove its cause, and repair again. If a newer version of the workflow corrects it, migrate the runs to that version (--migrate).");
     } else if (count(State.FAILED) >= count(State.REPAIRED)) {
       stop("More runs have failed in another way than were repaired.");
     }

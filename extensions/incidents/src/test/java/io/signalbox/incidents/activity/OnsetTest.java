@@ -39,9 +39,12 @@ class OnsetTest {
     Instant first = Instant.EPOCH;
     Onset onset = new Onset(first, 6, 8, true, Optional.empty());
     List<Instant> next = List.of(first.plusSeconds(10), first.plusSeconds(20));
-    assertThat(onset.findLatestStart(ProblemKind.FAILURE, next, List.of(first.plusSeconds(5)))).isEqualTo(next.getFirst());
-    assertThat(onset.findLatestStart(ProblemKind.FAILURE, next, List.of(first.minusSeconds(5)))).isEqualTo(first);
-    assertThat(onset.findLatestStart(ProblemKind.DENIAL, next, List.of())).isEqualTo(next.getLast());
+    assertThat(onset.findLatestStart(ProblemKind.FAILURE, next, List.of(first.plusSeconds(5))))
+        .isEqualTo(next.getFirst());
+    assertThat(onset.findLatestStart(ProblemKind.FAILURE, next, List.of(first.minusSeconds(5))))
+        .isEqualTo(first);
+    assertThat(onset.findLatestStart(ProblemKind.DENIAL, next, List.of()))
+        .isEqualTo(next.getLast());
   }
 
   @Test
