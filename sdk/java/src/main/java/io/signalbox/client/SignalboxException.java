@@ -28,8 +28,17 @@ public sealed class SignalboxException extends RuntimeException {
   private final transient Problem problem;
 
   SignalboxException(Problem problem) {
-    super(problem.detail() == null ? problem.title() : problem.detail());
+    super(describe(problem));
     this.problem = problem;
+  }
+
+  private static String describe(Problem problem) {
+    String title = Objects.requireNonNullElse(problem.title(), "Status " + problem.status());
+    var text = new StringBuilder(Objects.requireNonNullElse(problem.detail(), title));
+    for (FieldError error : problem.errors()) {
+      text.append("\n  ").append(error.pointer()).append(": ").append(error.message());
+    }
+    return text.toString();
   }
 
   static SignalboxException of(Problem problem) {
