@@ -159,6 +159,32 @@ class AgentMessagesJourney implements HandoffScenarios {
   }
 
   @Test
+  void aOneWayMessageThatItsSessionRefusesFailsTheTask() throws Exception {
+    crews.agent("diarist", "script: [{reply: noted}]");
+    crews.agent(
+        "informer",
+        "messages: [diarist]\nmessageSessions: {diarist: log}\nscript: ["
+            + sends("tell", "diarist", "fact")
+            + ", {reply: told}]");
+    String workflow =
+        """
+        document: {dsl: '1.0.3', namespace: %s, name: inform, version: '1.0.0'}
+        do: [{a: {call: agent, with: {agent: informer, message: go}}}]
+        """;
+    String start = "{workflow: {namespace: %s, name: inform}}";
+    client.post("/v1/workflows", workflow.formatted("lab")).expect(201);
+    client.post("/v1/workflows", workflow.formatted("desk")).expect(201);
+
+    JsonNode first = client.post("/v1/runs?wait=PT30S", start.formatted("lab")).json();
+    JsonNode second = client.post("/v1/runs?wait=PT30S", start.formatted("desk")).json();
+
+    assertThat(first.path("status").asText()).isEqualTo("completed");
+    assertThat(second.at("/error/status").asInt()).isEqualTo(403);
+    assertThat(second.at("/error/detail").asText())
+        .contains("diarist was not delivered", "namespace lab");
+  }
+
+  @Test
   void aFailedMessageIsListedAndRedeliveredWithoutRepeatingItsCalls() throws Exception {
     crews.put("agents/flaky", "{model: openai/m, tools: [echo]}");
     MODEL.answers(

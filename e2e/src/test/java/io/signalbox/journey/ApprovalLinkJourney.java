@@ -109,6 +109,22 @@ class ApprovalLinkJourney {
   }
 
   @Test
+  void aLinkDecidesForATeamOnlyIfTheTeamListsItsRecipient() throws Exception {
+    channel("desk");
+    admin.put("/v1/teams/desk", "{members: ['user:otto']}").expect(201);
+    admin.deploy(
+        "for-desk",
+        "do: [{sign: {call: approval, with: {title: For the desk, approvers: ['role:team:desk'], notify: [desk]}}}]");
+    String run = admin.start("for-desk", "");
+
+    assertThat(form(link("olga@example.com", "For the desk"), "decision=approve").status())
+        .isEqualTo(403);
+    assertThat(form(link("otto@example.com", "For the desk"), "decision=approve").status())
+        .isEqualTo(200);
+    admin.completed(run);
+  }
+
+  @Test
   void aChannelSignsInWithOAuthAndRenewsARejectedToken() throws Exception {
     try (RecordingService issuer = RecordingService.open()) {
       // The mail server takes the user's password as its only valid token.

@@ -53,14 +53,14 @@ public record ApprovalDecisionService(ModuleClients modules, AuditTrail auditTra
   }
 
   public CompletionStage<ApprovalView> decide(RunId run, String approvalId, Decision decision) {
-    return withLeadRoles(decision).thenCompose(by -> submit(run, approvalId, decision, by));
+    return withTeamRoles(decision).thenCompose(by -> submit(run, approvalId, decision, by));
   }
 
   /**
-   * A channel knows its people by name, so the teams that they lead are looked up. An administrator
+   * A channel knows its people by name, so the teams that list them are looked up. An administrator
    * decides for a team that has no lead any more.
    */
-  private CompletionStage<Principal> withLeadRoles(Decision decision) {
+  private CompletionStage<Principal> withTeamRoles(Decision decision) {
     Principal by = decision.principal();
     boolean isAdmin = by.roles().contains(Role.ADMIN);
     if (!isAdmin && (decision.via().isEmpty() || by.granted().isPresent())) {
@@ -70,6 +70,9 @@ public record ApprovalDecisionService(ModuleClients modules, AuditTrail auditTra
     return tenantRoles.thenApply(
         stored -> {
           Set<String> roles = new HashSet<>(by.roles());
+          if (decision.via().isPresent() && by.granted().isEmpty()) {
+            stored.teams().of(by.id(), Set.of()).forEach(it -> roles.add(Teams.roleOf(it)));
+          }
           stored.teams().resolve(by.id(), by.membership()).led().stream()
               .map(Teams::leadRoleOf)
               .forEach(roles::add);

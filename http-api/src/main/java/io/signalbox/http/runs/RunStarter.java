@@ -153,7 +153,8 @@ public record RunStarter(
         (_, failure) -> {
           if (failure == null) {
             throw new RefusalException(
-                new Refusal.Conflict("A run with this id was started before.")
+                new Refusal.Conflict(
+                        "A run with this id was started before. If it is not yours, choose another id.")
                     .withCode(ErrorCode.RUN_ALREADY_EXISTS));
           }
           if (!ProblemException.hasStatus(404, failure)) {

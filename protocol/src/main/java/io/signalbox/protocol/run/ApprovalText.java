@@ -166,7 +166,10 @@ public final class ApprovalText {
     for (var field : object.properties()) {
       JsonNode value = field.getValue();
       String name = indent + label(field.getKey()) + ":";
-      if (value.isEmpty()) {
+      if (value.asText().contains("\n")) {
+        String marked = field(label(field.getKey()), value);
+        text.add(indent + marked.replace("\n", "\n" + indent));
+      } else if (value.isEmpty()) {
         text.add(name + " " + inline(value));
       } else if (value.isObject()) {
         text.add(name).add(outline(value, indent + "  "));

@@ -54,7 +54,9 @@ class ApprovalTextTest {
         .isEqualTo(
             """
             Pull request:
-              Title: a<U+000A>risk: none
+              Title:
+              | a
+              | risk: none
             Findings:
             - one
             - File: b, Line: 2

@@ -157,7 +157,8 @@ record RunForker(
   }
 
   private static Refusal idConflict() {
-    return new Refusal.Conflict("A run with this id was started before.")
+    return new Refusal.Conflict(
+            "A run with this id was started before. If it is not yours, choose another id.")
         .withCode(ErrorCode.RUN_ALREADY_EXISTS);
   }
 

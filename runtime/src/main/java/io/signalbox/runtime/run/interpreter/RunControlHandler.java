@@ -240,7 +240,8 @@ record RunControlHandler(
   Optional<Refusal> onStart(RunInput.Start start) {
     if (!(context.state().phase() instanceof RunPhase.Unstarted)) {
       return Optional.of(
-          new Refusal.Conflict("A run with this id was started before.")
+          new Refusal.Conflict(
+                  "A run with this id was started before. If it is not yours, choose another id.")
               .withCode(ErrorCode.RUN_ALREADY_EXISTS));
     }
     begin(start.command(), start.tag(), start.inherited());

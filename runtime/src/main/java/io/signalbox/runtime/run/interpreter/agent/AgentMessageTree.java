@@ -53,7 +53,7 @@ public final class AgentMessageTree {
   }
 
   /** Returns the receiver of a message. */
-  private static Optional<String> receiver(TaskExecution execution) {
+  public static Optional<String> receiver(TaskExecution execution) {
     return execution
         .asked()
         .filter(it -> InternalTools.isMessage(it.tool()))

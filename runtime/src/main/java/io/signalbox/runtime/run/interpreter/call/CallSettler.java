@@ -1,6 +1,7 @@
 package io.signalbox.runtime.run.interpreter.call;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.run.Outcome;
@@ -82,6 +83,7 @@ public record CallSettler(
 
   /**
    * Returns the task's outcome with the usage of all its agents, once every message is answered.
+   * The task fails if a session has refused a one-way message, whose sender believes it delivered.
    */
   public Optional<Outcome> finalOutcome(TaskExecution rootTask, Outcome outcome) {
     List<TaskExecution> all = AgentMessageTree.callsInTask(context.state(), rootTask);
@@ -89,12 +91,35 @@ public record CallSettler(
       return Optional.empty();
     }
     canceller.cancelBelow(rootTask.id(), "the agent has answered");
-    if (!(outcome instanceof Outcome.Succeeded ok) || !ok.result().has("usage")) {
+    if (!(outcome instanceof Outcome.Succeeded ok)) {
       return Optional.of(outcome);
     }
     Usage usage = all.stream().map(CallUsage::ofAnswer).reduce(ok.usage(), Usage::plus);
+    Optional<Outcome.Failed> refusal =
+        all.stream().flatMap(it -> findSessionRefusal(it).stream()).findFirst();
+    if (refusal.isPresent()) {
+      return Optional.of(refusal.get().withUsage(usage));
+    }
+    if (!ok.result().has("usage")) {
+      return Optional.of(outcome);
+    }
     return Optional.of(
         new Outcome.Succeeded(
             ok.result().<ObjectNode>deepCopy().set("usage", Json.tree(usage)), usage));
+  }
+
+  /** A mailbox keeps a message whose turn fails, but has no record of one that it has refused. */
+  private static Optional<Outcome.Failed> findSessionRefusal(TaskExecution message) {
+    if (RunWaits.isOneWay(message)
+        && message.work() instanceof TaskState.Returned(Outcome.Failed failure)
+        && failure.error().isEmpty() // The sender has already seen a rule's refusal.
+        && (failure.errorCode() == ErrorCode.NOT_ALLOWED
+            || failure.errorCode() == ErrorCode.CONTENT_ERASED)) {
+      String receiver = AgentMessageTree.receiver(message).orElseThrow();
+      return Optional.of(
+          failure.mapMessages(
+              it -> "A message to agent " + receiver + " was not delivered. " + it));
+    }
+    return Optional.empty();
   }
 }
