@@ -143,13 +143,13 @@ public final class ProblemRoutes {
   }
 
   private ApiResponse change(ApiCall call) {
-    String state =
-        call.bind(it -> it.requiredChoice("state", List.of("open", "muted", "resolved")));
     String id = call.path("id");
     if (!execute(call, it -> it.mayChange(it.require(id), CHANGE))) {
       throw ProblemException.notOwner(
           "Problem %s affects runs that you do not control. Ask a lead of its team.".formatted(id));
     }
+    String state =
+        call.bind(it -> it.requiredChoice("state", List.of("open", "muted", "resolved")));
     Reader<Problem> update =
         it -> {
           ProblemTable.setState(it.connection(), id, Problem.State.parse(state));
