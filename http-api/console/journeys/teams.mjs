@@ -120,7 +120,9 @@ export const teamJourneys = {
       await page.getByText('No approvals are waiting for your decision.').waitFor()
       await user.press(page, 'link', 'List runs awaiting approval')
       await runs.getByText('Awaiting approval').waitFor()
-      const record = (await open(`/runs/${run}`, key)).getByRole('region', { name: 'Input and history' })
+      const call = await open(`/runs/${run}`, key)
+      await user.press(call, 'button', 'Show the internal steps')
+      const record = call.getByRole('region', { name: 'Input and history' })
       await record.getByText('Only the owners of this workflow can see its steps.').waitFor()
       await env.request('POST', `/v1/runs/${run}/cancel`, {})
     } finally {

@@ -33,7 +33,7 @@ export default function MemoryPage() {
       {!scope ? <p className="quiet">No memories yet. Select “Add memory” to create one.</p> : (
         <Card title={query ? 'Best matches' : 'Recent memories'}>
           <form onSubmit={(event) => { event.preventDefault(); search(draft.trim()) }}>
-            <Toolbar><SelectInput label="Scope" value={scope} options={[...new Set([...scopes, scope])]} onChange={open} /><TextInput label="Query" value={query} onChange={write} /><Button type="submit">Search</Button></Toolbar>
+            <Toolbar><SelectInput label="Scope" value={scope} options={[...new Set([...scopes, scope])]} onChange={open} /><TextInput label="Query" value={draft} onChange={write} /><Button type="submit">Search</Button></Toolbar>
           </form>
           {scope.startsWith('knowledge:') && <DocumentErrors name={scope.replace('knowledge:', '')} />}
           <Memories scope={scope} query={query} />

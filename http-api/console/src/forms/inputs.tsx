@@ -28,7 +28,8 @@ export function Labelled({
   return (
     <div>
       <label htmlFor={id}>
-        {label} {optional && <span>optional</span>}
+        {label}
+        {optional && <span> optional</span>}
       </label>
       {children({ id, 'aria-invalid': !!error, 'aria-describedby': notesId })}
       {notesId && (
