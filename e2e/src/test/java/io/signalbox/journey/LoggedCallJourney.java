@@ -280,7 +280,7 @@ class LoggedCallJourney implements AuditFeedScenarios {
   private String read(String path, String id) throws Exception {
     ObjectNode answer = (ObjectNode) client.get(path.formatted(id)).expect(200).json();
     return answer
-        .remove(List.of("alike", "problems", "differences"))
+        .remove(List.of("alike", "problems", "differs"))
         .toString()
         .replace("IDEMPOTENT", "ONCE")
         .replaceAll("#\\d{10}#\\d{4}", "#ROW") // A slow decision is split over several rows.
