@@ -238,12 +238,18 @@ class ProblemsJourney {
     company.outside.on("/chat", _ -> StubOpenAiModel.says("ok"));
     String team = "{models: [p/m, 'nowhere/*'%s], tools: [%s], warn: {channels: [gray]}}";
     company.put("channels/gray", "{kind: webhook, config: {url: 'URL/hook/gray', secret: hook}}");
-    company.put("teams/gray", team.formatted(", p/dear", "order"));
+    company.put("teams/gray", team.formatted(", p/dear", "echo"));
     Client app = admin.keyFor("service:gray/app", "");
     Client poor = admin.keyFor("service:gray/poor", "");
     Client hasty = admin.keyFor("service:gray/hasty", "");
     ask(app, "p/dear", "Hi").expect(200);
     ask(hasty, "p/m", "Hi").expect(200);
+    String call = "{jsonrpc: '2.0', id: 1, method: tools/call, params: {name: %s}}";
+    app.post("/jobs/gray/mcp", call.formatted("echo")).expect(200);
+    Eventually.get(
+        "the call's total",
+        () -> get("/v1/activity?by=tool&name=echo").path("items"),
+        it -> !it.isEmpty());
     company.put("teams/gray", team.formatted("", ""));
     company.put("budgets/poor", "{scope: 'key:service:gray/poor', limits: {tokens: 1}}");
     company.put("budgets/hasty", "{scope: 'key:service:gray/hasty', rate: {calls: 1, per: PT1H}}");
@@ -258,9 +264,13 @@ class ProblemsJourney {
       ask(app, "p/m", "zqbad");
       ask(poor, "p/m", "Hi");
       ask(hasty, "p/m", "Hi");
-      app.post(
-          "/jobs/gray/mcp", "{jsonrpc: '2.0', id: 1, method: tools/call, params: {name: order}}");
+      app.post("/jobs/gray/mcp", call.formatted("echo"));
     }
+    app.post("/jobs/gray/mcp", call.formatted("refund"));
+    Eventually.get(
+        "a guess without its name",
+        () -> list(admin, "team=gray&tool=(unknown)"),
+        it -> it.size() == 1);
     Eventually.get(
         "six problems",
         () -> list(admin, "team=gray"),
@@ -276,7 +286,7 @@ class ProblemsJourney {
             "budget_exceeded [poor]",
             "rate_limit_exceeded [hasty]");
     assertThat(company.outside.received("/hook/gray")).hasSize(6);
-    String hidden = pathOf("team=gray&tool=order");
+    String hidden = pathOf("team=gray&tool=echo");
     assertThat(get(hidden).has("failedRun")).isFalse();
     admin.keyFor("user:red-lead", "worker").get(hidden).problem(404);
 

@@ -29,10 +29,9 @@ public final class RunListQuery {
   /** Selects the agent, tool or model that a built-in workflow calls, for a row of run_view. */
   public static final String TARGET =
       """
-      case when namespace = 'signalbox' and workflow <> 'job' then coalesce((select target from audit_entry e
+      case when namespace = 'signalbox' and workflow in ('ask-agent', 'call-tool') then (select target from audit_entry e
         where e.persistence_id = 'run|' || run_view.tenant || '|' || run_view.id
-          and e.action in ('agent.call', 'tool.call', 'model.call') order by e.seq_nr limit 1),
-        (select c.target from logged_call c where c.id = run_view.id and c.tenant || '' = run_view.tenant limit 1)) end as called
+          and e.action in ('agent.call', 'tool.call') order by e.seq_nr limit 1) end as called
       """;
 
   private static final TypeReference<Map<String, String>> LABELS = new TypeReference<>() {};

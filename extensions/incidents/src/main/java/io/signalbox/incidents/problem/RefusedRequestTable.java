@@ -15,13 +15,21 @@ import java.util.Optional;
 
 /** Passes the refusals of all nodes to the monitor, where each takes the place of a run. */
 final class RefusedRequestTable {
+  /**
+   * A tool is named only if its caller has used it. Otherwise a guessed name would show the changes
+   * of another team's tool.
+   */
   private static final String INSERT =
       """
       with added as (insert into refused_request (tenant, at, owner, team, subject, target, code, used)
-        select tenant, at, owner, coalesce(team, ''), call_subject('', 'signalbox', '', owner, team), target, code,
-          array[target, concat('team:', team)] || array(select 'role:' || unnest(roles))
+        select tenant, at, owner, coalesce(team, ''), caller, shown, code,
+          array[shown, concat('team:', team)] || array(select 'role:' || unnest(roles))
         from jsonb_to_recordset(cast(? as jsonb))
-          as r (tenant text, at timestamptz, owner text, team text, roles text[], target text, code text) returning *)
+          as r (tenant text, at timestamptz, owner text, team text, roles text[], target text, code text),
+          call_subject('', 'signalbox', '', r.owner, r.team) as caller,
+          lateral (select case when r.target not like 'tool:%' or exists (select from call_total t where t.calls > t.failures
+            and (t.tenant, t.team, t.subject, t.target) = (r.tenant, coalesce(r.team, ''), caller, r.target))
+            then r.target else 'tool:(unknown)' end as shown) s returning *)
       insert into call_sample (tenant, namespace, owner, team, subject, target, at, millis, failed)
       select tenant, 'signalbox', owner, team, subject, target, at, 0, true from added
       """;
