@@ -76,6 +76,7 @@ export const crewJourneys = {
     await env.request('POST', `/v1/memory/agent:${name}`, { items: [{ text: 'The dog is called Rex' }, { text: 'Lunch is at noon' }] })
     const page = await open(`/memory?scope=agent:${name}`)
     await user.write(page, 'Query', 'name of the pet')
+    assert.equal(await page.getByLabel('Query').inputValue(), 'name of the pet')
     await user.press(page, 'button', 'Search')
     await page.getByRole('row').nth(1).getByText('Rex').waitFor()
     await user.fill(page, 'Edit …', [[/^Text/, 'The dog is called Max']], 'Save')
