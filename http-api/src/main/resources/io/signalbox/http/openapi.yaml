@@ -4896,6 +4896,7 @@ components:
         text/html: {schema: {type: string}}
         application/problem+json: {schema: {$ref: "#/components/schemas/Problem"}}
   schemas:
+    # Add schemas at the end. The Python SDK names nested types in order, so an earlier one would rename released types.
     ModelRequest:
       type: object
       description: A request in the format of the endpoint's API.
@@ -5240,87 +5241,6 @@ components:
                 isError: {type: boolean}
                 content: {description: Absent if content is not kept.}
                 shortened: {type: boolean, description: "Whether `content` is only the first 16,000 characters."}
-    RunSubject:
-      type: object
-      description: The definition that a run executes, as its author knows it. Reading, listing and searching runs return it.
-      required: [kind]
-      properties:
-        kind: {enum: [workflow, crew, agent, tool, model, job]}
-        name: {type: string}
-        session: {type: string, description: The session of a chat. Lists omit it.}
-        task: {type: string, description: The task of a crew that failed. Lists omit it.}
-    ContentSearchPage:
-      type: object
-      required: [items, searched, notSearched]
-      properties:
-        items:
-          type: array
-          items:
-            type: object
-            required: [kind, id, at, where, excerpt, subject, owner]
-            properties:
-              kind: {enum: [thread, run]}
-              id: {type: string}
-              at: {type: string, format: date-time}
-              where: {enum: [toolResult, toolCall, message, system, tools, input, event, response, childOutput, step]}
-              excerpt: {type: string}
-              seq: {type: integer, description: The number of the event in the run's history.}
-              call: {type: string, description: The ID of the model call.}
-              subject: {$ref: "#/components/schemas/RunSubject"}
-              owner: {$ref: "#/components/schemas/ContentOwner"}
-        searched: {type: object, required: [threads, runs], description: What this page has searched., properties: {threads: {type: integer}, runs: {type: integer}}}
-        notSearched:
-          type: array
-          items:
-            type: object
-            required: [kind, reason]
-            properties:
-              kind: {enum: [thread, run]}
-              id: {type: string}
-              reason: {enum: [contentNotKept, erased, archived, unreadable, tooLarge, tooManySources, notPermitted]}
-        searchedBackTo: {type: string, format: date-time, description: Absent when the search is complete.}
-        nextCursor: {type: string, description: Absent when the search is complete.}
-    RepairPreview:
-      type: object
-      required: [dryRun, total, excluded, runs]
-      properties:
-        dryRun: {type: boolean}
-        total: {type: integer, description: The faulted runs that a repair would cover.}
-        excluded: {type: integer, description: "The problem's other runs, such as chats, jobs, runs that are not faulted and runs that the caller may not control."}
-        runs:
-          type: array
-          description: The runs that were checked within 10 seconds, at most 1000.
-          items:
-            type: object
-            required: [run, action, sends, keptWrites]
-            properties:
-              run: {type: string}
-              action: {enum: [continue, reread, skip]}
-              from: {type: string, description: The earlier task at which the retry starts.}
-              reason: {type: string, description: Why the run needs a person.}
-              sends: {type: array, description: The calls that are made again., items: {type: object, required: [task, target, writes], properties: {task: {type: string}, target: {type: string}, writes: {type: boolean}}}}
-              keptWrites: {type: integer, description: The completed writes. They are not sent again.}
-    Repair:
-      type: object
-      required: [id, problem, status, startedBy, startedAt, total, counts, runs]
-      properties:
-        id: {type: string}
-        problem: {type: string}
-        status: {enum: [trying, running, completed, stopped], description: A repair is `trying` until its first run has succeeded.}
-        detail: {type: string, description: Why it stopped.}
-        workflowVersion: {type: string}
-        startedBy: {type: string}
-        startedAt: {type: string, format: date-time}
-        endedAt: {type: string, format: date-time}
-        total: {type: integer}
-        counts:
-          type: object
-          required: [pending, running, repaired, waiting, failed, skipped]
-          properties: {pending: {type: integer}, running: {type: integer}, repaired: {type: integer}, waiting: {type: integer}, failed: {type: integer}, skipped: {type: integer}}
-        runs:
-          type: array
-          description: Up to 100 runs that are neither pending nor repaired.
-          items: {type: object, required: [run, state], properties: {run: {type: string}, state: {enum: [running, waiting, failed, skipped]}, detail: {type: string}}}
     IncidentPage:
       type: object
       required: [passage, from, to, progress, searched, items, notSearched]
@@ -5445,91 +5365,6 @@ components:
       type: object
       required: [items, position]
       properties: {items: {type: array, items: {$ref: "#/components/schemas/Change"}}, position: {type: string}}
-    ProblemGroup:
-      type: object
-      required: [id, title, summary, state, kind, code, subject, runs, since, lastAt, openings]
-      properties:
-        id: {type: string}
-        title: {type: string}
-        summary: {type: string}
-        state: {enum: [open, watching, muted, resolved], description: A problem is `watching` while it is too rare for a notice.}
-        kind: {enum: [failure, denial, limit, fallback, stuck, latency, cost]}
-        code: {type: string, description: "The error code, or the kind if there is no error."}
-        rule: {type: string}
-        team: {type: string}
-        subject: {type: object, required: [kind, name], properties: {kind: {enum: [agent, workflow, crew, key, team]}, name: {type: string}}}
-        target: {type: object, required: [kind, name], properties: {kind: {enum: [tool, model, step]}, name: {type: string}}}
-        runs: {type: integer, description: The number of affected runs that the caller may list.}
-        since: {type: string, format: date-time}
-        lastAt: {type: string, format: date-time}
-        openedAt: {type: string, format: date-time}
-        openings: {type: integer, description: How often the problem has opened.}
-        suspect: {$ref: "#/components/schemas/ProblemChange"}
-    ProblemChange:
-      type: object
-      required: [kind, name, at]
-      properties:
-        kind: {type: string}
-        name: {type: string}
-        version: {type: string, description: Absent if the resource was deleted.}
-        previousVersion: {type: string, description: Absent if the resource was created.}
-        at: {type: string, format: date-time}
-    ProblemDetail:
-      allOf:
-        - {$ref: "#/components/schemas/ProblemGroup"}
-        - type: object
-          required: [chart, customers]
-          properties:
-            chart:
-              type: object
-              required: [stepSeconds, points, affected, changes]
-              properties:
-                stepSeconds: {type: integer}
-                points: {type: array, items: {$ref: "#/components/schemas/ActivityPoint"}}
-                affected: {type: array, items: {type: object, required: [at, runs], properties: {at: {type: string, format: date-time}, runs: {type: integer}}}}
-                changes: {type: array, description: "The suspects, and the later changes of the same resources.", items: {$ref: "#/components/schemas/ProblemChange"}}
-            diff:
-              type: array
-              description: The suspect change. Absent if the caller may not read the resource.
-              items: {type: object, required: [pointer], properties: {pointer: {type: string}, from: {}, to: {}}}
-            failedRun: {type: string}
-            goodRun: {type: string}
-            customers: {$ref: "#/components/schemas/ProblemCustomers"}
-    ProblemCustomers:
-      type: object
-      required: [count, items]
-      properties:
-        count: {type: integer}
-        items:
-          type: array
-          items:
-            type: object
-            required: [endUser, runs, firstAt, lastAt, lastRun]
-            properties:
-              endUser: {type: string}
-              runs: {type: integer}
-              firstAt: {type: string, format: date-time}
-              lastAt: {type: string, format: date-time}
-              lastRun: {type: string}
-    ActivityPoint:
-      type: object
-      description: The calls of one interval. Latency and cost are the means of its successful calls.
-      required: [at, calls, failures]
-      properties:
-        at: {type: string, format: date-time}
-        calls: {type: integer}
-        failures: {type: integer}
-        latencyMs: {type: integer}
-        costMicros: {type: integer}
-    Activity:
-      type: object
-      required: [name, calls, failures, hours]
-      properties:
-        name: {type: string}
-        calls: {type: integer}
-        failures: {type: integer}
-        latencyMs: {type: integer}
-        hours: {type: array, items: {$ref: "#/components/schemas/ActivityPoint"}}
     Diagnosis:
       type: object
       required: [state, causes, chain, differs, alike, next]
@@ -5594,15 +5429,6 @@ components:
         reason: {type: string, description: The approvers' comment.}
         data: {type: object, additionalProperties: true, description: The fields that the approvers change.}
         events: {type: array, maxItems: 100, items: {type: object, additionalProperties: true}, description: The CloudEvents that arrive while the task listens. Only `type` is required.}
-    RehearsedRequest:
-      type: object
-      required: [task, wants, what, with, answered]
-      properties:
-        task: {type: string}
-        wants: {enum: [result, decision, events], description: The field of a `StandIn` that answers this request.}
-        what: {type: string}
-        with: {description: "The arguments of the call, or the attributes of the awaited event."}
-        answered: {type: boolean}
     Rehearsed:
       type: object
       required: [status, asked, history, cut]
@@ -7884,3 +7710,178 @@ components:
         scopes: {type: array, description: The permissions that limit the key. Absent if it has no such limit., items: {$ref: "#/components/schemas/Permission"}}
         createdAt: {type: string, format: date-time}
         expires: {type: string, format: date-time}
+    RunSubject:
+      type: object
+      description: The definition that a run executes, as its author knows it. Reading, listing and searching runs return it.
+      required: [kind]
+      properties:
+        kind: {enum: [workflow, crew, agent, tool, model, job]}
+        name: {type: string}
+        session: {type: string, description: The session of a chat. Lists omit it.}
+        task: {type: string, description: The task of a crew that failed. Lists omit it.}
+    ContentSearchPage:
+      type: object
+      required: [items, searched, notSearched]
+      properties:
+        items:
+          type: array
+          items:
+            type: object
+            required: [kind, id, at, where, excerpt, subject, owner]
+            properties:
+              kind: {enum: [thread, run]}
+              id: {type: string}
+              at: {type: string, format: date-time}
+              where: {enum: [toolResult, toolCall, message, system, tools, input, event, response, childOutput, step]}
+              excerpt: {type: string}
+              seq: {type: integer, description: The number of the event in the run's history.}
+              call: {type: string, description: The ID of the model call.}
+              subject: {$ref: "#/components/schemas/RunSubject"}
+              owner: {$ref: "#/components/schemas/ContentOwner"}
+        searched: {type: object, required: [threads, runs], description: What this page has searched., properties: {threads: {type: integer}, runs: {type: integer}}}
+        notSearched:
+          type: array
+          items:
+            type: object
+            required: [kind, reason]
+            properties:
+              kind: {enum: [thread, run]}
+              id: {type: string}
+              reason: {enum: [contentNotKept, erased, archived, unreadable, tooLarge, tooManySources, notPermitted]}
+        searchedBackTo: {type: string, format: date-time, description: Absent when the search is complete.}
+        nextCursor: {type: string, description: Absent when the search is complete.}
+    RepairPreview:
+      type: object
+      required: [dryRun, total, excluded, runs]
+      properties:
+        dryRun: {type: boolean}
+        total: {type: integer, description: The faulted runs that a repair would cover.}
+        excluded: {type: integer, description: "The problem's other runs, such as chats, jobs, runs that are not faulted and runs that the caller may not control."}
+        runs:
+          type: array
+          description: The runs that were checked within 10 seconds, at most 1000.
+          items:
+            type: object
+            required: [run, action, sends, keptWrites]
+            properties:
+              run: {type: string}
+              action: {enum: [continue, reread, skip]}
+              from: {type: string, description: The earlier task at which the retry starts.}
+              reason: {type: string, description: Why the run needs a person.}
+              sends: {type: array, description: The calls that are made again., items: {type: object, required: [task, target, writes], properties: {task: {type: string}, target: {type: string}, writes: {type: boolean}}}}
+              keptWrites: {type: integer, description: The completed writes. They are not sent again.}
+    Repair:
+      type: object
+      required: [id, problem, status, startedBy, startedAt, total, counts, runs]
+      properties:
+        id: {type: string}
+        problem: {type: string}
+        status: {enum: [trying, running, completed, stopped], description: A repair is `trying` until its first run has succeeded.}
+        detail: {type: string, description: Why it stopped.}
+        workflowVersion: {type: string}
+        startedBy: {type: string}
+        startedAt: {type: string, format: date-time}
+        endedAt: {type: string, format: date-time}
+        total: {type: integer}
+        counts:
+          type: object
+          required: [pending, running, repaired, waiting, failed, skipped]
+          properties: {pending: {type: integer}, running: {type: integer}, repaired: {type: integer}, waiting: {type: integer}, failed: {type: integer}, skipped: {type: integer}}
+        runs:
+          type: array
+          description: Up to 100 runs that are neither pending nor repaired.
+          items: {type: object, required: [run, state], properties: {run: {type: string}, state: {enum: [running, waiting, failed, skipped]}, detail: {type: string}}}
+    ProblemGroup:
+      type: object
+      required: [id, title, summary, state, kind, code, subject, runs, since, lastAt, openings]
+      properties:
+        id: {type: string}
+        title: {type: string}
+        summary: {type: string}
+        state: {enum: [open, watching, muted, resolved], description: A problem is `watching` while it is too rare for a notice.}
+        kind: {enum: [failure, denial, limit, fallback, stuck, latency, cost]}
+        code: {type: string, description: "The error code, or the kind if there is no error."}
+        rule: {type: string}
+        team: {type: string}
+        subject: {type: object, required: [kind, name], properties: {kind: {enum: [agent, workflow, crew, key, team]}, name: {type: string}}}
+        target: {type: object, required: [kind, name], properties: {kind: {enum: [tool, model, step]}, name: {type: string}}}
+        runs: {type: integer, description: The number of affected runs that the caller may list.}
+        since: {type: string, format: date-time}
+        lastAt: {type: string, format: date-time}
+        openedAt: {type: string, format: date-time}
+        openings: {type: integer, description: How often the problem has opened.}
+        suspect: {$ref: "#/components/schemas/ProblemChange"}
+    ProblemChange:
+      type: object
+      required: [kind, name, at]
+      properties:
+        kind: {type: string}
+        name: {type: string}
+        version: {type: string, description: Absent if the resource was deleted.}
+        previousVersion: {type: string, description: Absent if the resource was created.}
+        at: {type: string, format: date-time}
+    ProblemDetail:
+      allOf:
+        - {$ref: "#/components/schemas/ProblemGroup"}
+        - type: object
+          required: [chart, customers]
+          properties:
+            chart:
+              type: object
+              required: [stepSeconds, points, affected, changes]
+              properties:
+                stepSeconds: {type: integer}
+                points: {type: array, items: {$ref: "#/components/schemas/ActivityPoint"}}
+                affected: {type: array, items: {type: object, required: [at, runs], properties: {at: {type: string, format: date-time}, runs: {type: integer}}}}
+                changes: {type: array, description: "The suspects, and the later changes of the same resources.", items: {$ref: "#/components/schemas/ProblemChange"}}
+            diff:
+              type: array
+              description: The suspect change. Absent if the caller may not read the resource.
+              items: {type: object, required: [pointer], properties: {pointer: {type: string}, from: {}, to: {}}}
+            failedRun: {type: string}
+            goodRun: {type: string}
+            customers: {$ref: "#/components/schemas/ProblemCustomers"}
+    ProblemCustomers:
+      type: object
+      required: [count, items]
+      properties:
+        count: {type: integer}
+        items:
+          type: array
+          items:
+            type: object
+            required: [endUser, runs, firstAt, lastAt, lastRun]
+            properties:
+              endUser: {type: string}
+              runs: {type: integer}
+              firstAt: {type: string, format: date-time}
+              lastAt: {type: string, format: date-time}
+              lastRun: {type: string}
+    ActivityPoint:
+      type: object
+      description: The calls of one interval. Latency and cost are the means of its successful calls.
+      required: [at, calls, failures]
+      properties:
+        at: {type: string, format: date-time}
+        calls: {type: integer}
+        failures: {type: integer}
+        latencyMs: {type: integer}
+        costMicros: {type: integer}
+    Activity:
+      type: object
+      required: [name, calls, failures, hours]
+      properties:
+        name: {type: string}
+        calls: {type: integer}
+        failures: {type: integer}
+        latencyMs: {type: integer}
+        hours: {type: array, items: {$ref: "#/components/schemas/ActivityPoint"}}
+    RehearsedRequest:
+      type: object
+      required: [task, wants, what, with, answered]
+      properties:
+        task: {type: string}
+        wants: {enum: [result, decision, events], description: The field of a `StandIn` that answers this request.}
+        what: {type: string}
+        with: {description: "The arguments of the call, or the attributes of the awaited event."}
+        answered: {type: boolean}
