@@ -123,6 +123,7 @@ final class ResumingEventReader extends Spliterators.AbstractSpliterator<String>
     connection = null;
     if (current != null) {
       current.response.cancel(true);
+      current.onComplete();
     }
   }
 
@@ -136,7 +137,14 @@ final class ResumingEventReader extends Spliterators.AbstractSpliterator<String>
       var asLines = BodySubscribers.fromLineSubscriber(this, it -> "", UTF_8, null);
       var asText = BodySubscribers.ofString(UTF_8);
       response = http.sendAsync(request, it -> it.statusCode() == 200 ? asLines : asText);
-      var unused = response.whenComplete((result, failure) -> lines.add(Optional.empty()));
+      var unused = response.whenComplete((result, failure) -> onResponse(result));
+    }
+
+    /** A stream's response may complete while lines are unread, so its subscriber ends it. */
+    private void onResponse(@Nullable HttpResponse<String> result) {
+      if (result == null || result.statusCode() != 200) {
+        onComplete();
+      }
     }
 
     /** Returns null once the response has ended or failed. */
@@ -164,9 +172,13 @@ final class ResumingEventReader extends Spliterators.AbstractSpliterator<String>
     }
 
     @Override
-    public void onError(Throwable failure) {} // The response reports it.
+    public void onError(Throwable failure) {
+      onComplete(); // The response reports the failure.
+    }
 
     @Override
-    public void onComplete() {}
+    public void onComplete() {
+      lines.add(Optional.empty());
+    }
   }
 }

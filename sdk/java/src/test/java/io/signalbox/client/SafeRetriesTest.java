@@ -110,6 +110,15 @@ class SafeRetriesTest {
   }
 
   @Test
+  void eventsThatArriveWithTheEndOfTheResponseAreReadWithoutAnotherRequest() {
+    var client = answering(reply(200, "text/event-stream", "data: {}\n\n".repeat(500)));
+    try (var events = client.session("a", "s").events("0")) {
+      assertThat(events.limit(500)).hasSize(500);
+    }
+    assertThat(requests).hasSize(1);
+  }
+
+  @Test
   void closingAStreamEndsItsReaderAndItsConnection() throws Exception {
     var disconnected = new CountDownLatch(1);
     var reading = new CountDownLatch(1);
