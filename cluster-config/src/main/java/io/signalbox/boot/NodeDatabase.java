@@ -53,6 +53,7 @@ final class NodeDatabase implements AutoCloseable {
   private final PrimaryConnections connections;
   private final WriteProbe probe;
   private final ServerChanges serverChanges = new ServerChanges();
+  private final Database database;
   private final WatchedPool pool;
   private final WatchedPool journalPool;
   private final Optional<Path> contentKey;
@@ -75,6 +76,7 @@ final class NodeDatabase implements AutoCloseable {
     this.journalPool =
         ConnectionPools.open(
             "journal", OutageDetector.Path.JOURNAL_POOL, connections, size, settings);
+    this.database = new Database(pool, threads, serverChanges);
   }
 
   /** Validates the database address and the master key file. */
@@ -158,7 +160,7 @@ final class NodeDatabase implements AutoCloseable {
   }
 
   Database database() {
-    return new Database(pool, threads, serverChanges);
+    return database;
   }
 
   /**

@@ -13,8 +13,10 @@ import java.sql.DriverManager;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -34,6 +36,15 @@ class NodeDatabaseTest {
       assertThat(limits(journal)).isEqualTo("10 3 3 20000 5s 15s");
       assertThat(store.database().callBlocking(NodeDatabaseTest::limits))
           .isEqualTo("10 3 3 20000 5s 15s");
+    }
+  }
+
+  @Test
+  void onePollAnswersTheQueriesOfAllModules() throws Exception {
+    try (NodeDatabase store = NodeDatabase.open(BootSettings.from(config("")), true)) {
+      var _ = store.database().poller().register("seven", Duration.ofHours(1), "select 7");
+      var polled = store.database().poller().poll(store.database().pool());
+      assertThat(polled).containsValue(Optional.of("7"));
     }
   }
 
