@@ -27,6 +27,22 @@ final class ApiReferencePageTest {
       Set.of("get", "put", "post", "delete", "options", "head", "patch", "trace");
   private static final YAMLMapper YAML = new YAMLMapper();
 
+  /** The groups that applications use. They precede the others, which keep the document's order. */
+  private static final List<String> APPLICATION_TAGS =
+      List.of(
+          "models",
+          "agents",
+          "crews",
+          "runs",
+          "approvals",
+          "jobs",
+          "tools",
+          "mcp",
+          "events",
+          "memory",
+          "a2a",
+          "workflows");
+
   @Test
   void thePageListsEveryOperation() throws IOException {
     Path repository = CompiledClasses.repository();
@@ -45,16 +61,16 @@ final class ApiReferencePageTest {
   }
 
   @Test
-  void operationsAreGroupedByTagAndPublicOnesAreMarked() throws IOException {
+  void theGroupsOfApplicationsComeFirstAndPublicOperationsAreMarked() throws IOException {
     JsonNode document =
         YAML.readTree(
             """
             paths:
+              /live:
+                get: {summary: Up | down, tags: [health], security: []}
               /runs:
                 parameters: [{name: limit, in: query}]
                 get: {summary: List runs, tags: [runs]}
-              /live:
-                get: {summary: Up | down, tags: [health], security: []}
               /runs/{id}:
                 delete: {summary: Delete a run, tags: [runs], security: [{}, {bearer: []}]}
             """);
@@ -80,6 +96,7 @@ final class ApiReferencePageTest {
 
   private static String table(JsonNode document) {
     Map<String, List<String>> rowsByTag = new LinkedHashMap<>();
+    APPLICATION_TAGS.forEach(tag -> rowsByTag.put(tag, new ArrayList<>()));
     for (Map.Entry<String, JsonNode> path : document.path("paths").properties()) {
       for (Map.Entry<String, JsonNode> entry : path.getValue().properties()) {
         if (METHODS.contains(entry.getKey())) {
@@ -91,6 +108,7 @@ final class ApiReferencePageTest {
         }
       }
     }
+    rowsByTag.values().removeIf(List::isEmpty);
     StringBuilder table = new StringBuilder();
     rowsByTag.forEach(
         (tag, rows) -> {

@@ -22,7 +22,7 @@ final class ConfigurationPage {
       """
       # Configuration reference
 
-      This page lists every setting with its default. It is generated from the `.conf` files of the modules, and `ConfigurationPageTest` fails if it is out of date.
+      This page begins with the [settings that operators commonly change](#common-settings). The others are for [tuning](#tuning). The page is generated from the `.conf` files of the modules, and `ConfigurationPageTest` fails if it is out of date.
 
       You can set a value in four places. An earlier place in this table overrides a later one.
 
@@ -39,6 +39,23 @@ final class ConfigurationPage {
       A gateway with an invalid configuration does not start. It reports every unknown key in the file, wrong type and out-of-range value at once, each with
       the place where it was set. [Old names](#old-names) of settings still work. An unknown `SIGNALBOX_*` variable causes a warning.
       """;
+  private static final String COMMON_INTRODUCTION =
+      """
+
+      ## Common settings
+
+      Most installations need only some of these. Providers, tools, teams and policies are [resources](resources.md), which you change without a restart.
+      """;
+  private static final String TUNING_INTRODUCTION =
+      """
+
+      ## Tuning
+
+      The following sections list all settings by group, with the common ones in bold. **Every other setting is for tuning** or for an optional feature.
+      Keep its default unless a guide, an error or an alert names it.
+      """;
+  private static final String TABLE_HEADER =
+      "\n| Setting | Default | Description |\n|---|---|---|\n";
   private static final String OLD_NAMES =
       """
 
@@ -98,6 +115,52 @@ final class ConfigurationPage {
               "signalbox.agents.tools.jira",
               "signalbox.agents.tools.slack"));
 
+  /** The settings that operators commonly change, in the order in which the page lists them. */
+  private static final List<String> COMMON =
+      List.of(
+          "signalbox.data",
+          "signalbox.admin-key",
+          "signalbox.stop-timeout",
+          "signalbox.http.host",
+          "signalbox.http.port",
+          "signalbox.http.body-limit",
+          "signalbox.http.open-metrics",
+          "signalbox.http.hooks",
+          "signalbox.runtime.notifications.public-url",
+          "signalbox.runtime.tokens.issuers",
+          "signalbox.database.url",
+          "signalbox.database.user",
+          "signalbox.database.password",
+          "signalbox.database.password-file",
+          "signalbox.database.schema",
+          "signalbox.database.pool-size",
+          "signalbox.database.outage.max-wait",
+          "signalbox.cluster.host",
+          "signalbox.cluster.port",
+          "signalbox.cluster.discovery.secret",
+          "signalbox.outbound.https-proxy",
+          "signalbox.outbound.no-proxy",
+          "signalbox.outbound.ca-file",
+          "signalbox.log.level",
+          "signalbox.log.format",
+          "signalbox.telemetry.endpoint",
+          "signalbox.telemetry.headers",
+          "signalbox.telemetry.content",
+          "signalbox.runtime.erasure.key-file",
+          "signalbox.runtime.audit.key-file",
+          "signalbox.runtime.retention.keep.completed",
+          "signalbox.runtime.retention.keep.faulted",
+          "signalbox.runtime.retention.keep.cancelled",
+          "signalbox.runtime.retention.idle-sessions",
+          "signalbox.runtime.metadata-only-tenants",
+          "signalbox.agents.models.max-in-flight",
+          "signalbox.agents.tools.egress.hosts",
+          "signalbox.agents.tools.egress.networks",
+          "signalbox.agents.tools.secrets.folder",
+          "signalbox.agents.tools.datasources",
+          "signalbox.agents.tools.mcp.stdio.enabled",
+          "signalbox.agents.tools.mcp.stdio.commands");
+
   private ConfigurationPage() {}
 
   /** Returns every setting and every group. */
@@ -107,8 +170,23 @@ final class ConfigurationPage {
 
   static String text() {
     StringBuilder page = new StringBuilder(INTRODUCTION);
+    appendCommonSettings(page);
+    page.append(TUNING_INTRODUCTION);
     SECTIONS.forEach(it -> appendSection(page, it));
     return page.append(OLD_NAMES).toString();
+  }
+
+  private static void appendCommonSettings(StringBuilder page) {
+    page.append(COMMON_INTRODUCTION).append(TABLE_HEADER);
+    List<Entry> entries = entries();
+    for (String path : COMMON) {
+      Entry setting =
+          entries.stream()
+              .filter(it -> !it.isGroup() && it.path().equals(path))
+              .findFirst()
+              .orElseThrow(() -> new AssertionError("The setting " + path + " does not exist."));
+      page.append(row("`" + path + "`", setting));
+    }
   }
 
   private static void appendSection(StringBuilder page, Section section) {
@@ -121,18 +199,23 @@ final class ConfigurationPage {
     for (Entry group : entries.stream().filter(Entry::isGroup).toList()) {
       page.append("\n### %s\n\n%s\n".formatted(group.path(), group.description()));
       if (settings.containsKey(group.path())) {
-        page.append("\n| Setting | Default | Description |\n|---|---|---|\n");
-        settings.get(group.path()).forEach(it -> page.append(row(it)));
+        page.append(TABLE_HEADER);
+        settings.get(group.path()).forEach(it -> page.append(row(nameInGroup(it), it)));
       }
     }
   }
 
-  private static String row(Entry setting) {
+  private static String nameInGroup(Entry setting) {
+    String name = "`" + setting.path().substring(setting.group().length() + 1) + "`";
+    return COMMON.contains(setting.path()) ? "**" + name + "**" : name;
+  }
+
+  private static String row(String name, Entry setting) {
     String value = setting.value().render(ConfigRenderOptions.concise());
     String shown = value.equals("\"\"") ? "empty" : "`" + value.replaceAll("^\"|\"$", "") + "`";
-    return "| `%s` | %s | %s |\n"
+    return "| %s | %s | %s |\n"
         .formatted(
-            setting.path().substring(setting.group().length() + 1),
+            name,
             setting.variable().isEmpty() ? shown : "`$" + setting.variable() + "` or " + shown,
             setting.description().replace("|", "\\|"));
   }
