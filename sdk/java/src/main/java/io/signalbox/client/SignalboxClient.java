@@ -163,10 +163,15 @@ public final class SignalboxClient {
     } catch (ConflictException | DeniedException refusal) {
       // An attempt that timed out in the gateway may have voted, and its retry is then refused.
       JsonNode current = readDecided(path, refusal instanceof ConflictException ? LAG_POLLS : 0);
-      if (!hasOwnVote(current, body)) {
+      // Parsing gives the sent numbers the types of the received ones.
+      if (!hasOwnVote(current, ClientJson.parse(body.toString(), JsonNode.class))) {
         throw refusal;
       }
-      return ClientJson.convert(current, Approval.class);
+      Approval decided = ClientJson.convert(current, Approval.class);
+      if (!decided.requestedAt().equals(approval.requestedAt())) {
+        throw refusal; // The successive approvals of a call share their ID.
+      }
+      return decided;
     }
   }
 

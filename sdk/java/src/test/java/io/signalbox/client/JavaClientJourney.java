@@ -135,6 +135,8 @@ class JavaClientJourney {
     client.decide(approval, Decision.approve("Less.", edited));
     assertThat(first.join().as(Order.class)).isEqualTo(edited);
     assertThat(first.join().notes()).hasSize(1);
+    assertThat(client.decide(approval, Decision.approve("Less.", edited)).status())
+        .isEqualTo("approved");
 
     JobHandle restarted = client.job("a job/ü", "Pay.");
     assertThat(restarted.call("step", "pay", ORDER).as(Order.class)).isEqualTo(edited);
