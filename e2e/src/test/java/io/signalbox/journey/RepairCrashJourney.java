@@ -75,21 +75,14 @@ class RepairCrashJourney {
     String tasks =
         "do: [{reserve: {call: tool, with: {tool: reserve, arguments: {n: '${ .n }'}}, output: {as: '$input.n + %s'}}}, %s]";
     client.deploy("refunds", tasks.formatted("[]", RepairJourney.step("refund")));
-    forAllRuns(i -> () -> start(client, i));
+    forAllRuns(
+        i ->
+            () -> client.startInCluster("refunds", "id: order-%d\ninput: {n: %d}".formatted(i, i)));
     String corrected =
         "document: {dsl: '1.0.3', namespace: journey, name: refunds, version: '2.0.0'}\n"
             + tasks.formatted("0", RepairJourney.step("refund"));
     client.post("/v1/workflows", corrected).expect(201);
     return RepairJourney.awaitProblem(client, "refunds", RUNS);
-  }
-
-  /** A start that has timed out may have taken effect, and its repetition then gets 409. */
-  private static int start(Client client, int order) throws Exception {
-    String request = "id: order-%d\ninput: {n: %d}".formatted(order, order);
-    return Eventually.get(
-        "the run starts",
-        () -> client.begin("refunds", request).status(),
-        it -> it == 201 || it == 409);
   }
 
   private static void forAllRuns(IntFunction<Callable<Object>> work) throws Exception {

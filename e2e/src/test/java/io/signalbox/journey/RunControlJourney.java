@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.support.crypto.TimeOrderedIds;
+import io.signalbox.runtime.storage.Sql;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -118,6 +120,34 @@ class RunControlJourney {
         "the list has it",
         () -> client.get("/v1/runs?workflow=once").json().path("items"),
         items -> items.size() == 1);
+  }
+
+  @Test
+  void onlyARetryOfTheSameStartGetsTheRunWithItsChosenId() throws Exception {
+    client.deploy("chosen", "do: [{note: {set: {n: 1}}}]");
+    Client other = client.keyFor("user:other", "");
+    for (String id : List.of("chosen-1", TimeOrderedIds.generate(System.currentTimeMillis()))) {
+      String request = "id: " + id + "\ninput: {n: 1.50, large: " + "x".repeat(200_000) + "}";
+      String[] key = {"Idempotency-Key", id};
+      client.begin("chosen", request, key).expect(201);
+      client.begin("chosen", request, "Idempotency-Key", "new-" + id).problem(409);
+      other.begin("chosen", request, key).problem(409);
+
+      loseResponses(id);
+      JsonNode found = client.begin("chosen", request, key).expect(201).json();
+      assertThat(found.path("id").asText()).isEqualTo(id);
+      other.begin("chosen", request, key).problem(409);
+
+      loseResponses(id);
+      client.begin("chosen", "id: " + id + "\ninput: {n: 2}", key).problem(409);
+    }
+  }
+
+  /** Leaves every caller's claim of the key as a response with status 503 does. */
+  private static void loseResponses(String key) throws Exception {
+    String sql =
+        "update idempotency set status = null, body = null, lapses_at = '-infinity' where key like ?";
+    GATEWAY.database().database().callBlocking(it -> Sql.update(it, sql, key + "%"));
   }
 
   @Test

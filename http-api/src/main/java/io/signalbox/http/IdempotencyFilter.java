@@ -73,7 +73,8 @@ record IdempotencyFilter(IdempotencyStore store, Duration maxRequestDuration) {
                   case Claimed it -> {
                     String seed =
                         it.begunEarlier() ? sharedSeed : Sha256.hexOfLines(caller, sharedSeed);
-                    yield execute(call.withIdempotencySeed(seed), it.key(), handler);
+                    ApiCall attempt = call.withAttribute(ApiCall.RETRY, it.isRetry());
+                    yield execute(attempt.withIdempotencySeed(seed), it.key(), handler);
                   }
                   case StoredResponse it -> CompletableFuture.completedStage(replay(call, it));
                 });

@@ -174,7 +174,7 @@ final class FakeAccess
     String key = claim.tenant() + "|" + claim.key();
     String known = hashes.putIfAbsent(key, claim.requestHash());
     if (known == null) {
-      return completedStage(new Claimed(claim.key(), false));
+      return completedStage(new Claimed(claim.key(), false, false));
     }
     if (!known.equals(claim.requestHash())) {
       return failedStage(RefusalException.invalid("this key came with another request"));

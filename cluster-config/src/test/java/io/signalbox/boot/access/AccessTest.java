@@ -153,12 +153,12 @@ class AccessTest {
   @Test
   void eachCallerHasItsOwnKeys() {
     Claim bob = new Claim("acme", "user:bob", "k5", "run", "other", MINUTE);
-    assertThat(claim("k5", "hash")).isEqualTo(new Claimed("k5", false));
+    assertThat(claim("k5", "hash")).isEqualTo(new Claimed("k5", false, false));
     String key = ((Claimed) claimOn(access, bob)).key();
     await(access.idempotency().store("acme", key, 201, Json.object()));
     await(access.idempotency().release("acme", "k5"));
     assertThat(claimOn(access, bob)).isEqualTo(new StoredResponse(201, Json.object()));
-    assertThat(claim("k5", "hash")).isInstanceOf(Claimed.class);
+    assertThat(claim("k5", "hash")).isEqualTo(new Claimed("k5", false, true));
   }
 
   @Test
@@ -166,7 +166,7 @@ class AccessTest {
     sql(
         "insert into idempotency (tenant, key, request_hash, lapses_at)"
             + " values ('acme', 'k6', 'hash', now() - interval '1 second')");
-    assertThat(claim("k6", "hash")).isEqualTo(new Claimed("k6", true));
+    assertThat(claim("k6", "hash")).isEqualTo(new Claimed("k6", true, true));
   }
 
   @Test

@@ -42,6 +42,9 @@ public record ApiCall(
   /** The request attribute that holds the span ID, if the span is exported to a collector. */
   public static final AttributeKey<SpanId> SPAN = AttributeKey.create("span", SpanId.class);
 
+  /** Whether an earlier request with the same Idempotency-Key may have taken effect. */
+  public static final AttributeKey<Boolean> RETRY = AttributeKey.create("retry", Boolean.class);
+
   public ApiCall {
     path = Map.copyOf(path);
   }

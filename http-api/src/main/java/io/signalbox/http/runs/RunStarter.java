@@ -1,5 +1,8 @@
 package io.signalbox.http.runs;
 
+import static io.signalbox.http.core.ProblemException.hasStatus;
+import static java.util.concurrent.CompletableFuture.completedStage;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.http.admission.AdmissionParty;
 import io.signalbox.http.admission.LongLivedConnectionLimiter;
@@ -8,11 +11,11 @@ import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.core.ProblemMapper;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
-import io.signalbox.protocol.Refusal;
-import io.signalbox.protocol.RefusalException;
+import io.signalbox.protocol.JsonDigest;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.WorkflowRef;
 import io.signalbox.protocol.access.Caller;
+import io.signalbox.protocol.access.OwnedNames;
 import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.catalog.Catalog;
@@ -32,6 +35,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import org.apache.pekko.http.javadsl.model.AttributeKey;
 
 /**
@@ -128,6 +132,35 @@ public record RunStarter(
         : startWithoutLimiter(call, startRequest, maxWait);
   }
 
+  /** Starts a run. A retry gets the run that its first attempt has started under the chosen ID. */
+  public CompletionStage<RunView> startOrFind(
+      ApiCall call, StartRequest request, Optional<Duration> maxWait) {
+    CompletionStage<RunView> started = start(call, request, maxWait);
+    if (request.id().isEmpty() || !call.request().getAttribute(ApiCall.RETRY).orElse(false)) {
+      return started;
+    }
+    RunId id = new RunId(call.tenant(), request.id().get());
+    Function<RunView, CompletionStage<RunView>> respond =
+        run ->
+            isStartedBy(call, request, run)
+                ? maxWait.map(it -> awaitSettled(call, id, it)).orElse(completedStage(run))
+                : started;
+    return started.exceptionallyCompose(
+        it -> hasStatus(409, it) ? load(id).thenCompose(respond) : started);
+  }
+
+  private CompletionStage<RunView> load(RunId id) {
+    return modules.runs().get(id).thenCompose(it -> modules.runs().loadBlobs(id, it));
+  }
+
+  private static boolean isStartedBy(ApiCall call, StartRequest request, RunView run) {
+    String version = request.version().orElse(run.workflow().version());
+    return OwnedNames.isSame(run.ownerOrAdministrators(), call.caller().owner())
+        && run.workflow().equals(new WorkflowRef(request.namespace(), request.name(), version))
+        && run.labels().equals(request.labels())
+        && JsonDigest.of(run.input()).equals(JsonDigest.of(request.input()));
+  }
+
   /** Waits until a run has settled, and counts the caller's connection as long-lived. */
   public CompletionStage<RunView> awaitSettled(ApiCall call, RunId run, Duration maxWait) {
     return streamLimiter.withConnection(
@@ -152,12 +185,11 @@ public record RunStarter(
     return existing.handle(
         (_, failure) -> {
           if (failure == null) {
-            throw new RefusalException(
-                new Refusal.Conflict(
-                        "A run with this id was started before. If it is not yours, choose another id.")
-                    .withCode(ErrorCode.RUN_ALREADY_EXISTS));
+            throw ProblemException.conflict(
+                    "A run with this id was started before. If it is not yours, choose another id.")
+                .withCode(ErrorCode.RUN_ALREADY_EXISTS);
           }
-          if (!ProblemException.hasStatus(404, failure)) {
+          if (!hasStatus(404, failure)) {
             throw ProblemMapper.toProblem(failure);
           }
           return run;

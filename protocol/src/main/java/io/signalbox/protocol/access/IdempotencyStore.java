@@ -36,8 +36,9 @@ public interface IdempotencyStore {
    * @param key the key under which to store the response or release the claim
    * @param begunEarlier whether a version with tenant-wide keys began this request, so that the IDs
    *     that it derived must be used again
+   * @param isRetry whether an earlier request with this key ended without a stored response
    */
-  record Claimed(String key, boolean begunEarlier) implements ClaimResult {}
+  record Claimed(String key, boolean begunEarlier, boolean isRetry) implements ClaimResult {}
 
   /** The request was executed before and had this response. */
   record StoredResponse(int status, JsonNode body) implements ClaimResult {}

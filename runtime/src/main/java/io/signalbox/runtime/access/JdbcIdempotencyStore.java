@@ -68,8 +68,9 @@ record JdbcIdempotencyStore(AccessLimiter limiter, ContentKeyStore keys, String 
 
   @Override
   public CompletionStage<?> release(String tenant, String key) {
+    // The row stays as evidence of an attempt that may have taken effect.
     String sql =
-        "delete from idempotency where tenant = ? and key = ? and status is null and owner = ?";
+        "update idempotency set lapses_at = '-infinity' where tenant = ? and key = ? and status is null and owner = ?";
     return limiter.call(it -> Sql.update(it, sql, tenant, key, node));
   }
 
@@ -95,9 +96,9 @@ record JdbcIdempotencyStore(AccessLimiter limiter, ContentKeyStore keys, String 
     boolean usesPlainKey =
         !callers.containsKey(ownKey) && (isUnattributed || plainCaller.equals(claim.caller()));
     String key = usesPlainKey ? claim.key() : ownKey;
-    var taken = claimKey(connection, key, claim);
-    return taken.orElseGet(
-        () -> new Claimed(key, earlier == EarlierUser.CALLER || (usesPlainKey && isUnattributed)));
+    boolean begunEarlier = earlier == EarlierUser.CALLER || (usesPlainKey && isUnattributed);
+    boolean isRetry = callers.containsKey(key);
+    return claimKey(connection, key, claim).orElse(new Claimed(key, begunEarlier, isRetry));
   }
 
   /** Reads the journal, because the views may not have the run yet. */
@@ -152,7 +153,7 @@ record JdbcIdempotencyStore(AccessLimiter limiter, ContentKeyStore keys, String 
         on conflict (tenant, key) do update
         set caller = excluded.caller, request_hash = excluded.request_hash, owner = excluded.owner,
           lapses_at = excluded.lapses_at, status = null, body = null, runs = null, claimed_at = now()
-        where i.claimed_at < now() - %s
+        where i.claimed_at < now() - %s or (i.status is null and i.lapses_at = '-infinity')
           or (i.status is null and i.request_hash = excluded.request_hash and %s)
         """
             .formatted(RETENTION, STALE);

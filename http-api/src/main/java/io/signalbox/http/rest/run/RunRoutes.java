@@ -62,14 +62,15 @@ public record RunRoutes(
   private CompletionStage<ApiResponse> start(ApiCall request) {
     JsonFieldReader fields = JsonFieldReader.of(request.json());
     ApiCall call = fields.text("onBehalfOf").map(request::forEndUser).orElse(request);
-    Optional<Duration> wait = QueryParameters.duration(call, "wait", waitLimit);
+    Optional<Duration> wait =
+        QueryParameters.duration(call, "wait", waitLimit).filter(Duration::isPositive);
     RunStarter.StartRequest startRequest = parseStartRequest(fields);
     NamespaceScopeGuard.requireCanStart(
         call, startRequest.namespace(), Optional.of(startRequest.name()));
     return modelRuns
         .authorize(
             call, startRequest.namespace(), startRequest.name(), List.of(startRequest.input()))
-        .thenCompose(_ -> starter.start(call, startRequest, wait.filter(Duration::isPositive)))
+        .thenCompose(_ -> starter.startOrFind(call, startRequest, wait))
         .thenApply(run -> ApiResponse.created("/v1/runs/" + run.id(), run));
   }
 
