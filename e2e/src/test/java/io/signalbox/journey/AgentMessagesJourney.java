@@ -185,6 +185,44 @@ class AgentMessagesJourney implements HandoffScenarios {
   }
 
   @Test
+  void aRetryDeliversARefusedMessageOnceWhetherOrNotItsSenderRepeatsIt() throws Exception {
+    crews.agent("keeper", "script: [{reply: noted}]");
+    String workflow =
+        """
+        document: {dsl: '1.0.3', namespace: %s, name: report, version: '1.0.0'}
+        do: [{a: {call: agent, with: {agent: '${ .agent }', message: go}}}]
+        """;
+    client.post("/v1/workflows", workflow.formatted("lab")).expect(201);
+    client.post("/v1/workflows", workflow.formatted("desk")).expect(201);
+    String start = "{workflow: {namespace: %s, name: report}, input: {agent: %s}}";
+    String scout = "messages: [keeper]\nmessageSessions: {keeper: %s}\nscript: [%s{reply: told}]";
+    String tell = sends("tell", "keeper", "fact") + ", ";
+    crews.agent("scout", scout.formatted("bound", tell));
+    client.post("/v1/runs?wait=PT30S", start.formatted("lab", "scout")).expect(201);
+
+    for (String variant : List.of("silent", "repeating", "nested")) {
+      crews.agent("scout", scout.formatted("bound", tell));
+      sender("chief", sends("ask", "scout", "go"));
+      String request = start.formatted("desk", variant.equals("nested") ? "chief" : "scout");
+      String run = client.post("/v1/runs?wait=PT30S", request).json().path("id").asText();
+      crews.agent("chief", "script: [{reply: done}]");
+
+      crews.agent("scout", scout.formatted("bound", ""));
+      assertThat(retry(run).at("/error/detail").asText()).contains("namespace lab");
+      crews.agent("scout", "script: [{reply: told}]");
+      assertThat(retry(run).at("/error/detail").asText()).contains("now forbids it");
+      crews.agent("scout", scout.formatted(variant, variant.equals("repeating") ? tell : ""));
+      assertThat(retry(run).path("status").asText()).isEqualTo("completed");
+      assertThat(replies("keeper", variant)).as(variant).containsExactly("noted");
+    }
+  }
+
+  private JsonNode retry(String run) throws Exception {
+    client.post("/v1/runs/" + run + "/retry", "{}").expect(202);
+    return client.ended(run);
+  }
+
+  @Test
   void aFailedMessageIsListedAndRedeliveredWithoutRepeatingItsCalls() throws Exception {
     crews.put("agents/flaky", "{model: openai/m, tools: [echo]}");
     MODEL.answers(

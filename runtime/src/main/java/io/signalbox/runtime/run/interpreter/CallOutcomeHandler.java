@@ -6,7 +6,6 @@ import io.signalbox.protocol.agent.ClientTool;
 import io.signalbox.protocol.agent.SessionOwners;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.run.Outcome;
-import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.Usage;
 import io.signalbox.protocol.run.WorkflowError;
 import io.signalbox.runtime.run.interpreter.call.AbandonedCallHandler;
@@ -20,6 +19,7 @@ import io.signalbox.runtime.run.interpreter.call.UnknownOutcomeHandler;
 import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
 import io.signalbox.runtime.run.interpreter.decision.RunInput;
 import io.signalbox.runtime.run.interpreter.hold.GuardrailHoldHandler;
+import io.signalbox.runtime.run.interpreter.tool.AgentMessageHandler;
 import io.signalbox.runtime.run.interpreter.tool.ReplayHandler;
 import io.signalbox.runtime.run.state.AgentCall;
 import io.signalbox.runtime.run.state.TaskExecution;
@@ -35,6 +35,7 @@ record CallOutcomeHandler(
     CallSettler settler,
     UnknownOutcomeHandler unknownOutcomes,
     ChildRunHandler children,
+    AgentMessageHandler messages,
     ReplayHandler replays,
     GuardrailHoldHandler guards,
     AnswerRequester answerRequests) {
@@ -52,14 +53,8 @@ record CallOutcomeHandler(
     }
     TaskExecution execution = found.get();
     if (execution.work() instanceof TaskState.Emitting emitting) {
-      context.record(
-          new RunEvent.CallSettled(
-              execution.id(),
-              execution.task(),
-              answer.key(),
-              new Outcome.Succeeded(emitting.event().toJson(), Usage.NONE),
-              "answer"));
-      context.schedule(execution.id());
+      var published = new Outcome.Succeeded(emitting.event().toJson(), Usage.NONE);
+      context.settle(execution, answer.key(), published, "answer");
     } else if (execution.work() instanceof TaskState.Held held) {
       if (held.doubts() > 0
           && answer.outcome() instanceof Outcome.Succeeded
@@ -73,6 +68,11 @@ record CallOutcomeHandler(
         && call.kind() == CallKind.WORKFLOW) {
       children.onOutcome(execution, call, answer);
     } else if (execution.work() instanceof TaskState.Calling call) {
+      boolean isAgentTask = call.kind() == CallKind.AGENT && execution.asked().isEmpty();
+      if (isAgentTask && answer.outcome() instanceof Outcome.Succeeded) {
+        messages.resendRefused(execution, call);
+        execution = context.state().get(execution.id());
+      }
       boolean held =
           answer.guardrailReport().isPresent()
               && (answer.outcome() instanceof Outcome.Succeeded

@@ -144,6 +144,7 @@ record RunInputRouter(
             settler,
             unknownOutcomes,
             children,
+            messages,
             replays,
             guards,
             answerRequests);

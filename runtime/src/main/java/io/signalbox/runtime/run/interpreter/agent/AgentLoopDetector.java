@@ -68,7 +68,7 @@ public final class AgentLoopDetector {
         AgentCall.of(call).conversation().isPresent()
             || agent.asked().isPresent()
             || tool.filter(InternalTools::sendsMessage).isPresent()
-            || AgentMessageBuilder.capabilities(context.rules(), call).stopLoops();
+            || AgentMessageBuilder.capabilities(context.rules(), call.target()).stopLoops();
     if (!watched) {
       return Optional.empty();
     }

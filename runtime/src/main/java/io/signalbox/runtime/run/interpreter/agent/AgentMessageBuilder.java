@@ -102,10 +102,8 @@ public final class AgentMessageBuilder {
 
   /** In a replay it is the recording's day, so that deadlines are judged as they were then. */
   private static LocalDate today(RunStartInfo startInfo, TaskExecution execution) {
-    return startInfo
-        .replay()
-        .flatMap(ReplayMode::date)
-        .orElseGet(() -> LocalDate.ofInstant(execution.startedAt(), ZoneOffset.UTC));
+    Optional<LocalDate> recorded = startInfo.replay().flatMap(ReplayMode::date);
+    return recorded.orElseGet(() -> LocalDate.ofInstant(execution.startedAt(), ZoneOffset.UTC));
   }
 
   /**
@@ -142,11 +140,10 @@ public final class AgentMessageBuilder {
   /** Rejects the start of a crew whose members could not be given the input's attachments. */
   public static void validateCrewInput(String namespace, JsonNode input) {
     if (namespace.equals(InternalTools.CREWS) && input.hasNonNull(Attachment.FIELD)) {
-      Attachment.findError(input.get(Attachment.FIELD))
-          .ifPresent(
-              it -> {
-                throw new IllegalArgumentException("The input's field attachments " + it + ".");
-              });
+      Optional<String> error = Attachment.findError(input.get(Attachment.FIELD));
+      if (error.isPresent()) {
+        throw new IllegalArgumentException("The input's field attachments " + error.get() + ".");
+      }
     }
   }
 
@@ -225,7 +222,7 @@ public final class AgentMessageBuilder {
       TaskExecution execution,
       TaskState.Calling call) {
     List<ToolDefinition> tools = new ArrayList<>(rules.toolsOf(agent));
-    List<String> receivers = receivers(rules, call);
+    List<String> receivers = receivers(rules, call.target(), call);
     for (String name :
         List.of(
             InternalTools.ASK,
@@ -235,20 +232,12 @@ public final class AgentMessageBuilder {
       offer(rules, name, "to", receivers).ifPresent(tools::add);
     }
     offer(rules, InternalTools.HANDOFF, "to", handoffTargets(rules, call)).ifPresent(tools::add);
-    offer(
-            rules,
-            InternalTools.SEARCH,
-            "scope",
-            MemoryScopeResolver.readableScopes(agent.abilities()))
-        .ifPresent(tools::add);
+    List<String> scopes = MemoryScopeResolver.readableScopes(agent.abilities());
+    offer(rules, InternalTools.SEARCH, "scope", scopes).ifPresent(tools::add);
     offer(rules, InternalTools.ADD, "scope", agent.abilities().memory()).ifPresent(tools::add);
     if (startInfo.isCrewChat()) {
-      offer(
-              rules,
-              InternalTools.WITHDRAW,
-              "waitId",
-              texts(startInfo.input(), CrewAgent.WAIT_IDS).toList())
-          .ifPresent(tools::add);
+      var waits = startInfo.input().path(CrewAgent.WAIT_IDS).valueStream().map(JsonNode::asText);
+      offer(rules, InternalTools.WITHDRAW, "waitId", waits.toList()).ifPresent(tools::add);
     }
     if (execution.asked().isEmpty()) {
       List<ToolDefinition> ofClient = SenderTools.offered(rules, startInfo, agent.name());
@@ -256,44 +245,32 @@ public final class AgentMessageBuilder {
       tools.addAll(ofClient);
     }
     Caller caller = startInfo.caller().orElseGet(() -> Caller.named(startInfo.startedBy()));
-    List<String> denied =
-        DeniedTools.among(
-            rules,
-            caller,
-            new PolicyRequest.Requester.Agent(agent.name()),
-            tools.stream().map(ToolDefinition::name).toList());
+    var requester = new PolicyRequest.Requester.Agent(agent.name());
+    List<String> names = tools.stream().map(ToolDefinition::name).toList();
+    List<String> denied = DeniedTools.among(rules, caller, requester, names);
     tools.removeIf(it -> denied.contains(it.name()));
     PeerDescriptions peers = new PeerDescriptions(rules, call.arguments());
     tools.replaceAll(it -> InternalTools.sendsMessage(it) ? peers.addReceivers(it) : it);
     // The session handles these two tools itself.
+    Optional<ToolDefinition> finish = InternalTools.find(InternalTools.FINISH);
     AgentCall.of(call)
         .finish()
-        .flatMap(
-            schema ->
-                InternalTools.find(InternalTools.FINISH)
-                    .map(it -> InternalTools.withParameters(it, schema)))
+        .flatMap(schema -> finish.map(it -> InternalTools.withParameters(it, schema)))
         .ifPresent(tools::add);
-    agent
-        .abilities()
-        .window()
-        .filter(AgentCapabilities.Window::pin)
-        .flatMap(_ -> InternalTools.find(InternalTools.PIN))
-        .ifPresent(tools::add);
+    if (agent.abilities().window().filter(AgentCapabilities.Window::pin).isPresent()) {
+      InternalTools.find(InternalTools.PIN).ifPresent(tools::add);
+    }
     return tools;
   }
 
   private static Optional<ToolDefinition> offer(
       TenantRules rules, String tool, String argument, List<String> values) {
-    return values.isEmpty()
-        ? Optional.empty()
-        : rules
-            .tool(tool)
-            .filter(InternalTools::isInternal)
-            .map(it -> InternalTools.withAllowedValues(it, argument, values));
+    var offered = rules.tool(tool).filter(it -> InternalTools.isInternal(it) && !values.isEmpty());
+    return offered.map(it -> InternalTools.withAllowedValues(it, argument, values));
   }
 
-  public static AgentCapabilities capabilities(TenantRules rules, TaskState.Calling call) {
-    return Optional.ofNullable(rules.agents().get(call.target()))
+  public static AgentCapabilities capabilities(TenantRules rules, String agent) {
+    return Optional.ofNullable(rules.agents().get(agent))
         .map(AgentDefinition::abilities)
         .orElse(AgentCapabilities.NONE);
   }
@@ -302,14 +279,12 @@ public final class AgentMessageBuilder {
    * Returns the agents that this agent may message: those in its definition and the members that
    * the workflow names.
    */
-  public static List<String> receivers(TenantRules rules, TaskState.Calling call) {
+  public static List<String> receivers(TenantRules rules, String agent, TaskState.Calling call) {
     return Stream.concat(
-            capabilities(rules, call).messages().stream()
-                .flatMap(it -> rules.agentsOf(call.target(), it)),
+            capabilities(rules, agent).messages().stream().flatMap(it -> rules.agentsOf(agent, it)),
             AgentCall.of(call).peers().members().stream()
-                .flatMap(
-                    it -> it.contains("*") ? rules.agentsOf(call.target(), it) : Stream.of(it)))
-        .filter(it -> rules.agents().containsKey(it) && !it.equals(call.target()))
+                .flatMap(it -> it.contains("*") ? rules.agentsOf(agent, it) : Stream.of(it)))
+        .filter(it -> rules.agents().containsKey(it) && !it.equals(agent))
         .distinct()
         .sorted()
         .toList();
@@ -317,20 +292,10 @@ public final class AgentMessageBuilder {
 
   /** Returns the agent's handoff targets. Targets that a workflow names need not be agents. */
   public static List<String> handoffTargets(TenantRules rules, TaskState.Calling call) {
-    return AgentCall.of(call)
-        .peers()
-        .handoffs()
-        .map(List::stream)
-        .orElseGet(
-            () ->
-                capabilities(rules, call).handoffs().stream()
-                    .flatMap(it -> rules.agentsOf(call.target(), it)))
-        .filter(it -> !it.equals(call.target()))
-        .distinct()
-        .toList();
-  }
-
-  private static Stream<String> texts(JsonNode with, String name) {
-    return with.path(name).valueStream().map(JsonNode::asText);
+    String agent = call.target();
+    Stream<String> defined =
+        capabilities(rules, agent).handoffs().stream().flatMap(it -> rules.agentsOf(agent, it));
+    var targets = AgentCall.of(call).peers().handoffs().map(List::stream).orElse(defined);
+    return targets.filter(it -> !it.equals(agent)).distinct().toList();
   }
 }

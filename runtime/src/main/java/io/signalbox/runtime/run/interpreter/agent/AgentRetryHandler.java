@@ -1,6 +1,7 @@
 package io.signalbox.runtime.run.interpreter.agent;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.agent.EarlierCall;
 import io.signalbox.protocol.run.Outcome;
@@ -18,6 +19,7 @@ import io.signalbox.runtime.run.state.RunWaits;
 import io.signalbox.runtime.run.state.TaskExecution;
 import io.signalbox.runtime.run.state.TaskState;
 import io.signalbox.runtime.run.state.UnsettledCall;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -62,10 +64,35 @@ public record AgentRetryHandler(DecisionContext context) {
         MAX_SHOWN_LENGTH);
   }
 
-  /** The sender of a one-way message never sees the answer, but must know if there was none. */
+  /**
+   * The sender of a one-way message never sees the answer, but must know if there was none. The run
+   * itself resends a message that a session has refused.
+   */
   private static boolean isDeliveredMessage(RetainedAgentCall call) {
     return call.asked().callId().contains(RunWaits.RECEIVER_SEPARATOR)
-        && call.outcome() instanceof Outcome.Succeeded;
+        && (call.outcome() instanceof Outcome.Succeeded || isSessionRefusal(call.outcome()));
+  }
+
+  /** A mailbox keeps a message whose turn fails, but has no record of one that it has refused. */
+  public static boolean isSessionRefusal(Outcome outcome) {
+    return outcome instanceof Outcome.Failed it
+        && it.error().isEmpty() // The sender has already seen a rule's refusal.
+        && (it.errorCode() == ErrorCode.NOT_ALLOWED || it.errorCode() == ErrorCode.CONTENT_ERASED);
+  }
+
+  /** Returns the refused one-way messages of earlier attempts that have not been sent again. */
+  public static List<RetainedAgentCall> findUndelivered(RunState state, TaskExecution task) {
+    List<RetainedAgentCall> refused = new ArrayList<>();
+    for (RetainedAgentCall call : AgentCallHistory.of(state, task)) {
+      if (call.asked().callId().contains(RunWaits.RECEIVER_SEPARATOR)) {
+        refused.removeIf(it -> it.parent() != call.parent() && it.isRepeatedBy(call.asked()));
+        Optional.of(call).filter(it -> isSessionRefusal(it.outcome())).ifPresent(refused::add);
+      }
+    }
+    for (TaskExecution call : AgentMessageTree.callsInTask(state, task)) {
+      refused.removeIf(it -> RunWaits.isOneWay(call) && it.isRepeatedBy(call.asked().get()));
+    }
+    return refused;
   }
 
   /**
@@ -75,16 +102,13 @@ public record AgentRetryHandler(DecisionContext context) {
   public boolean tryAnswer(TaskExecution execution) {
     Optional<RetainedAgentCall> earlier =
         repeated(execution).filter(it -> it.open().isEmpty()).findFirst();
-    earlier.ifPresent(
-        it -> {
-          context.settle(
-              execution,
-              context.run().id() + "-" + it.id(),
-              it.outcome() instanceof Outcome.Succeeded ok
-                  ? new Outcome.Succeeded(ok.result(), Usage.NONE, Optional.of(NOT_REPEATED))
-                  : it.outcome(),
-              "answer");
-        });
+    if (earlier.isPresent()) {
+      Outcome outcome = earlier.get().outcome();
+      if (outcome instanceof Outcome.Succeeded ok) {
+        outcome = new Outcome.Succeeded(ok.result(), Usage.NONE, Optional.of(NOT_REPEATED));
+      }
+      context.settle(execution, context.run().id() + "-" + earlier.get().id(), outcome, "answer");
+    }
     return earlier.isPresent();
   }
 

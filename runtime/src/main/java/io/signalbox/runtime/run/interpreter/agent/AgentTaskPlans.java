@@ -162,7 +162,7 @@ public record AgentTaskPlans(TenantRules rules, RunState state, TaskExecution ca
   private List<AgentDefinition> team() {
     List<String> names = new ArrayList<>(agentOf(rootTask()).stream().toList());
     if (rootTask().work() instanceof TaskState.Calling call) {
-      names.addAll(AgentMessageBuilder.receivers(rules, call));
+      names.addAll(AgentMessageBuilder.receivers(rules, call.target(), call));
     }
     Map<String, AgentDefinition> team = new LinkedHashMap<>();
     for (int i = 0; i < names.size() && team.size() < MAX_AGENTS; i++) {

@@ -62,7 +62,7 @@ public record CallSender(
               context,
               sent,
               AgentMessageTree.session(context.run(), sent.id(), call),
-              AgentMessageBuilder.capabilities(context.rules(), call))
+              AgentMessageBuilder.capabilities(context.rules(), call.target()))
           .ifPresent(context::record);
     } else if (call.kind() == CallKind.PROCESS && !call.arguments().path("await").asBoolean(true)) {
       completer.complete(sent, sent.input());

@@ -1,13 +1,13 @@
 package io.signalbox.runtime.run.interpreter.call;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Usage;
 import io.signalbox.protocol.tool.InternalTools;
 import io.signalbox.runtime.run.interpreter.agent.AgentMessageTree;
+import io.signalbox.runtime.run.interpreter.agent.AgentRetryHandler;
 import io.signalbox.runtime.run.interpreter.authorization.LocalCallHandler;
 import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
 import io.signalbox.runtime.run.interpreter.task.TaskCanceller;
@@ -108,13 +108,10 @@ public record CallSettler(
             ok.result().<ObjectNode>deepCopy().set("usage", Json.tree(usage)), usage));
   }
 
-  /** A mailbox keeps a message whose turn fails, but has no record of one that it has refused. */
   private static Optional<Outcome.Failed> findSessionRefusal(TaskExecution message) {
     if (RunWaits.isOneWay(message)
         && message.work() instanceof TaskState.Returned(Outcome.Failed failure)
-        && failure.error().isEmpty() // The sender has already seen a rule's refusal.
-        && (failure.errorCode() == ErrorCode.NOT_ALLOWED
-            || failure.errorCode() == ErrorCode.CONTENT_ERASED)) {
+        && AgentRetryHandler.isSessionRefusal(failure)) {
       String receiver = AgentMessageTree.receiver(message).orElseThrow();
       return Optional.of(
           failure.mapMessages(

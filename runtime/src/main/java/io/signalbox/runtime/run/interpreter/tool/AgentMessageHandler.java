@@ -2,6 +2,7 @@ package io.signalbox.runtime.run.interpreter.tool;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.ValidationError;
 import io.signalbox.protocol.access.GlobPattern;
@@ -19,6 +20,7 @@ import io.signalbox.runtime.definition.ArgumentSchemaValidator;
 import io.signalbox.runtime.policy.PolicyDecision;
 import io.signalbox.runtime.run.interpreter.agent.AgentMessageBuilder;
 import io.signalbox.runtime.run.interpreter.agent.AgentMessageTree;
+import io.signalbox.runtime.run.interpreter.agent.AgentRetryHandler;
 import io.signalbox.runtime.run.interpreter.authorization.ToolCallAuthorizer;
 import io.signalbox.runtime.run.interpreter.call.CallRefuser;
 import io.signalbox.runtime.run.interpreter.call.CallSender;
@@ -58,7 +60,7 @@ public record AgentMessageHandler(
     List<String> allowed =
         handoff
             ? AgentMessageBuilder.handoffTargets(context.rules(), call)
-            : AgentMessageBuilder.receivers(context.rules(), call);
+            : AgentMessageBuilder.receivers(context.rules(), call.target(), call);
     MessageArguments message = MessageArguments.read(arguments);
     String to = message.recipient();
     if (allowed.isEmpty() || (message.to().isPresent() && !allowed.contains(to))) {
@@ -107,22 +109,12 @@ public record AgentMessageHandler(
   void send(TaskExecution execution, ToolDefinition tool, JsonNode arguments) {
     TaskExecution sender = context.state().get(execution.parent());
     if (execution.asked().isEmpty() || !(sender.work() instanceof TaskState.Calling call)) {
-      refuser.refuse(
-          execution,
-          new PolicyDecision.Refused(
-              "agent-messages", "a workflow sends messages with 'call: agent'"));
+      String reason = "a workflow sends messages with 'call: agent'";
+      refuser.refuse(execution, new PolicyDecision.Refused("agent-messages", reason));
       return;
     }
     Optional<PolicyDecision.Refused> refusal =
-        checkMessage(sender, call, tool, arguments)
-            .or(
-                () ->
-                    context
-                        .rules()
-                        .limits()
-                        .findFreeze(Freeze.TOOL, tool.name())
-                        .flatMap(
-                            it -> refuse(it.rule(), it.scope() + " is frozen: " + it.reason())));
+        checkMessage(sender, call, tool, arguments).or(() -> checkFreeze(tool.name()));
     if (refusal.isPresent()) {
       refuser.refuse(execution, refusal.get());
       return;
@@ -144,10 +136,36 @@ public record AgentMessageHandler(
         boolean isForAll = tool.name().equals(InternalTools.BROADCAST);
         String topic = message.topic().map(JsonNode::asText).orElse("");
         List<String> receivers =
-            AgentMessageBuilder.receivers(context.rules(), call).stream()
+            AgentMessageBuilder.receivers(context.rules(), call.target(), call).stream()
                 .filter(it -> isForAll || subscribesTo(it, topic))
                 .toList();
         tell(execution, call, receivers, arguments, false);
+      }
+    }
+  }
+
+  private Optional<PolicyDecision.Refused> checkFreeze(String tool) {
+    var freeze = context.rules().limits().findFreeze(Freeze.TOOL, tool);
+    return freeze.flatMap(it -> refuse(it.rule(), it.scope() + " is frozen: " + it.reason()));
+  }
+
+  /** Resends a retried task's refused messages. One that is now forbidden fails the task again. */
+  public void resendRefused(TaskExecution task, TaskState.Calling call) {
+    for (var earlier : AgentRetryHandler.findUndelivered(context.state(), task)) {
+      long id = context.recordRequest(task, earlier.asked(), "agent-messages", Optional.empty());
+      TaskExecution message = context.state().get(id);
+      String from = earlier.asked().session().agent();
+      JsonNode arguments = earlier.asked().arguments();
+      List<String> allowed = AgentMessageBuilder.receivers(context.rules(), from, call);
+      PolicyDecision decision = policies.decide(message, from, InternalTools.TELL, arguments);
+      if (decision instanceof PolicyDecision.Refused
+          || checkFreeze(InternalTools.TELL).isPresent()
+          || !allowed.contains(MessageArguments.read(arguments).recipient())) {
+        String reason = "A policy, a freeze or the definition of " + from + " now forbids it.";
+        var failure = new Outcome.Failed("authorization", 403, reason, Optional.empty());
+        context.settle(message, failure.withCode(ErrorCode.NOT_ALLOWED), "answer");
+      } else {
+        deliver(message, call, "tell", arguments);
       }
     }
   }
@@ -199,13 +217,10 @@ public record AgentMessageHandler(
   }
 
   private void acknowledge(TaskExecution execution, JsonNode result) {
+    var outcome = new Outcome.Succeeded(result, Usage.NONE);
+    String key = context.keyOf(execution);
     context.record(
-        new RunEvent.CallSettled(
-            execution.id(),
-            execution.task(),
-            context.keyOf(execution),
-            new Outcome.Succeeded(result, Usage.NONE),
-            "answer"));
+        new RunEvent.CallSettled(execution.id(), execution.task(), key, outcome, "answer"));
   }
 
   /**
@@ -216,19 +231,16 @@ public record AgentMessageHandler(
       TaskExecution execution, TaskState.Calling call, String kind, JsonNode arguments) {
     MessageArguments message = MessageArguments.read(arguments);
     String to = message.recipient();
+    String from = execution.asked().orElseThrow().session().agent();
     ObjectNode with = Json.object().put("agent", to);
-    with.put("session", kind.equals("handoff") ? context.run().id() : session(execution, call, to));
+    with.put("session", kind.equals("handoff") ? context.run().id() : session(execution, from, to));
     with.set("message", message.message());
     with.put(AgentCall.VOUCHED, AgentCall.of(call).trustedText());
     Stream.of("conversation", "hears", "members")
         .filter(call.arguments()::has)
         .forEach(it -> with.set(it, call.arguments().get(it)));
     message.topic().ifPresent(it -> with.putObject("data").set("topic", it));
-    int seconds =
-        message
-            .seconds()
-            .map(it -> it.asInt(DEFAULT_TIMEOUT_SECONDS))
-            .orElse(DEFAULT_TIMEOUT_SECONDS);
+    int seconds = message.seconds().orElseGet(Json::object).asInt(DEFAULT_TIMEOUT_SECONDS);
     Optional<Instant> until =
         kind.equals("ask") ? Optional.of(context.now().plusSeconds(seconds)) : Optional.empty();
     Optional<TaskState.Calling> predecessor =
@@ -236,8 +248,7 @@ public record AgentMessageHandler(
             ? AgentMessageTree.findPredecessor(
                 context.state(), context.state().get(execution.parent()), to)
             : Optional.empty();
-    new MessageHop(
-            kind, call.target(), MessageHop.of(call).depth() + 1, until, predecessor.isPresent())
+    new MessageHop(kind, from, MessageHop.of(call).depth() + 1, until, predecessor.isPresent())
         .addTo(with);
     if (kind.equals("handoff")) {
       AgentCall.of(call).reply().ifPresent(it -> with.set("reply", it));
@@ -255,7 +266,7 @@ public record AgentMessageHandler(
    * Returns the receiver's session. Only the sender's definition can name one, because a model that
    * chose the name could be steered into any session of the run's owner.
    */
-  private String session(TaskExecution execution, TaskState.Calling sender, String to) {
+  private String session(TaskExecution execution, String sender, String to) {
     String chosen =
         AgentMessageBuilder.capabilities(context.rules(), sender).messageSessions().get(to);
     String fresh = context.keyOf(execution);
