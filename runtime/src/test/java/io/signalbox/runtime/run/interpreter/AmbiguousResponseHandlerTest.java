@@ -13,6 +13,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class AmbiguousResponseHandlerTest {
   private static final Outcome AWAY = answered("communication", 503, false);
@@ -75,15 +76,16 @@ class AmbiguousResponseHandlerTest {
     assertThat(play.view().waitingFor().getFirst().kind()).isEqualTo("outcome");
   }
 
-  @Test
-  void aPutThatCannotBeSentAgainIsNotReportedAsFailed() {
+  @ParameterizedTest
+  @ValueSource(ints = {401, 403, 407, 409, 423, 425, 429, 503})
+  void aPutThatCannotBeSentAgainIsNotReportedAsFailed(int status) {
     RunSimulator play =
         RunSimulator.of(
                 "- put: { call: http, with: { method: put, endpoint: 'https://h.example/' } }")
             .start("{}")
             .crash();
-    play.fail(play.lastSent().key(), 2, "communication", 503);
-    assertThat(play.view().error().orElseThrow().status()).isEqualTo(503);
+    play.fail(play.lastSent().key(), 2, "communication", status);
+    assertThat(play.view().error().orElseThrow().status()).isEqualTo(status);
     assertThat(play.facts(RunEvent.CallSettled.class)).isEmpty();
   }
 

@@ -13,7 +13,7 @@ final class AmbiguousOutcomes {
    * (draft-ietf-httpapi-idempotency-key-header).
    */
   private static final Set<Integer> INCONCLUSIVE_STATUSES =
-      Set.of(401, 403, 407, 408, 409, 425, 429);
+      Set.of(401, 403, 407, 408, 409, 423, 425, 429);
 
   /**
    * Returns whether the failure leaves the outcome of an earlier attempt open. An invalid result
