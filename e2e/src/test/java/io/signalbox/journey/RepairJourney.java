@@ -115,24 +115,33 @@ class RepairJourney {
   }
 
   @Test
-  void aRepairEndsOnRequestAndWhenItsCallerLosesThePermission() throws Exception {
+  void aRepairEndsOnRequestAndWhenItsCallerLosesThePermissionOrAKey() throws Exception {
     try (RecordingService shop = RecordingService.open().on("/", _ -> Said.json(422, "{}"))) {
       putTool(client, shop, "ship", "write", "ask");
       client.deploy("shipping", "do: [" + step("ship") + "]");
-      String path = "/v1/problems/" + fail("shipping", "shipping", 4) + "/repair";
+      String path = "/v1/problems/" + fail("shipping", "shipping", 6) + "/repair";
       shop.silent("/ship");
       client.put("/v1/roles/fixer", "permissions: ['run:read', 'run:retry']").expect(201);
       Client fixer = client.keyFor("service:fixer", "fixer");
       JsonNode id = fixer.post(path, "{}").expect(202).json().path("id");
       assertThat(fixer.post(path, "{}").expect(202).json().path("id")).isEqualTo(id);
       client.post(path, "{}").problem(409);
-      Eventually.get("one run is tried", () -> shop.received("/ship").size(), it -> it == 5);
+      Eventually.get("one run is tried", () -> shop.received("/ship").size(), it -> it == 7);
       client.put("/v1/roles/fixer", "permissions: ['run:read']").expect(201);
       Eventually.get(
           "it stops",
           () -> client.get(path).json().path("detail").asText(),
           it -> it.contains("may no longer"));
-      assertThat(shop.received("/ship")).hasSize(5);
+      assertThat(shop.received("/ship")).hasSize(7);
+
+      // The second key shows that an earlier revocation does not stop a new repair.
+      for (int sent : List.of(8, 9)) {
+        JsonNode key = client.post("/v1/keys", "{principal: 'service:ops', roles: [admin]}").expect(201).json();
+        client.as(key.path("secret").asText()).post(path, "{}").expect(202);
+        Eventually.get("one run is tried", () -> shop.received("/ship").size(), it -> it == sent);
+        client.send("DELETE", "/v1/keys/" + key.path("id").asText(), "").expect(204);
+        Eventually.get("it stops", () -> client.get(path).json().path("detail").asText(), it -> it.contains("was revoked"));
+      }
       client.post(path, "{}").expect(202);
       assertThat(client.send("DELETE", path, "").json().path("status").asText())
           .isEqualTo("stopped");

@@ -23,6 +23,7 @@ import io.signalbox.runtime.run.interpreter.decision.RunInput;
 import io.signalbox.runtime.run.state.RunPhase;
 import io.signalbox.runtime.run.state.TaskExecution;
 import io.signalbox.runtime.run.state.TaskState;
+import java.time.Instant;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -43,6 +44,7 @@ import java.util.function.Consumer;
 record RepairTheme() implements Theme {
 
   private static final String RUN = "shop-order";
+  private static final String REPAIRER = "service:repair-of-";
   private static final int MAX_REPAIRS = 12;
 
   sealed interface RepairStep extends Step.Themed {}
@@ -52,6 +54,9 @@ record RepairTheme() implements Theme {
   record MigrateToCorrection() implements RepairStep {}
 
   record RetryMistaken(boolean namesTask) implements RepairStep {}
+
+  /** The retry of a problem's repair, which a paused node sends once more after this delay. */
+  record RetryFault(int delayMillis) implements RepairStep {}
 
   @Override
   public History vary(History base, SplittableRandom random) {
@@ -66,6 +71,9 @@ record RepairTheme() implements Theme {
           random.nextInt(3) == 0
               ? new MigrateToCorrection()
               : new RetryMistaken(random.nextInt(3) == 0));
+    }
+    if (random.nextBoolean()) {
+      steps.add(random.nextInt(2, steps.size() + 1), new RetryFault(random.nextInt(3000)));
     }
     steps.add(new Step.Pause(1000));
     return base.withSteps(steps);
@@ -166,6 +174,7 @@ record RepairTheme() implements Theme {
               replyTo);
         }
         case MigrateToCorrection _ -> run.migrate(deploy(true), owner, replyTo);
+        case RetryFault it -> retryTwice(Duration.ofMillis(it.delayMillis()), replyTo);
         case RetryMistaken it ->
             run.ask(
                 new RunInput.Control(
@@ -174,6 +183,22 @@ record RepairTheme() implements Theme {
                     Optional.empty(),
                     workflow.filter(_ -> it.namesTask()).map(MistakenWorkflow::outerTask)),
                 replyTo);
+      }
+    }
+
+    private void retryTwice(Duration delay, Consumer<RunReply> replyTo) {
+      Instant fault = run.state().phase() instanceof RunPhase.Faulted it ? it.at() : Instant.EPOCH;
+      var retry = new RunInput.Control(RunCommand.Verb.RETRY, REPAIRER + fault, Optional.empty(), Optional.empty(), Optional.empty(), 0, Optional.of(fault), Optional.empty());
+      run.ask(retry, replyTo);
+      cluster.queue.after(delay, () -> run.ask(retry, _ -> {}));
+    }
+
+    private void checkOneRetryPerFault() {
+      Set<String> seen = new HashSet<>();
+      for (RunEvent event : run.batches().stream().flatMap(it -> it.facts().stream()).toList()) {
+        if (event instanceof RunEvent.RunRetried it && it.by().startsWith(REPAIRER) && !seen.add(it.by())) {
+          violations.add(new Violation(Violation.Rule.NOTHING_TWICE, "fault-retried-twice", it.by() + " retried the run twice."));
+        }
       }
     }
 
@@ -218,6 +243,7 @@ record RepairTheme() implements Theme {
 
     @Override
     public List<Violation> check(Evidence evidence) {
+      checkOneRetryPerFault();
       keysByItem.forEach(
           (item, keys) -> {
             if (keys.size() > (notFound.contains(item) ? 2 : 1)) {

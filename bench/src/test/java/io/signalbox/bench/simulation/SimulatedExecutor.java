@@ -28,6 +28,7 @@ import io.signalbox.protocol.tool.InternalTools;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.runtime.catalog.TenantRules;
 import io.signalbox.runtime.run.entity.SimulatedRun;
+import io.signalbox.agents.tool.ToolResultAccess;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -181,7 +182,13 @@ final class SimulatedExecutor {
                 .formatted(answer.status(), call.arguments(), call.key()));
     answerDelay = answer.delay();
     cluster.served.add(new ServedCall(call, rules.version(), world.now(), answer.status()));
-    return OutcomeClassifier.of(true, call).classify(toEnding(answer, isMcp));
+    OutcomeClassifier classifier = OutcomeClassifier.of(true, call);
+    // Half of the refusals arrive as a result, which the tool's failsWhen recognizes.
+    if (answer.status() == 422 && key.hashCode() % 2 == 0) {
+      JsonNode body = Json.object().put("ok", false).set("error", answer.body());
+      return ToolResultAccess.findFailure(tool, classifier, ".ok == false", isMcp ? toMcpResult(body) : body).orElseThrow();
+    }
+    return classifier.classify(toEnding(answer, isMcp));
   }
 
   private boolean isConnected(ActingAccount account) {

@@ -85,6 +85,7 @@ public interface RunCommand extends Sent {
    * @param unstarted makes a cancellation that has overtaken the run's start create the run as
    *     cancelled, so that the start is refused
    * @param parentAttempt numbers a parent's retry, so that it can be repeated safely; otherwise 0
+   * @param faultedAt restricts a retry to the fault of this time; release 0.5 ignores it
    */
   record Control(
       Verb verb,
@@ -93,6 +94,7 @@ public interface RunCommand extends Sent {
       Optional<String> task,
       Optional<StartRun> unstarted,
       int parentAttempt,
+      Optional<Instant> faultedAt,
       ActorRef<RunReply> replyTo)
       implements RunCommand {
     @JsonCreator
@@ -105,7 +107,7 @@ public interface RunCommand extends Sent {
         Optional<String> reason,
         Optional<String> task,
         ActorRef<RunReply> replyTo) {
-      this(verb, by, reason, task, Optional.empty(), 0, replyTo);
+      this(verb, by, reason, task, Optional.empty(), 0, Optional.empty(), replyTo);
     }
   }
 

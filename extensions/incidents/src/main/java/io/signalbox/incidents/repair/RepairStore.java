@@ -11,6 +11,7 @@ import io.signalbox.runtime.storage.Database;
 import io.signalbox.runtime.storage.Sql;
 import io.signalbox.runtime.storage.VisibilitySql;
 import io.signalbox.runtime.view.OwnerColumns;
+import io.signalbox.runtime.access.PersonTable;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Instant;
@@ -111,6 +112,27 @@ record RepairStore(Database database) {
     String sql =
         "update repair_run set fault = f from cast(? as jsonb) f where repair = ? and run = ? and state = 'running' and coalesce(fault, f) = f";
     return update(sql, Json.tree(fault).toString(), repair.id(), run) > 0;
+  }
+
+  /** Returns the fault that any node has begun to retry. */
+  Optional<Repair.Fault> findFault(Repair repair, String run) {
+    String sql = "select * from repair_run where repair = ? and run = ?";
+    return query(sql, RepairStore::readItem, repair.id(), run).stream().findFirst().flatMap(Item::fault);
+  }
+
+  /** A repair stores no credential, so every revocation for its caller since its start counts. */
+  boolean isCallerRevoked(Repair repair) {
+    String sql =
+        """
+        select from repair where id = ? and started_at <= any (
+          select least(revoked_at, case when replaced_by is not null and expires_at <= now() then expires_at end)
+          from api_key where tenant = ? and principal = ?
+          union all select revoked_at from token_revocation where tenant = ? and lower(subject) = lower(?))
+        """;
+    String tenant = repair.tenant();
+    String caller = repair.caller().id();
+    return database.callOrRefuse(
+        it -> PersonTable.isDisabled(it, tenant, caller) || Sql.exists(it, sql, repair.id(), tenant, caller, tenant, caller));
   }
 
   /** Records the state of a run in progress, or the result of one that a stop has left. */

@@ -18,9 +18,10 @@ import io.signalbox.protocol.run.RunReply;
 import io.signalbox.protocol.run.RunStatus;
 import io.signalbox.protocol.run.RunView;
 import io.signalbox.protocol.support.concurrent.Blocking;
-import io.signalbox.runtime.access.PersonTable;
 import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.storage.Database;
+import io.signalbox.protocol.run.RunCommand.Verb;
+import java.time.Instant;
 import java.sql.Connection;
 import java.time.Duration;
 import java.util.List;
@@ -45,11 +46,14 @@ record RepairWorker(RepairStore store, ContentKeyStore keys, ModuleClients modul
 
   /** Works for a few seconds, and then leaves the repair to the next turn of any node. */
   void takeTurn() {
-    if (isStillAllowed()) {
+    if (store.isCallerRevoked(repair)) {
+      String reason = "%s was disabled, or one of its credentials was revoked. Repair again with a valid one.";
+      stop(reason.formatted(repair.caller().id()));
+    } else if (isStillAllowed()) {
       Blocking.pollUntil(TURN, PAUSE, () -> !advanceAll());
       store.release(repair);
     } else {
-      stop(repair.caller().id() + " may no longer repair these runs.");
+      stop(repair.caller().id() + " has lost a permission, and may no longer repair these runs.");
     }
   }
 
@@ -58,10 +62,7 @@ record RepairWorker(RepairStore store, ContentKeyStore keys, ModuleClients modul
     Permissions rights =
         caller.rights(join(modules.catalog().roles(repair.tenant()))).orElseThrow();
     boolean migrates = repair.version().isPresent();
-    return repair.namespaces().stream().allMatch(it -> Repair.isAllowed(rights, it, migrates))
-        && !store
-            .database()
-            .callOrRefuse(it -> PersonTable.isDisabled(it, repair.tenant(), caller.id()));
+    return repair.namespaces().stream().allMatch(it -> Repair.isAllowed(rights, it, migrates));
   }
 
   /** Returns whether a run is so recent that its result is worth waiting for in this turn. */
@@ -113,24 +114,26 @@ record RepairWorker(RepairStore store, ContentKeyStore keys, ModuleClients modul
       skip(item, preview.reason().get());
     } else if (store.beginRetry(repair, run.id(), fault)) {
       migrate(run, false);
-      // These steps can outlast the claim, and another node's retry can end in an unchecked fault.
-      if (!join(modules.runs().get(run)).endedAt().equals(Optional.of(fault.at()))) {
+      // These steps can outlast the claim, so the retry names its fault. Release 0.5 ignores that.
+      Optional<Instant> at = Optional.of(fault.at());
+      if (!join(modules.runs().get(run)).endedAt().equals(at)) {
         return;
       }
       String by = repair.caller().id();
       Function<ActorRef<RunReply>, RunCommand> retry =
           to ->
               new RunCommand.Control(
-                  RunCommand.Verb.RETRY, by, Optional.empty(), preview.from(), to);
+                  Verb.RETRY, by, Optional.empty(), preview.from(), Optional.empty(), 0, at, to);
       join(modules.runs().ask(run, retry));
     }
   }
 
-  /** A run also refuses if an earlier retry, whose answer was lost, has just reached it. */
+  /** A run also refuses if another node's retry, or one whose answer was lost, has reached it. */
   private void skip(RepairStore.Item item, String reason) {
     CompletionStage<RunView> run = modules.runs().get(new RunId(repair.tenant(), item.run()));
-    var isUnchanged = run.thenApply(it -> it.endedAt().equals(item.fault().map(Fault::at)));
-    if (item.fault().isEmpty()
+    Optional<Fault> fault = store.findFault(repair, item.run());
+    var isUnchanged = run.thenApply(it -> it.endedAt().equals(fault.map(Fault::at)));
+    if (fault.isEmpty()
         || isOlder(item, RUN_TIMEOUT)
         || join(isUnchanged.exceptionally(_ -> true))) {
       settle(item, State.SKIPPED, reason);

@@ -130,6 +130,7 @@ record ChildRunClient(
         Optional.empty(),
         Optional.empty(),
         childEffect.attempt(),
+        Optional.empty(),
         replyTo);
   }
 
@@ -176,6 +177,7 @@ record ChildRunClient(
                 // Release 0.4 would take such a child for one that holds its predecessor's calls.
                 childEffect.unstarted().filter(_ -> FormatLevel.of(context.getSystem()).atLeast(8)),
                 0,
+                Optional.empty(),
                 replyTo),
         (reply, _) -> onCancelReply(childEffect, reply));
   }

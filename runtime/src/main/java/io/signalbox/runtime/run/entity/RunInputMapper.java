@@ -15,6 +15,7 @@ final class RunInputMapper {
         request.task(),
         request.unstarted(),
         request.parentAttempt(),
+        request.faultedAt(),
         Optional.empty());
   }
 

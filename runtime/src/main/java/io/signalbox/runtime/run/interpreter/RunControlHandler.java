@@ -156,6 +156,11 @@ record RunControlHandler(
               "The run has changed while its history was read. Retry shortly.",
               Duration.ofSeconds(1)));
     }
+    if (control.faultedAt().isPresent() && !control.faultedAt().equals(ready.faultedAt())) {
+      String stale =
+          "The run has failed again since this retry was requested. Check its new error.";
+      return Optional.of(new Refusal.Conflict(stale).withCode(ErrorCode.RUN_STATE_CONFLICT));
+    }
     if (!ready.isRequired() || context.formatAtLeast(9)) {
       return Optional.empty();
     }

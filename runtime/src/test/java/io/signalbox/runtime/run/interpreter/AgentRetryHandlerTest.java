@@ -265,6 +265,7 @@ class AgentRetryHandlerTest {
             Optional.empty(),
             Optional.empty(),
             again.attempt(),
+            Optional.empty(),
             Optional.empty());
     fail(child.give(retry)).give(retry);
     assertThat(child.facts(RunEvent.RunRetried.class)).as("a repeated retry").hasSize(1);

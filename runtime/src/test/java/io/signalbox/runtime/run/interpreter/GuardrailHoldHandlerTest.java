@@ -180,6 +180,7 @@ class GuardrailHoldHandlerTest {
             Optional.empty(),
             Optional.empty(),
             0,
+            Optional.empty(),
             Optional.empty()));
     play.give(
         new RunInput.Performed(

@@ -25,6 +25,7 @@ import io.signalbox.runtime.run.state.RunEffect;
 import io.signalbox.runtime.run.state.RunState;
 import io.signalbox.runtime.run.state.RunViews;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -443,6 +444,32 @@ class RepairHandlerTest {
 
     assertThat(retryAtLevel8().refusal().flatMap(Refusal::code))
         .isEqualTo(ErrorCode.UPGRADE_NOT_FINALIZED.asField());
+  }
+
+  @Test
+  void aRetryThatNamesItsFaultIsRefusedAfterAnotherFault() {
+    down.add("pay");
+    start("- pay: {PAY}");
+    Optional<Instant> fault = RunViews.endTime(run.state.phase());
+    var retry =
+        new RunInput.Control(
+            RunCommand.Verb.RETRY,
+            "user:ada",
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            0,
+            fault,
+            Optional.empty());
+    run.now = run.now.plusSeconds(1);
+    run.give(retry);
+    serve();
+    assertThat(sent()).containsExactly("pay", "pay");
+
+    run.give(retry);
+    assertThat(run.refusal.flatMap(Refusal::code))
+        .isEqualTo(ErrorCode.RUN_STATE_CONFLICT.asField());
+    assertThat(sent()).containsExactly("pay", "pay");
   }
 
   private RunInterpreter.Decision retryAtLevel8() {

@@ -53,11 +53,13 @@ public sealed interface RunInput {
       Optional<String> task,
       Optional<StartRun> unstarted,
       int parentAttempt,
+      Optional<Instant> faultedAt,
       Optional<PlannedRetry> planned)
       implements RunInput {
     /** Returns a retry with what the run's journal says about it. */
     public Control with(PlannedRetry retry) {
-      return new Control(verb, by, reason, task, unstarted, parentAttempt, Optional.of(retry));
+      return new Control(
+          verb, by, reason, task, unstarted, parentAttempt, faultedAt, Optional.of(retry));
     }
 
     public Control(
@@ -66,7 +68,7 @@ public sealed interface RunInput {
         Optional<String> reason,
         Optional<String> task,
         Optional<StartRun> unstarted) {
-      this(verb, by, reason, task, unstarted, 0, Optional.empty());
+      this(verb, by, reason, task, unstarted, 0, Optional.empty(), Optional.empty());
     }
 
     public Control(Verb verb, String by, Optional<String> reason, Optional<String> task) {
