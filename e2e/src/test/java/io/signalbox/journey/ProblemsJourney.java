@@ -320,6 +320,33 @@ class ProblemsJourney {
         .containsExactlyInAnyOrder("status:404", "");
   }
 
+  @Test
+  @Order(12)
+  void aGuessedNameShowsNoChangeOfItsDefinition() throws Exception {
+    company.outside.on("/chat", _ -> StubOpenAiModel.says("ok"));
+    company.put("teams/nosy", "{models: [p/m, gone, known]}");
+    Client app = admin.keyFor("service:nosy/app", "");
+    List<String> routes = List.of("forbidden", "gone", "known");
+    for (String route : routes) {
+      company.put("model-routes/" + route, "{models: [{model: p/m}]}");
+    }
+    ask(app, "known", "Hi").expect(200);
+    company.put("model-routes/forbidden", "{models: [{model: p/dear}]}");
+    admin.send("DELETE", "/v1/model-routes/gone", "").expect(204);
+    admin.send("DELETE", "/v1/model-routes/known", "").expect(204);
+    for (String route : routes) {
+      ask(app, route, "Hi").expect(route.equals("forbidden") ? 403 : 404);
+    }
+    Eventually.get("three problems", () -> list(admin, "team=nosy"), it -> it.size() == 3);
+    awaitMonitor();
+    for (JsonNode problem : list(admin, "team=nosy")) {
+      JsonNode page = get("/v1/problems/" + problem.path("id").asText());
+      assertThat(page.at("/chart/changes").findValuesAsText("kind").contains("model-route"))
+          .as("%s", page)
+          .isEqualTo(page.at("/target/name").asText().equals("known"));
+    }
+  }
+
   private static Client.Reply ask(Client by, String model, String text) throws Exception {
     return by.post(
         "/v1/chat/completions",

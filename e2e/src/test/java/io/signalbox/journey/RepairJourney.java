@@ -136,11 +136,18 @@ class RepairJourney {
 
       // The second key shows that an earlier revocation does not stop a new repair.
       for (int sent : List.of(8, 9)) {
-        JsonNode key = client.post("/v1/keys", "{principal: 'service:ops', roles: [admin]}").expect(201).json();
+        JsonNode key =
+            client
+                .post("/v1/keys", "{principal: 'service:ops', roles: [admin]}")
+                .expect(201)
+                .json();
         client.as(key.path("secret").asText()).post(path, "{}").expect(202);
         Eventually.get("one run is tried", () -> shop.received("/ship").size(), it -> it == sent);
         client.send("DELETE", "/v1/keys/" + key.path("id").asText(), "").expect(204);
-        Eventually.get("it stops", () -> client.get(path).json().path("detail").asText(), it -> it.contains("was revoked"));
+        Eventually.get(
+            "it stops",
+            () -> client.get(path).json().path("detail").asText(),
+            it -> it.contains("was revoked"));
       }
       client.post(path, "{}").expect(202);
       assertThat(client.send("DELETE", path, "").json().path("status").asText())

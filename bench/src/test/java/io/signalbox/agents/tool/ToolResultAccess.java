@@ -10,7 +10,8 @@ import java.util.Optional;
 public final class ToolResultAccess {
   private ToolResultAccess() {}
 
-  public static Optional<Outcome> findFailure(ToolDefinition tool, OutcomeClassifier classifier, String condition, JsonNode result) {
+  public static Optional<Outcome> findFailure(
+      ToolDefinition tool, OutcomeClassifier classifier, String condition, JsonNode result) {
     return new ToolResultValidator(tool, classifier).findFailure(condition, result);
   }
 }

@@ -23,8 +23,8 @@ import io.signalbox.runtime.run.interpreter.decision.RunInput;
 import io.signalbox.runtime.run.state.RunPhase;
 import io.signalbox.runtime.run.state.TaskExecution;
 import io.signalbox.runtime.run.state.TaskState;
-import java.time.Instant;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -188,7 +188,16 @@ record RepairTheme() implements Theme {
 
     private void retryTwice(Duration delay, Consumer<RunReply> replyTo) {
       Instant fault = run.state().phase() instanceof RunPhase.Faulted it ? it.at() : Instant.EPOCH;
-      var retry = new RunInput.Control(RunCommand.Verb.RETRY, REPAIRER + fault, Optional.empty(), Optional.empty(), Optional.empty(), 0, Optional.of(fault), Optional.empty());
+      var retry =
+          new RunInput.Control(
+              RunCommand.Verb.RETRY,
+              REPAIRER + fault,
+              Optional.empty(),
+              Optional.empty(),
+              Optional.empty(),
+              0,
+              Optional.of(fault),
+              Optional.empty());
       run.ask(retry, replyTo);
       cluster.queue.after(delay, () -> run.ask(retry, _ -> {}));
     }
@@ -196,8 +205,14 @@ record RepairTheme() implements Theme {
     private void checkOneRetryPerFault() {
       Set<String> seen = new HashSet<>();
       for (RunEvent event : run.batches().stream().flatMap(it -> it.facts().stream()).toList()) {
-        if (event instanceof RunEvent.RunRetried it && it.by().startsWith(REPAIRER) && !seen.add(it.by())) {
-          violations.add(new Violation(Violation.Rule.NOTHING_TWICE, "fault-retried-twice", it.by() + " retried the run twice."));
+        if (event instanceof RunEvent.RunRetried it
+            && it.by().startsWith(REPAIRER)
+            && !seen.add(it.by())) {
+          violations.add(
+              new Violation(
+                  Violation.Rule.NOTHING_TWICE,
+                  "fault-retried-twice",
+                  it.by() + " retried the run twice."));
         }
       }
     }

@@ -3,6 +3,7 @@ package io.signalbox.bench.simulation;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.agents.builtin.ConversationToolAccess;
+import io.signalbox.agents.tool.ToolResultAccess;
 import io.signalbox.agents.tool.outcome.CallEnding;
 import io.signalbox.agents.tool.outcome.HttpStatusClassifier;
 import io.signalbox.agents.tool.outcome.OutcomeClassifier;
@@ -28,7 +29,6 @@ import io.signalbox.protocol.tool.InternalTools;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.runtime.catalog.TenantRules;
 import io.signalbox.runtime.run.entity.SimulatedRun;
-import io.signalbox.agents.tool.ToolResultAccess;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -186,7 +186,9 @@ final class SimulatedExecutor {
     // Half of the refusals arrive as a result, which the tool's failsWhen recognizes.
     if (answer.status() == 422 && key.hashCode() % 2 == 0) {
       JsonNode body = Json.object().put("ok", false).set("error", answer.body());
-      return ToolResultAccess.findFailure(tool, classifier, ".ok == false", isMcp ? toMcpResult(body) : body).orElseThrow();
+      return ToolResultAccess.findFailure(
+              tool, classifier, ".ok == false", isMcp ? toMcpResult(body) : body)
+          .orElseThrow();
     }
     return classifier.classify(toEnding(answer, isMcp));
   }

@@ -89,7 +89,7 @@ record SimulatedRunEffects(SimulatedCluster cluster, SimulatedRun run) {
               Optional.empty(),
               Optional.empty(),
               effect.attempt(),
-Optional.empty(),
+              Optional.empty(),
               Optional.empty()),
           orView);
     } else {

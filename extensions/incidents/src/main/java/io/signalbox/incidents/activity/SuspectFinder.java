@@ -90,6 +90,16 @@ public record SuspectFinder(Connection connection, String tenant) {
     return ranked.isEmpty() ? List.of() : ranked.lastEntry().getValue();
   }
 
+  /** Omits a refused target that the subject never reached, because it may be another team's. */
+  public List<String> omitGuess(Symptom symptom, List<String> used, Instant at)
+      throws SQLException {
+    boolean isDenied =
+        symptom.kind() == ProblemKind.DENIAL || symptom.code().endsWith("_not_found");
+    return isDenied && symptom.series().findSuccesses(connection, at).isEmpty()
+        ? used.stream().filter(it -> !it.equals(symptom.series().target())).toList()
+        : used;
+  }
+
   /** Returns up to ten changes of the resources in this period. */
   public List<Change> findChanges(List<String> used, Instant after, Instant until)
       throws SQLException {

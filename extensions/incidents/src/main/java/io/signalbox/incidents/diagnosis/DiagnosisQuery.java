@@ -200,7 +200,8 @@ public record DiagnosisQuery(Connection connection, ContentKeyStore keys) {
               ? Optional.of(finder.findClearedUntil(good.get()))
               : baseline.stream().findFirst().map(RunEventBatch::at);
       Symptom symptom = new Symptom(it.series(), it.reason().kind(), it.reason().code());
-      suspects = Optional.of(finder.findSuspects(symptom, it.used(), lastGood, it.at()));
+      List<String> used = finder.omitGuess(symptom, it.used(), it.at());
+      suspects = Optional.of(finder.findSuspects(symptom, used, lastGood, it.at()));
     }
     List<Difference> differences = new ArrayList<>(RunDiagnoser.compare(history, baseline, task));
     for (Change change : suspects.orElse(List.of())) {

@@ -168,15 +168,10 @@ record ProblemAssessor(Connection connection, Instant now) {
   private Problem.Evidence explain(Candidate problem, Onset onset) throws SQLException {
     String sql =
         "select distinct unnest(used) as id from (select used from problem_occurrence where problem = ? and at >= ? order by at limit 5) o";
-    List<String> used =
-        new ArrayList<>(
-            Sql.query(connection, sql, row -> row.getString("id"), problem.id(), onset.since()));
+    var named = Sql.query(connection, sql, row -> row.getString("id"), problem.id(), onset.since());
     List<Success> all = problem.series().findGoodRuns(connection, problem.kind(), now);
     List<Success> before =
         all.stream().filter(it -> it.startedAt().isBefore(onset.since())).toList();
-    if (all.isEmpty() && problem.code().endsWith("_not_found")) {
-      used.remove(problem.series().target()); // The name may be that of another team's definition.
-    }
     // If only some runs fail, a few good ones after a change do not clear it.
     long lucky = CLEARING_FAILURES * (long) (all.size() - before.size()) / onset.affected();
     SuspectFinder finder = new SuspectFinder(connection, problem.series().tenant());
@@ -197,6 +192,7 @@ record ProblemAssessor(Connection connection, Instant now) {
         onset.findLatestStart(
             problem.kind(), failures, all.stream().map(Success::startedAt).toList());
     Symptom symptom = new Symptom(problem.series(), problem.kind(), problem.code());
+    List<String> used = finder.omitGuess(symptom, named, now);
     Savepoint start = connection.setSavepoint();
     try {
       var suspects = finder.findSuspects(symptom, used, lastGood, until);

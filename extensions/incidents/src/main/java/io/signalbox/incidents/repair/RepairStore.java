@@ -6,12 +6,12 @@ import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.access.Visibility;
 import io.signalbox.protocol.audit.AuditNote;
+import io.signalbox.runtime.access.PersonTable;
 import io.signalbox.runtime.storage.AuditOutbox;
 import io.signalbox.runtime.storage.Database;
 import io.signalbox.runtime.storage.Sql;
 import io.signalbox.runtime.storage.VisibilitySql;
 import io.signalbox.runtime.view.OwnerColumns;
-import io.signalbox.runtime.access.PersonTable;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Instant;
@@ -117,7 +117,9 @@ record RepairStore(Database database) {
   /** Returns the fault that any node has begun to retry. */
   Optional<Repair.Fault> findFault(Repair repair, String run) {
     String sql = "select * from repair_run where repair = ? and run = ?";
-    return query(sql, RepairStore::readItem, repair.id(), run).stream().findFirst().flatMap(Item::fault);
+    return query(sql, RepairStore::readItem, repair.id(), run).stream()
+        .findFirst()
+        .flatMap(Item::fault);
   }
 
   /** A repair stores no credential, so every revocation for its caller since its start counts. */
@@ -132,7 +134,9 @@ record RepairStore(Database database) {
     String tenant = repair.tenant();
     String caller = repair.caller().id();
     return database.callOrRefuse(
-        it -> PersonTable.isDisabled(it, tenant, caller) || Sql.exists(it, sql, repair.id(), tenant, caller, tenant, caller));
+        it ->
+            PersonTable.isDisabled(it, tenant, caller)
+                || Sql.exists(it, sql, repair.id(), tenant, caller, tenant, caller));
   }
 
   /** Records the state of a run in progress, or the result of one that a stop has left. */

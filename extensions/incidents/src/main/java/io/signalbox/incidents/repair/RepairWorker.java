@@ -14,16 +14,16 @@ import io.signalbox.protocol.access.Caller;
 import io.signalbox.protocol.access.Permissions;
 import io.signalbox.protocol.outage.NodeClock;
 import io.signalbox.protocol.run.RunCommand;
+import io.signalbox.protocol.run.RunCommand.Verb;
 import io.signalbox.protocol.run.RunReply;
 import io.signalbox.protocol.run.RunStatus;
 import io.signalbox.protocol.run.RunView;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.storage.Database;
-import io.signalbox.protocol.run.RunCommand.Verb;
-import java.time.Instant;
 import java.sql.Connection;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -47,8 +47,7 @@ record RepairWorker(RepairStore store, ContentKeyStore keys, ModuleClients modul
   /** Works for a few seconds, and then leaves the repair to the next turn of any node. */
   void takeTurn() {
     if (store.isCallerRevoked(repair)) {
-      String reason = "%s was disabled, or one of its credentials was revoked. Repair again with a valid one.";
-      stop(reason.formatted(repair.caller().id()));
+      stop("Its caller was disabled, or a credential of that caller was revoked. Repair again.");
     } else if (isStillAllowed()) {
       Blocking.pollUntil(TURN, PAUSE, () -> !advanceAll());
       store.release(repair);
