@@ -127,7 +127,8 @@ class RepairJourney {
       assertThat(fixer.post(path, "{}").expect(202).json().path("id")).isEqualTo(id);
       client.post(path, "{}").problem(409);
       Eventually.get("one run is tried", () -> shop.received("/ship").size(), it -> it == 7);
-      client.put("/v1/roles/fixer", "permissions: ['run:read']").expect(201);
+      // A role that names a tool also ends the default membership, which allows retries.
+      client.put("/v1/roles/fixer", "permissions: ['run:read', 'tool:ship:call']").expect(201);
       Eventually.get(
           "it stops",
           () -> client.get(path).json().path("detail").asText(),
