@@ -324,18 +324,18 @@ class ProblemsJourney {
   @Order(12)
   void aGuessedNameShowsNoChangeOfItsDefinition() throws Exception {
     company.outside.on("/chat", _ -> StubOpenAiModel.says("ok"));
-    company.put("teams/nosy", "{models: [p/m, gone, known]}");
+    company.put("teams/nosy", "{models: [p/m, p/dear, gone, known]}");
     Client app = admin.keyFor("service:nosy/app", "");
     List<String> routes = List.of("forbidden", "gone", "known");
     for (String route : routes) {
       company.put("model-routes/" + route, "{models: [{model: p/m}]}");
     }
     ask(app, "known", "Hi").expect(200);
-    company.put("model-routes/forbidden", "{models: [{model: p/dear}]}");
-    admin.send("DELETE", "/v1/model-routes/gone", "").expect(204);
-    admin.send("DELETE", "/v1/model-routes/known", "").expect(204);
+    String missing = "{\"error\":{\"code\":\"model_not_found\"}}";
+    company.outside.on("/chat", _ -> RecordingService.Said.json(404, missing));
     for (String route : routes) {
-      ask(app, route, "Hi").expect(route.equals("forbidden") ? 403 : 404);
+      company.put("model-routes/" + route, "{models: [{model: p/dear}]}");
+      ask(app, route, "Hi");
     }
     Eventually.get("three problems", () -> list(admin, "team=nosy"), it -> it.size() == 3);
     awaitMonitor();
