@@ -2,6 +2,7 @@ package io.signalbox.runtime.run.interpreter;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Perform;
 import io.signalbox.protocol.run.RunEvent;
@@ -12,6 +13,7 @@ import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -87,6 +89,19 @@ class AmbiguousResponseHandlerTest {
     play.fail(play.lastSent().key(), 2, "communication", status);
     assertThat(play.view().error().orElseThrow().status()).isEqualTo(status);
     assertThat(play.facts(RunEvent.CallSettled.class)).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"TOOL_ERROR,true", "RESULT_INVALID,false"})
+  void aLateResultSettlesAnUnknownCallOnlyIfItReportsAFailure(ErrorCode code, boolean settles) {
+    RunSimulator play =
+        RunSimulator.of("- act: { call: tool, with: { tool: t, arguments: {} } }")
+            .tool("t", OnUnknownOutcome.FAIL)
+            .start("{}")
+            .crash();
+    answer(play, new Outcome.Failed("runtime", 424, "no", Optional.empty()).withCode(code));
+    assertThat(play.facts(RunEvent.CallSettled.class).getLast().outcome())
+        .isInstanceOf(settles ? Outcome.Failed.class : Outcome.Unknown.class);
   }
 
   private static RunSimulator answer(RunSimulator play, Outcome outcome) {

@@ -1,5 +1,6 @@
 package io.signalbox.runtime.run.interpreter.call;
 
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
 import io.signalbox.runtime.run.state.TaskState;
@@ -27,9 +28,10 @@ final class AmbiguousOutcomes {
     };
   }
 
-  /** Returns whether the service has refused the request itself. */
+  /** Returns whether the service has refused the request itself, by status or in its result. */
   static boolean isRefusal(Outcome.Failed failed) {
-    return !isInconclusive(failed) && !failed.kind().equals("runtime");
+    return !isInconclusive(failed)
+        && (!failed.kind().equals("runtime") || failed.errorCode() == ErrorCode.TOOL_ERROR);
   }
 
   /**
