@@ -8,16 +8,15 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodySubscribers;
-import java.net.http.HttpTimeoutException;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Spliterators;
-import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Flow;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -129,9 +128,13 @@ final class ResumingEventReader extends Spliterators.AbstractSpliterator<String>
 
   /** Hands over one line at a time, so that a slow reader slows the gateway. */
   private static final class Connection implements Flow.Subscriber<String> {
-    private final BlockingQueue<Optional<String>> lines = new LinkedBlockingQueue<>();
     private final CompletableFuture<Flow.Subscription> subscription = new CompletableFuture<>();
     private final CompletableFuture<HttpResponse<String>> response;
+
+    /** A wait on a queue would hold a thread of the common pool, which completes all responses. */
+    private volatile CompletableFuture<Optional<String>> next = new CompletableFuture<>();
+
+    private volatile boolean ended;
 
     Connection(HttpClient http, HttpRequest request) {
       var asLines = BodySubscribers.fromLineSubscriber(this, it -> "", UTF_8, null);
@@ -149,13 +152,15 @@ final class ResumingEventReader extends Spliterators.AbstractSpliterator<String>
 
     /** Returns null once the response has ended or failed. */
     @Nullable String nextLine() throws IOException {
+      next = new CompletableFuture<>();
+      if (ended) {
+        return null;
+      }
       var unused = subscription.thenAccept(it -> it.request(1));
       try {
-        Optional<String> line = lines.poll(MAX_SILENCE.toSeconds(), TimeUnit.SECONDS);
-        if (line == null) {
-          throw new HttpTimeoutException("The stream has fallen silent.");
-        }
-        return line.orElse(null);
+        return next.get(MAX_SILENCE.toSeconds(), TimeUnit.SECONDS).orElse(null);
+      } catch (ExecutionException | TimeoutException e) {
+        throw new IOException("The stream has fallen silent.", e);
       } catch (InterruptedException e) {
         throw RetryingTransport.interrupted();
       }
@@ -168,7 +173,7 @@ final class ResumingEventReader extends Spliterators.AbstractSpliterator<String>
 
     @Override
     public void onNext(String line) {
-      lines.add(Optional.of(line));
+      next.complete(Optional.of(line));
     }
 
     @Override
@@ -178,7 +183,8 @@ final class ResumingEventReader extends Spliterators.AbstractSpliterator<String>
 
     @Override
     public void onComplete() {
-      lines.add(Optional.empty());
+      ended = true;
+      next.complete(Optional.empty());
     }
   }
 }

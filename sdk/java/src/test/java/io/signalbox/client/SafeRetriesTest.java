@@ -24,6 +24,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -116,6 +117,21 @@ class SafeRetriesTest {
       assertThat(events.limit(500)).hasSize(500);
     }
     assertThat(requests).hasSize(1);
+  }
+
+  /** The JDK completes all responses in the common pool, which has one thread on two cores. */
+  @Test
+  void aWaitingReaderDoesNotStallItsForkJoinPool() throws Exception {
+    var connected = new CountDownLatch(1);
+    var pool = new ForkJoinPool(1);
+    try (var events = answering(exchange -> connected.countDown()).session("a", "s").events("0")) {
+      pool.execute(() -> events.forEach(it -> {}));
+      connected.await();
+      assertThat(CompletableFuture.supplyAsync(() -> "done", pool))
+          .succeedsWithin(Duration.ofSeconds(30));
+    } finally {
+      pool.shutdown();
+    }
   }
 
   @Test
