@@ -229,13 +229,25 @@ final class HttpPlayedGateway implements PlayedGateway {
   private Reply changeConnections(String method, int caller) {
     List<Response> answers = new ArrayList<>();
     for (int i = 0; i < resources.setup().tools().size(); i++) {
-      if (resources.setup().tools().get(i).transport() == HistorySetup.Transport.PERSONAL_HTTP) {
+      if (resources.setup().tools().get(i).transport() == HistorySetup.Transport.PERSONAL_HTTP
+          && !(method.equals("PUT") && isConnected(caller, resources.tool(i)))) {
         String line = method + " /v1/me/connections/" + resources.tool(i);
         answers.add(
             asCaller(ONCE, caller, line, Map.of("token", HistoryResources.account(caller))));
       }
     }
     return ClusterAccess.combine(answers);
+  }
+
+  /** A history connects the same account again, but a second token would count as another one. */
+  private boolean isConnected(int caller, String tool) {
+    Response own = asCaller(BRIEF, caller, "GET /v1/me/connections", Map.of());
+    return own.isOk()
+        && own.json()
+            .path("items")
+            .valueStream()
+            .filter(it -> it.path("server").asText().equals(tool))
+            .anyMatch(it -> it.path("state").asText().equals("connected"));
   }
 
   private Reply freeze(Step.Freeze freeze) {
