@@ -13,7 +13,6 @@
     <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-slf4j_${scala}</artifactId></dependency>
     <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-stream_${scala}</artifactId></dependency>
     <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-http_${scala}</artifactId></dependency>
-    <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-pki_${scala}</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.dataformat</groupId><artifactId>jackson-dataformat-yaml</artifactId></dependency>
     <dependency><groupId>com.google.guava</groupId><artifactId>guava</artifactId></dependency>
     <dependency><groupId>com.nimbusds</groupId><artifactId>oauth2-oidc-sdk</artifactId></dependency>

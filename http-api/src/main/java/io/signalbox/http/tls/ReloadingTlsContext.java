@@ -1,18 +1,17 @@
 package io.signalbox.http.tls;
 
+import io.signalbox.protocol.support.net.Certificates;
+import io.signalbox.protocol.support.tls.TlsIdentity;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.KeyFactory;
 import java.security.KeyStore;
-import java.security.PrivateKey;
 import java.security.cert.CRL;
 import java.security.cert.CertPathValidator;
 import java.security.cert.CertStore;
-import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.CollectionCertStoreParameters;
@@ -20,26 +19,15 @@ import java.security.cert.PKIXBuilderParameters;
 import java.security.cert.PKIXParameters;
 import java.security.cert.X509CertSelector;
 import java.security.cert.X509Certificate;
-import java.security.spec.PKCS8EncodedKeySpec;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Base64;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import javax.net.ssl.CertPathTrustManagerParameters;
-import javax.net.ssl.KeyManager;
-import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
-import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
-import org.apache.pekko.pki.pem.DERPrivateKeyLoader;
-import org.apache.pekko.pki.pem.PEMDecoder;
-import org.apache.pekko.pki.pem.PEMLoadingException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -93,7 +81,7 @@ public final class ReloadingTlsContext {
 
   /** Returns the certificate that this side presents. */
   public X509Certificate certificate() {
-    return current().material().certificateChain().getFirst();
+    return current().material().identity().chain().getFirst();
   }
 
   /** Returns a value that changes whenever the files are reloaded. */
@@ -133,10 +121,8 @@ public final class ReloadingTlsContext {
     try {
       String fingerprint = files.fingerprint();
       TlsMaterial material = TlsMaterial.read(files);
-      SSLContext context = SSLContext.getInstance("TLS");
-      TrustManager[] trust = {new ReportingCertificateVerifier(material, rejectionListener)};
-      context.init(material.keys().toArray(KeyManager[]::new), trust, null);
-      return new Loaded(fingerprint, material, context);
+      var trust = new ReportingCertificateVerifier(material, rejectionListener);
+      return new Loaded(fingerprint, material, material.identity().newContext(trust));
     } catch (GeneralSecurityException e) {
       throw new IOException("Cannot use " + files.certificate() + ": " + e.getMessage(), e);
     }
@@ -233,33 +219,15 @@ public final class ReloadingTlsContext {
 
   /** The certificates, keys and trust manager loaded from a set of TLS files. */
   private record TlsMaterial(
-      List<X509Certificate> certificateChain,
-      List<KeyManager> keys,
-      KeyStore authorities,
-      X509ExtendedTrustManager trust) {
-    private static final Pattern PKCS8_KEY =
-        Pattern.compile("-----BEGIN PRIVATE KEY-----([^-]+)-----END PRIVATE KEY-----");
-    // PKCS #1, which cert-manager writes by default.
-    private static final String PKCS1_HEADER = "-----BEGIN RSA PRIVATE KEY-----";
-    private static final char[] KEY_STORE_PASSWORD = "in memory only".toCharArray();
-
-    static TlsMaterial read(TlsFiles files) throws IOException {
-      List<X509Certificate> certificateChain = readCertificates(files.certificate());
-      PrivateKey key =
-          readPrivateKey(files.key(), certificateChain.getFirst().getPublicKey().getAlgorithm());
+      TlsIdentity identity, KeyStore authorities, X509ExtendedTrustManager trust) {
+    static TlsMaterial read(TlsFiles files) throws IOException, GeneralSecurityException {
+      List<X509Certificate> chain = Certificates.read(files.certificate());
       try {
-        KeyStore identityStore = emptyKeyStore();
-        identityStore.setKeyEntry(
-            "own", key, KEY_STORE_PASSWORD, certificateChain.toArray(Certificate[]::new));
-        KeyManagerFactory keys = KeyManagerFactory.getInstance("PKIX");
-        keys.init(identityStore, KEY_STORE_PASSWORD);
-        KeyStore authorities = authorities(files);
-        List<KeyManager> keyManagers = List.of(keys.getKeyManagers());
-        return new TlsMaterial(
-            certificateChain, keyManagers, authorities, trust(authorities, files));
-      } catch (GeneralSecurityException e) {
-        throw new IOException(
-            files.certificate() + " and " + files.key() + " do not match: " + e.getMessage(), e);
+        TlsIdentity identity = TlsIdentity.of(chain, Files.readString(files.key()));
+        KeyStore authorities = Certificates.toStore(Certificates.read(files.authorities()));
+        return new TlsMaterial(identity, authorities, trust(authorities, files));
+      } catch (IllegalArgumentException e) {
+        throw new IOException(files.key() + " " + e.getMessage(), e);
       }
     }
 
@@ -280,16 +248,6 @@ public final class ReloadingTlsContext {
       }
     }
 
-    private static KeyStore authorities(TlsFiles files)
-        throws IOException, GeneralSecurityException {
-      KeyStore anchors = emptyKeyStore();
-      int number = 0;
-      for (X509Certificate authority : readCertificates(files.authorities())) {
-        anchors.setCertificateEntry("authority-" + number++, authority);
-      }
-      return anchors;
-    }
-
     /**
      * No revocation checker is set, on purpose. The default one uses only the supplied lists,
      * whereas an explicit one fetches lists from any URL that a certificate names.
@@ -308,56 +266,11 @@ public final class ReloadingTlsContext {
       return (X509ExtendedTrustManager) trust.getTrustManagers()[0];
     }
 
-    private static KeyStore emptyKeyStore() throws IOException, GeneralSecurityException {
-      KeyStore store = KeyStore.getInstance("PKCS12");
-      store.load(null, KEY_STORE_PASSWORD);
-      return store;
-    }
-
-    private static List<X509Certificate> readCertificates(Path file) throws IOException {
-      try (InputStream in = Files.newInputStream(file)) {
-        List<X509Certificate> certificates = new ArrayList<>();
-        for (Certificate it : CertificateFactory.getInstance("X.509").generateCertificates(in)) {
-          certificates.add((X509Certificate) it);
-        }
-        if (certificates.isEmpty()) {
-          throw new IOException(file + " holds no certificate in PEM");
-        }
-        return List.copyOf(certificates);
-      } catch (GeneralSecurityException e) {
-        throw new IOException(file + " holds no certificate in PEM: " + e.getMessage(), e);
-      }
-    }
-
     private static Collection<? extends CRL> readCrls(Path file) throws IOException {
       try (InputStream in = Files.newInputStream(file)) {
         return CertificateFactory.getInstance("X.509").generateCRLs(in);
       } catch (GeneralSecurityException e) {
         throw new IOException(file + " holds no revocation list: " + e.getMessage(), e);
-      }
-    }
-
-    /** Reads a private key of the certificate's algorithm. */
-    private static PrivateKey readPrivateKey(Path file, String algorithm) throws IOException {
-      String text = Files.readString(file);
-      Matcher pem = PKCS8_KEY.matcher(text);
-      try {
-        if (text.contains(PKCS1_HEADER)) {
-          return DERPrivateKeyLoader.load(PEMDecoder.decode(text));
-        }
-        if (!pem.find()) {
-          throw new IOException(
-              file
-                  + " holds no private key in unencrypted PKCS #8 (BEGIN PRIVATE KEY). Convert it"
-                  + " with `openssl pkcs8 -topk8 -nocrypt`.");
-        }
-        byte[] bytes = Base64.getMimeDecoder().decode(pem.group(1));
-        return KeyFactory.getInstance(algorithm).generatePrivate(new PKCS8EncodedKeySpec(bytes));
-      } catch (GeneralSecurityException | PEMLoadingException | IllegalArgumentException e) {
-        throw new IOException(
-            "%s holds no key that matches the certificate's algorithm %s: %s"
-                .formatted(file, algorithm, e.getMessage()),
-            e);
       }
     }
   }

@@ -1,5 +1,6 @@
 package io.signalbox.agents.tool.http;
 
+import com.google.common.cache.LoadingCache;
 import io.signalbox.agents.tool.egress.EgressGuard;
 import io.signalbox.agents.tool.egress.EgressSettings;
 import io.signalbox.agents.tool.outcome.CallEnding;
@@ -8,6 +9,7 @@ import io.signalbox.agents.tool.support.CallException;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.run.Perform;
 import io.signalbox.protocol.support.net.OutboundProxy;
+import io.signalbox.protocol.support.tls.TlsIdentity;
 import io.signalbox.protocol.trace.Traces;
 import java.net.ConnectException;
 import java.net.UnknownHostException;
@@ -56,6 +58,7 @@ public final class OutboundHttpTransport implements AutoCloseable {
   private final OutboundHttpSettings settings;
   private final InstantSource clock;
   private final HttpClient client;
+  private final LoadingCache<TlsIdentity, HttpClient> identified;
   private final EgressGuard egress;
 
   public OutboundHttpTransport(
@@ -63,12 +66,12 @@ public final class OutboundHttpTransport implements AutoCloseable {
     this.egress = new EgressGuard(egress);
     this.settings = settings;
     this.clock = clock;
-    this.client =
-        HttpClient.newBuilder()
-            .followRedirects(HttpClient.Redirect.NEVER)
-            .connectTimeout(settings.connectTimeout())
-            .executor(threads)
-            .build();
+    this.client = newClient().build();
+    this.identified = TlsIdentity.clients(tls -> newClient().sslContext(tls).build());
+  }
+
+  private HttpClient.Builder newClient() {
+    return HttpClient.newBuilder().connectTimeout(settings.connectTimeout()).executor(threads);
   }
 
   /** Returns the scope of a call. All of its requests share the call's timeout and lease. */
@@ -113,8 +116,8 @@ public final class OutboundHttpTransport implements AutoCloseable {
 
   private OutboundResponse exchange(OutboundRequest outbound, Duration timeout, long maxBytes)
       throws CallException {
-    var pending =
-        client.sendAsync(toHttpRequest(outbound), _ -> new BoundedBodySubscriber(maxBytes));
+    var http = outbound.identity().map(identified::getUnchecked).orElse(client);
+    var pending = http.sendAsync(toHttpRequest(outbound), _ -> new BoundedBodySubscriber(maxBytes));
     try {
       return toResponse(outbound, pending.get(timeout.toNanos(), TimeUnit.NANOSECONDS));
     } catch (TimeoutException _) {
@@ -243,6 +246,7 @@ public final class OutboundHttpTransport implements AutoCloseable {
   @Override
   public void close() {
     client.shutdownNow();
+    identified.asMap().values().forEach(HttpClient::shutdownNow);
     threads.shutdownNow();
   }
 

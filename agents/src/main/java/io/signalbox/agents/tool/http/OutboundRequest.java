@@ -2,6 +2,7 @@ package io.signalbox.agents.tool.http;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.agents.tool.outcome.OutcomeClassifier;
+import io.signalbox.protocol.support.tls.TlsIdentity;
 import java.net.URI;
 import java.util.List;
 import java.util.Map;
@@ -13,15 +14,27 @@ import org.apache.pekko.util.ByteString;
  * An outbound HTTP request.
  *
  * @param classifier what the request may have changed on the server once it is sent
+ * @param identity the client certificate to present
  */
 public record OutboundRequest(
     String method,
     URI uri,
     Map<String, List<String>> headers,
     Optional<ByteString> body,
-    OutcomeClassifier classifier) {
+    OutcomeClassifier classifier,
+    Optional<TlsIdentity> identity) {
   public OutboundRequest {
     headers = Map.copyOf(headers);
+  }
+
+  /** Creates a request without a client certificate. */
+  public OutboundRequest(
+      String method,
+      URI uri,
+      Map<String, List<String>> headers,
+      Optional<ByteString> body,
+      OutcomeClassifier classifier) {
+    this(method, uri, headers, body, classifier, Optional.empty());
   }
 
   /** Creates a request that does not belong to a call of a run. */
@@ -39,7 +52,12 @@ public record OutboundRequest(
     var updated = new TreeMap<String, List<String>>(String.CASE_INSENSITIVE_ORDER);
     updated.putAll(headers);
     updated.put(header, List.of(value));
-    return new OutboundRequest(method, uri, updated, body, classifier);
+    return new OutboundRequest(method, uri, updated, body, classifier, identity);
+  }
+
+  /** Returns a copy that is sent over a connection with this client certificate. */
+  public OutboundRequest presenting(TlsIdentity client) {
+    return new OutboundRequest(method, uri, headers, body, classifier, Optional.of(client));
   }
 
   public static OutboundRequest get(URI uri, Map<String, List<String>> headers) {

@@ -17,16 +17,19 @@ import java.util.Optional;
  * Sends the HTTP requests of one connection, and follows the redirects that {@link RpcRedirects}
  * allows. After status 401, which means that nothing was done, it tries once with a new credential.
  */
-record McpHttpClient(HttpClient delegate, RequestSigner signer, ChallengeResponder challenges) {
+record McpHttpClient(RequestSigner signer, ChallengeResponder challenges) {
   static final String EVENT_STREAM = "text/event-stream";
 
   private static final int MAX_ERROR_BODY_BYTES = 1 << 20;
   private static final int MAX_REDIRECTS = 3;
 
-  /** Checks the address and adds credentials. It throws {@link UncheckedCallException}. */
+  /**
+   * Checks the address, adds credentials and returns the client that has the right certificate. It
+   * throws {@link UncheckedCallException}.
+   */
   @FunctionalInterface
   interface RequestSigner {
-    void sign(HttpRequest.Builder request, String method, URI target);
+    HttpClient sign(HttpRequest.Builder request, String method, URI target);
   }
 
   /** Answers a 401 or 403 response. It may block, and it throws {@link UncheckedCallException}. */
@@ -57,7 +60,7 @@ record McpHttpClient(HttpClient delegate, RequestSigner signer, ChallengeRespond
   HttpResponse<InputStream> send(HttpRequest.Builder builder, boolean inSession)
       throws IOException, InterruptedException {
     HttpRequest unsigned = builder.build();
-    signer.sign(builder, unsigned.method(), unsigned.uri());
+    HttpClient delegate = signer.sign(builder, unsigned.method(), unsigned.uri());
     int redirects = 0;
     boolean mayAuthorize = true;
     while (true) {

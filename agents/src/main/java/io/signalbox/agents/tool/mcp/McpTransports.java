@@ -1,6 +1,7 @@
 package io.signalbox.agents.tool.mcp;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.cache.LoadingCache;
 import io.signalbox.agents.tool.auth.AuthorizationResolver;
 import io.signalbox.agents.tool.auth.OAuthTokenCache;
 import io.signalbox.agents.tool.auth.OAuthTokenSettings;
@@ -24,6 +25,7 @@ import io.signalbox.protocol.Json;
 import io.signalbox.protocol.account.ConnectionTarget;
 import io.signalbox.protocol.mcp.McpTransportConfig;
 import io.signalbox.protocol.support.platform.Platform;
+import io.signalbox.protocol.support.tls.TlsIdentity;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -58,6 +60,7 @@ final class McpTransports implements AutoCloseable {
   private final OutboundHttpTransport httpTransport;
   private final UserCredentials users;
   private final HttpClient client;
+  private final LoadingCache<TlsIdentity, HttpClient> identified;
   private final EgressGuard egress;
 
   McpTransports(
@@ -72,13 +75,15 @@ final class McpTransports implements AutoCloseable {
     this.authorizations = new AuthorizationResolver(new OAuthTokenCache(tokens));
     this.httpTransport = new OutboundHttpTransport(web, egress, clock);
     this.users = new UserCredentials(secretStore, httpTransport, tokens);
-    this.client =
-        HttpClient.newBuilder()
-            .version(HttpClient.Version.HTTP_1_1)
-            .followRedirects(HttpClient.Redirect.NEVER)
-            .connectTimeout(settings.connectTimeout())
-            .build();
+    this.client = newClient().build();
+    this.identified = TlsIdentity.clients(tls -> newClient().sslContext(tls).build());
     this.egress = new EgressGuard(egress);
+  }
+
+  private HttpClient.Builder newClient() {
+    return HttpClient.newBuilder()
+        .version(HttpClient.Version.HTTP_1_1)
+        .connectTimeout(settings.connectTimeout());
   }
 
   UserCredentials users() {
@@ -119,11 +124,10 @@ final class McpTransports implements AutoCloseable {
     RequestAuthorization authorization = authorization(connectionKey, http, masker);
     McpHttpClient signing =
         new McpHttpClient(
-            client,
             (request, method, target) -> {
               checkEgress(target);
               headers.forEach(request::setHeader);
-              sign(request, authorization, masker, method, target);
+              return sign(request, authorization, masker, method, target);
             },
             (response, mayRetry) -> answerChallenge(connectionKey, http, response, mayRetry));
     boolean lacksPath = uri.getRawPath().isEmpty() && uri.getRawQuery() == null;
@@ -192,7 +196,7 @@ final class McpTransports implements AutoCloseable {
     }
   }
 
-  private void sign(
+  private HttpClient sign(
       HttpRequest.Builder request,
       RequestAuthorization authorization,
       SecretMasker masker,
@@ -204,6 +208,7 @@ final class McpTransports implements AutoCloseable {
               httpTransport.scope(settings.connectTimeout()).boundBy(masker),
               new OutboundRequest(method, target, Map.of(), Optional.empty(), false));
       signed.headers().forEach((name, values) -> values.forEach(it -> request.setHeader(name, it)));
+      return signed.identity().map(identified::getUnchecked).orElse(client);
     } catch (CallException e) {
       throw new UncheckedCallException(e);
     }

@@ -1,10 +1,12 @@
 package io.signalbox.agents.model.provider.transport;
 
+import com.google.common.cache.LoadingCache;
 import io.signalbox.agents.tool.egress.EgressGuard;
 import io.signalbox.agents.tool.support.CallException;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.support.net.OutboundProxy;
 import io.signalbox.protocol.support.net.ProxyServer;
+import io.signalbox.protocol.support.tls.TlsIdentity;
 import io.signalbox.protocol.trace.Traces;
 import java.io.IOException;
 import java.net.Proxy;
@@ -16,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CancellationException;
+import javax.net.ssl.SSLContext;
 import org.apache.hc.client5.http.auth.UsernamePasswordCredentials;
 import org.apache.hc.client5.http.classic.methods.HttpUriRequestBase;
 import org.apache.hc.client5.http.config.ConnectionConfig;
@@ -58,13 +61,14 @@ public final class ProviderHttpClient {
 
   private final EgressGuard egress;
   private final StreamPacing pacing;
-  private final PoolingHttpClientConnectionManager pool = newPool();
-  private final ExchangeWatchdog watchdog = new ExchangeWatchdog(pool);
+  private final PoolingHttpClientConnectionManager pool;
+  private final ExchangeWatchdog watchdog;
+  private final LoadingCache<TlsIdentity, ProviderHttpClient> identified;
   private final ProxySelector proxies =
       Objects.requireNonNullElse(ProxySelector.getDefault(), ProxySelector.of(null));
 
   /** The minimal client takes less time per request, but it cannot use a proxy. */
-  private final CloseableHttpClient direct = HttpClients.createMinimal(pool);
+  private final CloseableHttpClient direct;
 
   private final CloseableHttpClient proxied;
 
@@ -82,8 +86,16 @@ public final class ProviderHttpClient {
   }
 
   public ProviderHttpClient(EgressGuard egress, StreamPacing pacing) {
+    this(egress, pacing, SSLContexts.createDefault());
+  }
+
+  private ProviderHttpClient(EgressGuard egress, StreamPacing pacing, SSLContext tls) {
     this.egress = egress;
     this.pacing = pacing;
+    this.pool = newPool(tls);
+    this.watchdog = new ExchangeWatchdog(pool);
+    this.identified = TlsIdentity.clients(it -> new ProviderHttpClient(egress, pacing, it));
+    this.direct = HttpClients.createMinimal(pool);
     this.proxied =
         HttpClients.custom()
             .setConnectionManager(pool)
@@ -102,11 +114,16 @@ public final class ProviderHttpClient {
             .build();
   }
 
-  /** Uses the JVM's trust store, and its properties https.protocols and https.cipherSuites. */
+  /** Returns the client whose connections present this certificate. */
+  public ProviderHttpClient presenting(TlsIdentity identity) {
+    return identified.getUnchecked(identity);
+  }
+
+  /** Uses the JVM's properties https.protocols and https.cipherSuites. */
   @SuppressWarnings("deprecation") // Released deployments may restrict TLS with these properties.
-  private static DefaultClientTlsStrategy systemTls() {
+  private static DefaultClientTlsStrategy systemTls(SSLContext tls) {
     return new DefaultClientTlsStrategy(
-        SSLContexts.createDefault(),
+        tls,
         HttpsSupport.getSystemProtocols(),
         HttpsSupport.getSystemCipherSuits(),
         SSLBufferMode.STATIC,
@@ -115,7 +132,7 @@ public final class ProviderHttpClient {
   }
 
   /** The pool has no limit of its own, because its callers limit the calls in flight. */
-  private static PoolingHttpClientConnectionManager newPool() {
+  private static PoolingHttpClientConnectionManager newPool(SSLContext tls) {
     Http1Config http1 =
         Http1Config.custom()
             .setBufferSize(BUFFER_SIZE)
@@ -126,7 +143,7 @@ public final class ProviderHttpClient {
     return PoolingHttpClientConnectionManagerBuilder.create()
         .setMaxConnTotal(Integer.MAX_VALUE)
         .setMaxConnPerRoute(Integer.MAX_VALUE)
-        .setTlsSocketStrategy(ConnectionInput.observing(systemTls()))
+        .setTlsSocketStrategy(ConnectionInput.observing(systemTls(tls)))
         .setDefaultTlsConfig(TlsConfig.custom().setHandshakeTimeout(CONNECT_TIMEOUT).build())
         .setDefaultConnectionConfig(
             ConnectionConfig.custom()
