@@ -2,6 +2,7 @@ package io.signalbox.bench.model;
 
 import io.signalbox.bench.traffic.ChatTrafficClient;
 import java.io.IOException;
+import java.util.OptionalLong;
 
 /** A running gateway in front of the stand-in model. */
 interface MeasuredGateway extends AutoCloseable {
@@ -13,6 +14,11 @@ interface MeasuredGateway extends AutoCloseable {
   /** Returns the CPU time that its database has used so far, or 0 if it has none. */
   default double databaseCpuMs() {
     return 0;
+  }
+
+  /** Returns the id of its process, if that is a JVM. */
+  default OptionalLong jvm() {
+    return OptionalLong.empty();
   }
 
   /** Waits for the work that the gateway does after it has answered. */

@@ -1,6 +1,7 @@
 package io.signalbox.bench.model;
 
 import io.signalbox.bench.kit.BenchmarkOptions;
+import io.signalbox.bench.kit.BenchmarkUsageException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -10,10 +11,11 @@ import java.util.stream.Stream;
 /**
  * What one run of the benchmark measures.
  *
- * @param warmUp how long each system that compiles its code while it runs gets unmeasured traffic
+ * @param warmUp the longest time for which a system gets unmeasured traffic
  * @param round how long a system is measured in a round; the other durations are multiples of it
  * @param oldRate the calls per second at the old node of {@code join}, which shares the processors
  *     with the new node's warm-up
+ * @param settings more configuration for every node, in HOCON
  * @param quick whether the open streams and the long conversation are shortened
  * @param recording the file for a flight recording of Signalbox
  */
@@ -26,11 +28,29 @@ record ModelBenchPlan(
     int agents,
     int openStreams,
     int oldRate,
+    OverloadPlan overload,
+    String settings,
     boolean quick,
     Optional<Path> recording) {
   static final String SIGNALBOX = "signalbox";
   static final String REFERENCE = "reference";
   static final String DIRECT = "direct";
+
+  /**
+   * How the workload {@code overload} is measured.
+   *
+   * @param capacity the calls per second of a warm node, or 0 if they are measured first
+   * @param pinsAtStart whether the node also starts and warms up without the generator's core
+   */
+  record OverloadPlan(int capacity, boolean pinsAtStart) {
+    static OverloadPlan of(BenchmarkOptions options) {
+      String pin = options.text("pin").orElse("ready");
+      if (!List.of("start", "ready").contains(pin)) {
+        throw new BenchmarkUsageException("--pin takes start or ready, not '" + pin + "'.");
+      }
+      return new OverloadPlan(options.atLeast(0, "capacity", 0), pin.equals("start"));
+    }
+  }
 
   static ModelBenchPlan of(BenchmarkOptions options) {
     boolean quick = options.quick();
@@ -42,12 +62,14 @@ record ModelBenchPlan(
         Stream.of(ModelWorkload.values()).filter(it -> workloads.contains(it.id())).toList(),
         options.someOf(
             "only", Stream.concat(Stream.of(SIGNALBOX, REFERENCE, DIRECT), peers).toList()),
-        Duration.ofSeconds(options.atLeast(0, "warmup", quick ? 10 : 40)),
+        Duration.ofSeconds(options.atLeast(0, "warmup", quick ? 10 : 120)),
         options.atLeast(1, "rounds", quick ? 3 : 5),
         Duration.ofSeconds(options.atLeast(1, "seconds", quick ? 2 : 5)),
         options.atLeast(1, "agents", quick ? 100 : 500),
         options.atLeast(1, "streams", quick ? 200 : 2000),
         options.atLeast(1, "old-rate", WorkloadDriver.COLD_RATE),
+        OverloadPlan.of(options),
+        options.text("settings").orElse(""),
         quick,
         options.text("record").map(it -> Path.of(it).toAbsolutePath()));
   }

@@ -7,6 +7,7 @@ import static io.signalbox.bench.model.ModelBenchPlan.SIGNALBOX;
 import io.signalbox.bench.kit.AlternatingRounds;
 import io.signalbox.bench.kit.BenchCluster;
 import io.signalbox.bench.kit.BenchPostgres;
+import io.signalbox.bench.kit.CompilerWarmUp;
 import io.signalbox.bench.kit.GatewayProcess;
 import io.signalbox.bench.kit.JudgedTarget;
 import io.signalbox.bench.kit.ProgressLog;
@@ -32,6 +33,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Starts and warms up each gateway once, and measures the planned workloads. The gateways take
@@ -39,6 +41,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
  */
 final class ModelBenchRunner {
   private static final String WARM_UP = "signalbox.warm-up.enabled = true";
+
+  /** This applies to a system whose compiler cannot be observed. */
+  private static final Duration MAX_FIXED_WARM_UP = Duration.ofSeconds(40);
 
   // The same delay as in the Helm chart.
   private static final Duration PRE_STOP = Duration.ofSeconds(5);
@@ -62,6 +67,10 @@ final class ModelBenchRunner {
         plan.workloads().stream().filter(it -> plan.includes(SIGNALBOX, it)).toList();
     boolean loaded = own.stream().anyMatch(ModelWorkload::sharesNode);
     boolean joins = own.contains(ModelWorkload.JOIN);
+    boolean overloads = own.contains(ModelWorkload.OVERLOAD);
+    if (!plan.settings().isEmpty()) {
+      note("signalbox ran with the settings " + plan.settings() + ".");
+    }
     try {
       // This warms up the clients and the stand-in model.
       warmUp(DIRECT, new DirectCalls(model), shortWarmUp());
@@ -70,11 +79,14 @@ final class ModelBenchRunner {
       } else {
         compare(Map.of());
       }
+      if (overloads) {
+        measureOverload(plan.recording().filter(_ -> !loaded && !joins));
+      }
       if (joins) {
         measureRollingRestart(plan.recording().filter(_ -> !loaded));
       }
       if (own.stream().anyMatch(ModelWorkload::measuresGrowth)) {
-        measureGrowth(plan.recording().filter(_ -> !loaded && !joins));
+        measureGrowth(plan.recording().filter(_ -> !loaded && !joins && !overloads));
       }
     } catch (IOException e) {
       judge(JudgedTarget.of("The benchmark completes", false, e.toString()));
@@ -90,7 +102,7 @@ final class ModelBenchRunner {
       // This start creates the key, so that the next one is measured from its first request.
       SignalboxUnderTest.start(folder, model.address(), Optional.empty()).close();
     }
-    SignalboxUnderTest.configure(folder, model.address(), cold ? WARM_UP : "");
+    SignalboxUnderTest.configure(folder, model.address(), cold ? WARM_UP : "", plan.settings());
     ProgressLog.print("signalbox: starting");
     try (SignalboxUnderTest node =
         SignalboxUnderTest.startNode(folder, plan.recording(), List.of())) {
@@ -109,6 +121,49 @@ final class ModelBenchRunner {
     }
   }
 
+  /** Floods a new node from the moment it is ready, with the generator on a core of its own. */
+  private void measureOverload(Optional<Path> recording) throws IOException, InterruptedException {
+    int capacity = plan.overload().capacity() > 0 ? plan.overload().capacity() : measureCapacity();
+    Path folder = scratch.resolve("overload");
+    // This start creates the key, so that the next one is measured from its first request.
+    SignalboxUnderTest.start(folder, model.address(), Optional.empty()).close();
+    ProgressLog.print("signalbox: starting the node that will be flooded");
+    try (CoreAssignment cores = CoreAssignment.ofThisProcess()) {
+      if (plan.overload().pinsAtStart()) {
+        cores.restrictNewProcesses();
+      }
+      try (SignalboxUnderTest node =
+          SignalboxUnderTest.start(folder, model.address(), recording, WARM_UP, plan.settings())) {
+        cores.separate(node);
+        WorkloadResult result =
+            new WorkloadDriver(SIGNALBOX, node, model, plan).measureOverload(capacity);
+        report(ModelWorkload.OVERLOAD, new AlternatingRounds<>(Map.of(SIGNALBOX, List.of(result))));
+        judge(ModelTargets.ofOverloadedRate(result, capacity));
+        judge(ModelTargets.ofWarmUp(ModelWorkload.OVERLOAD, node.findWarmUp(1), node.startup()));
+        note(
+            "overload: the node and its database had all cores but one from the node's "
+                + (plan.overload().pinsAtStart() ? "start." : "readiness."));
+        checkBudget(node);
+      }
+    }
+  }
+
+  /** Returns the calls per second that a warm node answers without the generator's core. */
+  private int measureCapacity() throws IOException, InterruptedException {
+    Path folder = scratch.resolve("capacity");
+    try (CoreAssignment cores = CoreAssignment.ofThisProcess();
+        SignalboxUnderTest node =
+            SignalboxUnderTest.start(folder, model.address(), Optional.empty(), plan.settings())) {
+      WorkloadDriver driver = warmUp(SIGNALBOX, node, plan.warmUp());
+      cores.separate(node);
+      int capacity = driver.measureCapacity();
+      note(
+          "signalbox answered %d calls/s for %d callers."
+              .formatted(capacity, WorkloadDriver.SATURATING_CALLERS));
+      return capacity;
+    }
+  }
+
   /** Starts a warm node and replaces it. The database is external, because it must outlive it. */
   private void measureRollingRestart(Optional<Path> recording)
       throws IOException, InterruptedException {
@@ -120,12 +175,12 @@ final class ModelBenchRunner {
     ProgressLog.print("signalbox: starting the node that will be replaced");
     try (BenchPostgres postgres = BenchPostgres.start(folder)) {
       String database = postgres.database("signalbox").gatewayUrl();
-      SignalboxUnderTest.configure(folder, model.address(), encryption);
+      SignalboxUnderTest.configure(folder, model.address(), encryption, plan.settings());
       SignalboxUnderTest old =
           SignalboxUnderTest.startNode(
               folder, Optional.empty(), clusterArguments(database, port, 1));
       try (GatewayProcess _ = old.server()) {
-        SignalboxUnderTest.configure(folder, model.address(), encryption, WARM_UP);
+        SignalboxUnderTest.configure(folder, model.address(), encryption, WARM_UP, plan.settings());
         replace(old, recording, clusterArguments(database, port, 2));
       }
     }
@@ -212,14 +267,6 @@ final class ModelBenchRunner {
         measureAlone(workload, signalbox);
       }
     }
-    if (workloads.contains(ModelWorkload.OVERLOAD)) {
-      int capacity = signalbox.measureCapacity();
-      note(
-          "signalbox answered %d calls/s for %d callers."
-              .formatted(capacity, WorkloadDriver.SATURATING_CALLERS));
-      WorkloadResult result = measureAlone(ModelWorkload.OVERLOAD, signalbox);
-      judge(ModelTargets.ofOverloadedRate(result, capacity));
-    }
     results.stream()
         .flatMap(it -> it.rounds().of(SIGNALBOX).stream())
         .mapToDouble(it -> it.cost().residentMiB())
@@ -295,24 +342,36 @@ final class ModelBenchRunner {
   private WorkloadDriver warmUp(String name, MeasuredGateway gateway, Duration duration)
       throws IOException, InterruptedException {
     WorkloadDriver driver = new WorkloadDriver(name, gateway, model, plan);
-    int failed = driver.warmUp(duration);
-    if (failed > 0) {
-      note("%s failed %d calls of the benchmark's warm-up.".formatted(name, failed));
+    AtomicInteger failed = new AtomicInteger();
+    CompilerWarmUp.LoadPass pass = () -> failed.addAndGet(driver.sendWarmUpPass());
+    if (gateway.jvm().isPresent()) {
+      notes.add(
+          CompilerWarmUp.run(name, List.of(gateway.jvm().getAsLong()), duration, pass).describe());
+    } else {
+      ProgressLog.print(name + ": warming up");
+      long end = System.nanoTime() + Math.min(duration.toNanos(), MAX_FIXED_WARM_UP.toNanos());
+      while (System.nanoTime() < end) {
+        pass.run();
+      }
+    }
+    gateway.settle();
+    if (failed.get() > 0) {
+      note("%s failed %d calls of the benchmark's warm-up.".formatted(name, failed.get()));
     }
     return driver;
   }
 
-  private WorkloadResult measureAlone(ModelWorkload workload, WorkloadDriver signalbox)
+  private void measureAlone(ModelWorkload workload, WorkloadDriver signalbox)
       throws IOException, InterruptedException {
     WorkloadResult result = signalbox.measure(workload, 1);
     report(workload, new AlternatingRounds<>(Map.of(SIGNALBOX, List.of(result))));
-    return result;
   }
 
   private void measureGrowth(Optional<Path> recording) throws IOException, InterruptedException {
     // A new database has no free space from earlier load that could hide growth.
     try (SignalboxUnderTest gateway =
-        SignalboxUnderTest.start(scratch.resolve("turns"), model.address(), recording)) {
+        SignalboxUnderTest.start(
+            scratch.resolve("turns"), model.address(), recording, plan.settings())) {
       TrafficGenerator traffic = new TrafficGenerator(gateway.target(), model, 1);
       growths.addAll(DatabaseGrowth.measure(gateway, traffic, plan));
     }

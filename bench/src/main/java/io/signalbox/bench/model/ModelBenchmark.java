@@ -28,6 +28,9 @@ public final class ModelBenchmark implements Benchmark {
         "agents",
         "streams",
         "old-rate",
+        "capacity",
+        "pin",
+        "settings",
         "record");
   }
 

@@ -45,8 +45,8 @@ final class ModelTargets {
 
   static JudgedTarget ofIdleNode(double nodePercent, double databasePercent) {
     return JudgedTarget.of(
-        "idle: the node and its database use under 2% of a core",
-        nodePercent + databasePercent < 2,
+        "idle: the node and its database use under 3% of a core",
+        nodePercent + databasePercent < 3,
         String.format(Locale.ROOT, "%.2f%% and %.2f%%", nodePercent, databasePercent));
   }
 

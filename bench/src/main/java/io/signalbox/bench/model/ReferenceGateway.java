@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.OptionalLong;
 
 /** A {@link ReferenceServer} in a process of its own, with a PostgreSQL server of its own. */
 record ReferenceGateway(Process process, BenchPostgres postgres, ChatTrafficClient.Target target)
@@ -32,6 +33,11 @@ record ReferenceGateway(Process process, BenchPostgres postgres, ChatTrafficClie
       postgres.close();
       throw e;
     }
+  }
+
+  @Override
+  public OptionalLong jvm() {
+    return OptionalLong.of(process.pid());
   }
 
   @Override

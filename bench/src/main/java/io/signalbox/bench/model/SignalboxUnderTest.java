@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -119,6 +120,11 @@ record SignalboxUnderTest(
   double spent() throws IOException {
     requireAlive();
     return BudgetedModelAccess.spentByTeam(new RetryingClusterClient(() -> List.of(server)));
+  }
+
+  @Override
+  public OptionalLong jvm() {
+    return OptionalLong.of(server.pid());
   }
 
   @Override

@@ -35,7 +35,11 @@ final class WorkloadDriver {
   private final MeasuredGateway gateway;
   private final StandInModelServer model;
   private final ModelBenchPlan plan;
-  private int capacity;
+  private final TrafficGenerator warmUpTraffic;
+
+  private interface TimedLoad {
+    CallTally.Totals send(TrafficGenerator traffic) throws IOException, InterruptedException;
+  }
 
   WorkloadDriver(
       String name, MeasuredGateway gateway, StandInModelServer model, ModelBenchPlan plan) {
@@ -43,41 +47,44 @@ final class WorkloadDriver {
     this.gateway = gateway;
     this.model = model;
     this.plan = plan;
+    this.warmUpTraffic = new TrafficGenerator(gateway.target(), model, 0);
   }
 
   /**
    * Sends the kinds of call that will be measured, and returns the number of failures. Small calls
    * follow each other without a pause, because a JIT compiler needs many thousands.
    */
-  int warmUp(Duration duration) throws IOException, InterruptedException {
-    ProgressLog.print(name + ": warming up for " + duration.toSeconds() + " s");
-    TrafficGenerator traffic = new TrafficGenerator(gateway.target(), model, 0);
+  int sendWarmUpPass() throws IOException, InterruptedException {
     Duration part = WARM_UP_PASS.dividedBy(5);
     List<CallTally.Totals> sent = new ArrayList<>();
-    long end = System.nanoTime() + duration.toNanos();
-    while (System.nanoTime() < end) {
-      sent.add(traffic.saturate(WARM_UP_CALLERS, SMALL_BYTES, part.multipliedBy(2)));
-      if (plan.includes(name, ModelWorkload.LARGE)) {
-        sent.add(traffic.fixedRate(LARGE_RATE, LARGE_BYTES, part));
-      }
-      if (plan.includes(name, ModelWorkload.AGENTS) || plan.includes(name, ModelWorkload.OPEN)) {
-        sent.add(traffic.agents(WARM_UP_AGENTS, LARGE_BYTES, WARM_UP_PACE, part));
-      }
-      // The compiler shares the processors with the load, and catches up in the break.
-      Thread.sleep(REST);
+    sent.add(warmUpTraffic.saturate(WARM_UP_CALLERS, SMALL_BYTES, part.multipliedBy(2)));
+    if (plan.includes(name, ModelWorkload.OVERLOAD)) {
+      sent.add(warmUpTraffic.saturate(SATURATING_CALLERS, SMALL_BYTES, part));
     }
-    gateway.settle();
+    if (plan.includes(name, ModelWorkload.LARGE)) {
+      sent.add(warmUpTraffic.fixedRate(LARGE_RATE, LARGE_BYTES, part));
+    }
+    if (plan.includes(name, ModelWorkload.AGENTS) || plan.includes(name, ModelWorkload.OPEN)) {
+      sent.add(warmUpTraffic.agents(WARM_UP_AGENTS, LARGE_BYTES, WARM_UP_PACE, part));
+    }
+    // The compiler shares the processors with the load, and catches up in the break.
+    Thread.sleep(REST);
     return sent.stream().mapToInt(CallTally.Totals::failed).sum();
   }
 
-  /** Measures the calls per second that the gateway can answer. The overload is twice as many. */
+  /** Measures the calls per second that the gateway can answer. */
   int measureCapacity() throws IOException, InterruptedException {
     Duration duration = rounds(2);
     CallTally.Totals calls =
         new TrafficGenerator(gateway.target(), model, -1)
             .saturate(SATURATING_CALLERS, SMALL_BYTES, duration);
-    capacity = (int) (calls.answered() / duration.toSeconds());
-    return capacity;
+    return (int) (calls.answered() / duration.toSeconds());
+  }
+
+  /** Offers twice as many calls per second as the gateway can answer. */
+  WorkloadResult measureOverload(int capacity) throws IOException, InterruptedException {
+    return measureCalls(
+        ModelWorkload.OVERLOAD, 1, it -> it.fixedRate(2 * capacity, SMALL_BYTES, rounds(4)));
   }
 
   /** Sends the calls of {@code join} to the old node for as long as the new one is starting. */
@@ -94,6 +101,11 @@ final class WorkloadDriver {
   /** Measures a workload. The calls after a start last at least as long as the old node runs. */
   WorkloadResult measure(ModelWorkload workload, int round, BooleanSupplier oldNodeRuns)
       throws IOException, InterruptedException {
+    return measureCalls(workload, round, it -> send(workload, it, oldNodeRuns));
+  }
+
+  private WorkloadResult measureCalls(ModelWorkload workload, int round, TimedLoad load)
+      throws IOException, InterruptedException {
     // No conversation is repeated, because the seed depends on the workload and the round.
     long seed = (long) workload.id().hashCode() << Integer.SIZE | round;
     TrafficGenerator traffic = new TrafficGenerator(gateway.target(), model, seed);
@@ -101,7 +113,7 @@ final class WorkloadDriver {
     double databaseBefore = gateway.databaseCpuMs();
     Duration ownBefore = ownCpuTime();
     long begin = System.nanoTime();
-    CallTally.Totals calls = send(workload, traffic, oldNodeRuns);
+    CallTally.Totals calls = load.send(traffic);
     double seconds = (System.nanoTime() - begin) / 1e9;
     double generatorCores = ownCpuTime().minus(ownBefore).toMillis() / 1e3 / seconds;
     double residentMiB = gateway.usage().residentMiB();
@@ -142,7 +154,6 @@ final class WorkloadDriver {
     return switch (workload) {
       case COLD, JOIN -> traffic.fixedRate(COLD_RATE, SMALL_BYTES, rounds(2), oldNodeRuns);
       case SUSTAINED -> traffic.fixedRate(SUSTAINED_RATE, SMALL_BYTES, rounds(12));
-      case OVERLOAD -> traffic.fixedRate(2 * capacity, SMALL_BYTES, rounds(4));
       case SMALL -> traffic.fixedRate(SMALL_RATE, SMALL_BYTES, plan.round());
       case LARGE -> traffic.fixedRate(LARGE_RATE, LARGE_BYTES, plan.round());
       case AGENTS ->
@@ -154,8 +165,8 @@ final class WorkloadDriver {
               LARGE_BYTES,
               TokenPace.slow(plan.quick() ? 10 : 30),
               Duration.ofSeconds(plan.quick() ? 4 : 20));
-      case IDLE, STORAGE, TURNS ->
-          throw new IllegalArgumentException(workload.id() + " is not a timed load.");
+      case IDLE, OVERLOAD, STORAGE, TURNS ->
+          throw new IllegalArgumentException(workload.id() + " has no fixed load.");
     };
   }
 

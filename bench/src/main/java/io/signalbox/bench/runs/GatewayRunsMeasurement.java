@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Stream;
@@ -126,6 +127,11 @@ final class GatewayRunsMeasurement implements MeasuredEngine {
     ProgressLog.print(String.format(Locale.ROOT, "ours: a thousand runs took %.1f s", seconds));
     return ConcurrencyLevelResult.of(
         new ClosedLoopLoad.Measurement(1, THOUSAND, THOUSAND / seconds, latencies));
+  }
+
+  @Override
+  public OptionalLong jvm() {
+    return OptionalLong.of(server.pid());
   }
 
   @Override

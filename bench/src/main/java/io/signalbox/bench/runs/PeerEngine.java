@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 
 /** Another durable workflow engine that runs the same five steps. See {@code bench/peers}. */
@@ -92,6 +93,11 @@ enum PeerEngine {
 
   /** DBOS is a library, so its process also contains the callers. */
   private record RunningDbos(Process process) implements MeasuredEngine {
+    @Override
+    public OptionalLong jvm() {
+      return OptionalLong.of(process.pid());
+    }
+
     @Override
     public ConcurrencyLevelResult measure(int callers, Duration ramp, Duration duration)
         throws IOException {

@@ -6,6 +6,7 @@ import io.signalbox.bench.kit.AlternatingRounds;
 import io.signalbox.bench.kit.BenchPostgres;
 import io.signalbox.bench.kit.BenchmarkOptions;
 import io.signalbox.bench.kit.BenchmarkUsageException;
+import io.signalbox.bench.kit.CompilerWarmUp;
 import io.signalbox.bench.kit.JudgedTarget;
 import io.signalbox.bench.kit.LoopbackNamespace;
 import io.signalbox.bench.kit.ProgressLog;
@@ -23,7 +24,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
 /**
@@ -42,7 +45,7 @@ public final class RunsBench implements Benchmark {
   /**
    * What one run of the benchmark measures.
    *
-   * @param warmUp how long each engine on a JVM gets unmeasured runs
+   * @param warmUp the longest time for which an engine gets unmeasured runs
    * @param round how long an engine is measured in a round
    */
   private record MeasurementPlan(
@@ -64,7 +67,7 @@ public final class RunsBench implements Benchmark {
               "only",
               List.of(
                   OURS, NO_BUDGET, THOUSAND, PeerEngine.DBOS.id(), PeerEngine.RESTATE.id(), LIMIT)),
-          Duration.ofSeconds(options.atLeast(0, "warmup", options.quick() ? 20 : 60)),
+          Duration.ofSeconds(options.atLeast(0, "warmup", options.quick() ? 20 : 180)),
           options.atLeast(1, "rounds", options.quick() ? 3 : 5),
           Duration.ofSeconds(options.atLeast(1, "seconds", options.quick() ? 2 : 3)),
           options.text("record").map(it -> Path.of(it).toAbsolutePath()));
@@ -112,6 +115,9 @@ public final class RunsBench implements Benchmark {
 
     /** This includes the seconds in which pgbench connects its clients. */
     private static final Duration COMMIT_PROBE = Duration.ofSeconds(12);
+
+    /** Restate's server is compiled already, and its handler runs on Node.js. */
+    private static final Duration FIXED_WARM_UP = Duration.ofSeconds(20);
 
     /** A cold engine is too slow for more callers. */
     private static final int COLD_CALLERS = 32;
@@ -161,17 +167,13 @@ public final class RunsBench implements Benchmark {
       GatewayRunsMeasurement ours =
           GatewayRunsMeasurement.start(scratch.resolve(OURS), postgres, plan.recording());
       engines.put(OURS, ours);
-      long begin = System.nanoTime();
       if (plan.parts().contains(THOUSAND)) {
         result.putObject(THOUSAND).set("first", ours.measureThousand().json());
       }
-      // Those runs count as warm-up, so that DBOS gets as much time.
-      warmUp(OURS, ours, plan.warmUp().minusNanos(System.nanoTime() - begin));
       if (plan.parts().contains(NO_BUDGET)) {
-        MeasuredEngine unbudgeted = ours.withoutBudget();
-        engines.put(NO_BUDGET, unbudgeted);
-        warmUp(NO_BUDGET, unbudgeted, plan.warmUp().dividedBy(6));
+        engines.put(NO_BUDGET, ours.withoutBudget());
       }
+      warmUp(OURS, List.copyOf(engines.values()));
       return ours;
     }
 
@@ -190,23 +192,42 @@ public final class RunsBench implements Benchmark {
           continue;
         }
         engines.put(peer.id(), engine);
-        // Restate's server is compiled already.
-        warmUp(peer.id(), engine, plan.warmUp().dividedBy(peer == PeerEngine.RESTATE ? 4 : 1));
+        warmUp(peer.id(), List.of(engine));
       }
     }
 
-    private void warmUp(String name, MeasuredEngine engine, Duration duration)
+    /** Warms up one process, through each of the ways in which it will be called. */
+    private void warmUp(String name, List<MeasuredEngine> ways)
         throws IOException, InterruptedException {
-      if (duration.toSeconds() < 1) {
+      if (plan.warmUp().isZero()) {
         return;
       }
-      ProgressLog.print(name + ": warming up for " + duration.toSeconds() + " s");
-      int highest = Collections.max(plan.levels());
-      Duration sixth = duration.dividedBy(6);
-      engine.measure(Math.min(COLD_CALLERS, highest), Duration.ZERO, sixth);
-      engine.measure(highest, Duration.ZERO, sixth.multipliedBy(4));
-      // The compiler catches up while few callers leave it a processor.
-      engine.measure(Collections.min(plan.levels()), Duration.ZERO, sixth);
+      AtomicInteger maxCallers = new AtomicInteger(COLD_CALLERS);
+      CompilerWarmUp.LoadPass pass =
+          () -> sendWarmUpPass(ways, maxCallers.getAndSet(Integer.MAX_VALUE));
+      OptionalLong jvm = ways.getFirst().jvm();
+      if (jvm.isPresent()) {
+        CompilerWarmUp warmUp =
+            CompilerWarmUp.run(name, List.of(jvm.getAsLong()), plan.warmUp(), pass);
+        result.withArrayProperty("warmUps").add(Json.tree(warmUp));
+        return;
+      }
+      ProgressLog.print(name + ": warming up");
+      long end = System.nanoTime() + Math.min(plan.warmUp().toNanos(), FIXED_WARM_UP.toNanos());
+      while (System.nanoTime() < end) {
+        pass.run();
+      }
+    }
+
+    private void sendWarmUpPass(List<MeasuredEngine> ways, int maxCallers)
+        throws IOException, InterruptedException {
+      int highest = Math.min(maxCallers, Collections.max(plan.levels()));
+      Duration part = CompilerWarmUp.WINDOW.dividedBy(2L * ways.size());
+      for (MeasuredEngine engine : ways) {
+        engine.measure(highest, Duration.ZERO, part.multipliedBy(2));
+        // The compiler catches up while one caller leaves it a processor.
+        engine.measure(1, Duration.ZERO, part);
+      }
     }
 
     private void compare(int callers) throws IOException, InterruptedException {

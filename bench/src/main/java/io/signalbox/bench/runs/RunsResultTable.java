@@ -2,6 +2,7 @@ package io.signalbox.bench.runs;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.bench.kit.AlternatingRounds;
+import io.signalbox.bench.kit.CompilerWarmUp;
 import io.signalbox.bench.kit.JudgedTarget;
 import io.signalbox.protocol.Json;
 import java.util.List;
@@ -57,6 +58,9 @@ final class RunsResultTable {
                                     callers,
                                     count.asDouble(),
                                     what))));
+    for (JsonNode it : result.path("warmUps")) {
+      text.append(Json.MAPPER.convertValue(it, CompilerWarmUp.class).describe()).append('\n');
+    }
     targets.forEach(it -> text.append(it.describe()).append('\n'));
     return text.toString();
   }

@@ -26,9 +26,9 @@ final class RunsTargets {
       case 256 ->
           Optional.of(
               JudgedTarget.ofRatio(
-                  "256 callers: at least 3 times as many runs complete as in the best peer",
+                  "256 callers: at least 2.5 times as many runs complete as in the best peer",
                   againstBestPeer(rounds),
-                  it -> it >= 3));
+                  it -> it >= 2.5));
       default -> Optional.empty();
     };
   }

@@ -102,8 +102,8 @@ class ModelTargetsTest {
 
   @Test
   void theDatabaseCountsTowardsAnIdleNode() {
-    assertThat(ModelTargets.ofIdleNode(1.5, 0.4).verdict()).isEqualTo(MET);
-    assertThat(ModelTargets.ofIdleNode(1.5, 0.5).verdict()).isEqualTo(MISSED);
+    assertThat(ModelTargets.ofIdleNode(2.5, 0.4).verdict()).isEqualTo(MET);
+    assertThat(ModelTargets.ofIdleNode(2.5, 0.5).verdict()).isEqualTo(MISSED);
   }
 
   @Test

@@ -24,9 +24,9 @@ class RunsTargetsTest {
 
   @Test
   void manyCallersAreComparedWithTheBestPeer() {
-    assertThat(verdict(256, 900, 300, 100)).isEqualTo(MET);
-    assertThat(verdict(256, 900, 301, 100)).isEqualTo(MISSED);
-    assertThat(verdict(256, 900, 100, 301)).isEqualTo(MISSED);
+    assertThat(verdict(256, 750, 300, 100)).isEqualTo(MET);
+    assertThat(verdict(256, 750, 301, 100)).isEqualTo(MISSED);
+    assertThat(verdict(256, 750, 100, 301)).isEqualTo(MISSED);
   }
 
   @Test
