@@ -24,6 +24,7 @@ import io.signalbox.agents.tool.InlineExecutor;
 import io.signalbox.agents.tool.RunCommandSender;
 import io.signalbox.agents.tool.ToolSettings;
 import io.signalbox.agents.tool.auth.OAuthTokenCache;
+import io.signalbox.agents.tool.auth.UpstreamAuthorizer;
 import io.signalbox.agents.tool.connector.ConnectorExecutor;
 import io.signalbox.agents.tool.egress.EgressGuard;
 import io.signalbox.agents.tool.http.OutboundHttpTransport;
@@ -62,7 +63,6 @@ import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.protocol.tool.ToolHealth;
 import io.signalbox.protocol.transcript.TranscriptAnalyzer;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
@@ -140,12 +140,16 @@ public final class AgentsModule {
   /** Creates the sender of notifications, whose connections are closed with the system. */
   public static NotificationSender notificationSender(
       ActorSystem<?> system, AgentsSettings settings) {
-    InstantSource clock = NodeClock.SOURCE;
-    OutboundHttpTransport transport = settings.tools().openTransport();
+    var it = openUpstreams(system, settings.tools());
+    return new NotificationChannels(
+        settings.notifications(), it.transport(), it.secrets(), it.tokens(), NodeClock.SOURCE);
+  }
+
+  private static UpstreamAuthorizer openUpstreams(ActorSystem<?> system, ToolSettings tools) {
+    OutboundHttpTransport transport = tools.openTransport();
     var _ = system.getWhenTerminated().thenRun(transport::close);
-    var secrets = new SecretStore(settings.tools().secrets(), clock);
-    var tokens = new OAuthTokenCache(settings.tools().tokens());
-    return new NotificationChannels(settings.notifications(), transport, secrets, tokens, clock);
+    var secrets = new SecretStore(tools.secrets(), NodeClock.SOURCE);
+    return new UpstreamAuthorizer(transport, secrets, new OAuthTokenCache(tools.tokens()));
   }
 
   /**
@@ -168,9 +172,10 @@ public final class AgentsModule {
     ToolSettings tools = settings.tools();
     QuotaAccounting accounts =
         new QuotaAccounting(QuotaEntityClient.sharded(system), settings.quota(), NodeClock.SOURCE);
-    SecretStore secrets = new SecretStore(tools.secrets(), NodeClock.SOURCE);
+    UpstreamAuthorizer upstreams = openUpstreams(system, tools);
+    SecretStore secrets = upstreams.secrets();
     var _ = secrets.has(""); // Starts the first read, before which every name seems to exist.
-    ModelDispatcher models = ModelDispatcher.of(settings.models(), tools.egress(), secrets);
+    ModelDispatcher models = ModelDispatcher.of(settings.models(), tools.egress(), upstreams);
     var prices = models.providers().prices();
     var router = new ModelFallbackRouter(NodeClock.SOURCE);
     var recorder =
@@ -179,7 +184,8 @@ public final class AgentsModule {
     var pipeline =
         new ModelPipeline(limits, accounts, prices, router, recorder, NodeClock.SOURCE, prompts);
     var context =
-        new DetectorDescriptor.Context(new EgressGuard(tools.egress()), secrets, pipeline);
+        new DetectorDescriptor.Context(
+            new EgressGuard(tools.egress()), secrets, pipeline, upstreams);
     GuardrailEnforcer guardrails =
         GuardrailEnforcer.create(
             settings.guardrails(), detectors.apply(context), pseudonyms, DatabaseOutage.of(system));

@@ -2,6 +2,7 @@ package io.signalbox.agents.guardrail;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.agents.model.pipeline.ModelPipeline;
+import io.signalbox.agents.tool.auth.UpstreamAuthorizer;
 import io.signalbox.agents.tool.egress.EgressGuard;
 import io.signalbox.agents.tool.secrets.SecretStore;
 import io.signalbox.protocol.RunId;
@@ -21,7 +22,11 @@ public interface DetectorDescriptor extends DetectorSpec {
    *
    * @param pipeline counts a request in the tenant's budgets and adds it to the call log
    */
-  record Context(EgressGuard egress, SecretStore secrets, ModelPipeline pipeline) {}
+  record Context(
+      EgressGuard egress,
+      SecretStore secrets,
+      ModelPipeline pipeline,
+      UpstreamAuthorizer upstreams) {}
 
   /**
    * The run that the content belongs to, and the place at which the guardrails apply. The id is

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.agents.tool.auth.OAuthTokenCache;
+import io.signalbox.agents.tool.auth.UpstreamAuthorizer;
 import io.signalbox.agents.tool.http.HttpCallScope;
 import io.signalbox.agents.tool.http.OutboundHttpTransport;
 import io.signalbox.agents.tool.http.OutboundRequest;
@@ -16,6 +17,7 @@ import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.Sha256;
 import io.signalbox.protocol.connection.SecretOrigins;
+import io.signalbox.protocol.connection.UpstreamAccess;
 import io.signalbox.protocol.notify.Announcement;
 import io.signalbox.protocol.notify.Notification;
 import io.signalbox.protocol.notify.NotificationRequest;
@@ -161,7 +163,11 @@ public record NotificationChannels(
     Map<String, List<String>> allHeaders = new HashMap<>(headers);
     allHeaders.put("Content-Type", List.of("application/json; charset=utf-8"));
     var content = Optional.of(ByteString.fromArray(body));
-    return scope(notification).send(new OutboundRequest("POST", url, allHeaders, content, true));
+    var authorization =
+        new UpstreamAuthorizer(transport, secretStore, tokens)
+            .authorize(notification.tenant(), UpstreamAccess.of(notification.channel().config()));
+    var request = new OutboundRequest("POST", url, allHeaders, content, true);
+    return scope(notification).send(request, authorization);
   }
 
   HttpCallScope scope(Notification notification) {

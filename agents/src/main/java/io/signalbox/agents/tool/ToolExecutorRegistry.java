@@ -7,6 +7,7 @@ import io.signalbox.agents.tool.call.HttpCallExecutor;
 import io.signalbox.agents.tool.http.HttpToolExecutor;
 import io.signalbox.agents.tool.http.OutboundHttpTransport;
 import io.signalbox.agents.tool.http.PreparedHttpCall.Redirects;
+import io.signalbox.agents.tool.http.RequestAuthorization;
 import io.signalbox.agents.tool.mcp.McpConnectionPool;
 import io.signalbox.agents.tool.mcp.McpToolExecutor;
 import io.signalbox.agents.tool.outcome.CallEnding;
@@ -20,6 +21,8 @@ import io.signalbox.agents.tool.support.CallException;
 import io.signalbox.agents.tool.support.ToolExecutor;
 import io.signalbox.agents.tool.support.ToolSchemaValidator;
 import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.connection.UpstreamAccess;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Perform;
@@ -94,6 +97,13 @@ public final class ToolExecutorRegistry implements AutoCloseable {
     this.credentials = new ConfiguredCredentials(settings);
     var authorizations = new AuthorizationResolver(new OAuthTokenCache(settings.tokens()));
     var users = new UserCredentials(secretStore, transport, settings.tokens());
+    RequestAuthorization.Source ofTools =
+        call ->
+            authorizations.resolve(
+                UpstreamAccess.of(call.tool().map(ToolDefinition::config).orElseGet(Json::object)),
+                call.run().tenant(),
+                secretStore.forCall(call),
+                users.authorize(call));
     this.callExecutors =
         Map.of(
             CallKind.HTTP,
@@ -103,16 +113,11 @@ public final class ToolExecutorRegistry implements AutoCloseable {
         Map.of(
             "http",
                 new HttpToolExecutor(
-                    transport,
-                    settings.credentials(),
-                    secretStore,
-                    users::authorize,
-                    this::maskCredentials),
+                    transport, settings.credentials(), secretStore, ofTools, this::maskCredentials),
             "sql", new SqlToolExecutor(datasources, clock, settings.http().maxResponseBytes()),
             "mcp", new McpToolExecutor(servers));
     var shared =
-        new ToolSet.Context(
-            settings, transport, secretStore, authorizations, users::authorize, clock);
+        new ToolSet.Context(settings, transport, secretStore, authorizations, ofTools, clock);
     this.extensionExecutors =
         settings.toolSets().stream()
             .flatMap(it -> it.kindExecutors(shared).entrySet().stream())

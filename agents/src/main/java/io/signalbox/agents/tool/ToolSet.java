@@ -25,7 +25,7 @@ public interface ToolSet {
    * What the executor of a kind shares with the node's other executors.
    *
    * @param authorizations resolves the authentication policies of workflows
-   * @param users authorizes a call under the account of its owner
+   * @param users authorizes a tool's call as its {@code authentication} and {@code tls} say
    */
   record Context(
       ToolSettings settings,

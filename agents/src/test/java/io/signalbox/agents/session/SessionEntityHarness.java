@@ -88,7 +88,7 @@ final class SessionEntityHarness implements AutoCloseable {
         ModelDispatcher.of(
             settings,
             new EgressSettings(List.of("*"), List.of(), false, Set.of()),
-            TestSecrets.none());
+            TestSecrets.upstreams(TestSecrets.none()));
     return session(it -> AgentResults.toAnswer(models.generate(it)), SETTINGS);
   }
 

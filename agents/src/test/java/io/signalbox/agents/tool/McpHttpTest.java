@@ -108,7 +108,8 @@ class McpHttpTest {
                   server.url() + "/mcp",
                   Map.of(),
                   Map.of(),
-                  scheme.map(it -> Json.tree(Map.of(it, Map.of("use", "login")))))));
+                  scheme.map(it -> Json.tree(Map.of(it, Map.of("use", "login")))),
+                  Optional.empty())));
       ToolDefinition tool =
           ToolExecutionHarness.tool("mcp", risk, OnUnknownOutcome.ASK, "{}", config.toString());
       return IntStream.range(0, count).mapToObj(_ -> toolbox.execute(order(tool))).toList();
@@ -221,7 +222,11 @@ class McpHttpTest {
           "reach",
           Json.tree(
               new McpTransportConfig.Http(
-                  server.url() + "/mcp", Map.of(), Map.of("X-Key", "key"), Optional.empty())));
+                  server.url() + "/mcp",
+                  Map.of(),
+                  Map.of("X-Key", "key"),
+                  Optional.empty(),
+                  Optional.empty())));
       ToolDefinition tool =
           ToolExecutionHarness.tool(
               "mcp", ToolRisk.READ, OnUnknownOutcome.ASK, "{}", config.toString());

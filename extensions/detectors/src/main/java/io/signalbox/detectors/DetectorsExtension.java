@@ -25,7 +25,6 @@ import io.signalbox.protocol.support.concurrent.ComputePool;
 import io.signalbox.protocol.support.settings.SettingsBinder;
 import io.signalbox.text.pii.DetectorMatch;
 import io.signalbox.text.pii.PiiScanner;
-import java.net.http.HttpClient;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -71,13 +70,7 @@ public final class DetectorsExtension implements Extension {
     var settings = SettingsBinder.bind(config.getConfig(SECTION), Settings.class);
     var guardrails = SettingsBinder.bind(config.getConfig(SECTION), GuardrailSettings.class);
     var embedder = new MiniLmEmbedder(settings.maxCachedEmbeddings());
-    var client =
-        new GuardrailServiceClient(
-            HttpClient.newBuilder().connectTimeout(guardrails.requestTimeout()).build(),
-            calls.egress(),
-            guardrails.credentials(),
-            calls.secrets(),
-            calls.pipeline());
+    var client = new GuardrailServiceClient(calls, guardrails.credentials());
     return List.of(
         new InjectionDescriptor(new InjectionDetector(embedder, InjectionClassifier.loadBundled())),
         SensitiveDataDescriptor.of("secret"),

@@ -6,6 +6,7 @@ import io.signalbox.agents.guardrail.DetectorDescriptor;
 import io.signalbox.agents.guardrail.enforcement.GuardrailEnforcer;
 import io.signalbox.agents.tool.egress.EgressGuard;
 import io.signalbox.agents.tool.egress.EgressSettings;
+import io.signalbox.agents.tool.secrets.TestSecrets;
 import io.signalbox.protocol.quota.ModelCallRules;
 import java.util.List;
 import java.util.Map;
@@ -23,7 +24,8 @@ final class ShippedDetectors {
         new DetectorDescriptor.Context(
             new EgressGuard(new EgressSettings(List.of("*"), List.of(), true, Set.of())),
             TestGuardrails.secrets(secrets),
-            TestGuardrails.pipeline(ModelCallRules.NONE, Map.of(), _ -> {}));
+            TestGuardrails.pipeline(ModelCallRules.NONE, Map.of(), _ -> {}),
+            TestSecrets.upstreams(TestGuardrails.secrets(secrets)));
     return TestGuardrails.with(new DetectorsExtension().detectors(config, calls));
   }
 }

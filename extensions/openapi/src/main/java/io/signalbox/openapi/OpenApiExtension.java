@@ -24,6 +24,7 @@ import io.signalbox.http.rest.connection.SecretUseCheck;
 import io.signalbox.http.rest.resource.ResourceKind;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.connection.ConnectionDirectory;
+import io.signalbox.protocol.connection.UpstreamAccess;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.openapi.OpenApiService;
 import io.signalbox.protocol.run.Outcome;
@@ -176,7 +177,7 @@ public final class OpenApiExtension implements Extension {
       var callArguments = call.arguments();
       var operation = findOperation(http, call, masker);
       var authorization =
-          authorizations.resolve(callArguments.path("authentication"), call.run().tenant(), masker);
+          authorizations.resolveEndpoint(callArguments, call.run().tenant(), masker);
       authorization.expose(http.boundBy(masker), callArguments, masker);
       return HttpCallRunner.execute(
           http.boundBy(masker), buildCall(call, operation, masker), authorization, masker::mask);
@@ -185,16 +186,18 @@ public final class OpenApiExtension implements Extension {
     private OpenApiOperation findOperation(HttpCallScope http, Perform call, SecretMasker masker)
         throws CallException {
       var endpoint = call.arguments().at("/document/endpoint");
-      var policy = endpoint.path("authentication");
+      var access = UpstreamAccess.of(endpoint);
       var tenant = call.run().tenant();
       return documents.operation(
-          masker.containsMarker(endpoint) || !policy.isEmpty() ? http.boundBy(masker) : http,
+          masker.containsMarker(endpoint) || access.authentication().isPresent()
+              ? http.boundBy(masker)
+              : http,
           parseAddress(
               masker.resolveAddress(
                   (endpoint.isTextual() ? endpoint : endpoint.path("uri")).asText())),
           tenant,
-          policy.toString(),
-          authorizations.resolve(policy, tenant, masker),
+          access.toString(),
+          authorizations.resolveEndpoint(endpoint, tenant, masker),
           call.arguments().path("operationId").asText());
     }
 

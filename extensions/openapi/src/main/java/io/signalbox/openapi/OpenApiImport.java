@@ -16,6 +16,7 @@ import io.signalbox.protocol.catalog.Catalog;
 import io.signalbox.protocol.mcp.McpToolNames;
 import io.signalbox.protocol.openapi.OpenApiService;
 import io.signalbox.protocol.openapi.OpenApiToolRule;
+import io.signalbox.protocol.tool.CredentialPlacement;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.protocol.tool.ToolRisk;
@@ -131,10 +132,15 @@ record OpenApiImport(
   }
 
   private ImportedDocument read(JsonNode document) {
-    var personal =
-        service.authentication().flatMap(UserAuthentication::of).map(UserAuthentication::placement);
+    // The authentication decides where the credential goes, whatever the document says.
+    var placement =
+        service
+            .access()
+            .authentication()
+            .map(UserAuthentication::of)
+            .map(it -> it.map(UserAuthentication::placement).orElse(CredentialPlacement.BEARER));
     return importer.read(
-        text(document), service.url().map(URI::create), personal.or(service::placement));
+        text(document), service.url().map(URI::create), placement.or(service::placement));
   }
 
   /** A stored base URL stays, so that a changed document cannot send the secret elsewhere. */
@@ -231,7 +237,7 @@ record OpenApiImport(
     var credential =
         service.secret().flatMap(secret -> support.placement().map(it -> it.forSecret(secret)));
     credential.ifPresent(it -> config.set("credential", it));
-    service.authentication().ifPresent(it -> config.set("authentication", it));
+    service.access().addTo(config);
     return new ToolDefinition(
             toolName(service, operation.id()),
             OpenApiService.TOOL_KIND,

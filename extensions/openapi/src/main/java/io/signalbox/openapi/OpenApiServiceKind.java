@@ -99,6 +99,8 @@ public record OpenApiServiceKind(OpenApiDocumentImporter importer, SecretUseChec
       context.formatLevel().require(9, "The field failsWhen");
     }
     secrets.require(context.call(), spec.service().secret().stream().toList());
+    secrets.require(context.call(), spec.service().access().secrets());
+    spec.service().access().requireSupport(context.formatLevel());
     OpenApiImport.Prepared it =
         new OpenApiImport(importer, spec.service(), spec.source(), findPinned(context, name))
             .prepare();
@@ -210,7 +212,7 @@ public record OpenApiServiceKind(OpenApiDocumentImporter importer, SecretUseChec
         fields.matching("prefix", PREFIX, "must be empty or like 'shop.'").orElse(name + "."),
         timeout(fields).orElse(DEFAULT_TIMEOUT),
         rules(fields),
-        UserAuthenticationCheck.parse(fields, "secret"));
+        UserAuthenticationCheck.parse(fields, baseUrl.orElse(""), "secret"));
   }
 
   static boolean isBaseUrl(String text) {

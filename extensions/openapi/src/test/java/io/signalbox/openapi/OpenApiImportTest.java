@@ -7,6 +7,7 @@ import io.signalbox.agents.tool.StubHttpService;
 import io.signalbox.agents.tool.ToolExecutionHarness;
 import io.signalbox.openapi.OpenApiImport.OpenApiChanges;
 import io.signalbox.protocol.RefusalException;
+import io.signalbox.protocol.connection.UpstreamAccess;
 import io.signalbox.protocol.openapi.OpenApiService;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
@@ -112,7 +113,7 @@ final class OpenApiImportTest {
         "shop.",
         Duration.ofSeconds(20),
         Map.of(),
-        Optional.empty());
+        UpstreamAccess.NONE);
   }
 
   private ToolDefinition tool(String operation) {

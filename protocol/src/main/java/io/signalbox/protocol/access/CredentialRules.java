@@ -24,10 +24,11 @@ public record CredentialRules(List<CredentialReservation> reservations) {
     // Only these references select a field. In the others, a dot is part of the name.
     Stream<String> withFields =
         texts(toolConfig.at("/reach/secrets").valueStream()).map(it -> it.split("\\.", 2)[0]);
-    var ofTool = List.of(toolConfig.at("/credential/secret"));
-    var ofServer = toolConfig.at("/reach/authentication").findValues("use");
-    var ofService = toolConfig.path("authentication").findValues("use");
-    Stream<String> whole = Stream.of(ofTool, ofServer, ofService).flatMap(it -> texts(it.stream()));
+    var references =
+        Stream.of("/authentication", "/tls", "/reach/authentication", "/reach/tls")
+            .flatMap(it -> toolConfig.at(it).findValues("use").stream());
+    Stream<String> whole =
+        texts(Stream.concat(Stream.of(toolConfig.at("/credential/secret")), references));
     return Stream.of(configuredNamesIn(toolConfig).stream(), whole, withFields)
         .flatMap(it -> it)
         .distinct()

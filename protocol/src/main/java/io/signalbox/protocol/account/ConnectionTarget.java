@@ -2,7 +2,9 @@ package io.signalbox.protocol.account;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.Json;
 import io.signalbox.protocol.Sha256;
+import io.signalbox.protocol.connection.UpstreamAccess;
 import io.signalbox.protocol.mcp.McpTransportConfig;
 import io.signalbox.protocol.tool.ToolDefinition;
 import java.util.Optional;
@@ -12,9 +14,10 @@ import java.util.Optional;
  *
  * @param kind the kind of its tools
  * @param url the server's address, the service's base URL or the tool's origin
+ * @param tls the secret of the client certificate
  */
 public record ConnectionTarget(
-    String name, String kind, String url, UserAuthentication authentication) {
+    String name, String kind, String url, UserAuthentication authentication, Optional<String> tls) {
 
   /** Returns the target of a tool, unless all callers share its credential. */
   public static Optional<ConnectionTarget> of(ToolDefinition tool) {
@@ -24,20 +27,22 @@ public record ConnectionTarget(
   /** Returns the target of the tool with this name, kind and config. */
   public static Optional<ConnectionTarget> of(String tool, String kind, JsonNode config) {
     JsonNode source = kind.equals("mcp") ? config.path("reach") : config;
-    String url = source.path("url").asText();
+    String name =
+        switch (kind) {
+          case "mcp" -> config.path("server").asText();
+          case "openapi" -> config.path("service").asText();
+          default -> tool;
+        };
     return UserAuthentication.of(source.path("authentication"))
-        .map(
-            it ->
-                switch (kind) {
-                  case "mcp" -> new ConnectionTarget(config.path("server").asText(), kind, url, it);
-                  case "openapi" ->
-                      new ConnectionTarget(
-                          config.path("service").asText(),
-                          kind,
-                          config.path("baseUrl").asText(),
-                          it);
-                  default -> new ConnectionTarget(tool, kind, originOf(url), it);
-                });
+        .map(it -> of(name, kind, source, it));
+  }
+
+  private static ConnectionTarget of(
+      String name, String kind, JsonNode source, UserAuthentication user) {
+    String url = source.path(kind.equals("openapi") ? "baseUrl" : "url").asText();
+    String address = kind.equals("mcp") || kind.equals("openapi") ? url : originOf(url);
+    var tls = UpstreamAccess.of(source).certificateSecret();
+    return new ConnectionTarget(name, kind, address, user, tls);
   }
 
   /** Returns the target of an MCP server. */
@@ -45,7 +50,7 @@ public record ConnectionTarget(
     return reach instanceof McpTransportConfig.Http http
         ? http.authentication()
             .flatMap(UserAuthentication::of)
-            .map(it -> new ConnectionTarget(server, "mcp", http.url(), it))
+            .map(it -> of(server, "mcp", Json.tree(http), it))
         : Optional.empty();
   }
 

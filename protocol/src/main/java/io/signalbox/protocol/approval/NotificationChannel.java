@@ -2,6 +2,7 @@ package io.signalbox.protocol.approval;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.LowerCaseEnum;
+import io.signalbox.protocol.connection.UpstreamAccess;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -46,9 +47,9 @@ public record NotificationChannel(String name, Kind kind, List<Person> people, J
 
   /** Returns the names of the secrets that its deliveries send. */
   public List<String> secretNames() {
-    return kind.secretPointers().stream()
-        .flatMap(it -> Stream.ofNullable(config.at(it).textValue()))
-        .toList();
+    var ofKind =
+        kind.secretPointers().stream().flatMap(it -> Stream.ofNullable(config.at(it).textValue()));
+    return Stream.concat(ofKind, UpstreamAccess.of(config).secrets().stream()).toList();
   }
 
   /** The delivery medium. It is stored and sent in lower case. */

@@ -26,7 +26,8 @@ public record ProviderDefinition(
     List<String> apis,
     Map<String, Price> prices,
     Map<String, String> models,
-    @JsonUnwrapped CloudAccess cloud) {
+    @JsonUnwrapped CloudAccess cloud,
+    @JsonUnwrapped UpstreamAccess access) {
   /** The kind in the resource table. */
   public static final String KIND = "provider";
 
@@ -39,7 +40,8 @@ public record ProviderDefinition(
 
   /** Returns the secrets that the provider uses, each as {@code NAME} or {@code NAME.FIELD}. */
   public List<String> secrets() {
-    return Stream.concat(apiKeySecret.stream(), cloud.secrets()).toList();
+    var keys = Stream.concat(apiKeySecret.stream(), cloud.secrets());
+    return Stream.concat(keys, access.secrets().stream()).toList();
   }
 
   /**

@@ -24,8 +24,7 @@ public sealed interface McpTransportConfig {
       case Http it ->
           Stream.concat(
                   it.secrets().values().stream(),
-                  it.authentication().stream()
-                      .flatMap(JsonNode::valueStream)
+                  Stream.concat(it.authentication().stream(), it.tls().stream())
                       .flatMap(options -> options.findValues("use").stream())
                       .filter(JsonNode::isTextual)
                       .map(JsonNode::textValue))
@@ -39,12 +38,14 @@ public sealed interface McpTransportConfig {
    * @param secrets maps header names to secret names
    * @param authentication a policy in the DSL's format, such as {@code {bearer: {use: SECRET}}} or
    *     {@code {oauth2: {...}}}
+   * @param tls names the secret of a client certificate
    */
   record Http(
       String url,
       Map<String, String> headers,
       Map<String, String> secrets,
-      Optional<JsonNode> authentication)
+      Optional<JsonNode> authentication,
+      Optional<JsonNode> tls)
       implements McpTransportConfig {
     public Http {
       headers = Map.copyOf(headers);

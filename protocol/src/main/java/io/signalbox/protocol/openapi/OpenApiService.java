@@ -1,8 +1,8 @@
 package io.signalbox.protocol.openapi;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.connection.UpstreamAccess;
 import io.signalbox.protocol.tool.CredentialPlacement;
 import java.time.Duration;
 import java.util.List;
@@ -18,7 +18,7 @@ import java.util.TreeMap;
  * @param operations the ids of the operations that become tools
  * @param placement how the secret is sent; as the document says if empty
  * @param tools overrides by operation id
- * @param authentication the block with which each caller uses its own account instead of a secret
+ * @param access the authentication that replaces the secret, and the client certificate
  */
 public record OpenApiService(
     String name,
@@ -31,7 +31,7 @@ public record OpenApiService(
     String prefix,
     Duration timeout,
     Map<String, OpenApiToolRule> tools,
-    Optional<JsonNode> authentication) {
+    UpstreamAccess access) {
   /** The kind under which services are stored. */
   public static final String KIND = "openapi-service";
 
@@ -58,7 +58,7 @@ public record OpenApiService(
     secret.ifPresent(it -> json.put("secret", it));
     placement.ifPresent(it -> json.put("scheme", it.scheme()));
     placement.flatMap(CredentialPlacement::keyName).ifPresent(it -> json.put("keyName", it));
-    authentication.ifPresent(it -> json.set("authentication", it));
+    access.addTo(json);
     json.put("prefix", prefix).put("timeout", timeout.toString());
     json.set("tools", Json.tree(new TreeMap<>(tools)));
     return json;

@@ -92,6 +92,7 @@ public final class ReferenceExtractor {
   }
 
   private void provider(Place provider) {
+    found.access(provider);
     found.secrets(provider.at("apiKeySecret"));
     found.secrets(provider.at("serviceAccountSecret"));
     found.secrets(provider.at("entra").at("clientSecret"));
@@ -124,7 +125,7 @@ public final class ReferenceExtractor {
           found.add(ResourceId.OPENAPI_SERVICE, config.at("service"), Relation.BELONGS_TO);
       default -> {
         found.secrets(config.at("credential").at("secret"));
-        found.authentication(config.at("authentication"));
+        found.access(config);
         approvalRule(tool);
       }
     }
@@ -139,7 +140,7 @@ public final class ReferenceExtractor {
     // The stored form of an MCP server nests the fields that the API shows at the top.
     for (Place connection : List.of(source, new Place(source.at("reach").value(), ""))) {
       found.secrets(connection.at("secrets"));
-      found.authentication(connection.at("authentication"));
+      found.access(connection);
     }
     found.secrets(source.at("secret"));
     source.at("tools").each().forEach(this::approvalRule);
@@ -147,6 +148,7 @@ public final class ReferenceExtractor {
 
   private void channel(Place channel) {
     Place config = channel.at("config");
+    found.access(config);
     switch (channel.at("kind").text()) {
       case "slack" -> found.needs(ResourceId.SECRET, config.at("token"));
       case "teams" -> found.needs(ResourceId.SECRET, config.at("url"));
@@ -204,6 +206,7 @@ public final class ReferenceExtractor {
       found.models(check.at("options").at("model"));
       found.secrets(check.at("credential"));
       found.secrets(check.at("options").at("credential"));
+      List.of(check, check.at("options")).forEach(found::access);
     }
   }
 
@@ -447,7 +450,9 @@ public final class ReferenceExtractor {
     }
 
     /** Adds the secrets of a policy in the form {@code {SCHEME: {use: SECRET}}}. */
-    void authentication(Place policy) {
+    void access(Place upstream) {
+      secrets(upstream.at("tls").at("use"));
+      Place policy = upstream.at("authentication");
       policy.each().forEach(scheme -> secrets(scheme.at("use")));
       secrets(policy.at("user").at("client").at("use"));
       secrets(policy.at("user").at("provider").at("client").at("use"));

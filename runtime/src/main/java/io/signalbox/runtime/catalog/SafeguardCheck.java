@@ -15,6 +15,7 @@ import io.signalbox.protocol.approval.ApprovalPolicy;
 import io.signalbox.protocol.catalog.Catalog.Saved;
 import io.signalbox.protocol.catalog.CatalogResource;
 import io.signalbox.protocol.connection.StoredSecret;
+import io.signalbox.protocol.connection.UpstreamAccess;
 import io.signalbox.protocol.reference.ResourceId;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
 import io.signalbox.protocol.tool.ToolDefinition;
@@ -24,6 +25,7 @@ import io.signalbox.runtime.publication.DefinitionKey;
 import io.signalbox.runtime.publication.PublicationGate;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -59,8 +61,10 @@ final class SafeguardCheck {
       Optional<CatalogResource> stored = lockAndFindLast(connection, by.tenant(), "tool", name);
       JsonNode credential = tool.config().path("credential");
       // A team decides where its own secrets go.
-      boolean isOfTeam = StoredSecret.teamOf(credential.path("secret").asText()).isPresent();
-      if (((credential.isObject() && !isOfTeam) || ConnectionTarget.of(tool).isPresent())
+      List<String> sent = new ArrayList<>(UpstreamAccess.of(tool.config()).secrets());
+      credential.optional("secret").ifPresent(it -> sent.add(it.asText()));
+      boolean areOfTeam = sent.stream().allMatch(it -> StoredSecret.teamOf(it).isPresent());
+      if ((!areOfTeam || ConnectionTarget.of(tool).isPresent())
           && stored.filter(last -> sendsAlike(last.body(), body)).isEmpty()) {
         throw refuse("sets where the tool '" + name + "' sends a secret");
       }

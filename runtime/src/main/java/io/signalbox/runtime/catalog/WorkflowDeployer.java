@@ -17,8 +17,11 @@ import io.signalbox.protocol.access.WorkflowAuthor;
 import io.signalbox.protocol.catalog.Catalog.Saved;
 import io.signalbox.protocol.catalog.WorkflowCatalog;
 import io.signalbox.protocol.connection.CredentialReservation;
+import io.signalbox.protocol.connection.UpstreamAccess;
+import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.definition.WorkflowDefinition;
 import io.signalbox.protocol.definition.WorkflowStep;
+import io.signalbox.protocol.definition.WorkflowTask;
 import io.signalbox.protocol.reference.ResourceId;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.protocol.tool.ToolDefinition;
@@ -153,6 +156,13 @@ final class WorkflowDeployer {
     }
     if (definition.steps().values().stream().anyMatch(EditableData::isOffered)) {
       node.requireFormat.accept(9, "An approval with data");
+    }
+    for (WorkflowStep step : definition.steps().values()) {
+      if (step.task() instanceof WorkflowTask.Call call
+          && Set.of(CallKind.HTTP, CallKind.OPENAPI, CallKind.A2A).contains(call.kind())
+          && UpstreamAccess.ofCall(call.with()).anyMatch(it -> it.tls().isPresent())) {
+        node.requireFormat.accept(9, "The field tls");
+      }
     }
     return definition;
   }

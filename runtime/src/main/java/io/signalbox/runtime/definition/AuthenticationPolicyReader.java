@@ -1,6 +1,7 @@
 package io.signalbox.runtime.definition;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.jq.Expressions;
 import java.util.List;
 import java.util.Optional;
@@ -35,8 +36,17 @@ record AuthenticationPolicyReader(
           "subject",
           "actor");
 
+  /** Checks the fields {@code tls} and {@code authentication}, and sets the resolved policy. */
+  void readInto(ObjectNode resolved, DefinitionNode parent, VariableScope names) {
+    DefinitionNode tls = parent.at("tls");
+    if (tls.isPresent() && !usesSecret(tls)) {
+      validator.addError(tls, "must be {use: SECRET}, naming a secret with a certificate and key");
+    }
+    read(parent.at("authentication"), names).ifPresent(it -> resolved.set("authentication", it));
+  }
+
   /** Returns the policy, resolving it first if it is given by name. */
-  Optional<JsonNode> read(DefinitionNode location, VariableScope names) {
+  private Optional<JsonNode> read(DefinitionNode location, VariableScope names) {
     if (!location.isPresent() || !validator.requireObject(location, "'authentication'")) {
       return Optional.empty();
     }
@@ -73,7 +83,7 @@ record AuthenticationPolicyReader(
           validator.addError(
               options,
               "certificate authentication is not supported because the DSL does not specify how to"
-                  + " provide certificates; the policy "
+                  + " provide certificates; set tls: {use: SECRET} beside it; the policy "
                   + SCHEME_REQUIRED);
       default ->
           validator.addError(

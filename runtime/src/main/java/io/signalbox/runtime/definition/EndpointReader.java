@@ -39,17 +39,14 @@ record EndpointReader(DefinitionCompilation compilation, DefinitionValidator val
     if (!endpoint.node().isObject()) {
       return Optional.of(readUri(endpoint, variables, addressPattern, errorMessage));
     }
-    validator.allowOnly(endpoint, "an endpoint", Set.of("uri", "authentication"));
+    validator.allowOnly(endpoint, "an endpoint", Set.of("uri", "authentication", "tls"));
     ObjectNode resolved = endpoint.node().deepCopy();
     if (!endpoint.at("uri").isPresent()) {
       validator.addError(endpoint, "an endpoint needs 'uri'");
     } else {
       resolved.set("uri", readUri(endpoint.at("uri"), variables, addressPattern, errorMessage));
     }
-    compilation
-        .authentications
-        .read(endpoint.at("authentication"), variables)
-        .ifPresent(it -> resolved.set("authentication", it));
+    compilation.authentications.readInto(resolved, endpoint, variables);
     return Optional.of(resolved);
   }
 

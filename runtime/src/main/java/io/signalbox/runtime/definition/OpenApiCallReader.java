@@ -15,10 +15,10 @@ record OpenApiCallReader(DefinitionCompilation compilation, DefinitionValidator 
 
   Optional<WorkflowTask> read(DefinitionNode task, VariableScope variables) {
     DefinitionNode with = task.at("with");
-    if (!validator.requireWith(
-        task,
-        "a call of openapi",
-        Set.of("document", "operationId", "parameters", "authentication", "output", "redirect"))) {
+    var fields =
+        Set.of(
+            "document", "operationId", "parameters", "authentication", "tls", "output", "redirect");
+    if (!validator.requireWith(task, "a call of openapi", fields)) {
       return Optional.empty();
     }
     String operation = validator.requiredText(with, "operationId", "a call of openapi");
@@ -35,10 +35,7 @@ record OpenApiCallReader(DefinitionCompilation compilation, DefinitionValidator 
     }
     validator.allowOnly(document, "a document", Set.of("name", "endpoint"));
     ObjectNode arguments = with.node().deepCopy();
-    compilation
-        .authentications
-        .read(with.at("authentication"), variables)
-        .ifPresent(it -> arguments.set("authentication", it));
+    compilation.authentications.readInto(arguments, with, variables);
     return compilation
         .endpoints
         .read(document, "a document", variables, URL_PATTERN, URL_EXPECTED)

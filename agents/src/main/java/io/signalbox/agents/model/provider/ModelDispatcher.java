@@ -6,8 +6,8 @@ import io.signalbox.agents.model.provider.descriptor.CallerKeyAuthenticator;
 import io.signalbox.agents.model.provider.descriptor.ProviderOperation;
 import io.signalbox.agents.model.provider.transport.ProviderExchange;
 import io.signalbox.agents.model.provider.transport.ProviderJson;
+import io.signalbox.agents.tool.auth.UpstreamAuthorizer;
 import io.signalbox.agents.tool.egress.EgressSettings;
-import io.signalbox.agents.tool.secrets.SecretStore;
 import io.signalbox.formats.ModelReply;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
@@ -72,8 +72,8 @@ public final class ModelDispatcher {
    * network. All other addresses are subject to the egress rules.
    */
   public static ModelDispatcher of(
-      ModelsSettings settings, EgressSettings egressSettings, SecretStore secrets) {
-    ProviderResolver providers = new ProviderResolver(settings, egressSettings, secrets);
+      ModelsSettings settings, EgressSettings egressSettings, UpstreamAuthorizer upstreams) {
+    ProviderResolver providers = new ProviderResolver(settings, egressSettings, upstreams);
     return new ModelDispatcher(
         Map.of("scripted", new ScriptedModel(), "a2a", new A2aProxyModel()),
         providers,

@@ -54,6 +54,7 @@ final class ProviderConnection {
   private Map<String, String> responseHeaders = Map.of();
   private Optional<Duration> droppedAfter = Optional.empty();
   private List<String> droppedBetas = List.of();
+  private String challenge = "";
   private boolean billable;
 
   ProviderConnection(ProviderEndpoint provider, ModelTimeouts timeouts) {
@@ -149,10 +150,14 @@ final class ProviderConnection {
       try {
         return send(operation, target, headers, body);
       } catch (ProviderCallException e) {
-        if (!e.isRejection(Set.of(401)) || !authenticator.invalidate(credentials)) {
+        boolean isUnauthorized = e.isRejection(Set.of(401));
+        if (isUnauthorized && authenticator instanceof PolicyAuthenticator policy) {
+          headers.putAll(policy.answer(challenge, target, credentials, body).orElseThrow(() -> e));
+        } else if (isUnauthorized && authenticator.invalidate(credentials)) {
+          headers.putAll(authenticator.headers(operation, target, body, provider.transport()));
+        } else {
           throw e;
         }
-        headers.putAll(authenticator.headers(operation, target, body, provider.transport()));
         return send(operation, target, headers, body);
       }
     } catch (CallException e) {
@@ -186,6 +191,7 @@ final class ProviderConnection {
       return exchange;
     }
     billable = false;
+    challenge = exchange.headers().getOrDefault("www-authenticate", "");
     try (exchange) {
       throw failures.ofResponse(
           operation.api(), exchange.status(), exchange.headers(), readError(exchange));

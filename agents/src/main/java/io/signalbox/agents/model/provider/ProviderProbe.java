@@ -21,11 +21,11 @@ import io.signalbox.protocol.llm.ModelApi;
 import io.signalbox.protocol.llm.wire.ClientRequest;
 import io.signalbox.protocol.llm.wire.RawJson;
 import io.signalbox.protocol.outage.NodeClock;
-import io.signalbox.protocol.run.Outcome;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -98,13 +98,22 @@ record ProviderProbe(
   private Finding listModels() {
     ProviderConfig config = provider.config();
     ModelApi api = config.apiFor(ModelApi.CHAT, "");
-    if (api == ModelApi.BEDROCK || api == ModelApi.GEMINI || config.authenticator().isPresent()) {
+    boolean isCloud =
+        config.authenticator().filter(it -> !(it instanceof PolicyAuthenticator)).isPresent();
+    if (api == ModelApi.BEDROCK || api == ModelApi.GEMINI || isCloud) {
       return Finding.failed(
           "The models of %s cannot be listed. Give a model to test, which makes a call for one token."
               .formatted(provider.name()));
     }
-    Map<String, String> headers =
-        config.adapter().headers(ProviderOperation.generate(api, "", false), settings().apiKey());
+    var operation = ProviderOperation.generate(api, "", false);
+    var headers = new HashMap<>(config.adapter().headers(operation, settings().apiKey()));
+    if (config.authenticator().orElse(null) instanceof PolicyAuthenticator policy) {
+      try {
+        headers.putAll(policy.headers(settings().baseUrl()));
+      } catch (CallException e) {
+        return Finding.failed(e.detail());
+      }
+    }
     ProviderFailures failures = new ProviderFailures(provider.name(), headers);
     String path =
         api == ModelApi.OLLAMA
@@ -118,8 +127,7 @@ record ProviderProbe(
       }
       return explainResponse(response, failures, () -> findBetterAddress(path, headers));
     } catch (CallException e) {
-      String detail = e.outcome() instanceof Outcome.Failed it ? it.detail() : e.toString();
-      return refusedEgress(detail);
+      return refusedEgress(e.detail());
     } catch (ProviderTimeoutException _) {
       return Finding.failed(
           "%s did not answer within %d s. %s"

@@ -8,8 +8,10 @@ import com.google.common.collect.Sets;
 import io.signalbox.agents.model.provider.descriptor.ProviderConfig;
 import io.signalbox.agents.model.provider.transport.ProviderHttpClient;
 import io.signalbox.agents.model.provider.transport.StreamPacing;
+import io.signalbox.agents.tool.auth.UpstreamAuthorizer;
 import io.signalbox.agents.tool.egress.EgressGuard;
 import io.signalbox.agents.tool.egress.EgressSettings;
+import io.signalbox.agents.tool.http.ClientCertificate;
 import io.signalbox.agents.tool.secrets.SecretStore;
 import io.signalbox.agents.tool.support.CallException;
 import io.signalbox.protocol.ErrorCode;
@@ -46,6 +48,7 @@ public final class ProviderResolver {
 
   private final ModelsSettings settings;
   private final SecretStore secrets;
+  private final UpstreamAuthorizer upstreams;
   private final EgressGuard egress;
   private final StoredProviderPrices prices;
   private final OfferedModelCache offered = new OfferedModelCache();
@@ -68,9 +71,10 @@ public final class ProviderResolver {
     }
   }
 
-  ProviderResolver(ModelsSettings settings, EgressSettings egress, SecretStore secrets) {
+  ProviderResolver(ModelsSettings settings, EgressSettings egress, UpstreamAuthorizer upstreams) {
     this.settings = settings;
-    this.secrets = secrets;
+    this.upstreams = upstreams;
+    this.secrets = upstreams.secrets();
     this.egress = new EgressGuard(egress);
     this.prices = new StoredProviderPrices(settings, secrets.source());
     this.untrustedTransport = Suppliers.memoize(() -> transport(settings, egress));
@@ -202,15 +206,17 @@ public final class ProviderResolver {
     Map<String, String> values = readSecrets(stored, connections);
     List<String> id = List.of(tenant, stored.name());
     Built last = built.getIfPresent(id);
-    if (last != null && last.definition() == stored && last.secrets().equals(values)) {
-      requireOrigin(stored, connections, last.endpoint().config());
+    if (last != null && (last.definition() != stored || !last.secrets().equals(values))) {
+      last = null;
+    }
+    ProviderConfig config =
+        last == null ? configure(tenant, stored, values) : last.endpoint().config();
+    ProviderHttpClient transport = transportFor(stored, connections, config);
+    if (last != null && last.endpoint().transport() == transport) {
       return last.endpoint();
     }
-    ProviderConfig config = configure(tenant, stored, values);
-    requireOrigin(stored, connections, config);
     ProviderEndpoint endpoint =
-        endpoint(
-            stored.name(), stored.kind(), config, untrustedTransport.get(), prices.of(connections));
+        endpoint(stored.name(), stored.kind(), config, transport, prices.of(connections));
     built.put(id, new Built(stored, values, endpoint));
     return endpoint;
   }
@@ -231,14 +237,21 @@ public final class ProviderResolver {
                 .formatted(stored.kind(), stored.name());
         throw failure(422, ErrorCode.CONFIGURATION_INVALID, detail);
       }
-      return configured.get();
+      ProviderConfig config = configured.get();
+      var policy = new PolicyAuthenticator(upstreams, tenant, stored.access());
+      return stored.access().sharedPolicy().isEmpty()
+          ? config
+          : new ProviderConfig(config.settings(), config.adapter(), false, Optional.of(policy));
     } catch (IllegalArgumentException e) {
       throw failure(422, ErrorCode.SECRET_INVALID, stored.name() + ": " + e.getMessage());
     }
   }
 
-  /** A secret's origins cover the provider, which gets its tokens, and Entra ID, which gets it. */
-  private void requireOrigin(
+  /**
+   * Returns the client with the provider's certificate, if its secrets may be sent. A secret's
+   * origins cover the provider, which gets its tokens, and Entra ID, which gets it.
+   */
+  private ProviderHttpClient transportFor(
       ProviderDefinition stored, TenantConnections connections, ProviderConfig config)
       throws ProviderCallException {
     try {
@@ -251,9 +264,17 @@ public final class ProviderResolver {
           store.requireOrigin(reference, address);
         }
       }
+      var certificate = ClientCertificate.load(store, stored.access().certificateSecret());
+      if (certificate.isEmpty()) {
+        return untrustedTransport.get();
+      }
+      for (URI address : config.addresses().toList()) {
+        certificate.get().requireFor(address);
+      }
+      return untrustedTransport.get().presenting(certificate.get().identity());
     } catch (CallException e) {
       String reason = e.outcome() instanceof Outcome.Failed it ? it.detail() : "";
-      throw failure(422, ErrorCode.SECRET_INVALID, stored.name() + " has no key. " + reason);
+      throw failure(422, ErrorCode.SECRET_INVALID, stored.name() + " cannot be called. " + reason);
     }
   }
 

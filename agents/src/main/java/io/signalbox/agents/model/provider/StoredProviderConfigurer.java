@@ -155,7 +155,8 @@ public record StoredProviderConfigurer(
   }
 
   private Optional<ValidationError> findMissing(ProviderDefinition provider, Config defaults) {
-    var secrets = secretFields(provider).map(Field::pointer).distinct();
+    var policy = provider.access().sharedPolicy().map(_ -> "/authentication").stream();
+    var secrets = Stream.concat(secretFields(provider).map(Field::pointer).distinct(), policy);
     List<String> credentials =
         Stream.concat(secrets, provider.cloud().identity().map(_ -> "/identity").stream()).toList();
     if (credentials.size() > 1) {

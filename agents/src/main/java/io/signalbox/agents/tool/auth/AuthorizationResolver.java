@@ -3,13 +3,16 @@ package io.signalbox.agents.tool.auth;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
+import io.signalbox.agents.tool.http.ClientCertificate;
 import io.signalbox.agents.tool.http.HttpCallScope;
 import io.signalbox.agents.tool.http.OutboundRequest;
 import io.signalbox.agents.tool.http.OutboundResponse;
 import io.signalbox.agents.tool.http.RequestAuthorization;
 import io.signalbox.agents.tool.secrets.SecretMasker;
+import io.signalbox.agents.tool.secrets.SecretStore;
 import io.signalbox.agents.tool.support.CallException;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.connection.UpstreamAccess;
 import io.signalbox.protocol.support.json.UntrustedJson;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
@@ -23,6 +26,28 @@ import java.util.Optional;
  * policy except secrets are already evaluated.
  */
 public record AuthorizationResolver(OAuthTokenCache tokens) {
+  /** Resolves the fields {@code authentication} and {@code tls} of a workflow's endpoint. */
+  public RequestAuthorization resolveEndpoint(JsonNode endpoint, String tenant, SecretMasker masker)
+      throws CallException {
+    var scheme = resolve(endpoint.path("authentication"), tenant, masker);
+    var secret = UpstreamAccess.of(endpoint).certificateSecret();
+    return new BoundAuthorization(scheme, ClientCertificate.load(masker.store(), secret), masker);
+  }
+
+  /**
+   * Resolves the same fields of a stored definition, for one request.
+   *
+   * @param personal the authorization of an upstream that has no shared policy
+   */
+  public RequestAuthorization resolve(
+      UpstreamAccess access, String tenant, SecretStore secrets, RequestAuthorization personal)
+      throws CallException {
+    var masker = SecretMasker.empty(secrets);
+    var policy = access.sharedPolicy();
+    var scheme = policy.isPresent() ? resolve(policy.get(), tenant, masker) : personal;
+    var certificate = ClientCertificate.load(secrets, access.certificateSecret());
+    return new BoundAuthorization(scheme, certificate, masker);
+  }
 
   /**
    * Resolves a policy of the form {@code {SCHEME: OPTIONS}}. A missing policy means no
@@ -40,7 +65,7 @@ public record AuthorizationResolver(OAuthTokenCache tokens) {
     var options = resolveOptions(scheme, policy.path(scheme), masker);
     return switch (scheme) {
       case "basic" -> basic(options, masker);
-      case "bearer" -> new StaticAuthorization("Bearer", requiredText(options, "token"));
+      case "bearer" -> new StaticAuthorization("Bearer", requiredText(options, "token").strip());
       case "digest" ->
           new DigestAuthorization(
               requiredText(options, "username"), requiredText(options, "password"));
@@ -84,6 +109,7 @@ public record AuthorizationResolver(OAuthTokenCache tokens) {
       masker.addSensitiveValue(
           field.getValue(), secret + (field.getKey().isEmpty() ? "" : "." + name));
     }
+    masker.addUnreferencedValue(resolved.at("/client/secret").asText(), secret + ".client");
     return resolved;
   }
 
@@ -99,6 +125,50 @@ public record AuthorizationResolver(OAuthTokenCache tokens) {
       throw CallException.failed("configuration", 400, detail);
     }
     return value.asText();
+  }
+
+  /** Adds the client certificate to a scheme, and keeps both to the origins of their secrets. */
+  private record BoundAuthorization(
+      RequestAuthorization scheme, Optional<ClientCertificate> certificate, SecretMasker masker)
+      implements RequestAuthorization {
+    @Override
+    public OutboundRequest apply(HttpCallScope http, OutboundRequest request) throws CallException {
+      if (!scheme.equals(NONE)) {
+        masker.requireOrigin(request.uri());
+      }
+      return scheme.apply(
+          forTokens(http),
+          certificate.isEmpty()
+              ? request
+              : request.presenting(certificate.get().requireFor(request.uri())));
+    }
+
+    @Override
+    public Optional<OutboundRequest> retryAfterUnauthorized(
+        HttpCallScope http, OutboundRequest rejected, OutboundResponse response)
+        throws CallException {
+      return scheme.retryAfterUnauthorized(forTokens(http), rejected, response);
+    }
+
+    @Override
+    public Optional<String> parameter(HttpCallScope http) throws CallException {
+      return scheme.parameter(forTokens(http));
+    }
+
+    @Override
+    public void checkRefusal(OutboundRequest rejected, OutboundResponse response)
+        throws CallException {
+      scheme.checkRefusal(rejected, response);
+    }
+
+    @Override
+    public SecretMasker addTo(SecretMasker other) {
+      return scheme.addTo(other).addAll(masker);
+    }
+
+    private HttpCallScope forTokens(HttpCallScope http) {
+      return http.boundBy(masker).offering(certificate);
+    }
   }
 
   /**
@@ -129,7 +199,7 @@ public record AuthorizationResolver(OAuthTokenCache tokens) {
   private static final class OAuthAuthorization implements RequestAuthorization {
     private final OAuthTokenCache tokenCache;
     private final OAuthTokenRequest tokenRequest;
-    private final String key;
+    private final String tenant;
     private final SecretMasker masker;
     private boolean renewed;
 
@@ -140,15 +210,13 @@ public record AuthorizationResolver(OAuthTokenCache tokens) {
         SecretMasker masker) {
       this.tokenCache = tokenCache;
       this.tokenRequest = tokenRequest;
-      this.key = tokenRequest.cacheKey(tenant);
+      this.tenant = tenant;
       this.masker = masker;
     }
 
     @Override
     public OutboundRequest apply(HttpCallScope http, OutboundRequest request) throws CallException {
-      return request.withHeader(
-          "Authorization",
-          "Bearer " + mask(tokenCache.get(http, key, tokenRequest, Optional.empty())));
+      return request.withHeader("Authorization", "Bearer " + token(http, Optional.empty()));
     }
 
     @Override
@@ -161,18 +229,23 @@ public record AuthorizationResolver(OAuthTokenCache tokens) {
       renewed = true;
       var header = rejected.headers().getOrDefault("Authorization", java.util.List.of());
       var rejectedToken = String.join("", header).replaceFirst("^Bearer ", "");
-      var fresh = tokenCache.get(http, key, tokenRequest, Optional.of(rejectedToken));
-      return Optional.of(rejected.withHeader("Authorization", "Bearer " + mask(fresh)));
+      var fresh = token(http, Optional.of(rejectedToken));
+      return Optional.of(rejected.withHeader("Authorization", "Bearer " + fresh));
     }
 
     @Override
     public Optional<String> parameter(HttpCallScope http) throws CallException {
-      return Optional.of(mask(tokenCache.get(http, key, tokenRequest, Optional.empty())));
+      return Optional.of(token(http, Optional.empty()));
     }
 
-    private String mask(String token) {
-      masker.addSensitiveValue(token, "token");
-      return token;
+    private String token(HttpCallScope http, Optional<String> rejected) throws CallException {
+      try {
+        String token = tokenCache.get(http, tenant, tokenRequest, rejected);
+        masker.addSensitiveValue(token, "token");
+        return token;
+      } catch (CallException e) {
+        throw new CallException(masker.mask(e.outcome()));
+      }
     }
   }
 

@@ -7,6 +7,7 @@ import io.signalbox.agents.tool.support.CallException;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.RefusalException;
+import io.signalbox.protocol.access.IssuerDialect;
 import io.signalbox.protocol.account.ConnectionTarget;
 import io.signalbox.protocol.account.IssuerSettings;
 import io.signalbox.protocol.account.UserAuthentication;
@@ -18,6 +19,7 @@ import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.text.oauth.TokenForm;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -109,6 +111,9 @@ record ConnectionRenewer(
     UpstreamOAuthClient provider =
         clients.configured(providerSettings, discovery.find(providerSettings));
     if (settings.method() == UserAuthentication.Method.EXCHANGE) {
+      if (provider.issuer().dialect() == IssuerDialect.ENTRA) {
+        return request(provider, onBehalfOf(provider.issuer(), subject));
+      }
       String parameter = settings.audience().isPresent() ? "audience" : "resource";
       return request(
           provider,
@@ -126,6 +131,16 @@ record ConnectionRenewer(
             .withOptional("scope", String.join(" ", issuer.scopes()));
     OAuthToken grant = request(provider, exchange);
     return request(client, TokenForm.assertion(grant.token()));
+  }
+
+  /** Entra ID refuses RFC 8693. Its version 2 takes the target from the scopes. */
+  private TokenForm onBehalfOf(IssuerMetadata issuer, OAuthToken subject) {
+    String audience = target.authentication().audience().orElse(target.url());
+    List<String> scopes = target.authentication().server().scopes();
+    var form = TokenForm.assertion(subject.token()).with("requested_token_use", "on_behalf_of");
+    return issuer.issuer().startsWith("https://sts.")
+        ? form.with("resource", audience)
+        : form.with("scope", scopes.isEmpty() ? audience + "/.default" : String.join(" ", scopes));
   }
 
   private OAuthToken request(UpstreamOAuthClient client, TokenForm grant) throws CallException {

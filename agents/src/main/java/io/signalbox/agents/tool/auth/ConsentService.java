@@ -6,6 +6,7 @@ import com.nimbusds.oauth2.sdk.id.State;
 import com.nimbusds.oauth2.sdk.pkce.CodeChallenge;
 import com.nimbusds.oauth2.sdk.pkce.CodeChallengeMethod;
 import com.nimbusds.oauth2.sdk.pkce.CodeVerifier;
+import io.signalbox.agents.tool.http.ClientCertificate;
 import io.signalbox.agents.tool.http.HttpCallScope;
 import io.signalbox.agents.tool.http.HttpRequestEncoder;
 import io.signalbox.agents.tool.http.OutboundHttpTransport;
@@ -75,19 +76,23 @@ public record ConsentService(
   @Override
   public UserConnection connect(Principal caller, ConnectionTarget target, SecretValue token) {
     return execute(
+        caller,
+        target,
         http -> save(http, caller, target, OAuthToken.of(token.text()), Optional.empty()));
   }
 
   @Override
   public URI beginConsent(Principal caller, ConnectionTarget target, String publicUrl) {
     return execute(
+        caller,
+        target,
         http -> {
           UpstreamOAuthClient client = chooseClient(http, caller, target, publicUrl);
           String state = new State().getValue();
           var verifier = new CodeVerifier();
           var secret = new SecretValue(verifier.getValue());
           String redirect = publicUrl + RETURN_PATH + target.name();
-          var scopes = chooseScopes(caller, target, client.issuer());
+          var scopes = chooseScopes(caller, target, client);
           Instant expiry = http.now().plus(CONSENT_TIME);
           var pending =
               new Pending(Sha256.hex(state), secret, redirect, client, target, scopes, expiry);
@@ -139,7 +144,8 @@ public record ConsentService(
 
   /** A further consent keeps the earlier scopes, so that the tools which worked continue to. */
   private List<String> chooseScopes(
-      Principal caller, ConnectionTarget target, IssuerMetadata issuer) {
+      Principal caller, ConnectionTarget target, UpstreamOAuthClient client) throws CallException {
+    IssuerMetadata issuer = client.issuer();
     Set<String> scopes = new LinkedHashSet<>(issuer.scopes());
     var stored = store.find(keyOf(caller, target));
     if (stored.isPresent() && stored.get().connection().binding().equals(target.binding())) {
@@ -148,6 +154,11 @@ public record ConsentService(
     }
     if (target.authentication().provider().isPresent()) {
       scopes.add("openid");
+      // Entra ID exchanges only a token for the client itself, and its default is one for Graph.
+      if (issuer.dialect() == IssuerDialect.ENTRA
+          && scopes.stream().allMatch(it -> it.matches("openid|profile|email|offline_access"))) {
+        scopes.add(client.id(masker(caller.tenant())) + "/.default");
+      }
     }
     // On its own, this scope would replace the issuer's default ones.
     if (!scopes.isEmpty() && issuer.supports("scopes", IssuerDialect.OFFLINE_ACCESS)) {
@@ -174,6 +185,8 @@ public record ConsentService(
     }
     var grant = TokenForm.authorizationCode(code, pending.redirectUri(), pending.verifier().text());
     return execute(
+        caller,
+        pending.target(),
         http -> {
           var token = pending.client().requestToken(http, masker(caller.tenant()), grant);
           return save(http, caller, pending.target(), token, Optional.of(pending));
@@ -272,9 +285,11 @@ public record ConsentService(
     T send(HttpCallScope http) throws CallException;
   }
 
-  private <T> T execute(IssuerRequests<T> requests) {
+  private <T> T execute(Principal caller, ConnectionTarget target, IssuerRequests<T> requests) {
     try (OutboundHttpTransport transport = transports.get()) {
-      return requests.send(transport.scope(ConnectionRenewer.TIMEOUT).withMaxBytes(1 << 20));
+      var certificate = ClientCertificate.load(secrets.forTenant(caller.tenant()), target.tls());
+      var http = transport.scope(ConnectionRenewer.TIMEOUT).withMaxBytes(1 << 20);
+      return requests.send(http.offering(certificate));
     } catch (CallException e) {
       String reason =
           e.outcome() instanceof Outcome.Failed it

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.agents.tool.http.HttpCallScope;
 import io.signalbox.agents.tool.support.CallException;
 import io.signalbox.agents.tool.support.TokenCache;
+import io.signalbox.text.oauth.JwtSigner;
 import java.time.Instant;
 import java.util.Optional;
 
@@ -28,14 +29,16 @@ public final class OAuthTokenCache {
   public String token(
       HttpCallScope http, String tenant, JsonNode options, Optional<String> rejectedToken)
       throws CallException {
-    var request = OAuthTokenRequest.parse(options, false);
-    return get(http, request.cacheKey(tenant), request, rejectedToken);
+    return get(http, tenant, OAuthTokenRequest.parse(options, false), rejectedToken);
   }
 
   /** Returns a valid token other than the one that a server rejected. */
   String get(
-      HttpCallScope http, String key, OAuthTokenRequest request, Optional<String> rejectedToken)
+      HttpCallScope http, String tenant, OAuthTokenRequest request, Optional<String> rejectedToken)
       throws CallException {
+    // The certificate may be the client's only proof, and a token may be bound to it (RFC 8705).
+    var certificate = http.certificate().map(it -> it.identity().chain().getFirst());
+    String key = request.cacheKey(tenant) + certificate.map(JwtSigner::thumbprint).orElse("");
     rejectedToken.ifPresent(rejected -> tokens.expire(key, it -> it.token().equals(rejected)));
     TokenCache.Issuer<OAuthToken> issuer =
         previous -> {

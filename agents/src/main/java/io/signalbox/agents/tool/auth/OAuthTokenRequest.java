@@ -1,7 +1,9 @@
 package io.signalbox.agents.tool.auth;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.agents.tool.support.CallException;
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.Sha256;
 import io.signalbox.text.oauth.JwtSigner;
@@ -21,6 +23,11 @@ import java.util.UUID;
 record OAuthTokenRequest(JsonNode options, boolean usesDiscovery) {
   private static final String EXCHANGE = "urn:ietf:params:oauth:grant-type:token-exchange";
   private static final String JWT_BEARER = "urn:ietf:params:oauth:grant-type:jwt-bearer";
+
+  // The paths identify the vendors also at a company's own domain and in a national cloud.
+  private static final String OKTA_ENDPOINT = "https?://[^/]+/oauth2(/[^/]+)?/v1/(token|revoke)";
+  private static final String ENTRA_ENDPOINT = "https?://.+/oauth2(/v2\\.0)?/token";
+
   private static final long JWT_LIFETIME_SECONDS = 60;
   private static final String WELL_KNOWN = "/.well-known/openid-configuration";
 
@@ -111,8 +118,9 @@ record OAuthTokenRequest(JsonNode options, boolean usesDiscovery) {
       case "client_secret_jwt" -> form.withClientAssertion(id, signWithSecret(endpoint, now));
       case "private_key_jwt" ->
           form.withClientAssertion(
-              id, client("key").isEmpty() ? client("assertion") : signWithKey(now));
-      case "none" -> form.withOptional("client_id", id);
+              id, client("key").isEmpty() ? client("assertion") : signWithKey(endpoint, now));
+      case "none", "tls_client_auth", "self_signed_tls_client_auth" ->
+          form.withOptional("client_id", id);
       default ->
           throw invalid("The client authentication method '" + method + "' is not supported.");
     };
@@ -126,24 +134,34 @@ record OAuthTokenRequest(JsonNode options, boolean usesDiscovery) {
     }
   }
 
-  /** The audience is the issuer, so that no other server can use the JWT. */
-  private String signWithKey(Instant now) throws CallException {
-    return JwtSigner.withKey(client("key"), claims(issuer(), now))
-        .orElseThrow(() -> invalid("The client's key must be an RSA or P-256 key in PKCS #8."));
+  private String signWithKey(String endpoint, Instant now) throws CallException {
+    try {
+      var signer = JwtSigner.of(client("key"), client("kid"), client("certificate"));
+      // Okta and Entra ID want the endpoint. The default is the issuer, which FAPI 2 requires.
+      boolean wantsEndpoint =
+          endpoint.matches(OKTA_ENDPOINT)
+              || (signer.certificate().isPresent() && endpoint.matches(ENTRA_ENDPOINT));
+      ObjectNode claims = claims(wantsEndpoint ? endpoint : issuer(), now);
+      signer.certificate().ifPresent(_ -> claims.put("nbf", now.getEpochSecond()));
+      return signer.sign(claims);
+    } catch (IllegalArgumentException e) {
+      throw invalid("The OAuth client " + e.getMessage()).withCode(ErrorCode.SECRET_INVALID);
+    }
   }
 
-  private JsonNode claims(String audience, Instant now) {
+  private ObjectNode claims(String audience, Instant now) {
     return Json.object()
         .put("iss", client("id"))
         .put("sub", client("id"))
-        .put("aud", audience)
+        .put("aud", client("audience").isEmpty() ? audience : client("audience"))
         .put("jti", UUID.randomUUID().toString())
         .put("iat", now.getEpochSecond())
         .put("exp", now.getEpochSecond() + JWT_LIFETIME_SECONDS);
   }
 
   String client(String name) {
-    return options.at("/client/" + name).asText("");
+    JsonNode value = options.at("/client/" + name);
+    return value.isObject() ? value.toString() : value.asText("");
   }
 
   private String subject(String name) throws CallException {

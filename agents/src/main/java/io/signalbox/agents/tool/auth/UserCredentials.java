@@ -2,6 +2,7 @@ package io.signalbox.agents.tool.auth;
 
 import com.google.common.collect.Interner;
 import com.google.common.collect.Interners;
+import io.signalbox.agents.tool.http.ClientCertificate;
 import io.signalbox.agents.tool.http.HttpCallScope;
 import io.signalbox.agents.tool.http.OutboundHttpTransport;
 import io.signalbox.agents.tool.http.RequestAuthorization;
@@ -186,9 +187,10 @@ public final class UserCredentials {
 
   private boolean claimAndRenew(Stored stored, ConnectionTarget target) throws CallException {
     SecretStore ofTenant = secrets.forTenant(stored.connection().key().tenant());
+    var certificate = ClientCertificate.load(ofTenant, target.tls());
     return query(
         store -> {
-          HttpCallScope http = transport.scope(ConnectionRenewer.TIMEOUT);
+          HttpCallScope http = transport.scope(ConnectionRenewer.TIMEOUT).offering(certificate);
           boolean isClaimed = store.claimRenewal(stored, ConnectionRenewer.LEASE);
           if (isClaimed) {
             new ConnectionRenewer(store, ofTenant, http, target).renew(stored);

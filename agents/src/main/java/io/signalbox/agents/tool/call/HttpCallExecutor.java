@@ -48,8 +48,7 @@ public record HttpCallExecutor(
     var http = transport.scope(request).boundBy(masker);
     var arguments = request.arguments();
     var authorization =
-        authorizations.resolve(
-            arguments.at("/endpoint/authentication"), request.run().tenant(), masker);
+        authorizations.resolveEndpoint(arguments.path("endpoint"), request.run().tenant(), masker);
     authorization.expose(http, arguments, masker);
     return HttpCallRunner.execute(
         http, buildCall(request, arguments, masker), authorization, masker::mask);

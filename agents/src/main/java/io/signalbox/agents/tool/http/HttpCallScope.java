@@ -20,6 +20,7 @@ import java.util.concurrent.locks.ReentrantLock;
  * @param writes the classifier for the call's writes
  * @param maxRedirects how many redirects are followed before they are treated as a loop
  * @param secrets the secrets to whose origins the requests are limited
+ * @param certificate the client certificate that requests to an issuer present
  */
 public record HttpCallScope(
     OutboundHttpTransport transport,
@@ -29,11 +30,12 @@ public record HttpCallScope(
     int maxRedirects,
     long maxBytes,
     OutcomeClassifier writes,
-    Optional<SecretMasker> secrets) {
+    Optional<SecretMasker> secrets,
+    Optional<ClientCertificate> certificate) {
   /** Returns a copy that limits responses to the given number of bytes. */
   public HttpCallScope withMaxBytes(long bytes) {
     return new HttpCallScope(
-        transport, clock, deadline, leaseUntil, maxRedirects, bytes, writes, secrets);
+        transport, clock, deadline, leaseUntil, maxRedirects, bytes, writes, secrets, certificate);
   }
 
   /**
@@ -41,15 +43,24 @@ public record HttpCallScope(
    * of the call's secrets.
    */
   public HttpCallScope boundBy(SecretMasker masker) {
+    return with(Optional.of(masker), certificate);
+  }
+
+  /** Returns a copy for the token requests of an upstream that may have a client certificate. */
+  public HttpCallScope offering(Optional<ClientCertificate> client) {
+    return with(secrets, client);
+  }
+
+  private HttpCallScope with(Optional<SecretMasker> masker, Optional<ClientCertificate> client) {
     return new HttpCallScope(
-        transport,
-        clock,
-        deadline,
-        leaseUntil,
-        maxRedirects,
-        maxBytes,
-        writes,
-        Optional.of(masker));
+        transport, clock, deadline, leaseUntil, maxRedirects, maxBytes, writes, masker, client);
+  }
+
+  /** Sends the request with its credentials, and again with new ones after status 401. */
+  public OutboundResponse send(OutboundRequest request, RequestAuthorization authorization)
+      throws CallException {
+    var authorized = authorization.apply(this, request);
+    return RedirectFollower.sendAuthenticated(this, authorized, true, authorization).response();
   }
 
   /** Sends the request and waits for the complete response, whatever its status. */
@@ -64,7 +75,8 @@ public record HttpCallScope(
     if (secrets.isPresent()) {
       secrets.get().requireOrigin(request.uri());
     }
-    return transport.send(request, Duration.between(now, deadline), maxBytes);
+    var sent = certificate.map(it -> it.offer(request)).orElse(request);
+    return transport.send(sent, Duration.between(now, deadline), maxBytes);
   }
 
   /**

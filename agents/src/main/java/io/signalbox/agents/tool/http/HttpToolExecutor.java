@@ -208,9 +208,7 @@ public record HttpToolExecutor(
 
     static Outcome execute(HttpCallScope http, OutboundRequest request, RequestAuthorization user)
         throws CallException {
-      var response =
-          RedirectFollower.sendAuthenticated(http, user.apply(http, request), true, user)
-              .response();
+      var response = http.send(request, user);
       if (response.isSuccess()) {
         return ToolOutcomes.succeeded(ResponseBodyParser.parse(response, OutcomeClassifier.READ));
       }

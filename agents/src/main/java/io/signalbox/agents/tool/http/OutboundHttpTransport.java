@@ -104,6 +104,7 @@ public final class OutboundHttpTransport implements AutoCloseable {
         settings.maxRedirects(),
         settings.maxResponseBytes(),
         writes,
+        Optional.empty(),
         Optional.empty());
   }
 

@@ -51,7 +51,8 @@ public final class RedirectFollower {
         if (next.isEmpty()) {
           return exchange;
         }
-        request = next.get();
+        var identity = request.identity().filter(_ -> sameOrigin(origin, next.get().uri()));
+        request = identity.map(next.get()::presenting).orElse(next.get());
       }
       String detail = "The request was redirected more than " + http.maxRedirects() + " times.";
       throw CallException.failed("communication", 508, detail);

@@ -1,6 +1,5 @@
 package io.signalbox.agents.tool.mcp;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.cache.LoadingCache;
 import io.signalbox.agents.tool.auth.AuthorizationResolver;
 import io.signalbox.agents.tool.auth.OAuthTokenCache;
@@ -21,8 +20,8 @@ import io.signalbox.agents.tool.secrets.SecretStore;
 import io.signalbox.agents.tool.secrets.SecretsSettings;
 import io.signalbox.agents.tool.support.CallException;
 import io.signalbox.protocol.ErrorCode;
-import io.signalbox.protocol.Json;
 import io.signalbox.protocol.account.ConnectionTarget;
+import io.signalbox.protocol.connection.UpstreamAccess;
 import io.signalbox.protocol.mcp.McpTransportConfig;
 import io.signalbox.protocol.support.platform.Platform;
 import io.signalbox.protocol.support.tls.TlsIdentity;
@@ -120,31 +119,29 @@ final class McpTransports implements AutoCloseable {
     for (var secret : http.secrets().entrySet()) {
       headers.put(secret.getKey(), resolveSecret(secrets, secret.getValue(), true));
     }
-    SecretMasker masker = masker(connectionKey.tenant());
-    RequestAuthorization authorization = authorization(connectionKey, http, masker);
+    // Each request reads the secrets again, because a file may change while a session is open.
+    var access = new UpstreamAccess(http.authentication(), http.tls());
+    var personal =
+        connectionKey
+            .credential()
+            .map(RequestAuthorization.class::cast)
+            .orElse(RequestAuthorization.NONE);
+    Authorizer authorizer =
+        () -> authorizations.resolve(access, connectionKey.tenant(), secrets, personal);
     McpHttpClient signing =
         new McpHttpClient(
             (request, method, target) -> {
               checkEgress(target);
               headers.forEach(request::setHeader);
-              return sign(request, authorization, masker, method, target);
+              return sign(request, authorizer, method, target);
             },
-            (response, mayRetry) -> answerChallenge(connectionKey, http, response, mayRetry));
+            (response, mayRetry) -> answerChallenge(connectionKey, authorizer, response, mayRetry));
     boolean lacksPath = uri.getRawPath().isEmpty() && uri.getRawQuery() == null;
     return new McpStreamableTransport(signing, lacksPath ? uri.resolve("/") : uri, settings);
   }
 
-  private RequestAuthorization authorization(
-      McpConnectionKey key, McpTransportConfig.Http http, SecretMasker masker)
-      throws CallException {
-    if (key.credential().isPresent()) {
-      return key.credential().get();
-    }
-    JsonNode policy = http.authentication().orElseGet(Json::object);
-    // Until an administrator has connected, the gateway tries to list tools without an account.
-    return policy.isEmpty() || policy.has("user")
-        ? RequestAuthorization.NONE
-        : authorizations.resolve(policy, key.tenant(), masker);
+  private interface Authorizer {
+    RequestAuthorization get() throws CallException;
   }
 
   /**
@@ -152,10 +149,7 @@ final class McpTransports implements AutoCloseable {
    * challenge gets its own.
    */
   private Optional<String> answerChallenge(
-      McpConnectionKey key,
-      McpTransportConfig.Http http,
-      HttpResponse<?> refusal,
-      boolean mayRetry) {
+      McpConnectionKey key, Authorizer authorizer, HttpResponse<?> refusal, boolean mayRetry) {
     HttpRequest sent = refusal.request();
     if (key.credential().isPresent()
         && !sent.method().equals("POST")
@@ -169,15 +163,14 @@ final class McpTransports implements AutoCloseable {
     var response =
         new OutboundResponse(refusal.statusCode(), refusal.headers(), ByteString.emptyByteString());
     try {
-      SecretMasker masker = masker(key.tenant());
-      RequestAuthorization authorization = authorization(key, http, masker);
+      RequestAuthorization authorization = authorizer.get();
       if (!mayRetry) {
         authorization.checkRefusal(rejected, response);
         return Optional.empty();
       }
       return authorization
           .retryAfterUnauthorized(
-              httpTransport.scope(settings.connectTimeout()).boundBy(masker), rejected, response)
+              httpTransport.scope(settings.connectTimeout()), rejected, response)
           .flatMap(it -> it.headers().getOrDefault(AUTHORIZATION, List.of()).stream().findFirst());
     } catch (CallException e) {
       throw new UncheckedCallException(e);
@@ -197,16 +190,10 @@ final class McpTransports implements AutoCloseable {
   }
 
   private HttpClient sign(
-      HttpRequest.Builder request,
-      RequestAuthorization authorization,
-      SecretMasker masker,
-      String method,
-      URI target) {
+      HttpRequest.Builder request, Authorizer authorizer, String method, URI target) {
     try {
-      OutboundRequest signed =
-          authorization.apply(
-              httpTransport.scope(settings.connectTimeout()).boundBy(masker),
-              new OutboundRequest(method, target, Map.of(), Optional.empty(), false));
+      var unsigned = new OutboundRequest(method, target, Map.of(), Optional.empty(), false);
+      var signed = authorizer.get().apply(httpTransport.scope(settings.connectTimeout()), unsigned);
       signed.headers().forEach((name, values) -> values.forEach(it -> request.setHeader(name, it)));
       return signed.identity().map(identified::getUnchecked).orElse(client);
     } catch (CallException e) {

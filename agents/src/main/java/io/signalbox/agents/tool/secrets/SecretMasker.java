@@ -117,6 +117,17 @@ public final class SecretMasker {
     }
   }
 
+  /** Also masks the values that another masker knows by now. */
+  public SecretMasker addAll(SecretMasker other) {
+    replacer.addAll(other.replacer);
+    return this;
+  }
+
+  /** Returns the secrets that the call may use. */
+  public SecretStore store() {
+    return secretStore;
+  }
+
   /** Returns all values of a secret that a policy references as a whole. */
   public Map<String, String> fields(String secret) throws CallException {
     resolved.add(secret);

@@ -55,6 +55,10 @@ public final class SecretReplacer {
         Base64.getUrlEncoder().withoutPadding().encodeToString(bytes), replacement);
   }
 
+  void addAll(SecretReplacer other) {
+    other.replacements.forEach(replacements::putIfAbsent);
+  }
+
   private static String jsonEscape(String text) {
     return new String(JsonStringEncoder.getInstance().quoteAsString(text));
   }

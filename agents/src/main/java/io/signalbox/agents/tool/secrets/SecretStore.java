@@ -12,6 +12,7 @@ import io.signalbox.protocol.connection.SecretOrigins;
 import io.signalbox.protocol.connection.StoredSecret;
 import io.signalbox.protocol.connection.TenantConnectionSource;
 import io.signalbox.protocol.connection.TenantConnections;
+import io.signalbox.protocol.connection.UpstreamAccess;
 import io.signalbox.protocol.run.Perform;
 import io.signalbox.protocol.run.SecretMarker;
 import io.signalbox.protocol.support.concurrent.Blocking;
@@ -85,21 +86,27 @@ public final class SecretStore {
 
   /**
    * Returns the view for a run's call, without blocking. It resolves only the stored secrets that
-   * the run permitted, or the one that the tool's definition names. A tool's arguments come from
-   * its caller, so they permit nothing.
+   * the run permitted, or those that the tool's definition names. A tool's arguments come from its
+   * caller, so they permit nothing.
    */
   public SecretStore forCall(Perform call) {
     return new SecretStore(
         settings,
         node,
         source().current(call.run().tenant()).secrets(),
-        name -> permitted(call).anyMatch(it -> name.equals(it.textValue())));
+        name -> isPermitted(call, name));
   }
 
-  private static Stream<JsonNode> permitted(Perform call) {
-    return call.tool()
-        .map(it -> Stream.of(it.config().at("/credential/secret")))
-        .orElseGet(() -> call.arguments().at("/secrets/stored").valueStream());
+  private static boolean isPermitted(Perform call, String name) {
+    if (call.tool().isEmpty()) {
+      return call.arguments()
+          .at("/secrets/stored")
+          .valueStream()
+          .anyMatch(it -> name.equals(it.textValue()));
+    }
+    JsonNode config = call.tool().get().config();
+    return name.equals(config.at("/credential/secret").textValue())
+        || UpstreamAccess.of(config).secrets().contains(name);
   }
 
   /** Returns the view that resolves all of these stored secrets. */

@@ -23,6 +23,11 @@ public final class CallException extends Exception {
     return outcome;
   }
 
+  /** Returns the description of a failure. */
+  public String detail() {
+    return outcome instanceof Outcome.Failed it ? it.detail() : outcome.toString();
+  }
+
   /** Returns the status of a call that certainly failed, and 0 for any other outcome. */
   public int failedStatus() {
     return outcome instanceof Outcome.Failed it ? it.status() : 0;

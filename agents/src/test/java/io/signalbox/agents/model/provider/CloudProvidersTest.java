@@ -56,7 +56,9 @@ class CloudProvidersTest {
 
   private ModelDispatcher models(String overrides, String... variables) {
     return ModelDispatcher.of(
-        settings(overrides, variables), ProviderCalls.NOWHERE, TestSecrets.none());
+        settings(overrides, variables),
+        ProviderCalls.NOWHERE,
+        TestSecrets.upstreams(TestSecrets.none()));
   }
 
   private ModelDispatcher vertex() {

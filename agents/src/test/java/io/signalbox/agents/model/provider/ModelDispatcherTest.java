@@ -35,7 +35,7 @@ class ModelDispatcherTest {
                         .formatted(key))
                 .withFallback(ConfigFactory.load().getConfig("signalbox.agents.models"))),
         NOWHERE,
-        TestSecrets.none());
+        TestSecrets.upstreams(TestSecrets.none()));
   }
 
   @Test

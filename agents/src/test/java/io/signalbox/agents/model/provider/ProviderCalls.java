@@ -44,7 +44,9 @@ final class ProviderCalls {
 
   static ModelDispatcher dispatcher(String overrides) {
     return ModelDispatcher.of(
-        ModelsSettings.from(settings(overrides)), NOWHERE, TestSecrets.none());
+        ModelsSettings.from(settings(overrides)),
+        NOWHERE,
+        TestSecrets.upstreams(TestSecrets.none()));
   }
 
   /** Returns a client's request. The JSON may have single quotes. */

@@ -97,7 +97,7 @@ class ProviderRegistryTest {
           ModelDispatcher.of(
               settings("example { base-url = \"%s\", api-key = k }".formatted(server.at("/v2"))),
               DENY_ALL,
-              TestSecrets.none());
+              TestSecrets.upstreams(TestSecrets.none()));
       var client = new ProviderCalls.RecordingClient();
       ProviderResult<ObjectNode> result =
           models.forward(

@@ -92,7 +92,7 @@ class StoredCloudProvidersTest {
     return ModelDispatcher.of(
             settings(settings),
             new EgressSettings(List.of("127.0.0.1"), List.of(), true, Set.of()),
-            TestSecrets.of(Map.of(), TenantConnectionSource.of(_ -> stored)))
+            TestSecrets.upstreams(TestSecrets.of(Map.of(), TenantConnectionSource.of(_ -> stored))))
         .forward(
             ProviderCalls.call(
                 "own/claude-sonnet-4-6",

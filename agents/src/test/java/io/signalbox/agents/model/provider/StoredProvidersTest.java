@@ -18,6 +18,7 @@ import io.signalbox.protocol.connection.SecretValue;
 import io.signalbox.protocol.connection.StoredSecret;
 import io.signalbox.protocol.connection.TenantConnectionSource;
 import io.signalbox.protocol.connection.TenantConnections;
+import io.signalbox.protocol.connection.UpstreamAccess;
 import io.signalbox.protocol.llm.ModelApi;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import java.time.Duration;
@@ -65,7 +66,8 @@ class StoredProvidersTest {
         List.of(),
         Map.of(),
         Map.of(),
-        CloudAccess.NONE);
+        CloudAccess.NONE,
+        UpstreamAccess.NONE);
   }
 
   private void store(ProviderDefinition provider, String key) {
@@ -76,7 +78,9 @@ class StoredProvidersTest {
 
   private ModelDispatcher dispatcher(String settings, EgressSettings egress) {
     return ModelDispatcher.of(
-        ModelsSettings.from(ProviderCalls.settings(settings)), egress, secrets);
+        ModelsSettings.from(ProviderCalls.settings(settings)),
+        egress,
+        TestSecrets.upstreams(secrets));
   }
 
   private NodeConnectionDirectory directory(EgressSettings egress) {
@@ -235,7 +239,8 @@ class StoredProvidersTest {
                         List.of(),
                         Map.of(),
                         Map.of(),
-                        CloudAccess.NONE))
+                        CloudAccess.NONE,
+                        UpstreamAccess.NONE))
                 .stream()
                 .map(ValidationError::pointer)
                 .toList();

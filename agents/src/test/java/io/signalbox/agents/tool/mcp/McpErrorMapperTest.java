@@ -18,6 +18,7 @@ class McpErrorMapperTest {
             "https://u:secret@mcp.example:8443/s/secret?key=secret",
             Map.of(),
             Map.of(),
+            Optional.empty(),
             Optional.empty());
     var key = McpConnectionKey.ofGateway("default", "files", transport);
     var refused =

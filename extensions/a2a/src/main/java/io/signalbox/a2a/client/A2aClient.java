@@ -13,6 +13,7 @@ import io.signalbox.agents.tool.support.IdempotencyMarker;
 import io.signalbox.agents.tool.support.ToolExecutor;
 import io.signalbox.formats.wire.ServerSentEvents;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.connection.UpstreamAccess;
 import io.signalbox.protocol.model.ChatFormat;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Perform;
@@ -65,7 +66,8 @@ record A2aClient(ToolExecutor http, Perform call, ObjectNode options, boolean le
   }
 
   private boolean hasCredential() {
-    return options.has("headers") || options.path("endpoint").has("authentication");
+    return options.has("headers")
+        || !UpstreamAccess.of(options.path("endpoint")).equals(UpstreamAccess.NONE);
   }
 
   private ObjectNode withUrl(String url) {

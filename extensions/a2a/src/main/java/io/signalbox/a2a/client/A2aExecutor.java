@@ -20,6 +20,7 @@ import io.signalbox.formats.file.A2aFiles;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.agent.Attachment;
+import io.signalbox.protocol.connection.UpstreamAccess;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Perform;
 import io.signalbox.protocol.support.concurrent.Blocking;
@@ -92,7 +93,9 @@ record A2aExecutor(ToolExecutor http, Map<String, ToolCredential> credentials, I
     String address = config.path("url").asText();
     String card = address.endsWith(".json") ? address : address.replaceAll("/+$", "") + A2a.CARD;
     ObjectNode options = Json.object();
-    options.putObject("endpoint").put("uri", card);
+    var access = UpstreamAccess.of(config);
+    new UpstreamAccess(access.sharedPolicy(), access.tls())
+        .addTo(options.putObject("endpoint").put("uri", card));
     if (config.has("credential")) {
       ToolCredential credential =
           Optional.ofNullable(credentials.get(config.get("credential").asText()))

@@ -2,6 +2,7 @@ package io.signalbox.detectors.service;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.collect.Maps;
 import io.signalbox.agents.guardrail.DetectorDescriptor;
 import io.signalbox.agents.guardrail.DetectorUnavailableException;
 import io.signalbox.agents.model.pipeline.AttemptDemand;
@@ -14,7 +15,9 @@ import io.signalbox.agents.model.provider.ProviderResult;
 import io.signalbox.agents.model.routing.ModelFallbackRouter.Attempt;
 import io.signalbox.agents.model.routing.ModelFallbackRouter.RoutingRequest;
 import io.signalbox.agents.model.routing.RoutedResult;
+import io.signalbox.agents.tool.auth.UpstreamAuthorizer;
 import io.signalbox.agents.tool.egress.EgressGuard;
+import io.signalbox.agents.tool.http.OutboundRequest;
 import io.signalbox.agents.tool.http.RetryAfterHeader;
 import io.signalbox.agents.tool.secrets.SecretStore;
 import io.signalbox.agents.tool.support.CallException;
@@ -24,6 +27,7 @@ import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.agent.ModelAnswer;
+import io.signalbox.protocol.connection.UpstreamAccess;
 import io.signalbox.protocol.guardrail.Guardrail;
 import io.signalbox.protocol.llm.ModelApi;
 import io.signalbox.protocol.llm.TokenUsage;
@@ -33,27 +37,18 @@ import io.signalbox.protocol.quota.TenantLimits;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.protocol.support.json.UntrustedJson;
-import io.signalbox.protocol.support.net.OutboundProxy;
 import io.signalbox.protocol.thread.ModelCallRecord;
-import io.signalbox.protocol.trace.Traces;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandlers;
-import java.net.http.HttpTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.regex.Pattern;
+import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -71,7 +66,7 @@ public final class GuardrailServiceClient {
   /** The delay doubles, so one request waits about 16 seconds unless the service asks for more. */
   private static final int MAX_RETRIES = 6;
 
-  private final HttpClient client;
+  private final UpstreamAuthorizer upstreams;
   private final EgressGuard egress;
   private final Map<String, String> credentials;
   private final SecretStore secrets;
@@ -82,17 +77,12 @@ public final class GuardrailServiceClient {
    *
    * @param credentials the values of a judge's header from the settings, by name
    */
-  public GuardrailServiceClient(
-      HttpClient client,
-      EgressGuard egress,
-      Map<String, String> credentials,
-      SecretStore secrets,
-      ModelPipeline pipeline) {
-    this.client = client;
-    this.egress = egress;
+  public GuardrailServiceClient(DetectorDescriptor.Context node, Map<String, String> credentials) {
+    this.upstreams = node.upstreams();
+    this.egress = node.egress();
     this.credentials = Map.copyOf(credentials);
-    this.secrets = secrets;
-    this.pipeline = pipeline;
+    this.secrets = node.secrets();
+    this.pipeline = node.pipeline();
   }
 
   /** Returns the secret that a check names. A judge's credential in the settings comes first. */
@@ -146,21 +136,15 @@ public final class GuardrailServiceClient {
     JsonNode options = query.options();
     URI url = address(service, options);
     String body = new String(RawJson.serialize(service.body(query)), StandardCharsets.UTF_8);
-    Duration timeout =
-        options.has("timeout") ? Duration.parse(options.get("timeout").asText()) : DEFAULT_TIMEOUT;
-    HttpRequest.Builder request =
-        OutboundProxy.newRequest(url)
-            .timeout(timeout)
-            .header("Content-Type", "application/json")
-            .POST(HttpRequest.BodyPublishers.ofString(body));
-    authenticate(
-            service,
-            new GuardrailService.Request(url, body, options, pipeline.clock().instant()),
-            source.run().tenant())
-        .forEach(request::header);
+    var unsigned = new GuardrailService.Request(url, body, options, pipeline.clock().instant());
+    var headers =
+        Maps.transformValues(authenticate(service, unsigned, source.run().tenant()), List::of);
+    var request =
+        new OutboundRequest("POST", url, headers, Optional.of(ByteString.fromString(body)), false)
+            .withHeader("Content-Type", "application/json");
     int characters = query.documents().stream().mapToInt(String::length).sum();
     try (EgressGuard.Permit _ = egress.permit(url)) {
-      return new JudgeCall(service.name(), source, request.build(), characters).execute();
+      return new JudgeCall(service.name(), source, request, options, characters).execute();
     } catch (RefusalException e) {
       throw JudgeCall.notAsked(service.name(), e.getMessage());
     } catch (CallException e) {
@@ -238,7 +222,8 @@ public final class GuardrailServiceClient {
     private static final int MAX_RESPONSE_BYTES = 4 * 1024 * 1024;
 
     private final String detector;
-    private final HttpRequest request;
+    private final OutboundRequest request;
+    private final JsonNode options;
     private final int characters;
     private final ModelCaller caller;
     private final ModelPriceTable prices;
@@ -266,7 +251,12 @@ public final class GuardrailServiceClient {
     }
 
     JudgeCall(
-        String detector, DetectorDescriptor.Source source, HttpRequest request, int characters) {
+        String detector,
+        DetectorDescriptor.Source source,
+        OutboundRequest request,
+        JsonNode options,
+        int characters) {
+      this.options = options;
       this.detector = detector;
       this.request = request;
       this.characters = characters;
@@ -322,16 +312,15 @@ public final class GuardrailServiceClient {
     @Override
     public ProviderResult<JsonNode> send(Attempt attempt, Optional<Integer> limit) {
       int maxBytes = detector.equals(JudgeService.NAME) ? MAX_JUDGE_BYTES : MAX_RESPONSE_BYTES;
-      HttpRequest.Builder traced = HttpRequest.newBuilder(request, (_, _) -> true);
-      Traces.propagate(traced::setHeader);
-      CompletableFuture<HttpResponse<String>> sent =
-          client.sendAsync(
-              traced.build(), BodyHandlers.limiting(BodyHandlers.ofString(), maxBytes));
+      Duration timeout =
+          options.has("timeout")
+              ? Duration.parse(options.get("timeout").asText())
+              : DEFAULT_TIMEOUT;
+      var http = upstreams.transport().scope(timeout).withMaxBytes(maxBytes);
       try {
-        // The request's own timeout ends with the headers, and so does not cover a stalled body.
-        HttpResponse<String> response =
-            sent.get(request.timeout().orElseThrow().toMillis(), TimeUnit.MILLISECONDS);
-        int status = response.statusCode();
+        var access = UpstreamAccess.of(options);
+        var response = http.send(request, upstreams.authorize(caller.origin().tenant(), access));
+        int status = response.status();
         Optional<Duration> retryAfter =
             RetryAfterHeader.of(response.headers(), pipeline.clock().instant());
         if (status == 429 || (status == 503 && retryAfter.isPresent())) {
@@ -341,25 +330,24 @@ public final class GuardrailServiceClient {
                       detector + "-" + status, retryAfter.orElse(Duration.ZERO)));
         }
         return status == 200
-            ? read(UntrustedJson.READER.readTree(response.body()))
+            ? read(UntrustedJson.READER.readTree(response.text()))
             : fail(
                 status,
                 String.valueOf(status),
                 "The service responded with HTTP status " + status + " instead of 200.");
       } catch (JsonProcessingException _) {
         return fail(502, "unreachable", "The service's response is not JSON.");
-      } catch (ExecutionException | TimeoutException e) {
-        boolean isLate =
-            e instanceof TimeoutException || e.getCause() instanceof HttpTimeoutException;
-        return fail(
-            isLate ? 504 : 502,
-            "unreachable",
-            isLate ? "The service did not answer in time." : "The request failed: " + e.getCause());
-      } catch (InterruptedException _) {
-        Thread.currentThread().interrupt();
-        return fail(499, "interrupted", "The request to the service was interrupted.");
-      } finally {
-        sent.cancel(true);
+      } catch (CallException e) {
+        if (Thread.currentThread().isInterrupted()) {
+          return fail(499, "interrupted", "The request to the service was interrupted.");
+        }
+
+        return switch (e.failedStatus()) {
+          case 400, 401, 403 ->
+              fail(401, "credential", "The credential cannot be used: " + e.detail());
+          case 408 -> fail(504, "unreachable", "The service did not answer in time.");
+          default -> fail(502, "unreachable", "The request failed: " + e.detail());
+        };
       }
     }
 

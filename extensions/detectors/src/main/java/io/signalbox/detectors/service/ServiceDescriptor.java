@@ -10,6 +10,7 @@ import io.signalbox.agents.guardrail.DetectorUnavailableException;
 import io.signalbox.agents.guardrail.Redactor;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.JsonDigest;
+import io.signalbox.protocol.connection.UpstreamAccess;
 import io.signalbox.protocol.guardrail.GuardrailStage;
 import io.signalbox.text.pii.DetectorMatch;
 import java.net.URI;
@@ -22,6 +23,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -59,7 +61,8 @@ public record ServiceDescriptor(
 
   @Override
   public Set<String> optionNames() {
-    return Sets.union(Set.of("url", "timeout", "credential"), service.optionNames());
+    var common = Set.of("url", "timeout", "credential", "authentication", "tls");
+    return Sets.union(common, service.optionNames());
   }
 
   @Override
@@ -77,12 +80,17 @@ public record ServiceDescriptor(
     if (service.needsCredential() && secrets(options).isEmpty()) {
       errors.accept("credential", "must name the secret that holds the service's key");
     }
+    UpstreamAccess.of(options).validate(url, (at, it) -> errors.accept(at.split("/", -1)[1], it));
+    if (options.hasNonNull("authentication") && options.hasNonNull("credential")) {
+      errors.accept("credential", "cannot be combined with authentication");
+    }
     service.validate(options, errors);
   }
 
   @Override
   public List<String> secrets(JsonNode options) {
-    return GuardrailServiceClient.credentialOf(options).stream().toList();
+    var credential = GuardrailServiceClient.credentialOf(options).stream();
+    return Stream.concat(credential, UpstreamAccess.of(options).secrets().stream()).toList();
   }
 
   @Override

@@ -12,6 +12,7 @@ import io.signalbox.agents.guardrail.InspectionScope;
 import io.signalbox.agents.model.provider.ModelPrice;
 import io.signalbox.agents.tool.egress.EgressGuard;
 import io.signalbox.agents.tool.egress.EgressSettings;
+import io.signalbox.agents.tool.secrets.TestSecrets;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.access.Owner;
@@ -24,7 +25,6 @@ import io.signalbox.text.pii.DetectorMatch;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.http.HttpClient;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -86,12 +86,13 @@ class JudgeDetectorTest {
     EgressGuard egress =
         new EgressGuard(new EgressSettings(List.of("*"), List.of(), loopback, Set.of()));
     return new GuardrailServiceClient(
-        HttpClient.newHttpClient(),
-        egress,
-        Map.of(),
-        TestGuardrails.secrets(Map.of()),
-        TestGuardrails.pipeline(
-            ModelCallRules.NONE, Map.of("own/guard", new ModelPrice(2, 10)), logged::add));
+        new DetectorDescriptor.Context(
+            egress,
+            TestGuardrails.secrets(Map.of()),
+            TestGuardrails.pipeline(
+                ModelCallRules.NONE, Map.of("own/guard", new ModelPrice(2, 10)), logged::add),
+            TestSecrets.upstreams(TestSecrets.none())),
+        Map.of());
   }
 
   @Test

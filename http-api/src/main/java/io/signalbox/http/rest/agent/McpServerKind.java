@@ -21,7 +21,6 @@ import io.signalbox.jq.Expressions;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.ValidationError;
 import io.signalbox.protocol.account.ConnectionTarget;
-import io.signalbox.protocol.account.UserAuthentication;
 import io.signalbox.protocol.catalog.Catalog;
 import io.signalbox.protocol.catalog.CatalogResource;
 import io.signalbox.protocol.catalog.McpServerCatalog;
@@ -59,7 +58,6 @@ public record McpServerKind(SecretUseCheck secrets) implements ResourceKind<McpS
       List.of("health", "trouble", "since", "seenAt", "offered", "changes", "leftOut");
   private static final Set<String> CREDENTIAL_HEADERS =
       Set.of("authorization", "proxy-authorization", "cookie", "x-api-key", "api-key");
-  private static final Set<String> SCHEMES = Set.of("basic", "bearer", "digest", "oauth2", "oidc");
 
   @Override
   public Identity identity() {
@@ -89,6 +87,9 @@ public record McpServerKind(SecretUseCheck secrets) implements ResourceKind<McpS
       context.formatLevel().require(9, "The field failsWhen");
     }
     server.waitWhileDown().ifPresent(_ -> context.formatLevel().require(9, "waitWhileDown"));
+    if (server.reach() instanceof McpTransportConfig.Http http && http.tls().isPresent()) {
+      context.formatLevel().require(9, "The field tls");
+    }
     secrets.require(context.call(), server.reach().secretReferences());
     ConnectionTarget.of(name, server.reach())
         .ifPresent(it -> UserAuthenticationCheck.require(context, secrets, it));
@@ -150,12 +151,7 @@ public record McpServerKind(SecretUseCheck secrets) implements ResourceKind<McpS
                 fields.texts("args"),
                 fields.textMap("env"),
                 fields.textMap("secrets"))
-            : new McpTransportConfig.Http(
-                fields.requiredText("url"),
-                fields.textMap("headers"),
-                fields.textMap("secrets"),
-                fields.object("authentication"));
-    validateCredentials(connection, fields);
+            : parseHttp(fields);
     String prefix = fields.any("prefix").map(JsonNode::asText).orElse(name + ".");
     ToolRisk risk = parseRisk(fields).orElse(ToolRisk.WRITE);
     Optional<JsonNode> trust = fields.any("trustAnnotations");
@@ -277,32 +273,18 @@ public record McpServerKind(SecretUseCheck secrets) implements ResourceKind<McpS
    * Requires a server's credentials to be references to secrets, because its definition is stored,
    * listed and journaled with each call.
    */
-  private static void validateCredentials(McpTransportConfig transport, JsonFieldReader fields) {
-    if (!(transport instanceof McpTransportConfig.Http http)) {
-      return;
-    }
-    for (String header : http.headers().keySet()) {
+  private static McpTransportConfig parseHttp(JsonFieldReader fields) {
+    String url = fields.requiredText("url");
+    Map<String, String> headers = fields.textMap("headers");
+    for (String header : headers.keySet()) {
       if (CREDENTIAL_HEADERS.contains(header.toLowerCase(Locale.ROOT))) {
         fields
             .nestedObject("headers")
             .addError(header, "is a credential: name its secret under 'secrets' instead");
       }
     }
-    JsonNode policy = http.authentication().orElseGet(Json::object);
-    for (var scheme : policy.properties()) {
-      if (scheme.getKey().equals("user")) {
-        var _ = UserAuthentication.parse(fields.nestedObject("authentication"));
-      } else if (!SCHEMES.contains(scheme.getKey())) {
-        fields.addError("authentication", "has the unknown scheme '" + scheme.getKey() + "'");
-      } else if (!scheme.getValue().path("use").isTextual() || scheme.getValue().size() != 1) {
-        String rule =
-            "must be {use: SECRET}, where the secret is a JSON object with the fields that the"
-                + " scheme requires";
-        fields.nestedObject("authentication").addError(scheme.getKey(), rule);
-      }
-    }
-    if (policy.size() > 1) {
-      fields.addError("authentication", "must have one scheme");
-    }
+    var access = UserAuthenticationCheck.parse(fields, url);
+    return new McpTransportConfig.Http(
+        url, headers, fields.textMap("secrets"), access.authentication(), access.tls());
   }
 }

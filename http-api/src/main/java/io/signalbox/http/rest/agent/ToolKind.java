@@ -19,6 +19,7 @@ import io.signalbox.protocol.account.ConnectionTarget;
 import io.signalbox.protocol.approval.ApprovalPolicy;
 import io.signalbox.protocol.catalog.Catalog;
 import io.signalbox.protocol.catalog.CatalogResource;
+import io.signalbox.protocol.connection.UpstreamAccess;
 import io.signalbox.protocol.reference.ResourceId;
 import io.signalbox.protocol.support.json.JsonFieldReader;
 import io.signalbox.protocol.tool.ActionDeclaration;
@@ -51,9 +52,6 @@ public record ToolKind(
           "mcp", "is mcp; change the tool under 'tools' with PUT /v1/mcp-servers/NAME",
           "openapi",
               "is openapi; change the tool under 'tools' with PUT /v1/openapi-services/NAME");
-
-  /** The fields in which workflows and MCP servers take credentials, and tools do not. */
-  private static final List<String> IGNORED_CONFIG = List.of("authentication", "secrets");
 
   private static final String CREDENTIAL_REMEDY =
       "set config.credential to {secret: NAME}, or"
@@ -88,7 +86,8 @@ public record ToolKind(
   public ObjectNode describe(ResourceContext context, String name) {
     ObjectNode json = ResourceKind.super.describe(context, name);
     if (json.path("config").has("authentication")
-        && !json.at("/config/authentication").has("user")) {
+        && !json.at("/config/authentication").has("user")
+        && UpstreamAccess.of(json.path("config")).sharedPolicy().isEmpty()) {
       json.put("notice", "Calls do not use config.authentication; " + CREDENTIAL_REMEDY + ".");
     }
     health.of(context.tenant(), name).ifPresent(it -> json.set("health", Json.tree(it)));
@@ -114,6 +113,7 @@ public record ToolKind(
   @Override
   public Catalog.Saved store(ResourceContext context, String name, ToolDefinition tool) {
     context.requireActionSupport(tool.action().stream());
+    UpstreamAccess.of(tool.config()).requireSupport(context.formatLevel());
     tool.waitWhileDown().ifPresent(_ -> context.formatLevel().require(9, "waitWhileDown"));
     tool.failsWhen().ifPresent(_ -> context.formatLevel().require(9, "The field failsWhen"));
     if (!tool.trust().directories().isEmpty()) {
@@ -186,13 +186,11 @@ public record ToolKind(
     Optional<JsonNode> config = fields.object("config");
     JsonFieldReader configFields = fields.openObject("config");
     boolean isPersonal = config.filter(it -> it.path("authentication").has("user")).isPresent();
-    if (isPersonal) {
+    if (config.filter(it -> it.hasNonNull("authentication") || it.hasNonNull("tls")).isPresent()) {
       UserAuthenticationCheck.validateTool(fields, kind, config.orElseThrow());
     }
-    for (String field : isPersonal ? List.of("secrets") : IGNORED_CONFIG) {
-      if (configFields.any(field).isPresent()) {
-        configFields.addError(field, "is not supported by tools; " + CREDENTIAL_REMEDY);
-      }
+    if (configFields.any("secrets").isPresent()) {
+      configFields.addError("secrets", "is not supported by tools; " + CREDENTIAL_REMEDY);
     }
     if (isPersonal && configFields.any(ActingAccount.FIELD).isPresent()) {
       configFields.addError(ActingAccount.FIELD, "is set by the gateway for each call; remove it");

@@ -8,36 +8,45 @@ import io.signalbox.http.rest.resource.ResourceContext;
 import io.signalbox.protocol.account.ConnectionTarget;
 import io.signalbox.protocol.account.UserAuthentication;
 import io.signalbox.protocol.connection.SecretOrigins;
+import io.signalbox.protocol.connection.UpstreamAccess;
 import io.signalbox.protocol.support.json.JsonFieldReader;
-import java.util.Optional;
 
 /** Checks the definitions that have the block {@code authentication.user}. */
 public final class UserAuthenticationCheck {
   private UserAuthenticationCheck() {}
 
-  /** Reads the field {@code authentication}, which excludes the field of a shared credential. */
-  public static Optional<JsonNode> parse(JsonFieldReader fields, String sharedCredential) {
-    Optional<JsonNode> block = fields.object("authentication");
-    if (block.isPresent()) {
+  /** Reads the access of an upstream that may have the block. It excludes the other fields. */
+  public static UpstreamAccess parse(JsonFieldReader fields, String url, String... excluded) {
+    UpstreamAccess access = UpstreamAccess.read(fields);
+    if (access.authentication().filter(it -> it.has("user")).isPresent()) {
       var _ = UserAuthentication.parse(fields.nestedObject("authentication"));
-      if (fields.any(sharedCredential).filter(it -> !it.isNull()).isPresent()) {
-        fields.addError(sharedCredential, "cannot be combined with authentication");
+    }
+    var shared = access.authentication().filter(it -> !it.has("user") || it.size() > 1);
+    new UpstreamAccess(shared, access.tls()).validate(url, fields::addErrorAt);
+    for (String field : excluded) {
+      if (access.authentication().isPresent()
+          && fields.any(field).filter(it -> !it.isNull()).isPresent()) {
+        fields.addError(field, "cannot be combined with authentication");
       }
     }
-    return block;
+    return access;
   }
 
-  /** A tool may send a person's token only from the gateway, and only to one fixed origin. */
+  /** A tool proves its identity to one fixed origin, and a person's only from the gateway. */
   static void validateTool(JsonFieldReader tool, String kind, JsonNode config) {
     JsonFieldReader fields = tool.nestedObject("config");
     config.fieldNames().forEachRemaining(fields::ignore);
-    parse(fields, "credential");
+    var access = parse(fields, config.path("url").asText(), "credential");
+    String field = access.authentication().isPresent() ? "authentication" : "tls";
     String origin = ConnectionTarget.originOf(config.path("url").asText());
-    if (!kind.equals("http") || tool.text("connector").isPresent()) {
-      fields.addError("authentication", "applies only to an http tool without a connector");
+    if (config.path("authentication").has("user")
+        && (!kind.equals("http") || tool.text("connector").isPresent())) {
+      fields.addError(field, "applies only to an http tool without a connector");
+    } else if (kind.equals("sql")) {
+      fields.addError(field, "applies only to http and a2a tools");
     } else if (SecretOrigins.parse(origin).isEmpty()
         || !origin.equals(ConnectionTarget.originOf(config.at("/probe/url").asText(origin)))) {
-      fields.addError("authentication", "needs a url with a fixed host, which a probe must share");
+      fields.addError(field, "needs a url with a fixed host, which a probe must share");
     }
   }
 

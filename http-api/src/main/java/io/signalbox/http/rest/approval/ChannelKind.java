@@ -10,6 +10,7 @@ import io.signalbox.protocol.approval.NotificationChannel;
 import io.signalbox.protocol.approval.NotificationChannel.Kind;
 import io.signalbox.protocol.approval.NotificationChannel.Person;
 import io.signalbox.protocol.catalog.Catalog;
+import io.signalbox.protocol.connection.UpstreamAccess;
 import io.signalbox.protocol.support.json.JsonFieldReader;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -43,6 +44,7 @@ public record ChannelKind(SecretUseCheck secrets) implements ResourceKind<Notifi
 
   @Override
   public Catalog.Saved store(ResourceContext context, String name, NotificationChannel channel) {
+    UpstreamAccess.of(channel.config()).requireSupport(context.formatLevel());
     secrets.require(context.call(), channel.secretNames());
     return ResourceKind.super.store(context, name, channel);
   }
@@ -77,6 +79,8 @@ public record ChannelKind(SecretUseCheck secrets) implements ResourceKind<Notifi
       case WEBHOOK -> {
         validateUrl(configFields, "url", true);
         validateSecretName(configFields, "secret");
+        UpstreamAccess.read(configFields)
+            .validate(config.path("url").asText(), configFields::addErrorAt);
       }
     }
     return new NotificationChannel(name, kind, people, config);

@@ -22,6 +22,7 @@ import io.signalbox.protocol.catalog.CatalogResource;
 import io.signalbox.protocol.connection.CloudAccess;
 import io.signalbox.protocol.connection.ConnectionDirectory;
 import io.signalbox.protocol.connection.ProviderDefinition;
+import io.signalbox.protocol.connection.UpstreamAccess;
 import io.signalbox.protocol.run.SecretMarker;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.protocol.support.json.JsonFieldReader;
@@ -80,6 +81,7 @@ public record ProviderKind(ConnectionDirectory directory)
           "The provider '%s' has a key or an address in the gateway's settings or environment, which take precedence. Remove them there and restart, or choose another name."
               .formatted(name));
     }
+    provider.access().requireSupport(context.formatLevel());
     new SecretUseCheck(directory).require(context.call(), provider.secrets());
     directory
         .findIdentityRefusal(context.call().tenant(), provider)
@@ -161,9 +163,11 @@ public record ProviderKind(ConnectionDirectory directory)
         Stream.of(kindError, urlError, secretError, apiError).flatMap(Optional::stream).toList();
     var prices = PriceParser.parseAll(fields, MAX_PRICES);
     var models = parseModels(fields);
+    var access = UpstreamAccess.read(fields);
+    access.validate(baseUrl.orElse(""), fields::addErrorAt);
     var provider =
         new ProviderDefinition(
-            name, kind, baseUrl, secret, apis, prices, models, parseCloudAccess(fields));
+            name, kind, baseUrl, secret, apis, prices, models, parseCloudAccess(fields), access);
     (errors.isEmpty() ? directory.validate(provider) : errors)
         .forEach(it -> fields.addErrorAt(it.pointer(), it.message()));
     return provider;

@@ -10,37 +10,75 @@ import com.nimbusds.jose.Payload;
 import com.nimbusds.jose.crypto.ECDSASigner;
 import com.nimbusds.jose.crypto.RSASSASigner;
 import com.nimbusds.jose.crypto.opts.AllowWeakRSAKey;
+import com.nimbusds.jose.jwk.AsymmetricJWK;
+import com.nimbusds.jose.jwk.JWK;
 import com.nimbusds.jose.util.Base64URL;
+import com.nimbusds.jose.util.X509CertUtils;
 import io.signalbox.protocol.Sha256;
+import io.signalbox.protocol.support.tls.PemParser;
+import io.signalbox.protocol.support.tls.TlsIdentity;
 import java.nio.charset.StandardCharsets;
-import java.security.GeneralSecurityException;
-import java.security.KeyFactory;
 import java.security.PrivateKey;
+import java.security.cert.X509Certificate;
 import java.security.interfaces.ECPrivateKey;
-import java.security.spec.InvalidKeySpecException;
-import java.security.spec.PKCS8EncodedKeySpec;
-import java.util.Base64;
+import java.text.ParseException;
 import java.util.Optional;
 import java.util.Set;
 
 /** Signs the assertions of token requests. The issuer decides whether a key is long enough. */
-public final class JwtSigner {
-  private JwtSigner() {}
+public record JwtSigner(
+    PrivateKey key, Optional<String> keyId, Optional<X509Certificate> certificate) {
+  /**
+   * Reads a key in PEM format or as a JWK. Its id and its certificate may be empty.
+   *
+   * @throws IllegalArgumentException with a message that continues the name of the source
+   */
+  public static JwtSigner of(String key, String keyId, String certificate) {
+    Optional<String> id = Optional.of(keyId).filter(it -> !it.isEmpty());
+    if (key.stripLeading().startsWith("{")) {
+      return ofJwk(key, id);
+    }
+    if (certificate.isEmpty() && !key.contains("BEGIN CERTIFICATE")) {
+      return new JwtSigner(PemParser.readKey(key), id, Optional.empty());
+    }
+    var identity = TlsIdentity.parse(key + certificate);
+    return new JwtSigner(identity.key(), id, Optional.of(identity.chain().getFirst()));
+  }
 
-  /** Returns the JWT, or nothing unless the text holds an RSA or P-256 key in PKCS #8. */
-  public static Optional<String> withKey(String pem, JsonNode claims) {
+  private static JwtSigner ofJwk(String json, Optional<String> keyId) {
     try {
-      PrivateKey key = parseKey(pem);
-      JWSObject jwt =
-          unsigned(key instanceof ECPrivateKey ? JWSAlgorithm.ES256 : JWSAlgorithm.RS256, claims);
+      JWK jwk = JWK.parse(json);
+      if (jwk.isPrivate() && jwk instanceof AsymmetricJWK pair) {
+        var id = keyId.or(() -> Optional.ofNullable(jwk.getKeyID()));
+        return new JwtSigner(pair.toPrivateKey(), id, Optional.empty());
+      }
+    } catch (ParseException | JOSEException _) {
+      // The library's message could quote the key.
+    }
+    throw new IllegalArgumentException("holds a JWK that is not a private RSA or P-256 key.");
+  }
+
+  /** Returns the JWT. A certificate selects PS256 and {@code x5t#S256}, as Entra ID documents. */
+  public String sign(JsonNode claims) {
+    var ofRsa = certificate.isPresent() ? JWSAlgorithm.PS256 : JWSAlgorithm.RS256;
+    var header = new JWSHeader.Builder(key instanceof ECPrivateKey ? JWSAlgorithm.ES256 : ofRsa);
+    keyId.ifPresent(header::keyID);
+    certificate.ifPresent(it -> header.x509CertSHA256Thumbprint(new Base64URL(thumbprint(it))));
+    JWSObject jwt = unsigned(header, claims);
+    try {
       jwt.sign(
           key instanceof ECPrivateKey it
               ? new ECDSASigner(it)
               : new RSASSASigner(key, Set.of(AllowWeakRSAKey.getInstance())));
-      return Optional.of(jwt.serialize());
-    } catch (GeneralSecurityException | JOSEException | IllegalArgumentException _) {
-      return Optional.empty();
+      return jwt.serialize();
+    } catch (JOSEException | IllegalArgumentException _) {
+      throw new IllegalArgumentException("holds a key that is not an RSA or P-256 key.");
     }
+  }
+
+  /** Returns the certificate's SHA-256 digest in Base64url. */
+  public static String thumbprint(X509Certificate certificate) {
+    return X509CertUtils.computeSHA256Thumbprint(certificate).toString();
   }
 
   /**
@@ -49,25 +87,18 @@ public final class JwtSigner {
    * @throws IllegalArgumentException if the secret is empty
    */
   public static String withSecret(String secret, JsonNode claims) {
-    byte[] input = unsigned(JWSAlgorithm.HS256, claims).getSigningInput();
+    byte[] input = unsigned(new JWSHeader.Builder(JWSAlgorithm.HS256), claims).getSigningInput();
     byte[] mac = Sha256.hmac(secret.getBytes(StandardCharsets.UTF_8), input);
     return new String(input, StandardCharsets.US_ASCII) + "." + Base64URL.encode(mac);
   }
 
-  private static JWSObject unsigned(JWSAlgorithm algorithm, JsonNode claims) {
-    return new JWSObject(
-        new JWSHeader.Builder(algorithm).type(JOSEObjectType.JWT).build(),
-        new Payload(claims.toString()));
+  private static JWSObject unsigned(JWSHeader.Builder header, JsonNode claims) {
+    return new JWSObject(header.type(JOSEObjectType.JWT).build(), new Payload(claims.toString()));
   }
 
-  private static PrivateKey parseKey(String pem) throws GeneralSecurityException {
-    var spec =
-        new PKCS8EncodedKeySpec(
-            Base64.getMimeDecoder().decode(pem.replaceAll("-----[A-Z ]+-----", "")));
-    try {
-      return KeyFactory.getInstance("EC").generatePrivate(spec);
-    } catch (InvalidKeySpecException _) {
-      return KeyFactory.getInstance("RSA").generatePrivate(spec);
-    }
+  /** Omits the key. */
+  @Override
+  public String toString() {
+    return "JwtSigner";
   }
 }

@@ -1,27 +1,27 @@
 package io.signalbox.protocol.support.tls;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import com.google.common.cache.CacheBuilder;
 import com.google.common.cache.CacheLoader;
 import com.google.common.cache.LoadingCache;
 import io.signalbox.protocol.support.net.Certificates;
-import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
-import java.security.KeyFactory;
 import java.security.KeyStore;
 import java.security.PrivateKey;
+import java.security.Signature;
 import java.security.cert.X509Certificate;
-import java.security.spec.PKCS8EncodedKeySpec;
+import java.security.interfaces.ECKey;
+import java.security.interfaces.RSAKey;
 import java.time.Duration;
-import java.util.Base64;
+import java.time.Instant;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Function;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
-import org.apache.pekko.pki.pem.DERPrivateKeyLoader;
-import org.apache.pekko.pki.pem.PEMDecoder;
 
 /**
  * A certificate chain and its private key. Identities are equal only if their keys are, so a public
@@ -30,40 +30,48 @@ import org.apache.pekko.pki.pem.PEMDecoder;
 public record TlsIdentity(List<X509Certificate> chain, PrivateKey key) {
   private static final int MAX_CLIENTS = 64;
 
-  /** PKCS #8, or PKCS #1, which cert-manager writes by default. */
-  private static final Pattern KEY =
-      Pattern.compile("-----BEGIN (RSA )?PRIVATE KEY-----([^-]+)-----END [A-Z ]+-----");
-
-  /**
-   * Parses a chain, which starts with the own certificate, and a key. Both are in PEM format.
-   *
-   * @throws IllegalArgumentException with a message that continues the name of the source, such as
-   *     "holds no certificate". It never quotes the key.
-   */
-  public static TlsIdentity parse(String certificates, String key) {
-    String withoutKey = KEY.matcher(certificates).replaceAll("").strip();
-    return of(Certificates.parse(withoutKey.getBytes(StandardCharsets.UTF_8)), key);
+  /** Parses a key and its certificates, in any order. It fails like {@link PemParser}. */
+  public static TlsIdentity parse(String pem) {
+    return of(PemParser.readCertificates(pem), pem);
   }
 
-  /** Like {@link #parse}, for a chain that has been read. */
-  public static TlsIdentity of(List<X509Certificate> chain, String key) {
-    Matcher pem = KEY.matcher(key);
-    if (!pem.find()) {
-      throw new IllegalArgumentException(
-          "holds no private key in unencrypted PKCS #8 (BEGIN PRIVATE KEY). Convert it with `openssl pkcs8 -topk8 -nocrypt`.");
+  /** Like {@link #parse}, for certificates that have been read. */
+  public static TlsIdentity of(List<X509Certificate> certificates, String pem) {
+    PrivateKey key = PemParser.readKey(pem);
+    var next = certificates.stream().filter(it -> certifies(it, key)).findFirst();
+    checkArgument(next.isPresent(), "holds no key that matches the certificate.");
+    Set<X509Certificate> chain = new LinkedHashSet<>();
+    while (next.isPresent() && chain.add(next.get())) {
+      var name = next.get().getIssuerX500Principal();
+      next =
+          certificates.stream()
+              .filter(it -> it.getSubjectX500Principal().equals(name) && !chain.contains(it))
+              .findFirst();
     }
-    String algorithm = chain.getFirst().getPublicKey().getAlgorithm();
+    return new TlsIdentity(List.copyOf(chain), key);
+  }
+
+  private static boolean certifies(X509Certificate certificate, PrivateKey key) {
+    if (key instanceof RSAKey own && certificate.getPublicKey() instanceof RSAKey certified) {
+      return own.getModulus().equals(certified.getModulus());
+    }
     try {
-      byte[] pkcs8 =
-          pem.group(1) == null
-              ? Base64.getMimeDecoder().decode(pem.group(2))
-              : DERPrivateKeyLoader.load(PEMDecoder.decode(pem.group())).getEncoded();
-      var spec = new PKCS8EncodedKeySpec(pkcs8);
-      return new TlsIdentity(chain, KeyFactory.getInstance(algorithm).generatePrivate(spec));
-    } catch (GeneralSecurityException | RuntimeException _) {
-      throw new IllegalArgumentException(
-          "holds no key that matches the certificate's algorithm " + algorithm + ".");
+      var signer = Signature.getInstance(key instanceof ECKey ? "SHA256withECDSA" : "EdDSA");
+      signer.initSign(key);
+      byte[] signature = signer.sign();
+      signer.initVerify(certificate.getPublicKey());
+      return signer.verify(signature);
+    } catch (GeneralSecurityException _) {
+      return false;
     }
+  }
+
+  /** Fails like {@link #parse}, because a server would only end the connection. */
+  public void requireValidAt(Instant now) {
+    Instant from = chain.getFirst().getNotBefore().toInstant();
+    Instant until = chain.getFirst().getNotAfter().toInstant();
+    checkArgument(!now.isBefore(from), "holds a certificate that is not valid before %s.", from);
+    checkArgument(!now.isAfter(until), "holds a certificate that expired at %s.", until);
   }
 
   /**

@@ -212,11 +212,12 @@ record VertexDescriptor(Supplier<CloudEnvironment> cloud) implements ProviderDes
               .put("aud", endpoint.toString())
               .put("iat", now)
               .put("exp", now + LIFETIME_SECONDS);
-      String problem =
-          "The service account has no valid private key. Use its key file as Google issued it.";
-      return JwtSigner.withKey(privateKey, claims)
-          .map(TokenForm::assertion)
-          .orElseThrow(() -> CallException.unauthenticated(problem));
+      try {
+        return TokenForm.assertion(JwtSigner.of(privateKey, "", "").sign(claims));
+      } catch (IllegalArgumentException _) {
+        throw CallException.unauthenticated(
+            "The service account has no valid private key. Use its key file as Google issued it.");
+      }
     }
   }
 }

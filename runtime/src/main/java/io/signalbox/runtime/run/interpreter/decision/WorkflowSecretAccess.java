@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.access.Caller;
 import io.signalbox.protocol.access.Teams;
 import io.signalbox.protocol.connection.StoredSecret;
+import io.signalbox.protocol.connection.UpstreamAccess;
 import io.signalbox.protocol.definition.WorkflowDefinition;
 import io.signalbox.protocol.run.SecretMarker;
 import io.signalbox.runtime.catalog.TenantRules;
@@ -18,8 +19,6 @@ import java.util.stream.Stream;
  * evaluated arguments, so it also covers a name that an expression or the input supplied.
  */
 public record WorkflowSecretAccess(WorkflowDefinition definition, TenantRules rules) {
-  private static final List<String> AUTHENTICATIONS =
-      List.of("/endpoint/authentication", "/authentication", "/document/endpoint/authentication");
 
   /** Returns the declared stored secrets that the author may use. Executors resolve no others. */
   public List<String> permittedStored() {
@@ -39,8 +38,12 @@ public record WorkflowSecretAccess(WorkflowDefinition definition, TenantRules ru
             .filter(it -> !it.equals(SecretMarker.AUTHORIZATION))
             .map(it -> SecretMarker.of(it, "").secret());
     Stream<String> named =
-        AUTHENTICATIONS.stream()
-            .flatMap(it -> arguments.at(it).valueStream())
+        UpstreamAccess.ofCall(arguments)
+            .flatMap(
+                it ->
+                    Stream.concat(
+                        it.authentication().stream().flatMap(JsonNode::valueStream),
+                        it.tls().stream()))
             .flatMap(it -> Stream.ofNullable(it.path("use").textValue()));
     return Stream.concat(marked, named).flatMap(it -> check(it).stream()).findFirst();
   }

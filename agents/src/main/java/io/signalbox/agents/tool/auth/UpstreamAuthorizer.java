@@ -1,0 +1,19 @@
+package io.signalbox.agents.tool.auth;
+
+import io.signalbox.agents.tool.http.OutboundHttpTransport;
+import io.signalbox.agents.tool.http.RequestAuthorization;
+import io.signalbox.agents.tool.secrets.SecretStore;
+import io.signalbox.agents.tool.support.CallException;
+import io.signalbox.protocol.connection.UpstreamAccess;
+
+/** Authorizes the requests of providers, guardrails and channels. Methods block. */
+public record UpstreamAuthorizer(
+    OutboundHttpTransport transport, SecretStore secrets, OAuthTokenCache tokens) {
+  /** Returns the authorization for one request, from the current values of the secrets. */
+  public RequestAuthorization authorize(String tenant, UpstreamAccess access) throws CallException {
+    return access.equals(UpstreamAccess.NONE)
+        ? RequestAuthorization.NONE
+        : new AuthorizationResolver(tokens)
+            .resolve(access, tenant, secrets.forTenant(tenant), RequestAuthorization.NONE);
+  }
+}
