@@ -256,6 +256,7 @@ final class NodeAssembly implements AutoCloseable {
                 settings.agents().tools().http(), settings.agents().tools().egress())),
         missingCredentials,
         resourceKinds,
+        directory,
         routes -> extensions.api(node, routes),
         agents.models(),
         runtime.directCalls(),

@@ -365,7 +365,7 @@ class AuthorizationMatrixJourney {
       if (route.pattern().matches("/v1/runs/[^/]+/(recording|comparison)")) {
         permission += "', 'thread:read";
       }
-      if (route.method().equals("PUT") && route.pattern().equals("/v1/channels/{name}")) {
+      if (route.method().equals("PUT") && route.pattern().matches("/v1/(channels|hooks)/.*")) {
         permission += "', 'admin:secret:hook-key:use";
       }
       // Only a lead or an administrator adopts a schedule.

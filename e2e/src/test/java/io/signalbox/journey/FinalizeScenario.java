@@ -35,6 +35,7 @@ record FinalizeScenario(Client client, TestDatabase database, Path data) {
     }
     assertThat(storedLevel()).isEqualTo(7);
     // An earlier release would ignore these, and send the calls that they forbid.
+    client.put("/v1/hooks/shop", "{type: github, secret: shop}").problem(409);
     client.put("/v1/reservations/shop", "{tools: [pay]}").problem(409);
     client.put("/v1/policies/direct", "{rules: [{effect: deny, tools: ['run:*']}]}").problem(409);
 

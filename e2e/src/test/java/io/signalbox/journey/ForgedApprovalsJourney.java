@@ -23,7 +23,7 @@ class ForgedApprovalsJourney {
           """
           signalbox.http.hooks.slack { type = slack, secret = "%s" }
           signalbox.agents.tools.secrets.values {
-            bot = "xoxb-for-tests", hook = "whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw"
+            app = of-another-app, bot = "xoxb-for-tests", hook = "whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw"
           }
           signalbox.runtime.notifications { poll-interval = 100 ms, min-backoff = 100 ms }
           """
@@ -58,7 +58,25 @@ class ForgedApprovalsJourney {
       assertThat(world.received("/pay")).isEmpty();
       usedTwice(world, rita, olga);
       assertThat(world.received("/pay")).hasSize(3);
+      throughAStoredHook(world, rita);
     }
+  }
+
+  private void throughAStoredHook(RecordingService world, Client rita) throws Exception {
+    Held held = held(rita, "pay");
+    String button = button(world, held, "U1OLGA");
+    var stored = new SlackButtons(admin.as(""), "of-another-app", "app");
+    admin
+        .put("/v1/roles/hooks", "{permissions: ['admin:hook:*', 'admin:secret:app:use']}")
+        .expect(201);
+    Client author = admin.keyFor("user:hugo", "hooks");
+    author.put("/v1/hooks/app", "{type: slack, secret: bot, teams: [red]}").problem(403);
+    author.put("/v1/hooks/app", "{type: slack, secret: app, teams: [red]}").expect(201);
+    assertThat(stored.refusal(button)).isEqualTo("permission_denied");
+    author.put("/v1/hooks/app", "{type: slack, secret: app}").problem(403);
+    admin.put("/v1/hooks/app", "{type: slack, secret: app}").expect(201);
+    stored.send(button, Instant.now()).expect(200);
+    admin.completed(held.run());
   }
 
   private void forgedReplayedAndSelfMade(RecordingService world, Client rita, Client olga)

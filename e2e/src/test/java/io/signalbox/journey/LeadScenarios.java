@@ -252,7 +252,7 @@ record LeadScenarios(Client admin, RecordingService outside) {
     }
   }
 
-  private static String awaitOpen(Client approver) throws Exception {
+  static String awaitOpen(Client approver) throws Exception {
     return "/v1/approvals/"
         + Eventually.get(
                 "an open request",

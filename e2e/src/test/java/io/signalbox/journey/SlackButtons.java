@@ -11,7 +11,11 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
 /** Presses buttons as Slack does: a form with one JSON field, signed with a time. */
-record SlackButtons(Client anybody, String secret) {
+record SlackButtons(Client anybody, String secret, String hook) {
+  SlackButtons(Client anybody, String secret) {
+    this(anybody, secret, "slack");
+  }
+
   /** The form that Slack would send for the button of this message. */
   static String press(JsonNode message, String decision, String user, String reason) {
     return form(click(message, decision, user, reason));
@@ -70,7 +74,7 @@ record SlackButtons(Client anybody, String secret) {
   Client.Reply send(String form, String timestamp, String signature) throws Exception {
     return anybody.send(
         "POST",
-        "/v1/hooks/slack",
+        "/v1/hooks/" + hook,
         form,
         "Content-Type",
         "application/x-www-form-urlencoded",

@@ -28,7 +28,14 @@ class SlackSocketClientTest {
         new WebhookSettings.SocketMode(
             SimulatedSlackSocket.TOKEN, URI.create(slack.api().url() + "/api/"));
     return SlackSocketClient.start(
-        new WebhookSettings("slack", WebhookSettings.Kind.SLACK, "", "default", Optional.of(mode)),
+        new WebhookSettings(
+            "slack",
+            WebhookSettings.Kind.SLACK,
+            "",
+            "default",
+            List.of(),
+            Optional.empty(),
+            Optional.of(mode)),
         (_, payload, _) -> {
           received.add(payload);
           return payload.has("fails")

@@ -36,6 +36,10 @@ class TeamSpendingJourney {
                 openai { base-url = "%s/v1" }
                 prices { "openai/dear" { input = 0, output = 200000 }, "openai/gpt-5-mini" { input = 1, output = 1 } }
               }
+              signalbox.http.hooks {
+                set { type = github, secret = journey-secret, teams = [oak] }
+                abroad { type = github, secret = journey-secret, tenant = other }
+              }
               signalbox.runtime.notifications.poll-interval = 100 ms
               """
                       .formatted(MODEL.url()))
@@ -256,6 +260,21 @@ class TeamSpendingJourney {
   @Test
   void aLeadStoresSecretsThatOnlyItsTeamCanUse() throws Exception {
     leads.secrets();
+  }
+
+  @Test
+  void aHookReachesOnlyItsTeams() throws Exception {
+    new HookScenarios(GATEWAY, admin).audiences();
+  }
+
+  @Test
+  void aLeadManagesOnlyItsTeamsHooksAndChangesApplyAtOnce() throws Exception {
+    new HookScenarios(GATEWAY, admin).management();
+  }
+
+  @Test
+  void theLeadWhoStoredAHooksSecretCannotApproveItsRuns() throws Exception {
+    new HookScenarios(GATEWAY, admin).approvals(MODEL);
   }
 
   @Test

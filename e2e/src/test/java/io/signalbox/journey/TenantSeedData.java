@@ -100,6 +100,7 @@ final class TenantSeedData {
         "policy",
         "description: " + MARKER + "\nrules: [{effect: deny, tools: [" + MARKER + "-nothing]}]");
     put(admin, "teams", "team", "members: ['user:" + MARKER + "-person']");
+    put(admin, "hooks", "hook", "{type: github, secret: hook-key}");
     put(admin, "reservations", "reserved", "tools: [" + MARKER + "-tool]");
     put(admin, "price-lists", "prices", "prices: {" + MARKER + ": {input: 1, output: 2}}");
     put(admin, "taint-rules", "taint", "description: " + MARKER + "\nonSteered: block");
@@ -251,6 +252,7 @@ final class TenantSeedData {
             "taint-rules",
             "taint")
         .forEach((kind, name) -> it.values.put(kind + "/name", MARKER + "-" + name));
+    it.values.put("hooks/tenant", "default");
     it.values.put("reservations/name", MARKER + "-reserved");
     it.values.put("price-lists/name", MARKER + "-prices");
     put(
@@ -468,7 +470,11 @@ final class TenantSeedData {
           case "POST /v1/runs/{id}/migrate" -> "{workflowVersion: '1.0.0', dryRun: true}";
           case "POST /v1/runs/{id}/fork" -> "{atSeq: 1}";
           case "POST /v1/events" -> "{specversion: '1.0', id: e1, source: s, type: t}";
-          case "POST /v1/hooks/{name}", "POST /v1/links/{token}" -> "{}";
+          case "PUT /v1/hooks/{name}" -> "{type: github, secret: hook-key}";
+          case "POST /v1/hooks/{name}",
+              "POST /v1/hooks/{tenant}/{name}",
+              "POST /v1/links/{token}" ->
+              "{}";
           case "POST /v1/audit/erasures" -> "{runs: [nobody-knows], reason: why}";
           case "POST /v1/actions/{id}/corrections" -> "{outcome: reversed, reason: undone}";
           case "POST /v1/affected-runs/dismiss" -> "{all: true}";

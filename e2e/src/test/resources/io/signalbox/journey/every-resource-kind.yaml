@@ -86,6 +86,10 @@ kind: toolset
 name: support
 spec: {tools: [lookup], search: true}
 ---
+kind: hook
+name: orders
+spec: {type: standard, secret: token}
+---
 kind: reservation
 name: ledger
 spec: {tools: [lookup]}

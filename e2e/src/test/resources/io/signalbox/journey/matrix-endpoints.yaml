@@ -8,6 +8,7 @@ continues:
   POST /v1/runs/{id}/resolve: RETRY
   POST /v1/problems/{id}/repair: RETRY
   POST /v1/links/{token}: APPROVAL
+  POST /v1/hooks/{tenant}/{name}: WEBHOOK
   POST /v1/dead-letters/{id}/resend: EVENT
   POST /v1/agents/{name}/ag-ui: REST
   POST /v1/agents/{name}/chat: REST
@@ -168,6 +169,8 @@ unrelated:
     /v1/providers/{name}: GET PUT DELETE
     /v1/model-routes: GET
     /v1/model-routes/{name}: GET PUT DELETE
+    /v1/hooks: GET
+    /v1/hooks/{name}: GET PUT DELETE
     /v1/channels: GET
     /v1/channels/{name}: GET PUT DELETE
     /v1/searches: GET

@@ -6,7 +6,9 @@ import io.signalbox.http.chat.ChatSessions;
 import io.signalbox.http.chat.SessionFeed;
 import io.signalbox.http.core.ClientConnections;
 import io.signalbox.http.core.HttpEndpoint;
+import io.signalbox.http.hooks.HookKind;
 import io.signalbox.http.hooks.SlackInbox;
+import io.signalbox.http.hooks.WebhookDirectory;
 import io.signalbox.http.hooks.WebhookPublisher;
 import io.signalbox.http.hooks.WebhookRoutes;
 import io.signalbox.http.jobs.JobReplayer;
@@ -38,6 +40,7 @@ import io.signalbox.protocol.access.AccessServices;
 import io.signalbox.protocol.access.ClientDocumentSource;
 import io.signalbox.protocol.agent.SharedAgentServices;
 import io.signalbox.protocol.audit.AuditTrail;
+import io.signalbox.protocol.cluster.FormatLevel;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.stream.Stream;
@@ -105,6 +108,9 @@ final class ApiEndpoints {
     ApiParts extensions = dependencies.extensions().apply(context);
     ModelRunAuthorizer modelRuns =
         new ModelRunAuthorizer(dependencies.models(), shared.threads(), dependencies.blobs());
+    var hooks =
+        new WebhookDirectory(settings.hooks(), modules.catalog(), dependencies.connections());
+    var kinds = dependencies.resourceKinds().with(new HookKind(hooks));
     RestEndpoints rest =
         new RestEndpoints(
             system,
@@ -114,7 +120,7 @@ final class ApiEndpoints {
             shared,
             dependencies.audit(),
             dependencies.externalResources(),
-            dependencies.resourceKinds().withPermissionsOf(extensions.routes()),
+            kinds.withPermissionsOf(extensions.routes()),
             chats,
             follower,
             extensions,
@@ -126,14 +132,13 @@ final class ApiEndpoints {
     SlackInbox slack = slackInbox(system, modules, dependencies, clock);
     var personalKeys = new PersonalKeyRoutes(modules, RequestAuthenticator::credentialOf);
     AuditTrail audit = AuditTrail.of(system);
-    var publisher = new WebhookPublisher(modules.events());
     var logins = dependencies.signOn().logins();
     var offers = mcp.accountOffers(modules);
     return Stream.of(
             rest.endpoints(modules),
             mcp.endpoints(modules, starter, jobs, decisions, streamLimiter, cookie::publicUrl),
             new JobRoutes(jobs, extensions.replayer().orElse(JobReplayer.ABSENT)).endpoints(),
-            new WebhookRoutes(settings.hooks(), publisher, clock, slack).endpoints(),
+            new WebhookRoutes(hooks, slack.publisher(), clock, slack).endpoints(),
             models.endpoints(),
             new UpgradeRoutes(dependencies.upgrade(), audit).endpoints(),
             new UnsafeStateRoutes(modules, shared.people(), dependencies.unsafeStates())
@@ -158,8 +163,8 @@ final class ApiEndpoints {
     var decisions = new ApprovalDecisionService(modules, AuditTrail.of(system));
     SlackDecisionHandler buttons =
         new SlackDecisionHandler(modules, decisions, dependencies.sharedServices().people());
-    return new SlackInbox(
-        new WebhookPublisher(modules.events()), buttons::handle, dependencies.slack(), clock);
+    var publisher = new WebhookPublisher(modules.events(), FormatLevel.of(system));
+    return new SlackInbox(publisher, buttons::handle, dependencies.slack(), clock);
   }
 
   private static List<HttpEndpoint> signInEndpoints(

@@ -61,7 +61,6 @@ final class HttpAuditor {
       List.of(
           "/v1/runs",
           "/v1/events",
-          "/v1/hooks",
           "/v1/approvals",
           "/mcp",
           "/a2a",
@@ -231,6 +230,7 @@ final class HttpAuditor {
   private static boolean isAdministrative(HttpEndpoint endpoint) {
     return !endpoint.method().equals("GET")
         && JOURNALED_PATHS.stream().noneMatch(endpoint.pattern()::startsWith)
+        && !route(endpoint).startsWith("POST /v1/hooks/")
         && !endpoint.pattern().endsWith("/.search")
         && !endpoint.acceptsBrowserTokens()
         && !endpoint.pattern().endsWith("{name}/tokens")

@@ -18,6 +18,7 @@ import io.signalbox.protocol.blob.BlobStore;
 import io.signalbox.protocol.calllog.DirectModelCalls;
 import io.signalbox.protocol.catalog.Catalog;
 import io.signalbox.protocol.cluster.ClusterUpgrade;
+import io.signalbox.protocol.connection.ConnectionDirectory;
 import io.signalbox.protocol.event.EventCommand;
 import io.signalbox.protocol.mcp.McpDirectRequest;
 import io.signalbox.protocol.notify.ApprovalLinkService;
@@ -65,6 +66,7 @@ public record HttpDependencies(
     SignOnServices signOn,
     Map<String, String> missingCredentials,
     ResourceKindRegistry resourceKinds,
+    ConnectionDirectory connections,
     Function<RouteContext, ApiParts> extensions,
     ModelDirectory models,
     DirectModelCalls directCalls,

@@ -827,17 +827,66 @@ paths:
                   accepted: {type: integer}
                   fresh: {type: integer, description: The number of events that were not duplicates.}
         default: {$ref: "#/components/responses/Problem"}
+  /v1/hooks:
+    get:
+      operationId: listHooks
+      summary: List inbound webhooks
+      description: The last page includes the tenant's hooks in the settings. A lead gets only the hooks of its teams.
+      tags: [events]
+      parameters: [{$ref: "#/components/parameters/Limit"}, {$ref: "#/components/parameters/Cursor"}]
+      responses:
+        "200": {description: A page of hooks., content: {application/json: {schema: {$ref: "#/components/schemas/HookPage"}}}}
+        default: {$ref: "#/components/responses/Problem"}
   /v1/hooks/{name}:
     parameters: [{$ref: "#/components/parameters/Name"}]
+    get:
+      operationId: getHook
+      summary: Get an inbound webhook
+      description: Returns the hook with its address, and the reason if it cannot verify deliveries.
+      tags: [events]
+      responses:
+        "200": {description: The hook., content: {application/json: {schema: {$ref: "#/components/schemas/Hook"}}}}
+        default: {$ref: "#/components/responses/Problem"}
+    put:
+      operationId: putHook
+      summary: Create or update an inbound webhook
+      description: It applies to the next delivery on every node. A lead may store the hooks named `team-TEAM--NAME` without the permission. Only an administrator may store a Slack hook without teams, because it can decide approvals. It is refused with 409 until an upgrade from 0.5 is finalized.
+      tags: [events]
+      requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/HookDefinition"}}}}
+      responses:
+        "201": {description: Saved., content: {application/json: {schema: {$ref: "#/components/schemas/Hook"}}}}
+        "200": {description: An identical hook already exists., content: {application/json: {schema: {$ref: "#/components/schemas/Hook"}}}}
+        default: {$ref: "#/components/responses/Problem"}
+    delete: {operationId: deleteHook, summary: Delete an inbound webhook, description: Events that it has accepted are still delivered., tags: [events], responses: {"204": {$ref: "#/components/responses/Gone"}, default: {$ref: "#/components/responses/Problem"}}}
     post:
       operationId: deliverHook
       summary: Receive a webhook
       description: >-
         Verifies `X-Hub-Signature-256` (GitHub), `X-Slack-Signature` (Slack) or `webhook-signature` (Standard Webhooks) for the
-        configured webhook and publishes the delivery as a CloudEvent. For example, a GitHub delivery becomes
+        hook in the settings, or else the stored hook of the tenant `default`, and publishes the delivery as a CloudEvent. For example, a GitHub delivery becomes
         `com.github.pull_request.opened` with the source `https://github.com/OWNER/REPO` and the delivery ID. Repeated deliveries
         are deduplicated. A button click in a Slack approval message decides the approval instead. Slack's clicks and commands
         always get 200 in time, and the person is told the outcome or the refusal through Slack's `response_url`.
+      tags: [events]
+      security: []
+      requestBody: {required: true, content: {application/json: {schema: {}}, application/x-www-form-urlencoded: {schema: {}}}}
+      responses:
+        "200": {description: "A click, a command or a `url_verification` from Slack was received. The body is empty for a command or a dialog, and while the outcome is unknown.", content: {application/json: {schema: {type: object}}}}
+        "202":
+          description: Stored and queued for delivery.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [source, id, type, fresh]
+                properties: {source: {type: string}, id: {type: string}, type: {type: string}, fresh: {type: boolean}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/hooks/{tenant}/{name}:
+    parameters: [{name: tenant, in: path, required: true, description: The tenant that has the hook., schema: {type: string}}, {$ref: "#/components/parameters/Name"}]
+    post:
+      operationId: deliverTenantHook
+      summary: Receive a webhook of a tenant
+      description: Works like `POST /v1/hooks/{name}` for a hook of any tenant.
       tags: [events]
       security: []
       requestBody: {required: true, content: {application/json: {schema: {}}, application/x-www-form-urlencoded: {schema: {}}}}
@@ -3838,7 +3887,7 @@ paths:
       description: Lists the resources that name this one, which need not exist. It requires the permission to read the resource. Users that the caller may not read are only counted.
       tags: [governance]
       parameters:
-        - {name: kind, in: query, required: true, schema: {enum: [agent, budget, channel, crew, grant, guardrail, key, knowledge, mcp-server, model-route, openapi-service, policy, provider, role, secret, taint-rule, team, tool, workflow]}}
+        - {name: kind, in: query, required: true, schema: {enum: [agent, budget, channel, crew, grant, guardrail, hook, key, knowledge, mcp-server, model-route, openapi-service, policy, provider, role, secret, taint-rule, team, tool, workflow]}}
         - {name: name, in: query, required: true, description: "The name, which is `NAMESPACE/NAME` for a workflow.", schema: {type: string}}
         - {name: version, in: query, description: Lists only the users that need this version of a workflow., schema: {type: string}}
       responses:
@@ -5936,7 +5985,7 @@ components:
         required: [person, via]
         properties:
           person: {type: string}
-          via: {enum: [request, event, schedule, key], description: "With `key`, the person issued the service's key as a lead."}
+          via: {enum: [request, event, schedule, key], description: "With `key`, the person issued the service's key or stored the webhook's secret as a lead."}
           team: {type: string, description: The team whose allowance for the person applies.}
     SchedulePage:
       type: object
@@ -6384,6 +6433,33 @@ components:
             type: object
             properties: {item: {type: string}, kind: {enum: [added, changed, removed]}, accepted: {}, offered: {}}
         leftOut: {type: object, description: "Accepted tools that the gateway does not expose, keyed by the server's tool names, with the reason for each. Returned only when a single server is requested.", additionalProperties: {type: string}}
+    HookDefinition:
+      type: object
+      required: [type, secret]
+      properties:
+        type: {enum: [github, slack, standard], description: The sender's signature scheme and payload format.}
+        secret: {type: string, description: The name of the signing secret. A team's hook needs a secret of that team.}
+        teams: {type: array, maxItems: 50, items: {type: string}, description: "The teams that get its events while teams are separated. The default is all teams, or the team that owns the hook."}
+    Hook:
+      type: object
+      required: [name, type, teams]
+      properties:
+        name: {type: string}
+        type: {enum: [github, slack, standard]}
+        secret: {type: string, description: The name of a stored hook's secret.}
+        teams: {type: array, items: {type: string}}
+        path: {type: string, description: The path to which the sender posts. Only a GET returns it.}
+        notice: {type: string, description: The reason why the hook refuses all deliveries.}
+        source: {enum: [file], description: The settings define the hook.}
+        shadowed: {type: boolean, description: "The settings define this name too, and take precedence."}
+        version: {type: string}
+        digest: {type: string}
+        createdAt: {type: string, format: date-time}
+        warnings: {type: array, items: {type: object}}
+    HookPage:
+      type: object
+      required: [items]
+      properties: {items: {type: array, items: {$ref: "#/components/schemas/Hook"}}, nextCursor: {type: string}, unreadable: {$ref: "#/components/schemas/UnreadableItems"}}
     ReservationDefinition:
       type: object
       required: [tools]

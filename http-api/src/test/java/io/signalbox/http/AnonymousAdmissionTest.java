@@ -53,6 +53,7 @@ class AnonymousAdmissionTest {
             dependencies.signOn(),
             dependencies.missingCredentials(),
             dependencies.resourceKinds(),
+            dependencies.connections(),
             dependencies.extensions(),
             dependencies.models(),
             dependencies.directCalls(),

@@ -14,6 +14,7 @@ import io.signalbox.protocol.audit.GateCommand;
 import io.signalbox.protocol.calllog.DirectModelCalls;
 import io.signalbox.protocol.cluster.ClusterUpgrade;
 import io.signalbox.protocol.cluster.FormatLevel;
+import io.signalbox.protocol.connection.ConnectionDirectory;
 import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.protocol.support.concurrent.ClientPolicy;
 import java.io.IOException;
@@ -121,6 +122,7 @@ final class TestHttpServer {
         Map.of(),
         TestResourceKinds.builtIn(
             () -> Map.of("ticket", new TicketDetectorSpec()), Set.of("openai")),
+        ConnectionDirectory.EMPTY,
         _ -> ApiParts.of(List.of()),
         TestResourceKinds.NO_MODELS,
         DirectModelCalls.NONE,

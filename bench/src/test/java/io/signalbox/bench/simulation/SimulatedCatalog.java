@@ -144,8 +144,7 @@ final class SimulatedCatalog {
           CatalogAccess.toolsOf(new McpServerKind(null).parse(name, fields), offer()).getFirst();
       case "guardrail" ->
           new GuardrailKind(SimulatedGuardrails.DETECTORS, null).parse(name, fields);
-      case "reservation" ->
-          new ReservationKind(null).parse(fields.requiredText("credential"), fields);
+      case "reservation" -> new ReservationKind().parse(fields.requiredText("credential"), fields);
       case "agent" -> new AgentKind().parse(name, fields);
       case "taint-rule" -> new TaintRuleKind().parse(name, fields);
       case "team" -> new TeamKind().parse(name, fields);

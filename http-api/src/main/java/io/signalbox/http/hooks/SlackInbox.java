@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.core.ProblemMapper;
+import io.signalbox.http.rest.approval.SlackDecisionHandler;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.notify.SlackResponder;
 import io.signalbox.protocol.run.ApprovalView;
@@ -58,28 +59,33 @@ public record SlackInbox(
    * @param deliveryId identifies a payload that has no event ID, so that a repetition starts
    *     nothing
    */
-  CompletionStage<Optional<JsonNode>> receive(String tenant, JsonNode payload, String deliveryId) {
+  CompletionStage<Optional<JsonNode>> receive(
+      WebhookSettings hook, JsonNode payload, String deliveryId) {
     Supplier<CompletionStage<JsonNode>> publish =
         () ->
             publisher.publish(
-                tenant, WebhookEventMapper.fromSlack(payload, deliveryId, clock.instant()));
+                hook, WebhookEventMapper.fromSlack(payload, deliveryId, clock.instant()));
     if (isEvent(payload)) {
       return publish.get().thenApply(Optional::of);
     }
     CompletableFuture<Optional<JsonNode>> receipt = new CompletableFuture<>();
     Thread.startVirtualThread(
-        () -> act(tenant, payload, publish, receipt).ifPresent(it -> tell(payload, it)));
+        () -> act(hook, payload, publish, receipt).ifPresent(it -> tell(payload, it)));
     return receipt.completeOnTimeout(Optional.empty(), MAX_WAIT.toMillis(), TimeUnit.MILLISECONDS);
   }
 
   /** Carries out a person's action, and returns what they are to be told. */
   private Optional<String> act(
-      String tenant,
+      WebhookSettings hook,
       JsonNode payload,
       Supplier<CompletionStage<JsonNode>> publish,
       CompletableFuture<Optional<JsonNode>> receipt) {
     try {
-      Optional<ApprovalView> decided = buttons.handle(tenant, payload).map(Blocking::await);
+      if (SlackDecisionHandler.isDecision(payload) && !hook.kind().decidesApprovals(hook.teams())) {
+        throw ProblemException.notAllowed(
+            "A hook that names teams cannot decide approvals. Decide in the console.");
+      }
+      Optional<ApprovalView> decided = buttons.handle(hook.tenant(), payload).map(Blocking::await);
       Optional<JsonNode> status = decided.map(it -> Json.object().put("status", it.status()));
       receipt.complete(Optional.of(status.orElseGet(() -> Blocking.await(publish.get()))));
       return decided.map(SlackInbox::describe);

@@ -63,7 +63,7 @@ public final class SlackSocketClient implements AutoCloseable {
   /** Handles a payload, and completes when it is to be acknowledged. */
   @FunctionalInterface
   public interface Receiver {
-    CompletionStage<?> receive(String tenant, JsonNode payload, String deliveryId);
+    CompletionStage<?> receive(WebhookSettings hook, JsonNode payload, String deliveryId);
   }
 
   /**
@@ -198,7 +198,7 @@ public final class SlackSocketClient implements AutoCloseable {
             it ->
                 isRepeated
                     ? CompletableFuture.completedStage(true)
-                    : receiver.receive(hook.tenant(), it, id).thenApply(_ -> true))
+                    : receiver.receive(hook, it, id).thenApply(_ -> true))
         .exceptionally(
             failure -> {
               String reason = ProblemMapper.toProblem(failure).detail();

@@ -1,7 +1,5 @@
 package io.signalbox.http.hooks;
 
-import static java.util.concurrent.CompletableFuture.completedStage;
-
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ApiResponse;
@@ -12,34 +10,30 @@ import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.Sha256;
 import io.signalbox.protocol.event.CloudEvent;
+import io.signalbox.protocol.support.concurrent.Blocking;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 
-/**
- * Receives inbound webhooks by their configured name. Nothing is parsed until the signature is
- * verified.
- */
+/** Receives inbound webhooks by their name. Nothing is parsed until the signature is verified. */
 public record WebhookRoutes(
-    Map<String, WebhookSettings> hooks,
-    WebhookPublisher publisher,
-    InstantSource clock,
-    SlackInbox slack) {
+    WebhookDirectory hooks, WebhookPublisher publisher, InstantSource clock, SlackInbox slack) {
 
   public List<HttpEndpoint> endpoints() {
-    return List.of(
-        HttpEndpoint.postAsync("/v1/hooks/{name}", Urgency.ORDINARY, this::deliver)
-            .unauthenticated());
+    return Stream.of("/v1/hooks/{name}", "/v1/hooks/{tenant}/{name}")
+        .map(it -> HttpEndpoint.post(it, Urgency.ORDINARY, this::deliver).unauthenticated())
+        .toList();
   }
 
-  private CompletionStage<ApiResponse> deliver(ApiCall call) {
-    WebhookSettings hook = hooks.get(call.path("name"));
-    if (hook == null || hook.secret().isBlank()) {
-      throw ProblemException.notFound("There is no webhook with this name.");
-    }
+  private ApiResponse deliver(ApiCall call) {
+    String name = call.path("name");
+    String tenant = call.path().getOrDefault("tenant", hooks.tenantOf(name));
+    var served = hooks.find(tenant, name).filter(it -> !it.secret().isBlank());
+    WebhookSettings hook =
+        served.orElseThrow(() -> ProblemException.notFound("There is no webhook with this name."));
     Instant now = clock.instant();
     if (!hasValidSignature(hook, call, now)) {
       throw signatureProblem(hook, call, now).withHeader("WWW-Authenticate", "Signature");
@@ -111,28 +105,23 @@ public record WebhookRoutes(
     };
   }
 
-  private CompletionStage<ApiResponse> handleSlack(WebhookSettings hook, ApiCall call) {
+  private ApiResponse handleSlack(WebhookSettings hook, ApiCall call) {
     JsonNode payload = WebhookEventMapper.slackPayload(call);
     if (payload.path("type").asText("").equals("url_verification")) {
-      return completedStage(
-          ApiResponse.ok(Json.object().set("challenge", payload.path("challenge"))));
+      return ApiResponse.ok(Json.object().set("challenge", payload.path("challenge")));
     }
     // Interactions have no ID, so an identical signed request counts as the same delivery.
     String id =
         header(call, "X-Slack-Request-Timestamp") + "-" + Sha256.hex(call.body().toArrayUnsafe());
-    CompletionStage<Optional<JsonNode>> received = slack.receive(hook.tenant(), payload, id);
+    Optional<JsonNode> receipt = Blocking.await(slack.receive(hook, payload, id));
     // Slack would show the body of the answer to a command, and apply it to a dialog.
     boolean hasBody = payload.has("type") && !payload.path("type").asText().startsWith("view_");
-    return received.thenApply(
-        receipt ->
-            new ApiResponse.JsonResponse(
-                SlackInbox.isEvent(payload) ? 202 : 200,
-                receipt.filter(_ -> hasBody),
-                Map.of(),
-                Optional.empty()));
+    int status = SlackInbox.isEvent(payload) ? 202 : 200;
+    return new ApiResponse.JsonResponse(
+        status, receipt.filter(_ -> hasBody), Map.of(), Optional.empty());
   }
 
-  private CompletionStage<ApiResponse> publish(WebhookSettings hook, CloudEvent event) {
-    return publisher.publish(hook.tenant(), event).thenApply(ApiResponse::accepted);
+  private ApiResponse publish(WebhookSettings hook, CloudEvent event) {
+    return ApiResponse.accepted(Blocking.await(publisher.publish(hook, event)));
   }
 }

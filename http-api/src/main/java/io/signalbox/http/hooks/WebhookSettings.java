@@ -3,9 +3,11 @@ package io.signalbox.http.hooks;
 import static com.google.common.base.Preconditions.checkArgument;
 
 import com.typesafe.config.Config;
+import io.signalbox.http.core.ResourceNames;
+import io.signalbox.protocol.LowerCaseEnum;
 import io.signalbox.protocol.support.settings.SettingsBinder;
 import java.net.URI;
-import java.util.Locale;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -15,11 +17,21 @@ import java.util.Set;
  *
  * @param secret empty for a Slack app that uses only Socket Mode, and whose route is then not
  *     served
+ * @param teams the teams that get its events; without any, all do
+ * @param secretStoredBy the principal that stored a team's secret, and so can sign deliveries
  */
 public record WebhookSettings(
-    String name, Kind kind, String secret, String tenant, Optional<SocketMode> socketMode) {
+    String name,
+    Kind kind,
+    String secret,
+    String tenant,
+    List<String> teams,
+    Optional<String> secretStoredBy,
+    Optional<SocketMode> socketMode) {
+  private static final int MAX_TEAMS = 50;
+  static final String TEAMS_RULE = "must hold at most " + MAX_TEAMS + " names of teams";
   private static final Set<String> KEYS =
-      Set.of("type", "secret", "tenant", "app-token", "api-url");
+      Set.of("type", "secret", "tenant", "teams", "app-token", "api-url");
 
   /**
    * The app-level token with which the gateway connects to Slack, and the address of Slack's Web
@@ -33,13 +45,21 @@ public record WebhookSettings(
   }
 
   /** The sender's signature scheme and payload format. */
-  public enum Kind {
+  public enum Kind implements LowerCaseEnum {
     GITHUB,
     SLACK,
-    STANDARD
+    STANDARD;
+
+    /**
+     * A holder of the secret can click as any approver, so a hook for some teams decides nothing.
+     */
+    boolean decidesApprovals(List<String> teams) {
+      return this == SLACK && teams.isEmpty();
+    }
   }
 
   public WebhookSettings {
+    teams = List.copyOf(teams);
     if (secret.isBlank() && socketMode.isEmpty()) {
       throw new IllegalArgumentException("signalbox.http.hooks." + name + ".secret is empty");
     }
@@ -69,7 +89,14 @@ public record WebhookSettings(
     String secret = usesSocket && !config.hasPath("secret") ? "" : config.getString("secret");
     Optional<SocketMode> socket =
         usesSocket ? Optional.of(socketMode(path, config)) : Optional.empty();
-    return new WebhookSettings(name, kind, secret, tenant, socket);
+    List<String> teams = config.hasPath("teams") ? config.getStringList("teams") : List.of();
+    checkArgument(areValidTeams(teams), "%s.teams %s", path, TEAMS_RULE);
+    return new WebhookSettings(name, kind, secret, tenant, teams, Optional.empty(), socket);
+  }
+
+  static boolean areValidTeams(List<String> teams) {
+    return teams.size() <= MAX_TEAMS
+        && teams.stream().allMatch(ResourceNames.PATTERN.asMatchPredicate());
   }
 
   private static SocketMode socketMode(String path, Config config) {
@@ -92,6 +119,6 @@ public record WebhookSettings(
 
   @Override
   public String toString() {
-    return "HookSettings[" + name + ", " + kind.name().toLowerCase(Locale.ROOT) + "]";
+    return "HookSettings[" + name + ", " + kind.text() + "]";
   }
 }

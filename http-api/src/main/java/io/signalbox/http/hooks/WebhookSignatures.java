@@ -41,9 +41,7 @@ public final class WebhookSignatures {
    */
   public static boolean verifyStandard(
       String secret, byte[] body, String id, String timestamp, String signatures, Instant now) {
-    boolean isEncoded = secret.startsWith("whsec_");
-    byte[] key =
-        isEncoded ? Base64.getDecoder().decode(secret.substring("whsec_".length())) : utf8(secret);
+    byte[] key = standardKey(secret);
     byte[] signed = concat(id + "." + timestamp + ".", body);
     String expected = "v1," + Base64.getEncoder().encodeToString(Sha256.hmac(key, signed));
     boolean found = false;
@@ -51,6 +49,22 @@ public final class WebhookSignatures {
       found |= constantTimeEquals(expected, signature);
     }
     return found && !id.isEmpty() && isRecent(timestamp, now);
+  }
+
+  /** Returns whether signatures can be verified with the secret. */
+  static boolean isUsable(String secret) {
+    try {
+      return !secret.isBlank() && standardKey(secret).length > 0;
+    } catch (IllegalArgumentException _) {
+      return false;
+    }
+  }
+
+  private static byte[] standardKey(String secret) {
+    boolean isEncoded = secret.startsWith("whsec_");
+    return isEncoded
+        ? Base64.getDecoder().decode(secret.substring("whsec_".length()))
+        : utf8(secret);
   }
 
   /** Returns whether the timestamp is within five minutes of now. An invalid timestamp is not. */

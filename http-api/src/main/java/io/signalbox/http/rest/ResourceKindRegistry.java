@@ -79,7 +79,7 @@ public final class ResourceKindRegistry {
         .with(new PolicyKind())
         .with(new PriceListKind())
         .with(new ProviderKind(connections))
-        .with(new ReservationKind(connections))
+        .with(new ReservationKind())
         .with(new RoleKind(PermissionKinds.BUILT_IN))
         .with(new SecretKind(connections))
         .with(new StandingGrantKind(NodeClock.SOURCE))

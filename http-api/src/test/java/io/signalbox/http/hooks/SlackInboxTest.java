@@ -7,6 +7,7 @@ import com.typesafe.config.ConfigFactory;
 import io.signalbox.http.core.ModuleClient;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.cluster.FormatLevel;
 import io.signalbox.protocol.run.ApprovalView;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -34,14 +35,17 @@ class SlackInboxTest {
         new SlackInbox(
             new WebhookPublisher(
                 new ModuleClient<>(
-                    kit.system().deadLetters(), _ -> Optional.empty(), DEADLINE, kit.scheduler())),
+                    kit.system().deadLetters(), _ -> Optional.empty(), DEADLINE, kit.scheduler()),
+                FormatLevel.of(kit.system())),
             (_, _) -> Optional.of(decision),
             (url, text) -> told.complete(url + " " + text),
             InstantSource.system());
     JsonNode click =
         Json.object().put("type", "block_actions").put("response_url", "https://slack.example/r");
 
-    assertThat(inbox.receive("default", click, "d1"))
+    var hook =
+        WebhookSettings.from("slack", ConfigFactory.parseString("type = slack, secret = hush"));
+    assertThat(inbox.receive(hook, click, "d1"))
         .succeedsWithin(DEADLINE)
         .isEqualTo(Optional.empty());
     assertThat(told).isNotDone();

@@ -27,7 +27,7 @@ public record CausingPerson(String person, Via via, Optional<String> team) {
     /** The person deployed or adopted the schedule. */
     @JsonProperty("schedule")
     SCHEDULE,
-    /** The person issued the service's key as a lead, and so knows its secret. */
+    /** The person issued the service's key or stored the hook's secret as a lead, and knows it. */
     @JsonProperty("key")
     KEY
   }

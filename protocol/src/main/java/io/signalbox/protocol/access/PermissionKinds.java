@@ -16,7 +16,7 @@ public record PermissionKinds(Set<String> names) {
       new PermissionKinds(
           Set.of(
               ("act-for action affected-run agent approval audit blob budget change channel cluster"
-                      + " connection connector dead-letter event freeze grant guardrail incident key mailboxe mcp mcp-server"
+                      + " connection connector dead-letter event freeze grant guardrail hook incident key mailboxe mcp mcp-server"
                       + " memory metric model model-call model-route"
                       + " openapi-service people policy price-list provider provider-tool"
                       + " reservation revocation role run schedule scim searche secret suite summary taint-rule team thread tool"

@@ -1,6 +1,9 @@
 package io.signalbox.protocol.catalog;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.ValidationError;
 import io.signalbox.protocol.access.Ownership;
 import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.access.TenantRoles;
@@ -140,6 +143,15 @@ public interface Catalog {
     /** Creates the reply for a resource that has only one version at a time. */
     public Saved(CatalogResource resource, boolean created) {
       this(resource, created, Optional.empty());
+    }
+
+    /** Adds warnings to the response. They are not stored. */
+    public Saved withWarnings(List<String> warnings) {
+      ObjectNode body = resource.body().deepCopy();
+      for (String warning : warnings) {
+        body.withArrayProperty("warnings").add(Json.tree(new ValidationError("", warning)));
+      }
+      return new Saved(resource.withBody(body), created, latest);
     }
   }
 

@@ -1,5 +1,6 @@
 package io.signalbox.protocol.connection;
 
+import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.ValidationError;
 import java.util.List;
 import java.util.Optional;
@@ -27,6 +28,14 @@ public interface ConnectionDirectory {
     public TestResult {
       models = List.copyOf(models);
     }
+  }
+
+  /** The secret of a hook, with its {@link StoredSecret#storedBy}. */
+  record SigningSecret(SecretValue value, Optional<String> storedBy) {}
+
+  /** Returns a secret for verifying signatures, or refuses with the reason. Blocks. */
+  default SigningSecret signingSecret(String tenant, String name) {
+    throw RefusalException.conflict("There is no secret '%s'.".formatted(name));
   }
 
   default List<Kind> kinds() {

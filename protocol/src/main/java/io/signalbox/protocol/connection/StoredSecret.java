@@ -11,10 +11,17 @@ import java.util.regex.Pattern;
  *
  * @param value absent if this node cannot decrypt it
  * @param origins the only origins to which it may be sent; if there are none, it is not bound
+ * @param storedBy for a team's secret, the lead who stored it, or else the administrators
  */
-public record StoredSecret(String version, Optional<SecretValue> value, List<String> origins) {
+public record StoredSecret(
+    String version, Optional<SecretValue> value, List<String> origins, Optional<String> storedBy) {
   public StoredSecret {
     origins = List.copyOf(origins);
+  }
+
+  /** Creates a secret that belongs to no team. */
+  public StoredSecret(String version, Optional<SecretValue> value, List<String> origins) {
+    this(version, value, origins, Optional.empty());
   }
 
   /** The kind in the resource table. */

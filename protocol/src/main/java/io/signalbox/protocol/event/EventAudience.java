@@ -5,6 +5,7 @@ import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.access.TenantRoles;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -12,13 +13,17 @@ import java.util.stream.Stream;
 /**
  * The runs among which events travel. While teams are separated, an event reaches only the runs and
  * triggers of its publisher's team, or of its publisher if that has no team. Administrators and
- * webhooks publish to everybody, and the administrators' runs receive every event.
+ * webhooks choose their audience, and the administrators' runs receive every event.
  *
  * @param owner the owner of a publisher or receiver; absent if no boundary applies to it
  */
 public record EventAudience(Optional<Owner> owner) {
-  /** The extension attribute that names the audience as {@code team:NAME} or as a principal. */
+  /**
+   * The extension attribute that names the audience as {@code team:NAME,NAME} or as a principal.
+   */
   public static final String ATTRIBUTE = "signalboxaudience";
+
+  private static final String TEAMS = "team:";
 
   public static final EventAudience EVERYBODY = new EventAudience(Optional.empty());
 
@@ -78,10 +83,21 @@ public record EventAudience(Optional<Owner> owner) {
     return audience == null
         || owner.isEmpty()
         || audience.equals(owner.get().principal())
-        || team().filter(audience::equals).isPresent();
+        || owner.get().team().filter(teamsIn(audience)::contains).isPresent();
+  }
+
+  /** Returns the attribute's value for these teams. More than one needs format level 9. */
+  public static String attributeFor(List<String> teams) {
+    return TEAMS + String.join(",", teams);
+  }
+
+  private static List<String> teamsIn(String audience) {
+    return audience.startsWith(TEAMS)
+        ? List.of(audience.substring(TEAMS.length()).split(","))
+        : List.of();
   }
 
   private Optional<String> team() {
-    return owner.flatMap(Owner::team).map(it -> "team:" + it);
+    return owner.flatMap(Owner::team).map(it -> TEAMS + it);
   }
 }

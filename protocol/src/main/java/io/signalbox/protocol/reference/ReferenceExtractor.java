@@ -64,6 +64,7 @@ public final class ReferenceExtractor {
       case ResourceId.ROUTE -> root.at("models").each().forEach(this::deployment);
       case ResourceId.PROVIDER -> provider(root);
       case ResourceId.CHANNEL -> channel(root);
+      case ResourceId.HOOK -> found.secrets(root.at("secret"));
       case ResourceId.ROLE -> role(root);
       case ResourceId.KEY -> {
         holds(root.at("roles"));

@@ -13,6 +13,7 @@ public record ResourceId(String kind, String name) {
   public static final String CHANNEL = "channel";
   public static final String CREW = "crew";
   public static final String GUARDRAIL = "guardrail";
+  public static final String HOOK = "hook";
   public static final String KEY = "key";
   public static final String KNOWLEDGE = "knowledge";
   public static final String MCP_SERVER = "mcp-server";

@@ -337,7 +337,8 @@ record CatalogClient(
   public CompletionStage<Saved> putSecret(
       String tenant, String name, SecretValue value, Optional<List<String>> origins) {
     return change(
-        tenant, it -> SecretTable.put(it, node.catalogs.keys(), tenant, name, value, origins));
+        tenant,
+        it -> SecretTable.put(it, node.catalogs.keys(), tenant, name, value, origins, caller));
   }
 
   @Override

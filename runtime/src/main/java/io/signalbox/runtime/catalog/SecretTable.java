@@ -4,6 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RefusalException;
+import io.signalbox.protocol.access.Owner;
+import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.catalog.Catalog.Saved;
 import io.signalbox.protocol.catalog.CatalogResource;
 import io.signalbox.protocol.connection.SecretValue;
@@ -35,7 +37,8 @@ final class SecretTable {
       String tenant,
       String name,
       SecretValue value,
-      Optional<List<String>> newOrigins)
+      Optional<List<String>> newOrigins,
+      Optional<Principal> caller)
       throws SQLException {
     if (!keys.isEnabled()) {
       throw RefusalException.conflict(ContentKeyStore.NO_MASTER_KEY);
@@ -64,6 +67,10 @@ final class SecretTable {
     // The random id makes this a new version without revealing anything about the value.
     ObjectNode body = Json.object().put("id", UUID.randomUUID().toString());
     origins.forEach(origin -> body.withArrayProperty("origins").add(origin));
+    if (StoredSecret.teamOf(name).isPresent()) {
+      var lead = caller.filter(it -> !it.rights().allowsInAllNamespaces("admin:secret:write"));
+      body.put("storedBy", lead.map(Principal::id).orElse(Owner.ADMINISTRATORS.principal()));
+    }
     return ResourceRepository.put(connection, tenant, StoredSecret.KIND, name, body);
   }
 
@@ -85,12 +92,11 @@ final class SecretTable {
     }
     Map<String, SecretValue> values = read(connection, keys, tenant, versions.keySet());
     Map<String, StoredSecret> secrets = new HashMap<>();
-    versions.forEach(
-        (name, version) ->
-            secrets.put(
-                name,
-                new StoredSecret(
-                    version.version(), Optional.ofNullable(values.get(name)), originsOf(version))));
+    for (CatalogResource it : versions.values()) {
+      var value = Optional.ofNullable(values.get(it.name()));
+      var storedBy = Optional.ofNullable(it.body().path("storedBy").textValue());
+      secrets.put(it.name(), new StoredSecret(it.version(), value, originsOf(it), storedBy));
+    }
     return secrets;
   }
 

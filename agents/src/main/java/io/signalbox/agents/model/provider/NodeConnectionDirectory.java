@@ -8,6 +8,8 @@ import io.signalbox.protocol.ValidationError;
 import io.signalbox.protocol.connection.ConnectionDirectory;
 import io.signalbox.protocol.connection.CredentialReservation;
 import io.signalbox.protocol.connection.ProviderDefinition;
+import io.signalbox.protocol.connection.SecretValue;
+import io.signalbox.protocol.connection.StoredSecret;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import java.time.Duration;
 import java.util.List;
@@ -50,6 +52,23 @@ public record NodeConnectionDirectory(
   @Override
   public boolean isConfiguredSecret(String name) {
     return SecretStore.isAmong(name, configuredSecrets());
+  }
+
+  @Override
+  public SigningSecret signingSecret(String tenant, String name) {
+    var connections = Blocking.await(secrets.source().load(tenant));
+    var stored = Optional.ofNullable(connections.secrets().get(name));
+    Optional<String> storedBy = stored.flatMap(StoredSecret::storedBy);
+    if (stored.isPresent() && storedBy.isEmpty() && StoredSecret.teamOf(name).isPresent()) {
+      throw RefusalException.conflict(
+          "An earlier release did not record who stored the secret '%s'. Store a new value."
+              .formatted(name));
+    }
+    try {
+      return new SigningSecret(new SecretValue(secrets.with(connections).value(name)), storedBy);
+    } catch (CallException e) {
+      throw RefusalException.conflict(String.valueOf(e.getMessage()));
+    }
   }
 
   @Override

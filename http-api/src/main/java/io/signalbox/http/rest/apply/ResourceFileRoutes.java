@@ -114,14 +114,13 @@ public final class ResourceFileRoutes {
     InternalApi api = api(call, endpoints);
     // The route admits everybody, but only leads can use it without the permission.
     boolean readsSecrets = call.caller().rights().allowsInAnyNamespace("admin:secret:read");
-    // A role that could export everything before reservations existed must still be able to export.
-    boolean readsReservations =
-        call.caller().rights().allowsInAnyNamespace("admin:reservation:read");
     List<JsonNode> items = new ArrayList<>();
     for (KindAdapter kind : kinds.all()) {
       KindDescription it = kind.description();
+      // A role that could export everything before these kinds existed must still be able to.
+      boolean isNew = List.of(CredentialReservation.KIND, ResourceId.HOOK).contains(it.kind());
       boolean isShown =
-          (!it.kind().equals(CredentialReservation.KIND) || readsReservations)
+          (!isNew || call.caller().rights().allowsInAnyNamespace("admin:" + it.kind() + ":read"))
               && (call.visibility().overseesAll()
                   || (api.admits(InternalApi.Target.of("GET", it.path()))
                       && (!it.kind().equals(SecretKindAdapter.KIND) || readsSecrets)));

@@ -25,11 +25,17 @@ public record SlackDecisionHandler(
     ModuleClients modules, ApprovalDecisionService decisions, PersonDirectory people) {
   private static final String PREFIX = "signalbox.";
 
+  /** Returns whether the delivery is a click on a Signalbox button. */
+  public static boolean isDecision(JsonNode payload) {
+    return payload.path("type").asText("").equals("block_actions")
+        && payload.at("/actions/0/action_id").asText("").startsWith(PREFIX);
+  }
+
   /** Handles a Signalbox button, and returns empty for any other delivery. */
   public Optional<CompletionStage<ApprovalView>> handle(String tenant, JsonNode payload) {
-    JsonNode action = payload.path("actions").path(0);
+    JsonNode action = payload.at("/actions/0");
     String id = action.path("action_id").asText("");
-    if (!payload.path("type").asText("").equals("block_actions") || !id.startsWith(PREFIX)) {
+    if (!isDecision(payload)) {
       return Optional.empty();
     }
     JsonNode value = parseButtonValue(action.path("value").asText(""));

@@ -8,7 +8,6 @@ import io.signalbox.http.rest.access.LeadAccess;
 import io.signalbox.http.rest.resource.ResourceAccess;
 import io.signalbox.http.rest.resource.ResourceContext;
 import io.signalbox.http.rest.resource.ResourceKind;
-import io.signalbox.http.runs.CatalogLister;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.ValidationError;
 import io.signalbox.protocol.access.Teams;
@@ -23,9 +22,7 @@ import io.signalbox.protocol.support.json.JsonFieldReader;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Secrets, whose values can be written but never read. No error repeats a value. */
@@ -47,15 +44,6 @@ public record SecretKind(ConnectionDirectory directory) implements ResourceKind<
   @Override
   public Identity identity() {
     return new Identity(StoredSecret.KIND, "/v1/secrets", ResourceAccess.ADMIN_OR_LEAD);
-  }
-
-  @Override
-  public Set<String> ownNames(ResourceContext context) {
-    return new CatalogLister(context.modules(), context.call())
-        .listAll(name()).stream()
-            .map(CatalogResource::name)
-            .filter(it -> Teams.leadsTeamOfSecret(it, context.call().caller()))
-            .collect(Collectors.toSet());
   }
 
   private void checkChangeByLead(ResourceContext context, String name) {

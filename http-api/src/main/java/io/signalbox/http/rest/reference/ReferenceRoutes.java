@@ -35,7 +35,14 @@ public record ReferenceRoutes(ReferenceChecker checker) {
 
   /** The kinds that only use other resources. */
   static final List<String> OTHER_KINDS =
-      List.of("budget", StandingGrant.KIND, ResourceId.KEY, "policy", "taint-rule", Team.KIND);
+      List.of(
+          "budget",
+          StandingGrant.KIND,
+          ResourceId.HOOK,
+          ResourceId.KEY,
+          "policy",
+          "taint-rule",
+          Team.KIND);
 
   public List<HttpEndpoint> endpoints() {
     return List.of(

@@ -106,12 +106,18 @@ public interface ResourceKind<T> {
     return List.of();
   }
 
+  /** Like {@link #configured()}, for a kind whose settings name a tenant. */
+  default List<ObjectNode> configured(String tenant) {
+    return configured();
+  }
+
   /**
    * Returns the names that a caller may read without the permission of an {@code ADMIN_OR_OWN}
-   * kind.
+   * kind. In an {@code ADMIN_OR_LEAD} kind, a lead owns those of the form {@code team-TEAM--NAME}.
    */
   default Set<String> ownNames(ResourceContext context) {
-    return Set.of();
+    boolean isForLeads = identity().access() == ResourceAccess.ADMIN_OR_LEAD;
+    return isForLeads ? context.namesOfLedTeams(name()) : Set.of();
   }
 
   /** Returns the kind's routes other than the four that every kind has. */

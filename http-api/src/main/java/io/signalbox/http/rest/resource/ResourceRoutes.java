@@ -82,7 +82,7 @@ public record ResourceRoutes<T>(ResourceKind<T> kind, ModuleClients modules) {
   private ApiResponse list(ApiCall call) {
     Catalog.Page page = call.isLimitedToOwn() ? findOwnPage(call) : kind.findPage(context(call));
     SettingsResources configured =
-        call.isLimitedToOwn() ? new SettingsResources(List.of()) : configured();
+        call.isLimitedToOwn() ? new SettingsResources(List.of()) : configured(call);
     var render = kind.renderer(context(call), page.items()).andThen(configured::markIfShadowed);
     return configured.appendTo(
         ListResponses.resources(call, page.items(), render, page.nextCursor()));
@@ -104,9 +104,9 @@ public record ResourceRoutes<T>(ResourceKind<T> kind, ModuleClients modules) {
   private ApiResponse get(ApiCall call) {
     String name = requireVisibleName(call);
     try {
-      return ApiResponse.ok(configured().markIfShadowed(kind.describe(context(call), name)));
+      return ApiResponse.ok(configured(call).markIfShadowed(kind.describe(context(call), name)));
     } catch (ProblemException e) {
-      return ApiResponse.ok(findConfigured(name, e));
+      return ApiResponse.ok(findConfigured(call, name, e));
     }
   }
 
@@ -164,7 +164,7 @@ public record ResourceRoutes<T>(ResourceKind<T> kind, ModuleClients modules) {
       kind.delete(context(call), name);
       return ApiResponse.noContent();
     } catch (ProblemException e) {
-      var _ = findConfigured(name, e);
+      var _ = findConfigured(call, name, e);
       throw ProblemException.conflict(
           "The %s '%s' is defined in the gateway's settings or environment. Remove it there."
               .formatted(kind.name(), name));
@@ -172,12 +172,13 @@ public record ResourceRoutes<T>(ResourceKind<T> kind, ModuleClients modules) {
   }
 
   /** Returns the resource in the settings if none was stored, or else fails in the same way. */
-  private ObjectNode findConfigured(String name, ProblemException failure) {
-    return configured().find(name).filter(_ -> failure.status() == 404).orElseThrow(() -> failure);
+  private ObjectNode findConfigured(ApiCall call, String name, ProblemException failure) {
+    var found = configured(call).find(name);
+    return found.filter(_ -> failure.status() == 404).orElseThrow(() -> failure);
   }
 
-  private SettingsResources configured() {
-    return new SettingsResources(kind.configured());
+  private SettingsResources configured(ApiCall call) {
+    return new SettingsResources(kind.configured(call.tenant()));
   }
 
   private ResourceContext context(ApiCall call) {

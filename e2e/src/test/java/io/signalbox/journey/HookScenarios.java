@@ -1,0 +1,142 @@
+package io.signalbox.journey;
+
+import static io.signalbox.journey.TeamSpendingJourney.column;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.List;
+
+/** What teams do with inbound webhooks in {@link TeamSpendingJourney}, where they are separated. */
+record HookScenarios(LiveGateway gateway, Client admin) {
+  private static final String SECRET = "{value: journey-secret}";
+
+  /** Creates a team with a hook named team-NAME--git, and returns its lead. */
+  private Client team(String name) throws Exception {
+    String people =
+        "{leads: ['user:%1$s-lead', 'user:%1$s-deputy'], members: ['user:%1$s-dev']}"
+            .formatted(name);
+    admin.put("/v1/teams/" + name, people).expect(201);
+    Client lead = admin.keyFor("user:" + name + "-lead", "");
+    String own = "team-" + name + "--git";
+    lead.put("/v1/secrets/" + own, SECRET).expect(201);
+    assertThat(lead.put("/v1/hooks/" + own, hook(own, "")).expect(201).json().get("warnings"))
+        .isNull();
+    return lead;
+  }
+
+  private static String hook(String secret, String teams) {
+    return "{type: github, secret: %s, teams: [%s]}".formatted(secret, teams);
+  }
+
+  private Client.Reply deliver(String hook, String id, String event) throws Exception {
+    String[] headers = GitHubWebhookSigner.headers(id, event, GitHubWebhookSigner.sign("{}"));
+    return admin.as("").send("POST", "/v1/hooks/" + hook, "{}", headers);
+  }
+
+  /** Starts a run that collects the IDs of the pushes that it hears before a ping. */
+  private static String listen(Client lead, String name) throws Exception {
+    lead.deploy(
+        name,
+        """
+        do:
+          - hear:
+              listen:
+                read: envelope
+                to: {any: [{with: {type: com.github.push}}], until: {one: {with: {type: com.github.ping}}}}
+              output: {as: '${ map(select(.type == "com.github.push") | .id) }'}
+        """);
+    String run = lead.start(name, "");
+    lead.waiting(run, "event");
+    return run;
+  }
+
+  private static List<String> heard(Client lead, String run) throws Exception {
+    return lead.completed(run).path("output").valueStream().map(JsonNode::asText).toList();
+  }
+
+  void audiences() throws Exception {
+    Client oak = team("oak");
+    Client elm = team("elm");
+    Client ash = team("oak-eu");
+    admin.put("/v1/secrets/git", SECRET).expect(201);
+    admin.put("/v1/hooks/two", hook("git", "oak-eu, elm")).expect(201);
+    admin.put("/v1/hooks/all", hook("git", "")).expect(201);
+    String ofOak = listen(oak, "oak-listens");
+    String ofElm = listen(elm, "elm-listens");
+    String ofAsh = listen(ash, "ash-listens");
+    for (String hook : List.of("team-oak--git", "team-elm--git", "default/two", "set", "all")) {
+      assertThat(deliver(hook, "1", "push").expect(202).json().path("fresh").asBoolean()).isTrue();
+      assertThat(deliver(hook, "1", "push").expect(202).json().path("fresh").asBoolean()).isFalse();
+    }
+    deliver("other/all", "2", "push").problem(404);
+    deliver("other/set", "2", "push").problem(404);
+    deliver("abroad", "2", "push").expect(202);
+    deliver("all", "3", "ping").expect(202);
+    assertThat(heard(oak, ofOak)).containsExactly("team-oak--git:1", "set:1", "1");
+    assertThat(heard(elm, ofElm)).containsExactly("team-elm--git:1", "two:1", "1");
+    assertThat(heard(ash, ofAsh)).containsExactly("two:1", "1");
+
+    assertThat(column(admin, "/v1/hooks", "name")).contains("set", "two").doesNotContain("abroad");
+    admin.put("/v1/hooks/set", hook("git", "")).problem(409);
+    assertThat(admin.put("/v1/hooks/abroad", hook("gti", "oka")).expect(201).json().toString())
+        .contains("no team 'oka'", "secret 'gti'");
+    assertThat(admin.get("/v1/hooks/abroad").json().path("path").asText())
+        .isEqualTo("/v1/hooks/default/abroad");
+  }
+
+  void management() throws Exception {
+    Client lead = team("fig");
+    Client other = team("yew");
+    String own = "team-fig--git";
+    String path = "/v1/hooks/" + own;
+    AuditLogReader.audited(gateway.database(), "hooks.put", "user:fig-lead", own, "new.type");
+    assertThat(column(lead, "/v1/hooks", "path")).containsExactly(path);
+    lead.put(path, lead.get(path).json().toString()).expect(200);
+    lead.put(path, hook(own, "fig, yew")).problem(422);
+    lead.put(path, hook("team-yew--git", "")).problem(422);
+    lead.put(path, hook("git", "")).problem(422);
+    lead.put(path, "{type: gitlab}").problem(422);
+    lead.put("/v1/hooks/company", hook("git", "fig")).problem(403);
+    admin.put("/v1/hooks/company", hook(own, "")).problem(422);
+    admin.keyFor("user:fig-dev", "").put(path, hook(own, "")).problem(403);
+    other.put(path, hook(own, "")).problem(403);
+    other.get(path).problem(404);
+    other.send("DELETE", path, "").problem(404);
+
+    deliver(own, "1", "star").expect(202);
+    lead.put("/v1/secrets/" + own, "{value: rotated}").expect(201);
+    deliver(own, "2", "star").problem(401);
+    lead.put("/v1/secrets/" + own, "{value: 'whsec_?'}").expect(201);
+    assertThat(lead.get(path).json().path("notice").asText()).contains("Base64");
+    lead.send("DELETE", "/v1/secrets/" + own, "").problem(409);
+    lead.send("DELETE", "/v1/secrets/" + own + "?confirm=true", "").expect(200);
+    deliver(own, "2", "star").problem(503);
+    assertThat(lead.get(path).json().path("notice").asText()).contains("is not configured");
+    lead.send("DELETE", path, "").expect(204);
+    deliver(own, "2", "star").problem(404);
+  }
+
+  void approvals(RecordingService outside) throws Exception {
+    Client lead = team("fir");
+    Client deputy = admin.keyFor("user:fir-deputy", "");
+    deputy.put("/v1/secrets/team-fir--git", "{value: rotated}").expect(201);
+    deputy.put("/v1/secrets/team-fir--git", SECRET).expect(201);
+    outside.on("/ship", _ -> RecordingService.Said.json(200, "{}"));
+    String tool =
+        "{kind: http, description: d, risk: write, approvers: ['role:owner:lead'], config: {url: '%s/ship'}}"
+            .formatted(outside.url());
+    lead.put("/v1/tools/fir.ship", tool).expect(201);
+    lead.deploy(
+        "fir-ships",
+        """
+        schedule: {'on': {one: {with: {type: com.github.release}}}}
+        do: [{ship: {call: tool, with: {tool: fir.ship, arguments: {}}}}]
+        """);
+    deliver("team-fir--git", "1", "release").expect(202);
+    String decisions = LeadScenarios.awaitOpen(lead) + "/decisions";
+    assertThat(deputy.post(decisions, "{decision: approve}").expect(403).json().toString())
+        .contains("four-eyes");
+    lead.post(decisions, "{decision: approve}").expect(200);
+    Eventually.get("the call", () -> outside.received("/ship"), it -> it.size() == 1);
+  }
+}

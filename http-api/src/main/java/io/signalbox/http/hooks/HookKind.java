@@ -1,0 +1,158 @@
+package io.signalbox.http.hooks;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.http.core.ApiCall;
+import io.signalbox.http.core.ProblemException;
+import io.signalbox.http.rest.access.LeadAccess;
+import io.signalbox.http.rest.connection.SecretUseCheck;
+import io.signalbox.http.rest.resource.ResourceAccess;
+import io.signalbox.http.rest.resource.ResourceContext;
+import io.signalbox.http.rest.resource.ResourceKind;
+import io.signalbox.http.rest.support.NamedResourceHandler;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.RefusalException;
+import io.signalbox.protocol.access.Team;
+import io.signalbox.protocol.access.Teams;
+import io.signalbox.protocol.catalog.Catalog;
+import io.signalbox.protocol.catalog.CatalogResource;
+import io.signalbox.protocol.connection.StoredSecret;
+import io.signalbox.protocol.reference.ResourceId;
+import io.signalbox.protocol.run.SecretMarker;
+import io.signalbox.protocol.support.concurrent.Blocking;
+import io.signalbox.protocol.support.json.JsonFieldReader;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.function.Function;
+
+/**
+ * Inbound webhooks. A hook named {@code team-TEAM--NAME} belongs to that team, as a secret of such
+ * a name does. Its leads manage it, and its events reach no other team.
+ */
+public record HookKind(WebhookDirectory directory) implements ResourceKind<HookKind.Definition> {
+  private static final int MAX_HOOKS = 1000;
+  private static final int MAX_PER_TEAM = 50;
+
+  /**
+   * A stored hook.
+   *
+   * @param secret the name of the secret with which deliveries are signed
+   * @param teams the teams that get its events; without any, all do
+   */
+  public record Definition(WebhookSettings.Kind type, String secret, List<String> teams) {
+    public Definition {
+      teams = List.copyOf(teams);
+    }
+
+    static Definition of(CatalogResource stored) {
+      return Json.MAPPER.convertValue(stored.body(), Definition.class);
+    }
+  }
+
+  @Override
+  public Identity identity() {
+    return new Identity(ResourceId.HOOK, "/v1/hooks", ResourceAccess.ADMIN_OR_LEAD);
+  }
+
+  @Override
+  public Definition parse(String name, JsonFieldReader fields) {
+    fields.ignore("path", "notice", "shadowed");
+    String type = fields.requiredChoice("type", List.of("github", "slack", "standard"));
+    Optional<String> owner = StoredSecret.teamOf(name);
+    String secret = fields.requiredText("secret");
+    if (!SecretMarker.NAME.matcher(secret).matches() || secret.startsWith("whsec_")) {
+      fields.addError("secret", "must be the name of a secret, not the secret itself");
+    } else if (!StoredSecret.teamOf(secret).equals(owner)) {
+      // A lead could otherwise replace the secret of a hook that reaches other teams.
+      fields.addError(
+          "secret",
+          "must have the hook's owner: name both team-TEAM--NAME with the same team, or neither");
+    }
+    List<String> teams = fields.texts("teams").stream().distinct().sorted().toList();
+    if (!WebhookSettings.areValidTeams(teams)) {
+      fields.addError("teams", WebhookSettings.TEAMS_RULE);
+    } else if (owner.isPresent() && !teams.stream().allMatch(owner.get()::equals)) {
+      fields.addError("teams", "must name only the team that owns the hook, " + owner.get());
+    }
+    var kind = WebhookSettings.Kind.valueOf(type.toUpperCase(Locale.ROOT));
+    return new Definition(kind, secret, owner.map(List::of).orElse(teams));
+  }
+
+  @Override
+  public Catalog.Saved store(ResourceContext context, String name, Definition hook) {
+    checkAuthor(context.call(), name, hook);
+    context.formatLevel().require(9, "A stored hook");
+    if (directory.findConfigured(context.tenant(), name).isPresent()) {
+      throw ProblemException.conflict(
+          "The hook '%s' is defined in the gateway's settings. Change it there, or choose another name."
+              .formatted(name));
+    }
+    context.requireRoom(name(), name, MAX_HOOKS, MAX_PER_TEAM);
+    return ResourceKind.super.store(context, name, hook).withWarnings(findWarnings(context, hook));
+  }
+
+  /** The author may know the secret, so a hook must be able to do no more than its author. */
+  private void checkAuthor(ApiCall call, String name, Definition hook) {
+    if (call.isLimitedToOwn() && !Teams.leadsTeamOfSecret(name, call.caller())) {
+      throw LeadAccess.refuse(
+          call,
+          "A lead may store only hooks named team-TEAM--NAME for a team that it leads, and not '%s'."
+              .formatted(name));
+    }
+    if (call.isLimitedToOwn() && !call.caller().rights().allowsInAllNamespaces("event:write")) {
+      throw ProblemException.notPermitted("event:write");
+    }
+    if (hook.type().decidesApprovals(hook.teams()) && !call.caller().administers()) {
+      throw ProblemException.notPermitted(
+          "admin:role:write",
+          "A Slack hook without teams can decide approvals. Name its teams, or ask an administrator.");
+    }
+    new SecretUseCheck(directory.connections()).require(call, List.of(hook.secret()));
+  }
+
+  private static List<String> findWarnings(ResourceContext context, Definition hook) {
+    if (!hook.teams().isEmpty() && !context.call().caller().membership().separated()) {
+      return List.of("Every team gets the events of this hook until teams are separated.");
+    }
+    var teams = new NamedResourceHandler(context.modules(), Team.KIND);
+    return hook.teams().stream()
+        .filter(it -> Blocking.await(teams.findIfExists(context.call(), it)).isEmpty())
+        .map(it -> "There is no team '%s'.".formatted(it))
+        .toList();
+  }
+
+  @Override
+  public Function<CatalogResource, ObjectNode> renderer(
+      ResourceContext context, List<CatalogResource> items) {
+    return stored -> {
+      ObjectNode json = toJson(stored).put("path", pathOf(context.tenant(), stored.name()));
+      try {
+        var _ = directory.resolve(context.tenant(), stored);
+        return json;
+      } catch (RefusalException e) {
+        return json.put("notice", "Deliveries are refused. " + e.getMessage());
+      }
+    };
+  }
+
+  @Override
+  public List<ObjectNode> configured(String tenant) {
+    List<ObjectNode> items = new ArrayList<>();
+    for (WebhookSettings hook : directory.configured(tenant)) {
+      ObjectNode json = Json.object().put("name", hook.name()).put("source", "file");
+      json.put("type", hook.kind().text()).set("teams", Json.tree(hook.teams()));
+      items.add(hook.secret().isBlank() ? json : json.put("path", pathOf(tenant, hook.name())));
+    }
+    return items;
+  }
+
+  private String pathOf(String tenant, String name) {
+    return path() + "/" + (directory.tenantOf(name).equals(tenant) ? "" : tenant + "/") + name;
+  }
+
+  @Override
+  public ObjectNode toSpec(ObjectNode response) {
+    return response.without("path");
+  }
+}

@@ -1,0 +1,101 @@
+package io.signalbox.http.hooks;
+
+import com.google.common.util.concurrent.Uninterruptibles;
+import io.signalbox.http.core.ProblemException;
+import io.signalbox.http.core.ResourceNames;
+import io.signalbox.protocol.RefusalException;
+import io.signalbox.protocol.catalog.Catalog;
+import io.signalbox.protocol.catalog.CatalogResource;
+import io.signalbox.protocol.connection.ConnectionDirectory;
+import io.signalbox.protocol.reference.ResourceId;
+import io.signalbox.protocol.support.concurrent.Blocking;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Semaphore;
+
+/**
+ * Finds the hooks of the settings and the stored ones, and gives both the same form. The settings
+ * take precedence. A stored hook is read for each delivery, so a change applies on all nodes at
+ * once. Methods block.
+ */
+public final class WebhookDirectory {
+  private static final Duration MAX_WAIT = Duration.ofSeconds(5);
+
+  /** Deliveries have no credential, so they may occupy only this many of the catalog's places. */
+  private final Semaphore lookups = new Semaphore(4, true);
+
+  private final Map<String, WebhookSettings> configured;
+  private final Catalog catalog;
+  private final ConnectionDirectory connections;
+
+  public WebhookDirectory(
+      Map<String, WebhookSettings> configured, Catalog catalog, ConnectionDirectory connections) {
+    this.configured = configured;
+    this.catalog = catalog;
+    this.connections = connections;
+  }
+
+  ConnectionDirectory connections() {
+    return connections;
+  }
+
+  /** Returns the tenant that an address with only this name stands for. */
+  String tenantOf(String name) {
+    return Optional.ofNullable(configured.get(name)).map(WebhookSettings::tenant).orElse("default");
+  }
+
+  List<WebhookSettings> configured(String tenant) {
+    return configured.values().stream().filter(it -> it.tenant().equals(tenant)).toList();
+  }
+
+  Optional<WebhookSettings> findConfigured(String tenant, String name) {
+    return Optional.ofNullable(configured.get(name)).filter(it -> it.tenant().equals(tenant));
+  }
+
+  /** Finds the hook of a delivery. The sender is not verified yet, so no error names a secret. */
+  Optional<WebhookSettings> find(String tenant, String name) {
+    try {
+      return findConfigured(tenant, name)
+          .or(() -> findStored(tenant, name).map(it -> resolve(tenant, it)));
+    } catch (RefusalException _) {
+      throw RefusalException.busy(
+          "The secret of this webhook cannot be used. Its owner sees why with GET /v1/hooks/NAME.");
+    }
+  }
+
+  private Optional<CatalogResource> findStored(String tenant, String name) {
+    ResourceNames.validOrNotFound("webhook", tenant);
+    ResourceNames.validOrNotFound("webhook", name);
+    if (!Uninterruptibles.tryAcquireUninterruptibly(lookups, MAX_WAIT)) {
+      throw ProblemException.notReady("Too many webhooks are arriving. Retry later.", MAX_WAIT);
+    }
+    try {
+      var found = ProblemException.emptyIfNotFound(catalog.get(tenant, ResourceId.HOOK, name));
+      return Blocking.await(found).map(Catalog.Found::resource);
+    } finally {
+      lookups.release();
+    }
+  }
+
+  /** Returns a stored hook with the value of its secret, or refuses with the reason. */
+  WebhookSettings resolve(String tenant, CatalogResource stored) {
+    HookKind.Definition hook = HookKind.Definition.of(stored);
+    ConnectionDirectory.SigningSecret secret = connections.signingSecret(tenant, hook.secret());
+    String value = secret.value().text();
+    if (!WebhookSignatures.isUsable(value)) {
+      throw RefusalException.conflict(
+          "The secret '%s' is blank, or has no Base64 text after whsec_. Store another value."
+              .formatted(hook.secret()));
+    }
+    return new WebhookSettings(
+        stored.name(),
+        hook.type(),
+        value,
+        tenant,
+        hook.teams(),
+        secret.storedBy(),
+        Optional.empty());
+  }
+}
