@@ -13,7 +13,7 @@ export async function formPages(env) {
   await env.request('PUT', '/v1/guardrails/contracts', { agents: ['lawyer'], checks: [{ detector: 'personal', on: ['input', 'output'], action: 'redact' }] })
   await env.request('PUT', '/v1/channels/ops', WEBHOOK)
   await env.request('PUT', '/v1/knowledge/handbook', {})
-  return { guardrails: '/guardrails', channels: '/channels', knowledge: '/knowledge', documents: '/knowledge/handbook', history: '/agents/reviewer/versions' }
+  return { guardrails: '/guardrails', channels: '/channels', webhooks: '/webhooks', knowledge: '/knowledge', documents: '/knowledge/handbook', history: '/agents/reviewer/versions' }
 }
 
 const typeOf = (value) => (Array.isArray(value) ? 'array' : typeof value)
@@ -102,6 +102,13 @@ export const formJourneys = {
     await user.write(page, /^URL/, 'https://example.com/new')
     await user.press(page, 'button', 'Save')
     await until('the channel is saved', async () => (await env.request('GET', `/v1/channels/${name}`)).config.url === 'https://example.com/new', 30_000)
+
+    await env.request('PUT', `/v1/hooks/${name}`, { type: 'github', secret: 'not-stored' })
+    await user.press(page, 'link', 'Webhooks')
+    await page.getByRole('row', { name: new RegExp(`^${name} GitHub .*Deliveries are refused`) }).getByRole('button', { name: 'Edit …' }).click()
+    await user.choose(page, /^Sender/, 'Standard Webhooks')
+    await user.press(page, 'button', 'Save')
+    await page.getByRole('row', { name: new RegExp(`^${name} Standard Webhooks All teams`) }).waitFor()
 
     await user.press(page, 'link', 'Build')
     await user.press(page, 'link', 'Knowledge')

@@ -30,6 +30,7 @@ export const PAGES: Record<string, () => Promise<{ default: () => ReactNode }>> 
   '/knowledge/$name': () => import('./knowledge/KnowledgePage'),
   '/memory': () => import('./agents/MemoryPage'),
   '/guardrails': () => import('./guardrails/GuardrailsPage'),
+  '/webhooks': () => import('./webhooks/WebhooksPage'),
   '/channels': () => import('./channels/ChannelsPage'),
   '/tools': () => import('./tools/ToolsPage'),
   '/tools/-import': () => import('./tools/ImportPage'),

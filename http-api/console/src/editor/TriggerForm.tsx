@@ -102,9 +102,8 @@ function WebhookFields({ filter, change }: { filter: EventFilter; change: Change
       <Field label="Event type" value={filter.type ?? ''} code hint={`${sender === 'standard' ? 'Leave empty to accept every type. ' : ''}${EVENT_INPUT}`}
         save={(type) => change(setFilter({ type: type.trim() }))} />
       <div className={css.note}>
-        <p>The sender posts to <code>{location.origin}{PREFIX}/v1/hooks/{name}</code>.</p>
-        <p>The gateway’s configuration file must define this webhook and its signing secret. Adding it needs a restart.</p>
-        <code>{`signalbox.http.hooks.${name} { type = ${sender}, secret = \${WEBHOOK_SECRET} }`}</code>
+        <p>The sender posts to an address such as <code>{location.origin}{PREFIX}/v1/hooks/{name}</code>.</p>
+        <p>An administrator adds the webhook under Settings, or a lead on the team’s page. Those pages show its exact address.</p>
       </div>
     </>
   )

@@ -8,6 +8,7 @@ import { DialogButton } from '../forms/dialogs'
 import { IssuedKeyCard } from '../keys/IssuedKeyCard'
 import { KeyTable } from '../keys/KeyTable'
 import type { IssuedKey } from '../keys/NewKey'
+import { WebhookList } from '../webhooks/WebhookList'
 import { ReservationList } from '../models/ReservationList'
 import { SecretList } from '../models/SecretsPage'
 import { name as shortName } from '../pages/decision'
@@ -79,6 +80,7 @@ export default function TeamPage() {
       )}
       {(leads || may('admin:secret:read')) && <SecretList team={name} mayWrite={leads || may('admin:secret:write')} />}
       {(leads || may('admin:reservation:read')) && <ReservationList team={name} mayWrite={leads || may('admin:reservation:write')} />}
+      {(leads || may('admin:hook:read')) && <WebhookList team={name} mayWrite={leads || may('admin:hook:write')} />}
     </Page>
   )
 }

@@ -49,6 +49,7 @@ const SECTIONS = {
     { to: '/settings', label: 'Access', needs: 'admin:role:read' },
     { to: '/secrets', label: 'Secrets', needs: 'admin:secret:read' },
     { to: '/channels', label: 'Channels', needs: 'admin:channel:read' },
+    { to: '/webhooks', label: 'Webhooks', needs: 'admin:hook:read' },
     { to: '/setup', label: 'Set-up', needs: 'admin:key:write' },
     { to: '/cluster', label: 'Cluster', needs: 'cluster:read' },
     { to: '/dead-letters', label: 'Dead letters', needs: readsDeadLetters },
