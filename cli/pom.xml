@@ -5,6 +5,9 @@
   <artifactId>cli</artifactId>
   <name>Signalbox :: Command line</name>
   <dependencies>
+    <!-- Only its package support.net is used, which needs nothing but the JDK. -->
+    <dependency><groupId>io.signalbox</groupId><artifactId>protocol</artifactId>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.dataformat</groupId><artifactId>jackson-dataformat-yaml</artifactId></dependency>
     <dependency><groupId>io.github.java-diff-utils</groupId><artifactId>java-diff-utils</artifactId></dependency>

@@ -1,9 +1,14 @@
 package io.signalbox.cli;
 
+import io.signalbox.protocol.support.net.OutboundNetwork;
+import io.signalbox.protocol.support.net.ProxyBypassList;
+import io.signalbox.protocol.support.net.ProxyServer;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import picocli.CommandLine.Option;
@@ -14,6 +19,7 @@ import picocli.CommandLine.Option;
  */
 public final class ConnectionOptions {
   private static final String DEFAULT_URL = "http://127.0.0.1:7420";
+  private static final String CA_FILE = "SIGNALBOX_OUTBOUND_CA_FILE";
 
   @Option(
       names = "--url",
@@ -34,12 +40,43 @@ public final class ConnectionOptions {
       if (uri.getHost() == null) {
         throw new IllegalArgumentException("The URL has no host.");
       }
+      installNetwork(uri);
       return new GatewayClient(uri, apiKey(address));
     } catch (IllegalArgumentException e) {
       throw CliException.local(
           "\"" + address + "\" is not a valid server URL: " + e.getMessage(),
           "Use a URL such as " + DEFAULT_URL + ".");
     }
+  }
+
+  private static void installNetwork(URI gateway) throws CliException {
+    try {
+      network(gateway, System.getenv()).install(Optional.empty());
+    } catch (IOException | IllegalArgumentException e) {
+      throw CliException.local(
+          "The proxy or the authorities cannot be set up: " + e.getMessage(),
+          "Correct or unset the variable.");
+    }
+  }
+
+  /** Reads only the variables that apply to the gateway, so that no other one fails a command. */
+  static OutboundNetwork network(URI gateway, Map<String, String> environment) {
+    boolean isTls = "https".equalsIgnoreCase(gateway.getScheme());
+    String name = isTls ? "HTTPS_PROXY" : "HTTP_PROXY";
+    boolean isLocal = ProxyBypassList.parse("", "NO_PROXY").contains(gateway);
+    String address = isLocal ? "" : read(environment, name);
+    String exempt = address.isBlank() ? "" : read(environment, "NO_PROXY");
+    var noProxy = ProxyBypassList.parse(exempt, "NO_PROXY");
+    var proxy = ProxyServer.parseIfSet(noProxy.contains(gateway) ? "" : address, name);
+    var trusted = OutboundNetwork.readAuthorities(isTls ? read(environment, CA_FILE) : "", CA_FILE);
+    return new OutboundNetwork(proxy, proxy, noProxy, trusted);
+  }
+
+  /** Reads a variable like the server, which also takes its setting's name and lower case. */
+  private static String read(Map<String, String> environment, String name) {
+    String lowerCase = environment.getOrDefault(name.toLowerCase(Locale.ROOT), "");
+    return environment.getOrDefault(
+        "SIGNALBOX_OUTBOUND_" + name, environment.getOrDefault(name, lowerCase));
   }
 
   String address() throws CliException {

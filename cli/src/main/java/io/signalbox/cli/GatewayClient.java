@@ -1,10 +1,12 @@
 package io.signalbox.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.support.net.NetworkFailure;
+import io.signalbox.protocol.support.net.OutboundClient;
+import io.signalbox.protocol.support.net.OutboundProxy;
+import io.signalbox.protocol.support.net.RequestNotSentException;
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.InetSocketAddress;
-import java.net.ProxySelector;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -13,14 +15,9 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
-import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -31,7 +28,7 @@ public final class GatewayClient implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofSeconds(90);
   private static final String JSON = "application/json";
 
-  private final HttpClient http;
+  private final OutboundClient http;
   private final URI baseUri;
   private final Optional<String> key;
 
@@ -39,9 +36,7 @@ public final class GatewayClient implements AutoCloseable {
     this.baseUri = baseUri;
     this.key = key;
     var http1 = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1);
-    HttpClient.Builder client = http1.connectTimeout(Duration.ofSeconds(5));
-    GatewayProxy.find(baseUri, System.getenv()).map(ProxySelector::of).ifPresent(client::proxy);
-    this.http = client.build();
+    this.http = new OutboundClient(http1.connectTimeout(Duration.ofSeconds(5)));
   }
 
   /** A read that a busy gateway has not answered is repeated twice. */
@@ -173,14 +168,7 @@ public final class GatewayClient implements AutoCloseable {
 
   /** Sends a request as it is, and returns the response whatever its status. */
   public HttpResponse<InputStream> forward(HttpRequest request) throws CliException {
-    try {
-      return http.send(request, BodyHandlers.ofInputStream());
-    } catch (IOException e) {
-      throw unreachable();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw unreachable();
-    }
+    return exchange(request, BodyHandlers.ofInputStream());
   }
 
   /** Returns the base URL without a slash at its end. */
@@ -216,16 +204,25 @@ public final class GatewayClient implements AutoCloseable {
   }
 
   private String exchange(HttpRequest.Builder request, String requestLine) throws CliException {
+    var response = exchange(request.timeout(TIMEOUT).build(), BodyHandlers.ofString());
+    if (response.statusCode() >= 400) {
+      throw CliException.fromResponse(
+          response.statusCode(), CliJson.parseLenient(response.body()), requestLine);
+    }
+    return response.body();
+  }
+
+  private <T> HttpResponse<T> exchange(HttpRequest request, HttpResponse.BodyHandler<T> handler)
+      throws CliException {
     try {
-      HttpResponse<String> response =
-          http.send(request.timeout(TIMEOUT).build(), BodyHandlers.ofString());
-      if (response.statusCode() >= 400) {
-        throw CliException.fromResponse(
-            response.statusCode(), CliJson.parseLenient(response.body()), requestLine);
-      }
-      return response.body();
+      return http.send(request, handler);
     } catch (IOException e) {
-      throw unreachable();
+      if (e instanceof RequestNotSentException || request.method().equals("GET")) {
+        throw unreachable(e);
+      }
+      throw CliException.local(
+          "The server at " + baseUri + " did not answer: " + e.getMessage(),
+          "The request may have taken effect. Check that before you repeat the command.");
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw CliException.local(
@@ -233,48 +230,19 @@ public final class GatewayClient implements AutoCloseable {
     }
   }
 
-  CliException unreachable() {
+  /** Advises starting a server only if nothing listens at its address. */
+  CliException unreachable(Exception cause) {
+    var failure = new NetworkFailure(cause, OutboundProxy.serverFor(baseUri));
+    boolean isStopped = failure.proxy().isEmpty() && failure.isRefused();
     return CliException.local(
         "No server is reachable at " + baseUri + ".",
-        "Start a server with `signalbox start`, or set SIGNALBOX_URL to the URL of a running one.");
+        isStopped
+            ? "Start a server with `signalbox start`, or set SIGNALBOX_URL to the URL of a running one."
+            : "Cause: " + cause.getMessage());
   }
 
   @Override
   public void close() {
-    http.shutdownNow();
-  }
-
-  /** Chooses the proxy for an HTTPS gateway from the variables HTTPS_PROXY and NO_PROXY. */
-  static final class GatewayProxy {
-    private static final Pattern PROXY =
-        Pattern.compile("(?:http://)?([\\w.-]+)(?::(\\d{1,5}))?/?");
-    private static final Pattern LOOPBACK = Pattern.compile("localhost|127(\\.\\d+){3}|\\[::1]");
-
-    /** Returns the proxy to use. Only a plain HTTP proxy without a login is supported. */
-    static Optional<InetSocketAddress> find(URI gateway, Map<String, String> environment) {
-      String host = String.valueOf(gateway.getHost()).toLowerCase(Locale.ROOT);
-      Matcher proxy = PROXY.matcher(variable(environment, "HTTPS_PROXY"));
-      if (!"https".equals(gateway.getScheme())
-          || !proxy.matches()
-          || LOOPBACK.matcher(host).matches()
-          || isExempt(host, variable(environment, "NO_PROXY"))) {
-        return Optional.empty();
-      }
-      return Optional.of(proxy.group(2) == null ? 80 : Integer.parseInt(proxy.group(2)))
-          .filter(port -> port <= 65_535)
-          .map(port -> InetSocketAddress.createUnresolved(proxy.group(1), port));
-    }
-
-    private static boolean isExempt(String host, String noProxy) {
-      return Arrays.stream(noProxy.toLowerCase(Locale.ROOT).split("[,\\s]+", -1))
-          .map(entry -> entry.replaceFirst("^\\*?\\.", "").replaceFirst(":\\d+$", ""))
-          .anyMatch(entry -> entry.equals("*") || host.equals(entry) || host.endsWith("." + entry));
-    }
-
-    private static String variable(Map<String, String> environment, String name) {
-      return environment
-          .getOrDefault(name, environment.getOrDefault(name.toLowerCase(Locale.ROOT), ""))
-          .strip();
-    }
+    http.close();
   }
 }

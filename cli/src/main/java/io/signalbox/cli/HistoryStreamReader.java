@@ -33,6 +33,7 @@ public final class HistoryStreamReader {
   /** Passes every event to the consumer once, in order, and returns when the run has ended. */
   public void follow(Consumer<CliHistoryEvent> consumer) throws CliException {
     long lastContactNanos = System.nanoTime();
+    Exception cause = new IOException("the stream ended");
     while (!ended) {
       long previousSeq = lastSeq;
       try (Stream<JsonNode> events =
@@ -41,14 +42,16 @@ public final class HistoryStreamReader {
         lastContactNanos = System.nanoTime();
         ended = ended || hasRunEnded(client, runId);
       } catch (IOException | UncheckedIOException disconnected) {
+        cause = disconnected;
         lastContactNanos = lastSeq > previousSeq ? System.nanoTime() : lastContactNanos;
       } catch (CliException failure) {
         if (failure.status() < 500) {
           throw failure;
         }
+        cause = failure;
       }
       if (System.nanoTime() - lastContactNanos > maxOutage.toNanos()) {
-        throw client.unreachable();
+        throw client.unreachable(cause);
       }
       if (!ended) {
         PollDelay.sleep(RECONNECT_DELAY);

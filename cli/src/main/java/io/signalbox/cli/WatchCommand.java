@@ -87,6 +87,7 @@ final class WatchCommand extends ServerCommand {
   private static void followWords(GatewayClient client, String runId, Consumer<JsonNode> consumer)
       throws CliException {
     AtomicReference<String> cursor = new AtomicReference<>("0");
+    Exception cause = new IOException("the stream ended");
     long lastContactNanos = System.nanoTime();
     // A stream also closes when its server shuts down, so only one that began after the end of
     // the run is known to be complete.
@@ -107,18 +108,20 @@ final class WatchCommand extends ServerCommand {
         }
         ended = HistoryStreamReader.hasRunEnded(client, runId);
       } catch (IOException | UncheckedIOException disconnected) {
+        cause = disconnected;
         ended = false;
       } catch (CliException failure) {
         if (failure.status() < 500 && !connected) {
           throw failure;
         }
+        cause = failure;
       }
       lastContactNanos = connected ? System.nanoTime() : lastContactNanos;
       if (!ended) {
         PollDelay.sleep(HistoryStreamReader.RECONNECT_DELAY);
       }
     }
-    throw client.unreachable();
+    throw client.unreachable(cause);
   }
 
   /**

@@ -1,9 +1,9 @@
 package io.signalbox.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.signalbox.cli.GatewayClient.GatewayProxy;
-import java.net.InetSocketAddress;
+import io.signalbox.protocol.support.net.ProxyServer;
 import java.net.URI;
 import java.util.List;
 import java.util.Map;
@@ -17,9 +17,25 @@ class GatewayAddressTest {
     }
   }
 
-  private static Optional<InetSocketAddress> proxy(String gateway, String noProxy) {
-    return GatewayProxy.find(
-        URI.create(gateway), Map.of("https_proxy", "http://proxy.test:3128", "NO_PROXY", noProxy));
+  private static Optional<String> proxy(String gateway, String noProxy) {
+    return ConnectionOptions.network(
+            URI.create(gateway),
+            Map.of("https_proxy", "http://proxy.test:3128", "NO_PROXY", noProxy))
+        .httpsProxy()
+        .map(ProxyServer::toString);
+  }
+
+  @Test
+  void aVariableFailsACommandOnlyIfItAppliesToTheGateway() {
+    var unusable =
+        Map.of("HTTP_PROXY", "socks5://a:hidden@p:1", "SIGNALBOX_OUTBOUND_CA_FILE", "/missing");
+    assertThat(ConnectionOptions.network(URI.create("http://127.0.0.1:7420"), unusable).httpProxy())
+        .isEmpty();
+    assertThatThrownBy(() -> ConnectionOptions.network(URI.create("http://a.test"), unusable))
+        .hasMessageStartingWith("HTTP_PROXY")
+        .hasMessageNotContaining("hidden");
+    assertThatThrownBy(() -> ConnectionOptions.network(URI.create("https://a.test"), unusable))
+        .hasMessageStartingWith("SIGNALBOX_OUTBOUND_CA_FILE");
   }
 
   @Test
@@ -31,8 +47,7 @@ class GatewayAddressTest {
 
   @Test
   void onlyARemoteHttpsGatewayThatIsNotExemptUsesTheProxy() {
-    assertThat(proxy("https://gw.example.test", "ample.test"))
-        .contains(InetSocketAddress.createUnresolved("proxy.test", 3128));
+    assertThat(proxy("https://gw.example.test", "ample.test")).contains("proxy.test:3128");
     for (String noProxy : List.of("*", "other, .example.test", "GW.example.test:443")) {
       assertThat(proxy("https://gw.example.test", noProxy)).as(noProxy).isEmpty();
     }

@@ -10,7 +10,6 @@ import io.signalbox.boot.cluster.NodeRegistry;
 import io.signalbox.boot.cluster.ShutdownSignals;
 import io.signalbox.boot.config.BootSettings;
 import io.signalbox.boot.config.InvalidConfigurationException;
-import io.signalbox.boot.config.OutboundSettings;
 import io.signalbox.boot.config.ServerArguments;
 import io.signalbox.boot.postgres.DataFolders;
 import io.signalbox.boot.postgres.RetryPause;
@@ -24,6 +23,7 @@ import io.signalbox.http.HttpSettings;
 import io.signalbox.http.core.HttpEndpoint;
 import io.signalbox.protocol.outage.DatabaseOutage;
 import io.signalbox.protocol.outage.OutageSettings;
+import io.signalbox.protocol.support.net.OutboundNetwork;
 import io.signalbox.runtime.RuntimeSettings;
 import io.signalbox.runtime.audit.CheckpointSigner;
 import java.io.IOException;
@@ -99,10 +99,7 @@ public final class GatewayNode implements AutoCloseable {
     var _ = RuntimeSettings.from(config.getConfig("signalbox.runtime"));
     var _ = OtlpSettings.from(config.getConfig("signalbox.telemetry"));
     NodeDatabase.validate(settings.database(), config);
-    Optional<Path> authorities = OutboundSettings.from(config).caFile();
-    if (authorities.isPresent()) {
-      var _ = OutboundNetwork.readAuthorities(authorities.get());
-    }
+    var _ = OutboundNetwork.from(config::getString);
     Path auditKey = Path.of(config.getString(AUDIT_KEY));
     if (!auditKey.startsWith(settings.data())) {
       // A key inside the data folder is managed by the gateway and is not a setting.

@@ -4,12 +4,12 @@ import com.typesafe.config.Config;
 import io.signalbox.boot.config.BootSettings;
 import io.signalbox.boot.config.ConfigLoader;
 import io.signalbox.boot.config.InvalidConfigurationException;
-import io.signalbox.boot.config.OutboundSettings;
 import io.signalbox.boot.config.ServerArguments;
 import io.signalbox.boot.postgres.DataFolders;
 import io.signalbox.boot.telemetry.LoggingSetup;
 import io.signalbox.extension.ExtensionRegistry;
 import io.signalbox.http.HttpSettings;
+import io.signalbox.protocol.support.net.OutboundNetwork;
 import io.signalbox.protocol.support.platform.Installation;
 import io.signalbox.protocol.support.platform.OptionalPart;
 import java.io.Console;
@@ -87,7 +87,11 @@ public final class Main {
           .whyUnavailable(part)
           .ifPresent(LoggerFactory.getLogger(Main.class)::info);
     }
-    OutboundNetwork.install(OutboundSettings.from(config), settings.data());
+    OutboundNetwork network = OutboundNetwork.from(config::getString);
+    network.install(Optional.of(settings.data()));
+    var logger = LoggerFactory.getLogger(OutboundNetwork.class);
+    network.httpsProxy().ifPresent(it -> logger.info("HTTPS requests use the proxy {}.", it));
+    network.httpProxy().ifPresent(it -> logger.info("HTTP requests use the proxy {}.", it));
     GatewayNode gateway;
     try (NodeWarmUp warmUp = new NodeWarmUp(settings, arguments.node())) {
       if (!warmUp.run(HttpSettings.from(config))) {

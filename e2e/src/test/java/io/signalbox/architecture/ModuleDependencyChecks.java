@@ -109,8 +109,17 @@ interface ModuleDependencyChecks {
   }
 
   @Test
-  default void theCliDependsOnNoOtherModule() {
-    assertDependsOnlyOn("cli", List.of(), "cli.ForbiddenDependency");
+  default void theCliSharesOnlyTheNetworkSetUpWhichNeedsOnlyTheJdk() {
+    assertDependsOnlyOn("cli", List.of("protocol.support.net"), "cli.ForbiddenDependency");
+    String net = "io.signalbox.protocol.support.net";
+    VerifiedRule.of(
+            classes()
+                .that()
+                .resideInAPackage(net)
+                .should()
+                .onlyDependOnClassesThat()
+                .resideInAnyPackage(net, "java..", "javax..", "org.jspecify.."))
+        .holds();
   }
 
   @Test

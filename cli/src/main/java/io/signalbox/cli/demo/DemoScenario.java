@@ -11,9 +11,9 @@ import io.signalbox.cli.HistoryStreamReader;
 import io.signalbox.cli.InputReader;
 import io.signalbox.cli.PollDelay;
 import io.signalbox.cli.TerminalWriter;
+import io.signalbox.protocol.support.net.OutboundClient;
 import java.io.IOException;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
@@ -253,7 +253,7 @@ record DemoScenario(DemoConsole console, DemoServer server, DemoSandbox sandbox)
               .header("X-Hub-Signature-256", signature)
               .POST(HttpRequest.BodyPublishers.ofString(body))
               .build();
-      try (HttpClient http = HttpClient.newHttpClient()) {
+      try (var http = new OutboundClient(Duration.ofSeconds(5))) {
         HttpResponse<String> response = http.send(request, HttpResponse.BodyHandlers.ofString());
         if (response.statusCode() != 202) {
           int status = response.statusCode();

@@ -5,15 +5,15 @@ import io.signalbox.agents.tool.ToolSettings;
 import io.signalbox.http.tls.ReloadingTlsContext;
 import io.signalbox.protocol.connector.ConnectorFrame;
 import io.signalbox.protocol.connector.ConnectorId;
+import io.signalbox.protocol.support.net.NetworkFailure;
+import io.signalbox.protocol.support.net.OutboundClient;
 import io.signalbox.protocol.support.platform.BuildInfo;
 import java.io.IOException;
-import java.net.ConnectException;
 import java.net.ProxySelector;
 import java.net.URI;
 import java.net.http.HttpClient;
-import java.net.http.WebSocket;
 import java.net.http.WebSocketHandshakeException;
-import java.nio.channels.UnresolvedAddressException;
+import java.security.cert.CertificateException;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Optional;
@@ -23,7 +23,6 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
-import javax.net.ssl.SSLHandshakeException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -85,10 +84,10 @@ final class ConnectorClient implements AutoCloseable {
   }
 
   /** Maintains the connection until the connector is closed. */
-  void run() throws InterruptedException {
+  void run(ProxySelector proxies) throws InterruptedException {
     toolbox.warmUp();
     while (!stopping.isDone()) {
-      Optional<GatewayConnection> next = connect();
+      Optional<GatewayConnection> next = connect(proxies);
       current.ifPresent(previous -> previous.requestDrain("another connection replaces it"));
       current = next;
       if (next.isPresent()) {
@@ -120,14 +119,13 @@ final class ConnectorClient implements AutoCloseable {
   }
 
   /** Retries until a gateway answers. Returns nothing if the connector is stopped first. */
-  private Optional<GatewayConnection> connect() throws InterruptedException {
+  private Optional<GatewayConnection> connect(ProxySelector proxies) throws InterruptedException {
     while (!stopping.isDone()) {
       for (URI gateway : settings.gateways()) {
         try {
-          return Optional.of(connect(gateway));
-        } catch (ExecutionException | TimeoutException e) {
-          LOG.warn(
-              "The connector cannot connect to {}: {}", gateway, ConnectionFailures.describe(e));
+          return Optional.of(connect(gateway, proxies));
+        } catch (IOException | ExecutionException | TimeoutException e) {
+          LOG.warn("The connector cannot connect to {}: {}", gateway, describe(e));
         }
       }
       backOff();
@@ -146,21 +144,14 @@ final class ConnectorClient implements AutoCloseable {
     retryDelay = longer.compareTo(settings.maxBackoff()) < 0 ? longer : settings.maxBackoff();
   }
 
-  private GatewayConnection connect(URI gateway)
-      throws ExecutionException, TimeoutException, InterruptedException {
-    HttpClient.Builder builder =
-        HttpClient.newBuilder().sslContext(tls.context()).connectTimeout(TIMEOUT);
-    settings.proxy().map(ProxySelector::of).ifPresent(builder::proxy);
-    HttpClient client = builder.build();
+  private GatewayConnection connect(URI gateway, ProxySelector proxies)
+      throws IOException, ExecutionException, TimeoutException, InterruptedException {
+    var builder = HttpClient.newBuilder().sslContext(tls.context()).connectTimeout(TIMEOUT);
+    var client = new OutboundClient(builder.proxy(proxies));
     var connection = new GatewayConnection(client, executor, settings.maxConcurrentCalls(), clock);
     try {
-      WebSocket socket =
-          client
-              .newWebSocketBuilder()
-              .connectTimeout(TIMEOUT)
-              .subprotocols(ConnectorFrame.PROTOCOL)
-              .buildAsync(gateway.resolve(ConnectorFrame.PATH), connection)
-              .get(TIMEOUT.multipliedBy(2).toMillis(), TimeUnit.MILLISECONDS);
+      URI address = gateway.resolve(ConnectorFrame.PATH);
+      var socket = client.openWebSocket(address, Optional.of(ConnectorFrame.PROTOCOL), connection);
       ConnectorFrame.Hello hello =
           new ConnectorFrame.Hello(
               BuildInfo.VERSION, settings.tools(), settings.maxConcurrentCalls());
@@ -169,8 +160,8 @@ final class ConnectorClient implements AutoCloseable {
           "The connector is connected to {} as {} of tenant {}.", gateway, id.name(), id.tenant());
       onConnected.accept(id, gateway);
       return connection;
-    } catch (ExecutionException | TimeoutException | InterruptedException e) {
-      client.shutdownNow();
+    } catch (IOException | ExecutionException | TimeoutException | InterruptedException e) {
+      client.close();
       throw e;
     }
   }
@@ -196,56 +187,33 @@ final class ConnectorClient implements AutoCloseable {
     toolbox.close();
   }
 
-  /** Explains to an operator why a connection attempt failed. */
-  private static final class ConnectionFailures {
-    static String describe(Throwable failure) {
-      Throwable cause = failure;
-      String alert = "";
-      while (true) {
-        String message = String.valueOf(cause.getMessage());
-        if (message.contains("fatal alert")) {
-          alert = message;
-        }
-        if (cause instanceof WebSocketHandshakeException refused) {
-          return describeStatus(refused.getResponse().statusCode());
-        }
-        if (cause instanceof UnresolvedAddressException) {
-          return "its name does not resolve";
-        }
-        if (cause.getCause() == null) {
-          break;
-        }
-        cause = cause.getCause();
-      }
-      if (!alert.isEmpty()) {
-        return "the gateway does not accept this connector's certificate ("
-            + alert
-            + "); its audit trail has the reason";
-      }
-      if (cause instanceof TimeoutException) {
-        return "the attempt timed out";
-      }
-      if (cause instanceof ConnectException) {
-        return "the connection was refused";
-      }
-      String description =
-          cause.getMessage() == null ? cause.getClass().getSimpleName() : cause.getMessage();
-      return failure instanceof SSLHandshakeException
-          ? "the gateway's certificate is not trusted: " + description
-          : description;
+  /** Explains a failed attempt. A connector has its own options for both certificates. */
+  private static String describe(Exception failure) {
+    var network = new NetworkFailure(failure, Optional.empty());
+    if (failure instanceof WebSocketHandshakeException refused) {
+      return describeStatus(refused.getResponse().statusCode());
     }
+    if (network.isClientRefused()) {
+      return "the gateway does not accept this connector's certificate; its audit trail has the reason";
+    }
+    if (network.has(CertificateException.class)) {
+      return "its certificate is not trusted. Check the host name and --authorities.";
+    }
+    return failure instanceof TimeoutException
+        ? "the attempt timed out"
+        : String.valueOf(failure.getMessage());
+  }
 
-    private static String describeStatus(int status) {
-      return switch (status) {
-        case 403 ->
-            "the gateway found no connector identity in the certificate (403); the certificate needs"
-                + " the URI spiffe://DOMAIN/tenant/TENANT/connector/NAME among its names";
-        case 503 -> "the gateway is starting (503)";
-        default ->
-            "the server returned "
-                + status
-                + "; check that this is the gateway's port for connectors";
-      };
-    }
+  private static String describeStatus(int status) {
+    return switch (status) {
+      case 403 ->
+          "the gateway found no connector identity in the certificate (403); the certificate needs"
+              + " the URI spiffe://DOMAIN/tenant/TENANT/connector/NAME among its names";
+      case 503 -> "the gateway is starting (503)";
+      default ->
+          "the server returned "
+              + status
+              + "; check that this is the gateway's port for connectors";
+    };
   }
 }

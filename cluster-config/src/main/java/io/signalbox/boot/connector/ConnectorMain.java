@@ -6,14 +6,18 @@ import io.signalbox.agents.tool.ToolSettings;
 import io.signalbox.boot.config.InvalidConfigurationException;
 import io.signalbox.boot.config.LogSettings;
 import io.signalbox.boot.telemetry.LoggingSetup;
+import io.signalbox.protocol.support.net.OutboundNetwork;
+import io.signalbox.protocol.support.net.OutboundProxy;
 import io.signalbox.protocol.support.settings.SettingsBinder;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.net.ProxySelector;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.LoggerFactory;
 
@@ -63,6 +67,9 @@ public final class ConnectorMain {
     Config config = options.load(System.getenv(), warnings::add);
     LoggingSetup.hide(config);
     ConnectorSettings settings = ConnectorSettings.from(config.getConfig("signalbox.connector"));
+    ProxySelector platform = ProxySelector.getDefault();
+    OutboundNetwork network = OutboundNetwork.from(config::getString);
+    network.install(Optional.empty());
     ToolSettings executorSettings = ConnectorOptions.toolSettings(config).forRemoteControl();
     LoggingSetup.toConsole(
         SettingsBinder.bind(config.getConfig("signalbox.log"), LogSettings.class));
@@ -79,6 +86,7 @@ public final class ConnectorMain {
             });
     Runtime.getRuntime()
         .addShutdownHook(Thread.ofPlatform().name("stop").unstarted(connector::close));
-    connector.run();
+    connector.run(
+        new OutboundProxy(settings.proxy(), Optional.empty(), network.noProxy(), platform));
   }
 }

@@ -2,8 +2,8 @@ package io.signalbox.boot.connector;
 
 import com.typesafe.config.Config;
 import io.signalbox.http.tls.TlsFiles;
+import io.signalbox.protocol.support.net.ProxyServer;
 import io.signalbox.protocol.support.settings.SettingsBinder;
-import java.net.InetSocketAddress;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
@@ -18,7 +18,7 @@ record ConnectorSettings(
     TlsFiles tls,
     List<String> tools,
     int maxConcurrentCalls,
-    Optional<InetSocketAddress> proxy,
+    Optional<ProxyServer> proxy,
     Duration maxConnectionAge,
     Duration minBackoff,
     Duration maxBackoff) {
@@ -35,13 +35,13 @@ record ConnectorSettings(
   }
 
   static ConnectorSettings from(Config config) {
-    var proxy = Optional.of(config.getString("proxy")).filter(it -> !it.isBlank());
+    var proxy = ProxyServer.parseIfSet(config.getString("proxy"), "signalbox.connector.proxy");
     return new SettingsBinder(config)
         .with(
             "gateways",
             config.getStringList("gateways").stream().map(ConnectorSettings::gateway).toList())
         .with("tls", tls(config))
-        .with("proxy", proxy.map(ConnectorSettings::proxy))
+        .with("proxy", proxy)
         .bind(ConnectorSettings.class);
   }
 
@@ -54,7 +54,7 @@ record ConnectorSettings(
   }
 
   private static URI gateway(String text) {
-    URI uri = uri("gateways", text);
+    URI uri = uri(text);
     require(
         "wss".equals(uri.getScheme()) && uri.getHost() != null && uri.getRawPath().isEmpty(),
         "gateways",
@@ -62,18 +62,11 @@ record ConnectorSettings(
     return uri;
   }
 
-  private static InetSocketAddress proxy(String text) {
-    URI uri = uri("proxy", text);
-    boolean isValid = "http".equals(uri.getScheme()) && uri.getHost() != null && uri.getPort() > 0;
-    require(isValid, "proxy", "'" + text + "' is not of the form http://HOST:PORT");
-    return InetSocketAddress.createUnresolved(uri.getHost(), uri.getPort());
-  }
-
-  private static URI uri(String key, String text) {
+  private static URI uri(String text) {
     try {
       return URI.create(text.strip().replaceAll("/+$", ""));
     } catch (IllegalArgumentException e) {
-      throw new IllegalArgumentException("signalbox.connector." + key + ": " + e.getMessage(), e);
+      throw new IllegalArgumentException("signalbox.connector.gateways: " + e.getMessage(), e);
     }
   }
 

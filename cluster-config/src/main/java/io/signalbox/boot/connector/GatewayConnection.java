@@ -10,8 +10,8 @@ import io.signalbox.protocol.connector.ConnectorFrame;
 import io.signalbox.protocol.connector.ConnectorId;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Perform;
+import io.signalbox.protocol.support.net.OutboundClient;
 import io.signalbox.protocol.tool.ToolRisk;
-import java.net.http.HttpClient;
 import java.net.http.WebSocket;
 import java.time.Duration;
 import java.time.Instant;
@@ -45,7 +45,7 @@ final class GatewayConnection implements WebSocket.Listener {
   private final CompletableFuture<ConnectorFrame.Welcome> welcome = new CompletableFuture<>();
   private final CompletableFuture<String> leaving = new CompletableFuture<>();
   private final CompletableFuture<String> closed = new CompletableFuture<>();
-  private final HttpClient client;
+  private final OutboundClient client;
   private final ConnectorCallExecutor executor;
   private final int maxConcurrent;
   private final GatewayClock clock;
@@ -55,7 +55,10 @@ final class GatewayConnection implements WebSocket.Listener {
   private volatile GatewayClock.RequestTime lastAnswered;
 
   GatewayConnection(
-      HttpClient client, ConnectorCallExecutor executor, int maxConcurrent, GatewayClock clock) {
+      OutboundClient client,
+      ConnectorCallExecutor executor,
+      int maxConcurrent,
+      GatewayClock clock) {
     this.client = client;
     this.executor = executor;
     this.maxConcurrent = maxConcurrent;
@@ -275,6 +278,6 @@ final class GatewayConnection implements WebSocket.Listener {
     inFlight.keySet().forEach(this::abandon);
     socket.ifPresent(WebSocket::abort);
     threads.shutdownNow();
-    client.shutdownNow();
+    client.close();
   }
 }

@@ -5,11 +5,11 @@ import com.typesafe.config.Config;
 import io.opentelemetry.exporter.internal.marshal.Marshaler;
 import io.opentelemetry.exporter.internal.otlp.metrics.MetricsRequestMarshaler;
 import io.opentelemetry.exporter.internal.otlp.traces.TraceRequestMarshaler;
-import io.signalbox.protocol.support.net.OutboundProxy;
+import io.signalbox.protocol.support.net.OutboundClient;
+import io.signalbox.protocol.support.net.RequestNotSentException;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpTimeoutException;
@@ -39,7 +39,7 @@ final class OtlpReporter implements CombinedReporter {
   /** Receivers limit the size of a request, and a span with content may have 50 kB. */
   private static final int MAX_SPANS = 256;
 
-  private final HttpClient client = HttpClient.newBuilder().connectTimeout(TIMEOUT).build();
+  private final OutboundClient client = new OutboundClient(TIMEOUT);
   private final MetricTotals totals = new MetricTotals();
   private final OtlpSettings settings;
   private final OtlpConverter converter = new OtlpConverter();
@@ -102,7 +102,7 @@ final class OtlpReporter implements CombinedReporter {
       if (post(path, PROTOBUF, data).contains("protobuf")) {
         return PROTOBUF;
       }
-    } catch (HttpTimeoutException e) {
+    } catch (HttpTimeoutException | RequestNotSentException e) {
       throw e;
     } catch (IOException _) {
       post(path, JSON, data);
@@ -126,14 +126,12 @@ final class OtlpReporter implements CombinedReporter {
       data.writeBinaryTo(body);
     }
     HttpRequest.Builder request =
-        OutboundProxy.newRequest(URI.create(settings.endpoint() + path))
+        HttpRequest.newBuilder(URI.create(settings.endpoint() + path))
             .timeout(TIMEOUT)
             .POST(HttpRequest.BodyPublishers.ofByteArray(body.toByteArray()));
     settings.headers().forEach(request::setHeader);
     request.setHeader("Content-Type", type);
-    if (settings.endpoint().getScheme().equals("http")) {
-      request.version(HttpClient.Version.HTTP_1_1); // Some servers drop the body of an upgrade.
-    }
+
     var response = client.send(request.build(), HttpResponse.BodyHandlers.discarding());
     if (response.statusCode() >= 300) {
       throw new IOException("It returned status " + response.statusCode() + " for " + type + ".");
@@ -143,7 +141,7 @@ final class OtlpReporter implements CombinedReporter {
 
   @Override
   public void stop() {
-    client.shutdownNow();
+    client.close();
   }
 
   @Override

@@ -6,11 +6,10 @@ import io.signalbox.http.core.ProblemMapper;
 import io.signalbox.protocol.Sha256;
 import io.signalbox.protocol.support.concurrent.ExponentialBackoff;
 import io.signalbox.protocol.support.json.UntrustedJson;
-import io.signalbox.protocol.support.net.OutboundProxy;
-import io.signalbox.protocol.support.net.ProxyServer;
+import io.signalbox.protocol.support.net.OutboundClient;
+import io.signalbox.protocol.support.net.RequestNotSentException;
 import java.io.IOException;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.WebSocket;
@@ -18,6 +17,7 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -25,7 +25,6 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -49,7 +48,7 @@ public final class SlackSocketClient implements AutoCloseable {
   private final WebhookSettings.SocketMode settings;
   private final Receiver receiver;
   private final Timing timing;
-  private final HttpClient client = HttpClient.newBuilder().connectTimeout(TIMEOUT).build();
+  private final OutboundClient client = new OutboundClient(TIMEOUT);
   private final Semaphore inFlight = new Semaphore(MAX_IN_FLIGHT);
 
   /** The clicks and commands that this node has handled, so that no person is answered twice. */
@@ -110,7 +109,7 @@ public final class SlackSocketClient implements AutoCloseable {
     } catch (InterruptedException _) {
       LOG.debug("The Socket Mode client of the hook {} has stopped.", hook.name());
     } finally {
-      client.shutdownNow();
+      client.close();
     }
   }
 
@@ -138,7 +137,9 @@ public final class SlackSocketClient implements AutoCloseable {
       } else {
         warn("Slack named no encrypted WebSocket address");
       }
-    } catch (ExecutionException | TimeoutException | IOException | IllegalArgumentException e) {
+    } catch (RequestNotSentException e) {
+      warn("Slack cannot be reached (" + e.getMessage() + ")");
+    } catch (ExecutionException | IOException | IllegalArgumentException e) {
       // The messages of these exceptions can contain the address, whose ticket is a credential.
       warn(
           "the connection failed with "
@@ -147,27 +148,21 @@ public final class SlackSocketClient implements AutoCloseable {
     return Duration.ZERO;
   }
 
-  private HttpResponse<String> requestAddress()
-      throws ExecutionException, InterruptedException, TimeoutException {
+  private HttpResponse<String> requestAddress() throws IOException, InterruptedException {
     HttpRequest request =
-        OutboundProxy.newRequest(settings.apiUrl().resolve("apps.connections.open"))
+        HttpRequest.newBuilder(settings.apiUrl().resolve("apps.connections.open"))
             .header("Authorization", "Bearer " + settings.appToken())
             .header("Content-Type", "application/x-www-form-urlencoded")
-            .timeout(TIMEOUT)
             .POST(HttpRequest.BodyPublishers.noBody())
             .build();
     HttpResponse.BodyHandler<String> asText = HttpResponse.BodyHandlers.ofString();
     var bounded = HttpResponse.BodyHandlers.limiting(asText, MAX_RESPONSE_BYTES);
-    return client.sendAsync(request, bounded).get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+    return client.send(request, bounded, TIMEOUT);
   }
 
-  private void serve(URI address) throws ExecutionException, InterruptedException {
-    WebSocket.Builder builder = client.newWebSocketBuilder().connectTimeout(TIMEOUT);
-    OutboundProxy.serverFor(URI.create(address.toString().replaceFirst("ws", "http")))
-        .flatMap(ProxyServer::authorization)
-        .ifPresent(it -> builder.header(OutboundProxy.AUTHORIZATION, it));
+  private void serve(URI address) throws IOException, ExecutionException, InterruptedException {
     SlackSocketConnection connection = new SlackSocketConnection(this::onEnvelope);
-    WebSocket socket = builder.buildAsync(address, connection).get();
+    WebSocket socket = client.openWebSocket(address, Optional.empty(), connection);
     LOG.info("The hook {} is connected to Slack in Socket Mode.", hook.name());
     try {
       connection.awaitEnd(socket, timing.ping()).ifPresent(this::warn);

@@ -1,13 +1,12 @@
 package io.signalbox.runtime.definition;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.signalbox.protocol.support.net.OutboundProxy;
+import io.signalbox.protocol.support.net.OutboundClient;
 import io.signalbox.protocol.support.settings.ByteSize;
 import io.signalbox.protocol.support.settings.SettingKey;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
@@ -114,8 +113,8 @@ public record FunctionCatalogs(
   }
 
   private String download(URI functionUri) throws FunctionUnavailableException {
-    HttpRequest request = OutboundProxy.newRequest(functionUri).timeout(timeout).GET().build();
-    try (HttpClient client = HttpClient.newBuilder().connectTimeout(timeout).build()) {
+    HttpRequest request = HttpRequest.newBuilder(functionUri).timeout(timeout).GET().build();
+    try (OutboundClient client = new OutboundClient(timeout)) {
       HttpResponse<InputStream> response =
           client.send(request, HttpResponse.BodyHandlers.ofInputStream());
       try (InputStream body = response.body()) {
@@ -124,11 +123,9 @@ public record FunctionCatalogs(
               functionUri + " responded with HTTP status " + response.statusCode());
         }
         return readBounded(body, functionUri);
-      } finally {
-        client.shutdownNow();
       }
     } catch (IOException e) {
-      throw new FunctionUnavailableException(functionUri + " did not respond: " + e);
+      throw new FunctionUnavailableException(functionUri + " did not respond: " + e.getMessage());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new FunctionUnavailableException("interrupted while waiting for " + functionUri);

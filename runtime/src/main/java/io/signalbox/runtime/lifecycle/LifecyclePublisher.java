@@ -3,7 +3,7 @@ package io.signalbox.runtime.lifecycle;
 import io.signalbox.protocol.event.CloudEvent;
 import io.signalbox.protocol.support.concurrent.BackgroundLoops;
 import io.signalbox.protocol.support.concurrent.ExponentialBackoff;
-import io.signalbox.protocol.support.net.OutboundProxy;
+import io.signalbox.protocol.support.net.OutboundClient;
 import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.lifecycle.LifecycleEventMapper.TypedEvent;
 import io.signalbox.runtime.lifecycle.LifecycleSettings.Sink;
@@ -48,7 +48,7 @@ public final class LifecyclePublisher {
   private final ContentKeyStore keys;
   private final LifecycleSettings settings;
   private final Sink sink;
-  private final HttpClient client = HttpClient.newBuilder().build();
+  private final OutboundClient client = new OutboundClient(HttpClient.newBuilder());
   private final String holder = UUID.randomUUID().toString();
   private Retry retry = Retry.NONE;
   private boolean hasLease;
@@ -67,7 +67,7 @@ public final class LifecyclePublisher {
     BackgroundLoops loops = new BackgroundLoops(system);
     for (Sink sink : settings.sinks()) {
       LifecyclePublisher publisher = new LifecyclePublisher(database, keys, settings, sink);
-      var _ = system.getWhenTerminated().thenRun(publisher.client::shutdownNow);
+      var _ = system.getWhenTerminated().thenRun(publisher.client::close);
       String onFailure = "Delivery to " + sink + " failed and will be retried";
       String sql = LifecycleSinkTable.anyUnsent(sink.name());
       PolledQuery unsent = database.poller().register("sink", settings.interval(), sql);
@@ -164,12 +164,12 @@ public final class LifecyclePublisher {
           ? Optional.empty()
           : Optional.of(new Failure("the sink answered " + status, !retryable));
     } catch (IOException e) {
-      return Optional.of(new Failure("the sink does not answer: " + e, false));
+      return Optional.of(new Failure("the sink does not answer: " + e.getMessage(), false));
     }
   }
 
   private HttpRequest request(CloudEvent event) {
-    HttpRequest.Builder request = OutboundProxy.newRequest(sink.endpoint()).timeout(sink.timeout());
+    HttpRequest.Builder request = HttpRequest.newBuilder(sink.endpoint()).timeout(sink.timeout());
     sink.headers().forEach(request::setHeader);
     if (!sink.binary()) {
       return request

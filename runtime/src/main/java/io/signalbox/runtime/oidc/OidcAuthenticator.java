@@ -12,6 +12,7 @@ import io.signalbox.protocol.access.AuthenticationResult.Authenticated;
 import io.signalbox.protocol.access.AuthenticationResult.Rejected;
 import io.signalbox.protocol.access.IssuerError;
 import io.signalbox.protocol.support.concurrent.StageFailures;
+import io.signalbox.protocol.support.net.OutboundClient;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -45,12 +46,9 @@ public final class OidcAuthenticator {
   private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
 
   public OidcAuthenticator(TokenSettings settings, InstantSource clock) {
-    HttpClient http =
-        HttpClient.newBuilder()
-            .connectTimeout(settings.timeout())
-            .followRedirects(HttpClient.Redirect.NEVER)
-            .executor(threads)
-            .build();
+    var http =
+        new OutboundClient(
+            HttpClient.newBuilder().connectTimeout(settings.timeout()).executor(threads));
     this.issuers = settings.issuers();
     this.verifiers =
         settings.issuers().stream()

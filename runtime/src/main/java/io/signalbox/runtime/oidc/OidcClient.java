@@ -9,13 +9,12 @@ import io.signalbox.protocol.access.IssuerDialect;
 import io.signalbox.protocol.access.IssuerError;
 import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.connection.SecretValue;
-import io.signalbox.protocol.support.net.OutboundProxy;
+import io.signalbox.protocol.support.net.OutboundClient;
 import io.signalbox.runtime.oidc.OidcIssuer.Client;
 import io.signalbox.text.oauth.TokenForm;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URLEncoder;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -47,7 +46,7 @@ final class OidcClient {
       OidcIssuer issuer,
       Client client,
       TokenSettings settings,
-      HttpClient http,
+      OutboundClient http,
       InstantSource clock) {
     this.issuer = issuer;
     this.client = client;
@@ -149,7 +148,7 @@ final class OidcClient {
     }
     String body;
     try {
-      var request = OutboundProxy.newRequest(discovery.endpoint(metadata, "userinfo_endpoint"));
+      var request = HttpRequest.newBuilder(discovery.endpoint(metadata, "userinfo_endpoint"));
       body = discovery.send(request.header("Authorization", "Bearer " + accessToken));
     } catch (OidcDiscovery.StatusException e) {
       if (e.isTemporary()) {
@@ -189,7 +188,7 @@ final class OidcClient {
             : grant.withBasicClient(client.id(), client.secret());
     URI endpoint = discovery.endpoint(metadata, "token_endpoint");
     HttpRequest.Builder request =
-        OutboundProxy.newRequest(endpoint).POST(HttpRequest.BodyPublishers.ofString(form.body()));
+        HttpRequest.newBuilder(endpoint).POST(HttpRequest.BodyPublishers.ofString(form.body()));
     form.headers().forEach(request::header);
     JsonNode response = OidcDiscovery.parseJson(discovery.send(request), endpoint);
     // Slack sends its errors with status 200.

@@ -5,25 +5,18 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import io.signalbox.protocol.access.IssuerError;
 import io.signalbox.protocol.support.json.UntrustedJson;
-import io.signalbox.protocol.support.net.OutboundProxy;
+import io.signalbox.protocol.support.net.OutboundClient;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 
 /**
  * Reads an issuer's discovery document and sends requests to the issuer. Requests are limited in
  * time and size, and go to no other party.
  */
-record OidcDiscovery(OidcIssuer issuer, TokenSettings settings, HttpClient http) {
+record OidcDiscovery(OidcIssuer issuer, TokenSettings settings, OutboundClient http) {
   private static final String DISCOVERY_PATH = "/.well-known/openid-configuration";
 
   /** Returns the discovery document. */
@@ -58,52 +51,27 @@ record OidcDiscovery(OidcIssuer issuer, TokenSettings settings, HttpClient http)
   }
 
   String get(URI uri) throws IOException {
-    return send(OutboundProxy.newRequest(uri));
+    return send(HttpRequest.newBuilder(uri));
   }
 
   /** Returns the body of a successful response, and throws for any other. */
   String send(HttpRequest.Builder builder) throws IOException {
-    HttpRequest request =
-        builder.timeout(settings.timeout()).header("Accept", "application/json").build();
-    URI uri = request.uri();
-    CompletableFuture<String> pending =
-        http.sendAsync(request, HttpResponse.BodyHandlers.ofInputStream())
-            .thenApplyAsync(it -> readBody(uri, it), http.executor().orElseThrow());
+    HttpRequest request = builder.header("Accept", "application/json").build();
+    var asText = HttpResponse.BodyHandlers.ofString(StandardCharsets.UTF_8);
+    var bounded = HttpResponse.BodyHandlers.limiting(asText, settings.maxResponseBytes());
+    HttpResponse<String> response;
     try {
-      // This timeout covers the whole exchange. The request's own timeout ends when the headers
-      // arrive.
-      return pending.get(settings.timeout().toMillis(), TimeUnit.MILLISECONDS);
-    } catch (ExecutionException e) {
-      throw e.getCause() instanceof UncheckedIOException failure
-          ? failure.getCause()
-          : new IOException(String.valueOf(e.getCause()), e);
-    } catch (TimeoutException e) {
-      throw new IOException(uri + " does not answer within " + settings.timeout(), e);
+      response = http.send(request, bounded, settings.timeout());
+    } catch (IOException e) {
+      throw new IOException(request.uri() + " cannot be read: " + e.getMessage(), e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new IOException("interrupted", e);
-    } finally {
-      pending.cancel(true);
     }
-  }
-
-  private String readBody(URI uri, HttpResponse<InputStream> response) {
-    try (InputStream in = response.body()) {
-      byte[] bytes =
-          in.readNBytes((int) Math.min(Integer.MAX_VALUE - 8, settings.maxResponseBytes() + 1));
-      if (bytes.length > settings.maxResponseBytes()) {
-        throw new UncheckedIOException(
-            new IOException(
-                uri + " answers with more than " + settings.maxResponseBytes() + " bytes"));
-      }
-      String body = new String(bytes, StandardCharsets.UTF_8);
-      if (response.statusCode() != 200) {
-        throw failure(uri, response.statusCode(), body);
-      }
-      return body;
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
+    if (response.statusCode() != 200) {
+      throw failure(request.uri(), response.statusCode(), response.body());
     }
+    return response.body();
   }
 
   private static IOException failure(URI uri, int status, String body) {

@@ -35,9 +35,9 @@ import com.nimbusds.jwt.proc.ExpiredJWTException;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.outage.NodeClock;
+import io.signalbox.protocol.support.net.OutboundClient;
 import java.io.IOException;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.security.GeneralSecurityException;
 import java.security.Key;
 import java.security.KeyFactory;
@@ -63,7 +63,7 @@ final class OidcTokenVerifier {
   private final DefaultJWTProcessor<SecurityContext> processor = new DefaultJWTProcessor<>();
 
   OidcTokenVerifier(
-      OidcIssuer issuer, TokenSettings settings, HttpClient http, InstantSource clock) {
+      OidcIssuer issuer, TokenSettings settings, OutboundClient http, InstantSource clock) {
     this(issuer, settings, http, clock, "at+jwt");
   }
 
@@ -71,7 +71,7 @@ final class OidcTokenVerifier {
   OidcTokenVerifier(
       OidcIssuer issuer,
       TokenSettings settings,
-      HttpClient http,
+      OutboundClient http,
       InstantSource clock,
       String type) {
     this.issuer = issuer;

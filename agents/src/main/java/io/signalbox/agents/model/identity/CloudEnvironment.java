@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import io.signalbox.protocol.outage.NodeClock;
 import io.signalbox.protocol.support.json.UntrustedJson;
-import io.signalbox.protocol.support.net.OutboundProxy;
+import io.signalbox.protocol.support.net.OutboundClient;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -21,9 +21,6 @@ import java.time.InstantSource;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -165,7 +162,7 @@ public record CloudEnvironment(
     @Override
     public Response send(IdentityRequest request) throws IOException {
       HttpRequest.Builder builder =
-          OutboundProxy.newRequest(request.target())
+          HttpRequest.newBuilder(request.target())
               .method(request.method(), HttpRequest.BodyPublishers.ofString(request.body()));
       try {
         request.headers().forEach(builder::header);
@@ -173,34 +170,25 @@ public record CloudEnvironment(
         // The library's message would quote the value.
         throw new IOException("a token has characters that a header cannot hold");
       }
-      HttpClient client = newClient(request.target().getScheme().equals("https"));
-      try {
+      try (OutboundClient client = newClient(request.target().getScheme().equals("https"))) {
         var handler =
             HttpResponse.BodyHandlers.limiting(
                 HttpResponse.BodyHandlers.ofString(), MAX_RESPONSE_BYTES);
-        HttpResponse<String> response =
-            client.sendAsync(builder.build(), handler).get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+        HttpResponse<String> response = client.send(builder.build(), handler, TIMEOUT);
         return new Response(response.statusCode(), response.body());
-      } catch (ExecutionException e) {
-        throw new IOException(String.valueOf(e.getCause()), e);
-      } catch (TimeoutException e) {
-        throw new IOException("no response within " + TIMEOUT.toSeconds() + " s", e);
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
         throw new IOException("the request was cancelled", e);
-      } finally {
-        client.shutdownNow();
       }
     }
 
     /** Plain HTTP goes only to local services, whose credentials must not pass through a proxy. */
-    private static HttpClient newClient(boolean isRemote) {
+    private static OutboundClient newClient(boolean isRemote) {
       HttpClient.Builder builder =
           HttpClient.newBuilder()
               .version(HttpClient.Version.HTTP_1_1)
-              .followRedirects(HttpClient.Redirect.NEVER)
               .connectTimeout(isRemote ? TIMEOUT : LOCAL_CONNECT_TIMEOUT);
-      return (isRemote ? builder : builder.proxy(HttpClient.Builder.NO_PROXY)).build();
+      return new OutboundClient(isRemote ? builder : builder.proxy(HttpClient.Builder.NO_PROXY));
     }
   }
 }

@@ -133,12 +133,8 @@ record ProviderProbe(
           "%s did not answer within %d s. %s"
               .formatted(settings().displayAddress(), timeout.toSeconds(), timeoutAdvice()));
     } catch (IOException e) {
-      return Finding.failed(
-          "%s cannot be reached (%s). %s"
-              .formatted(
-                  settings().displayAddress(),
-                  failures.mask(String.valueOf(e.getMessage())),
-                  "Check the scheme, host and port of baseUrl, and that the server is running."));
+      String reason = failures.mask(String.valueOf(e.getMessage()));
+      return Finding.failed(settings().displayAddress() + " cannot be reached: " + reason);
     }
   }
 

@@ -62,7 +62,7 @@ public record EgressGuard(EgressSettings settings) {
       if (e instanceof EgressResolverProvider.BlockedAddressException blocked) {
         throw CallException.forbidden(blocked.reason()).withCode(ErrorCode.EGRESS_DENIED);
       }
-      if (OutboundProxy.isProxied(uri) && !LOCAL_TO_PROXY.matcher(name).matches()) {
+      if (OutboundProxy.serverFor(uri).isPresent() && !LOCAL_TO_PROXY.matcher(name).matches()) {
         // Only the proxy knows the name, so the proxy's own rules decide about its addresses.
         return () -> {};
       }
@@ -114,10 +114,12 @@ public record EgressGuard(EgressSettings settings) {
         .formatted(cause, setting);
   }
 
-  /** Returns whether a connection failed because its host resolved to a forbidden address. */
-  public static boolean isDenial(Throwable failure) {
-    return Throwables.getCausalChain(failure).stream()
-        .anyMatch(EgressResolverProvider.BlockedAddressException.class::isInstance);
+  /** Returns the refusal if a connection failed because its host has a forbidden address. */
+  public static Optional<CallException> findDenial(Throwable failure) {
+    return Throwables.getRootCause(failure)
+            instanceof EgressResolverProvider.BlockedAddressException blocked
+        ? Optional.of(CallException.forbidden(blocked.reason()).withCode(ErrorCode.EGRESS_DENIED))
+        : Optional.empty();
   }
 
   private static String stripBrackets(String host) {

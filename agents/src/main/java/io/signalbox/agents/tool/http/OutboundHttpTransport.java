@@ -8,37 +8,28 @@ import io.signalbox.agents.tool.outcome.OutcomeClassifier;
 import io.signalbox.agents.tool.support.CallException;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.run.Perform;
-import io.signalbox.protocol.support.net.OutboundProxy;
+import io.signalbox.protocol.support.net.OutboundClient;
+import io.signalbox.protocol.support.net.RequestNotSentException;
 import io.signalbox.protocol.support.tls.TlsIdentity;
 import io.signalbox.protocol.trace.Traces;
-import java.net.ConnectException;
-import java.net.UnknownHostException;
+import java.io.IOException;
 import java.net.http.HttpClient;
-import java.net.http.HttpConnectTimeoutException;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodySubscriber;
+import java.net.http.HttpTimeoutException;
 import java.nio.ByteBuffer;
-import java.nio.channels.UnresolvedAddressException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Flow;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
-import java.util.regex.Pattern;
-import javax.net.ssl.SSLException;
-import javax.net.ssl.SSLHandshakeException;
-import javax.net.ssl.SSLPeerUnverifiedException;
 import org.apache.pekko.util.ByteString;
 import org.apache.pekko.util.ByteStringBuilder;
 import org.jspecify.annotations.Nullable;
@@ -48,17 +39,12 @@ import org.jspecify.annotations.Nullable;
  * was lost. It never retries and never follows a redirect.
  */
 public final class OutboundHttpTransport implements AutoCloseable {
-  /** The JDK's error message for a peer that does not speak TLS. */
-  private static final Pattern NO_TLS = Pattern.compile("(?i)unrecognized SSL message");
-
-  /** The start of the JDK's error message for a proxy that refuses a CONNECT request. */
-  private static final String TUNNEL_REFUSED = "Tunnel failed";
 
   private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
   private final OutboundHttpSettings settings;
   private final InstantSource clock;
-  private final HttpClient client;
-  private final LoadingCache<TlsIdentity, HttpClient> identified;
+  private final OutboundClient client;
+  private final LoadingCache<TlsIdentity, OutboundClient> identified;
   private final EgressGuard egress;
 
   public OutboundHttpTransport(
@@ -66,8 +52,8 @@ public final class OutboundHttpTransport implements AutoCloseable {
     this.egress = new EgressGuard(egress);
     this.settings = settings;
     this.clock = clock;
-    this.client = newClient().build();
-    this.identified = TlsIdentity.clients(tls -> newClient().sslContext(tls).build());
+    this.client = new OutboundClient(newClient());
+    this.identified = TlsIdentity.clients(tls -> new OutboundClient(newClient().sslContext(tls)));
   }
 
   private HttpClient.Builder newClient() {
@@ -118,19 +104,22 @@ public final class OutboundHttpTransport implements AutoCloseable {
   private OutboundResponse exchange(OutboundRequest outbound, Duration timeout, long maxBytes)
       throws CallException {
     var http = outbound.identity().map(identified::getUnchecked).orElse(client);
-    var pending = http.sendAsync(toHttpRequest(outbound), _ -> new BoundedBodySubscriber(maxBytes));
+    HttpRequest request = toHttpRequest(outbound);
     try {
-      return toResponse(outbound, pending.get(timeout.toNanos(), TimeUnit.NANOSECONDS));
-    } catch (TimeoutException _) {
-      pending.cancel(true);
-      throw noResponse(outbound, "timeout", 408, "no answer within " + timeout);
-    } catch (InterruptedException _) {
+      var response = http.send(request, _ -> new BoundedBodySubscriber(maxBytes), timeout);
+      return toResponse(outbound, response);
+    } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      pending.cancel(true);
-      throw noResponse(
-          outbound, "communication", 503, "interrupted because the gateway is stopping");
-    } catch (ExecutionException e) {
-      throw classifyFailure(outbound, Objects.requireNonNullElse(e.getCause(), e));
+      String reason = "interrupted because the gateway is stopping";
+      throw e.getCause() instanceof RequestNotSentException
+          ? notSent(outbound, reason)
+          : noResponse(outbound, "communication", 503, reason);
+    } catch (RequestNotSentException e) {
+      throw EgressGuard.findDenial(e).orElseGet(() -> notSent(outbound, e.getMessage()));
+    } catch (HttpTimeoutException _) {
+      throw noResponse(outbound, "timeout", 408, "no answer within " + timeout);
+    } catch (IOException e) {
+      throw noResponse(outbound, "communication", 502, "connection lost: " + e.getMessage());
     }
   }
 
@@ -160,8 +149,8 @@ public final class OutboundHttpTransport implements AutoCloseable {
 
   private static HttpRequest toHttpRequest(OutboundRequest outbound) throws CallException {
     try {
-      var request = OutboundProxy.newRequest(outbound.uri());
-      request.version(version(outbound));
+      var request = HttpRequest.newBuilder(outbound.uri());
+
       request.header("User-Agent", "signalbox");
       Traces.propagate(request::setHeader);
       outbound
@@ -178,43 +167,10 @@ public final class OutboundHttpTransport implements AutoCloseable {
     }
   }
 
-  /**
-   * Requesting HTTP/2 makes the client finish the TLS handshake before it sends, whichever version
-   * is negotiated. A failed handshake is then reported as such. Rare races in the client appear as
-   * a lost connection and therefore as an unknown outcome.
-   */
-  private static HttpClient.Version version(OutboundRequest outbound) {
-    return "https".equals(outbound.uri().getScheme())
-        ? HttpClient.Version.HTTP_2
-        : HttpClient.Version.HTTP_1_1;
-  }
-
-  private static CallException classifyFailure(OutboundRequest outbound, Throwable cause) {
-    if (cause.getMessage() != null && EgressGuard.isDenial(cause)) {
-      return CallException.forbidden(cause.getMessage()).withCode(ErrorCode.EGRESS_DENIED);
-    }
-    if (failedBeforeSending(cause)) {
-      String proxy =
-          OutboundProxy.serverFor(outbound.uri()).map(it -> " through the proxy " + it).orElse("");
-      String detail = safeAddress(outbound) + " is not reachable" + proxy + ": " + describe(cause);
-      return CallException.failed("communication", 503, detail)
-          .withCode(ErrorCode.SERVICE_UNREACHABLE);
-    }
-    return noResponse(outbound, "communication", 502, "connection lost: " + describe(cause));
-  }
-
-  /**
-   * Returns whether the failure occurred while connecting or during the TLS handshake, before the
-   * first byte of the request.
-   */
-  private static boolean failedBeforeSending(Throwable cause) {
-    return cause instanceof ConnectException
-        || cause instanceof HttpConnectTimeoutException
-        || cause instanceof UnknownHostException
-        || describe(cause).startsWith(TUNNEL_REFUSED)
-        || cause instanceof SSLHandshakeException
-        || cause instanceof SSLPeerUnverifiedException
-        || (cause instanceof SSLException && NO_TLS.matcher(describe(cause)).find());
+  private static CallException notSent(OutboundRequest outbound, @Nullable String reason) {
+    String detail = safeAddress(outbound) + " is not reachable: " + reason;
+    return CallException.failed("communication", 503, detail)
+        .withCode(ErrorCode.SERVICE_UNREACHABLE);
   }
 
   private static CallException noResponse(
@@ -236,18 +192,10 @@ public final class OutboundHttpTransport implements AutoCloseable {
         + outbound.uri().getRawPath();
   }
 
-  private static String describe(Throwable cause) {
-    if (cause.getCause() instanceof UnresolvedAddressException) {
-      return "its name does not resolve";
-    }
-    var message = cause.getMessage();
-    return message == null ? cause.getClass().getSimpleName() : message;
-  }
-
   @Override
   public void close() {
-    client.shutdownNow();
-    identified.asMap().values().forEach(HttpClient::shutdownNow);
+    client.close();
+    identified.asMap().values().forEach(OutboundClient::close);
     threads.shutdownNow();
   }
 

@@ -38,10 +38,10 @@ public final class RedirectFollower {
       for (int hops = 0; hops <= http.maxRedirects(); hops++) {
         var exchange =
             sendAuthenticated(http, request, sameOrigin(origin, request.uri()), authorization);
+        // Only 307 and 308 state that the request was not executed.
+        int status = exchange.response().status();
         writeApplied |=
-            call.redirect()
-                && request.classifier().writes()
-                && turnsIntoGet(request, exchange.response());
+            call.redirect() && request.classifier().writes() && status >= 301 && status <= 303;
         var next =
             switch (call.redirects()) {
               case NONE -> Optional.<OutboundRequest>empty();

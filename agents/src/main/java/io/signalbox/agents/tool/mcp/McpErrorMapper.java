@@ -15,12 +15,11 @@ import io.signalbox.protocol.Json;
 import io.signalbox.protocol.account.ConnectionTarget;
 import io.signalbox.protocol.mcp.McpTransportConfig;
 import io.signalbox.protocol.run.Outcome.Failed;
+import io.signalbox.protocol.support.net.RequestNotSentException;
 import java.io.IOException;
-import java.net.ConnectException;
 import java.net.ProtocolException;
 import java.net.URI;
 import java.net.URISyntaxException;
-import java.nio.channels.ClosedChannelException;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
@@ -96,7 +95,8 @@ final class McpErrorMapper {
     }
     if (isUnsent(e)) {
       return new CallEnding.NotSent(
-          error("communication", 503, describeUnreachable(connectionKey, describe(e))));
+          error("communication", 503, describeUnreachable(connectionKey, describe(e)))
+              .withCode(ErrorCode.SERVICE_UNREACHABLE));
     }
     if (findCause(e, TimeoutException.class).isPresent()) {
       String detail = "MCP server '%s' did not answer in time.".formatted(connectionKey.server());
@@ -175,7 +175,7 @@ final class McpErrorMapper {
   /** Returns whether the request never reached the server. */
   static boolean isUnsent(RuntimeException e) {
     return findCause(e, McpConnectionLostException.class).filter(it -> !it.sent()).isPresent()
-        || findCause(e, ConnectException.class).isPresent();
+        || findCause(e, RequestNotSentException.class).isPresent();
   }
 
   /** Returns whether the connection broke before the response was complete. */
@@ -222,11 +222,8 @@ final class McpErrorMapper {
     if (findCause(e, TimeoutException.class).isPresent()) {
       return "it did not answer in time";
     }
-    Throwable root = causes(e).limit(11).toList().getLast();
-    if (root instanceof ClosedChannelException
-        && findCause(e, ConnectException.class).isPresent()) {
-      return "it does not accept connections";
-    }
+    Optional<RequestNotSentException> unsent = findCause(e, RequestNotSentException.class);
+    Throwable root = unsent.isPresent() ? unsent.get() : causes(e).limit(11).toList().getLast();
     return ErrorExcerpt.of(
         Objects.requireNonNullElseGet(root.getMessage(), () -> describeType(root)));
   }

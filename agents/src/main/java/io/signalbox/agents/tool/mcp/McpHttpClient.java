@@ -2,11 +2,10 @@ package io.signalbox.agents.tool.mcp;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.agents.tool.http.RpcRedirects;
-import io.signalbox.protocol.support.net.OutboundProxy;
+import io.signalbox.protocol.support.net.OutboundClient;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
@@ -29,7 +28,7 @@ record McpHttpClient(RequestSigner signer, ChallengeResponder challenges) {
    */
   @FunctionalInterface
   interface RequestSigner {
-    HttpClient sign(HttpRequest.Builder request, String method, URI target);
+    OutboundClient sign(HttpRequest.Builder request, String method, URI target);
   }
 
   /** Answers a 401 or 403 response. It may block, and it throws {@link UncheckedCallException}. */
@@ -60,14 +59,12 @@ record McpHttpClient(RequestSigner signer, ChallengeResponder challenges) {
   HttpResponse<InputStream> send(HttpRequest.Builder builder, boolean inSession)
       throws IOException, InterruptedException {
     HttpRequest unsigned = builder.build();
-    HttpClient delegate = signer.sign(builder, unsigned.method(), unsigned.uri());
+    OutboundClient delegate = signer.sign(builder, unsigned.method(), unsigned.uri());
     int redirects = 0;
     boolean mayAuthorize = true;
     while (true) {
       HttpRequest request = builder.build();
-      var response =
-          delegate.send(
-              OutboundProxy.authorize(request), HttpResponse.BodyHandlers.ofInputStream());
+      var response = delegate.send(request, HttpResponse.BodyHandlers.ofInputStream());
       int status = response.statusCode();
       if (status / 100 == 2) {
         return response;

@@ -9,6 +9,7 @@ import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.outage.NodeClock;
 import io.signalbox.protocol.support.cluster.CancellationSignal;
 import io.signalbox.protocol.support.concurrent.Blocking;
+import io.signalbox.protocol.support.net.RequestNotSentException;
 import io.signalbox.protocol.trace.Traces;
 import java.io.IOException;
 import java.time.Duration;
@@ -191,6 +192,7 @@ final class McpRpcChannel {
   /** Runs the step on its own thread, and cancels the result if the wait ends without it. */
   private static <T> T await(
       TransportStep step, CompletableFuture<T> result, Supplier<Instant> deadline) {
+    CompletableFuture<Throwable> timeout = new CompletableFuture<>();
     Thread worker =
         Thread.startVirtualThread(
             () -> {
@@ -198,7 +200,10 @@ final class McpRpcChannel {
                 step.run();
               } catch (IOException | InterruptedException | RuntimeException e) {
                 result.completeExceptionally(e);
+                McpErrorMapper.findCause(e, RequestNotSentException.class)
+                    .ifPresent(timeout::complete);
               }
+              timeout.complete(new TimeoutException());
             });
     try {
       while (!result.isDone() && NodeClock.now().isBefore(deadline.get())) {
@@ -207,7 +212,9 @@ final class McpRpcChannel {
       if (result.cancel(false)) {
         // A request that has not left yet must not be sent after its lease.
         worker.interrupt();
-        throw new CompletionException(new TimeoutException());
+        // Only the worker knows whether the request has left.
+        Blocking.awaitDone(timeout, Duration.ofSeconds(1));
+        throw new CompletionException(timeout.getNow(new TimeoutException()));
       }
       return Blocking.join(result);
     } finally {

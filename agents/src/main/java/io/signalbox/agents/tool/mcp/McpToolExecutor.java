@@ -31,6 +31,7 @@ import io.signalbox.protocol.support.cluster.CancellationSignal;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.protocol.tool.ToolRisk;
 import io.signalbox.protocol.trace.Traces;
+import java.net.http.HttpTimeoutException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -174,8 +175,9 @@ public final class McpToolExecutor implements ToolExecutor {
    */
   private static boolean maySendAgain(
       McpConnectionKey key, RuntimeException e, OutcomeClassifier classifier) {
+    boolean hasTime = McpErrorMapper.findCause(e, HttpTimeoutException.class).isEmpty();
     return McpErrorMapper.isSessionExpired(e)
-        || McpErrorMapper.isUnsent(e)
+        || (McpErrorMapper.isUnsent(e) && hasTime)
         || (!classifier.writes()
             && key.reach() instanceof McpTransportConfig.Http
             && McpErrorMapper.isConnectionLost(e));

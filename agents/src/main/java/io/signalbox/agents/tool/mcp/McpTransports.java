@@ -23,6 +23,8 @@ import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.account.ConnectionTarget;
 import io.signalbox.protocol.connection.UpstreamAccess;
 import io.signalbox.protocol.mcp.McpTransportConfig;
+import io.signalbox.protocol.support.net.OutboundClient;
+import io.signalbox.protocol.support.net.OutboundNetwork;
 import io.signalbox.protocol.support.platform.Platform;
 import io.signalbox.protocol.support.tls.TlsIdentity;
 import java.io.IOException;
@@ -58,8 +60,8 @@ final class McpTransports implements AutoCloseable {
   private final AuthorizationResolver authorizations;
   private final OutboundHttpTransport httpTransport;
   private final UserCredentials users;
-  private final HttpClient client;
-  private final LoadingCache<TlsIdentity, HttpClient> identified;
+  private final OutboundClient client;
+  private final LoadingCache<TlsIdentity, OutboundClient> identified;
   private final EgressGuard egress;
 
   McpTransports(
@@ -74,8 +76,8 @@ final class McpTransports implements AutoCloseable {
     this.authorizations = new AuthorizationResolver(new OAuthTokenCache(tokens));
     this.httpTransport = new OutboundHttpTransport(web, egress, clock);
     this.users = new UserCredentials(secretStore, httpTransport, tokens);
-    this.client = newClient().build();
-    this.identified = TlsIdentity.clients(tls -> newClient().sslContext(tls).build());
+    this.client = new OutboundClient(newClient());
+    this.identified = TlsIdentity.clients(tls -> new OutboundClient(newClient().sslContext(tls)));
     this.egress = new EgressGuard(egress);
   }
 
@@ -189,7 +191,7 @@ final class McpTransports implements AutoCloseable {
     }
   }
 
-  private HttpClient sign(
+  private OutboundClient sign(
       HttpRequest.Builder request, Authorizer authorizer, String method, URI target) {
     try {
       var unsigned = new OutboundRequest(method, target, Map.of(), Optional.empty(), false);
@@ -227,7 +229,8 @@ final class McpTransports implements AutoCloseable {
           secret.getKey(), resolveSecret(secretStore.forTenant(tenant), secret.getValue(), false));
     }
     try {
-      return McpStdioTransport.start(line, environment, reaper, settings.maxMessageBytes());
+      return McpStdioTransport.start(
+          line, OutboundNetwork.addVariables(environment), reaper, settings.maxMessageBytes());
     } catch (IOException e) {
       throw CallException.failed(
           "runtime", 500, "Processes cannot be started on this node: " + e.getMessage());

@@ -1,7 +1,5 @@
 package io.signalbox.protocol.support.net;
 
-import static com.google.common.base.Preconditions.checkArgument;
-
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 
@@ -19,8 +17,9 @@ public record CidrRange(InetAddress base, int bits) {
       InetAddress base = InetAddress.getByName(address);
       int maxBits = base.getAddress().length * 8;
       int bits = slash < 0 ? maxBits : Integer.parseInt(text.substring(slash + 1));
-      checkArgument(
-          bits >= 0 && bits <= maxBits, "%s: %s has an invalid prefix length", setting, text);
+      if (bits < 0 || bits > maxBits) {
+        throw new IllegalArgumentException(setting + ": " + text + " has an invalid prefix length");
+      }
       return new CidrRange(base, bits);
     } catch (UnknownHostException | NumberFormatException e) {
       throw new IllegalArgumentException(setting + ": " + text + " is not an address", e);

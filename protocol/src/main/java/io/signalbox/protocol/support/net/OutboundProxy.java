@@ -6,16 +6,15 @@ import java.net.Proxy;
 import java.net.ProxySelector;
 import java.net.SocketAddress;
 import java.net.URI;
-import java.net.http.HttpRequest;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Chooses the proxy of every outbound HTTP request once it is the process's default selector. A
  * scheme without a configured proxy keeps the JVM's own choice, such as {@code -Dhttps.proxyHost}.
  */
 public final class OutboundProxy extends ProxySelector {
-  public static final String AUTHORIZATION = "Proxy-Authorization";
 
   private final Optional<ProxyServer> https;
   private final Optional<ProxyServer> http;
@@ -33,38 +32,22 @@ public final class OutboundProxy extends ProxySelector {
     this.platform = platform;
   }
 
-  /** Starts a request that carries the login of its proxy, if that needs one. */
-  public static HttpRequest.Builder newRequest(URI target) {
-    HttpRequest.Builder request = HttpRequest.newBuilder(target);
-    serverFor(target)
-        .flatMap(ProxyServer::authorization)
-        .ifPresent(it -> request.setHeader(AUTHORIZATION, it));
-    return request;
-  }
-
-  /** Returns the request with the login of its proxy, if that needs one. */
-  public static HttpRequest authorize(HttpRequest request) {
-    Optional<String> header = serverFor(request.uri()).flatMap(ProxyServer::authorization);
-    if (header.isEmpty()) {
-      return request;
-    }
-    return HttpRequest.newBuilder(request, (_, _) -> true)
-        .setHeader(AUTHORIZATION, header.get())
-        .build();
-  }
-
-  /** Returns the configured proxy through which this process reaches the address. */
+  /** Returns the HTTP proxy through which this process reaches the address. */
   public static Optional<ProxyServer> serverFor(URI target) {
-    return getDefault() instanceof OutboundProxy installed
-        ? installed.find(target)
-        : Optional.empty();
+    return serverFor(getDefault(), target);
   }
 
-  /** Returns whether this process reaches the address through any HTTP proxy. */
-  public static boolean isProxied(URI target) {
-    ProxySelector selector = getDefault();
-    return selector != null
-        && selector.select(target).stream().limit(1).anyMatch(it -> it.type() == Proxy.Type.HTTP);
+  static Optional<ProxyServer> serverFor(@Nullable ProxySelector selector, URI target) {
+    if (selector instanceof OutboundProxy own && own.configured(target).isPresent()) {
+      return own.find(target);
+    }
+    List<Proxy> routes = selector == null ? List.of() : selector.select(target);
+    if (routes.isEmpty() || routes.getFirst().type() != Proxy.Type.HTTP) {
+      return Optional.empty();
+    }
+    var address = (InetSocketAddress) routes.getFirst().address();
+    return Optional.of(
+        new ProxyServer(address.getHostString(), address.getPort(), Optional.empty()));
   }
 
   @Override

@@ -16,20 +16,28 @@ import java.util.regex.Pattern;
  * resolves a name.
  */
 public final class ProxyBypassList {
+  private static final String LOOPBACK = "localhost,127.0.0.1,::1,";
   private static final Pattern WITH_PORT = Pattern.compile("(\\[.*]|[^:]*):([0-9]{1,5})");
 
   private final List<Predicate<Target>> entries;
+  private final String text;
 
   private record Target(String host, Optional<InetAddress> address, int port) {}
 
-  private ProxyBypassList(List<Predicate<Target>> entries) {
+  private ProxyBypassList(List<Predicate<Target>> entries, String text) {
     this.entries = entries;
+    this.text = text;
+  }
+
+  /** Returns the list for other programs, which do not exempt loopback by themselves. */
+  String text() {
+    return text.equals("*") ? text : String.join(",", (LOOPBACK + text).split("[,\\s]+", 0));
   }
 
   /** Parses domains, addresses, ranges and {@code *}, separated by commas or spaces. */
   public static ProxyBypassList parse(String text, String setting) {
     List<Predicate<Target>> entries = new ArrayList<>();
-    for (String entry : ("localhost," + text.toLowerCase(Locale.ROOT)).split("[,\\s]+", -1)) {
+    for (String entry : (LOOPBACK + text.toLowerCase(Locale.ROOT)).split("[,\\s]+", -1)) {
       Matcher withPort = WITH_PORT.matcher(entry);
       if (withPort.matches()) {
         int port = Integer.parseInt(withPort.group(2));
@@ -38,7 +46,7 @@ public final class ProxyBypassList {
         entries.add(parseHost(entry, setting));
       }
     }
-    return new ProxyBypassList(List.copyOf(entries));
+    return new ProxyBypassList(List.copyOf(entries), text.strip());
   }
 
   /** Returns whether the address is reached directly. */

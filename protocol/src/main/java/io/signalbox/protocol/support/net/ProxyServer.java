@@ -2,6 +2,7 @@ package io.signalbox.protocol.support.net;
 
 import java.net.URI;
 import java.net.URISyntaxException;
+import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.Optional;
@@ -37,6 +38,17 @@ public record ProxyServer(String host, int port, Optional<String> login) {
         uri.getHost(),
         uri.getPort() < 0 ? 80 : uri.getPort(),
         Optional.ofNullable(uri.getUserInfo()).map(it -> it.contains(":") ? it : it + ":"));
+  }
+
+  /** Like {@link #parse}, for a setting that may be blank. */
+  public static Optional<ProxyServer> parseIfSet(String text, String setting) {
+    return text.isBlank() ? Optional.empty() : Optional.of(parse(text.strip(), setting));
+  }
+
+  /** Returns the address with its login. */
+  String url() {
+    String user = login.map(it -> URLEncoder.encode(it, StandardCharsets.UTF_8) + "@").orElse("");
+    return "http://" + user.replace("+", "%20").replaceFirst("%3A", ":") + this;
   }
 
   /** Returns the value of {@code Proxy-Authorization}, if the proxy needs a login. */

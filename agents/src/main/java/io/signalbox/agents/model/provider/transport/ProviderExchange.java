@@ -1,9 +1,12 @@
 package io.signalbox.agents.model.provider.transport;
 
+import io.signalbox.protocol.support.net.NetworkFailure;
+import io.signalbox.protocol.support.net.ProxyServer;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.net.http.HttpTimeoutException;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -28,6 +31,7 @@ public final class ProviderExchange implements AutoCloseable {
 
   private final Thread owner = Thread.currentThread();
   private final HttpUriRequestBase request;
+  private final Optional<ProxyServer> proxy;
   private final ExchangeWatchdog watchdog;
   private final StreamPacing pacing;
   private final ConnectionInput input = new ConnectionInput();
@@ -46,12 +50,14 @@ public final class ProviderExchange implements AutoCloseable {
 
   ProviderExchange(
       HttpUriRequestBase request,
+      Optional<ProxyServer> proxy,
       byte[] content,
       long expiresAt,
       ExchangeWatchdog watchdog,
       StreamPacing pacing) {
     this.pacing = pacing;
     this.request = request;
+    this.proxy = proxy;
     this.expiresAt = expiresAt;
     this.watchdog = watchdog;
     sent = request.getMethod().equals("GET");
@@ -60,10 +66,16 @@ public final class ProviderExchange implements AutoCloseable {
     }
   }
 
-  /** Takes over the response whose headers have arrived. */
-  void accept(ClassicHttpResponse response) throws IOException {
+  /** Takes over the response whose headers have arrived, unless it is the proxy's refusal. */
+  void accept(ClassicHttpResponse response, boolean isEncrypted) throws IOException {
     waiting = false;
     status = response.getCode();
+    boolean isChallenge = status == 407 && response.containsHeader("Proxy-Authenticate");
+    boolean needsTunnel = "https".equalsIgnoreCase(request.getScheme());
+    if (proxy.isPresent() && (needsTunnel ? !isEncrypted : isChallenge)) {
+      sent = false;
+      throw NetworkFailure.proxyRefusal(status);
+    }
     for (Header header : response.getHeaders()) {
       headers.putIfAbsent(header.getName().toLowerCase(Locale.ROOT), header.getValue());
     }
@@ -204,11 +216,11 @@ public final class ProviderExchange implements AutoCloseable {
     if (owner.isInterrupted()) {
       throw new CancellationException("The model call was cancelled.");
     }
-    if (!sent) {
-      return new RequestNotSentException(
-          timedOut ? "it did not accept the request in time" : failure.toString(), failure);
+    if (sent && timedOut) {
+      return new ProviderTimeoutException();
     }
-    return timedOut ? new ProviderTimeoutException() : failure;
+    IOException cause = timedOut ? new HttpTimeoutException("The deadline has passed.") : failure;
+    return new NetworkFailure(cause, proxy).toException(sent ? 1 : 0);
   }
 
   boolean isAborted() {

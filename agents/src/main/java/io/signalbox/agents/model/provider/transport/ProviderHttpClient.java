@@ -3,20 +3,17 @@ package io.signalbox.agents.model.provider.transport;
 import com.google.common.cache.LoadingCache;
 import io.signalbox.agents.tool.egress.EgressGuard;
 import io.signalbox.agents.tool.support.CallException;
-import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.support.net.OutboundProxy;
 import io.signalbox.protocol.support.net.ProxyServer;
 import io.signalbox.protocol.support.tls.TlsIdentity;
 import io.signalbox.protocol.trace.Traces;
 import java.io.IOException;
-import java.net.Proxy;
 import java.net.ProxySelector;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import javax.net.ssl.SSLContext;
 import org.apache.hc.client5.http.auth.UsernamePasswordCredentials;
@@ -64,8 +61,6 @@ public final class ProviderHttpClient {
   private final PoolingHttpClientConnectionManager pool;
   private final ExchangeWatchdog watchdog;
   private final LoadingCache<TlsIdentity, ProviderHttpClient> identified;
-  private final ProxySelector proxies =
-      Objects.requireNonNullElse(ProxySelector.getDefault(), ProxySelector.of(null));
 
   /** The minimal client takes less time per request, but it cannot use a proxy. */
   private final CloseableHttpClient direct;
@@ -99,7 +94,7 @@ public final class ProviderHttpClient {
     this.proxied =
         HttpClients.custom()
             .setConnectionManager(pool)
-            .setRoutePlanner(new SystemDefaultRoutePlanner(proxies))
+            .setRoutePlanner(new SystemDefaultRoutePlanner(ProxySelector.getDefault()))
             .setDefaultRequestConfig(
                 RequestConfig.custom()
                     .setAuthenticationEnabled(false)
@@ -200,38 +195,31 @@ public final class ProviderHttpClient {
       String method, URI target, Map<String, String> headers, byte[] body, long until)
       throws IOException, CallException {
     HttpHost host = new HttpHost(target.getScheme(), target.getHost(), target.getPort());
-    List<Proxy> routes = proxies.select(target);
-    CloseableHttpClient http =
-        routes.isEmpty() || routes.getFirst().type() != Proxy.Type.HTTP ? direct : proxied;
+    Optional<ProxyServer> proxy = OutboundProxy.serverFor(target);
+    CloseableHttpClient http = proxy.isEmpty() ? direct : proxied;
     try (EgressGuard.Permit _ = egress.permit(target)) {
       for (boolean first = true; ; first = false) {
         HttpUriRequestBase request = newRequest(method, target, headers);
-        ProviderExchange exchange = new ProviderExchange(request, body, until, watchdog, pacing);
+        var exchange = new ProviderExchange(request, proxy, body, until, watchdog, pacing);
         HttpClientContext context = HttpClientContext.create();
-        OutboundProxy.serverFor(target).ifPresent(proxy -> logIn(proxy, context));
+        proxy.ifPresent(it -> logIn(it, context));
         long startedAt = System.nanoTime();
         watchdog.watch(exchange);
         try {
-          exchange.accept(
+          var response =
               ScopedValue.where(ConnectionInput.CURRENT, exchange.input())
-                  .call(() -> http.executeOpen(host, request, context)));
-          if (http == proxied
-              && "https".equals(host.getSchemeName())
-              && context.getSSLSession() == null) {
-            // The library returns the proxy's refusal as if it were the provider's response.
-            throw new IOException(
-                "the proxy %s answered %d. Check its login and its rules."
-                    .formatted(routes.getFirst().address(), exchange.status()));
-          }
+                  .call(() -> http.executeOpen(host, request, context));
+          exchange.accept(response, context.getSSLSession() != null);
           return exchange;
         } catch (IOException | IllegalStateException e) {
           // The library throws IllegalStateException if it is aborted while it connects.
           exchange.close();
-          if (EgressGuard.isDenial(e)) {
-            throw CallException.forbidden(String.valueOf(e.getMessage()))
-                .withCode(ErrorCode.EGRESS_DENIED);
+          Optional<CallException> denial = EgressGuard.findDenial(e);
+          if (denial.isPresent()) {
+            throw denial.get();
           }
-          if (!first || exchange.isAborted() || !wasStale(context, startedAt)) {
+          boolean wasAnswered = exchange.status() > 0;
+          if (!first || wasAnswered || exchange.isAborted() || !wasStale(context, startedAt)) {
             throw exchange.explain(e instanceof IOException it ? it : new IOException(e));
           }
           // The other idle connections have probably been closed as well.

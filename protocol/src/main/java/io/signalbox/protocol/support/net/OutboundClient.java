@@ -1,0 +1,175 @@
+package io.signalbox.protocol.support.net;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.net.ProxySelector;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublisher;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandler;
+import java.net.http.HttpTimeoutException;
+import java.net.http.WebSocket;
+import java.net.http.WebSocketHandshakeException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Flow;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/**
+ * Sends requests through the installed {@link OutboundNetwork}, and follows no redirects. A request
+ * that never left fails with {@link RequestNotSentException}, which is also the cause of an
+ * interruption before it left. A request without a body publisher cannot be observed, so it always
+ * counts as sent. Methods block.
+ */
+public final class OutboundClient implements AutoCloseable {
+  private static final String LOGIN = "Proxy-Authorization";
+
+  private final HttpClient http;
+
+  public OutboundClient(Duration connectTimeout) {
+    this(HttpClient.newBuilder().connectTimeout(connectTimeout));
+  }
+
+  public OutboundClient(HttpClient.Builder settings) {
+    this.http = settings.build();
+  }
+
+  public <T> HttpResponse<T> send(HttpRequest request, BodyHandler<T> handler)
+      throws IOException, InterruptedException {
+    return send(request, handler, Optional.empty());
+  }
+
+  /** Unlike a request's own timeout, which ends with the headers, this one covers the handler. */
+  public <T> HttpResponse<T> send(HttpRequest request, BodyHandler<T> handler, Duration timeout)
+      throws IOException, InterruptedException {
+    return send(request, handler, Optional.of(timeout));
+  }
+
+  private <T> HttpResponse<T> send(
+      HttpRequest request, BodyHandler<T> handler, Optional<Duration> timeout)
+      throws IOException, InterruptedException {
+    Optional<ProxyServer> proxy = findProxy(request.uri());
+    Optional<ObservedBody> body = request.bodyPublisher().map(ObservedBody::new);
+    HttpRequest.Builder copy = HttpRequest.newBuilder(request, (_, _) -> true);
+    body.ifPresent(it -> copy.method(request.method(), it));
+    proxy.flatMap(ProxyServer::authorization).ifPresent(it -> copy.setHeader(LOGIN, it));
+    boolean isPlain = "http".equalsIgnoreCase(request.uri().getScheme());
+    if (isPlain) {
+      copy.version(HttpClient.Version.HTTP_1_1); // Some servers drop the body of an upgrade.
+    }
+    int refusedWrites = 0;
+    try {
+      HttpResponse<T> response =
+          timeout.isPresent()
+              ? await(http.sendAsync(copy.build(), handler), timeout.get())
+              : http.send(copy.build(), handler);
+      // The JDK returns a tunnel's 407 without a body. One from inside a tunnel is the server's.
+      boolean isChallenge = response.headers().firstValue("Proxy-Authenticate").isPresent();
+      boolean isFromProxy = proxy.isPresent() && (isPlain ? isChallenge : response.body() == null);
+      if (response.statusCode() != 407 || !isFromProxy) {
+        return response;
+      }
+      if (response.body() instanceof Closeable unread) {
+        unread.close();
+      }
+      refusedWrites = isPlain ? 1 : 0;
+      throw NetworkFailure.proxyRefusal(407);
+    } catch (IOException e) {
+      int writes = body.map(ObservedBody::withdraw).orElse(Integer.MAX_VALUE);
+      throw new NetworkFailure(e, proxy).toException(writes - refusedWrites);
+    } catch (InterruptedException e) {
+      if (body.isPresent() && body.get().withdraw() == 0) {
+        var late = new HttpTimeoutException("The caller stopped waiting.");
+        e.initCause(new NetworkFailure(late, proxy).toException(0));
+      }
+      throw e;
+    }
+  }
+
+  /** Opens a WebSocket. Only the server's own refusal is a {@link WebSocketHandshakeException}. */
+  public WebSocket openWebSocket(URI target, Optional<String> protocol, WebSocket.Listener listener)
+      throws IOException, InterruptedException {
+    Duration timeout = http.connectTimeout().orElseThrow();
+    var proxy = findProxy(URI.create(target.toString().replaceFirst("ws", "http")));
+    WebSocket.Builder builder = http.newWebSocketBuilder().connectTimeout(timeout);
+    protocol.ifPresent(builder::subprotocols);
+    proxy.flatMap(ProxyServer::authorization).ifPresent(it -> builder.header(LOGIN, it));
+    try {
+      return await(builder.buildAsync(target, listener), timeout.multipliedBy(2));
+    } catch (WebSocketHandshakeException e) {
+      throw proxy.isPresent() && e.getResponse().statusCode() == 407
+          ? new NetworkFailure(NetworkFailure.proxyRefusal(407), proxy).toException(0)
+          : e;
+    } catch (IOException e) {
+      throw new NetworkFailure(e, proxy).toException(0);
+    }
+  }
+
+  private Optional<ProxyServer> findProxy(URI target) {
+    return OutboundProxy.serverFor(http.proxy().orElseGet(ProxySelector::getDefault), target);
+  }
+
+  private static <T> T await(Future<T> pending, Duration timeout)
+      throws IOException, InterruptedException {
+    try {
+      return pending.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
+    } catch (ExecutionException e) {
+      if (e.getCause() instanceof IllegalArgumentException) {
+        // The JDK's message would quote the address.
+        throw new IOException("the address or the response is malformed");
+      }
+      throw e.getCause() instanceof IOException it ? it : new IOException(e.getCause());
+    } catch (TimeoutException _) {
+      throw new HttpTimeoutException("no answer within " + timeout);
+    } finally {
+      pending.cancel(true);
+    }
+  }
+
+  /** Aborts the requests in flight. */
+  @Override
+  public void close() {
+    http.shutdownNow();
+  }
+
+  /**
+   * Counts how often a request is written. The JDK needs the length for the headers, and asks for
+   * it once the connection, the tunnel and TLS are established.
+   */
+  private static final class ObservedBody implements BodyPublisher {
+    private final BodyPublisher content;
+    private int writes;
+    private boolean isWithdrawn;
+
+    ObservedBody(BodyPublisher content) {
+      this.content = content;
+    }
+
+    /** Returns the count, and keeps a connection that opens later from sending the request. */
+    synchronized int withdraw() {
+      isWithdrawn = true;
+      return writes;
+    }
+
+    @Override
+    public synchronized long contentLength() {
+      if (isWithdrawn) {
+        throw new CancellationException("The request was withdrawn.");
+      }
+      writes++;
+      return content.contentLength();
+    }
+
+    @Override
+    public void subscribe(Flow.Subscriber<? super ByteBuffer> subscriber) {
+      content.subscribe(subscriber);
+    }
+  }
+}

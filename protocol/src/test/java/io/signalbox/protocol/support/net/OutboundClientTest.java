@@ -1,0 +1,111 @@
+package io.signalbox.protocol.support.net;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.sun.net.httpserver.HttpServer;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ProxySelector;
+import java.net.ServerSocket;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.net.http.HttpTimeoutException;
+import java.time.Duration;
+import java.util.Optional;
+import javax.net.ssl.SSLHandshakeException;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+class OutboundClientTest {
+  private static final InetAddress LOOPBACK = InetAddress.ofLiteral("127.0.0.1");
+  private static final Duration PATIENCE = Duration.ofSeconds(30);
+
+  private final HttpServer server = HttpServer.create(new InetSocketAddress(LOOPBACK, 0), 0);
+  private final String url = "http://127.0.0.1:" + server.getAddress().getPort();
+  private final OutboundClient direct = new OutboundClient(PATIENCE);
+
+  OutboundClientTest() throws IOException {
+    server.createContext(
+        "/",
+        exchange -> {
+          try (exchange) {
+            String path = exchange.getRequestURI().getPath();
+            if (path.equals("/challenge")) {
+              exchange.getResponseHeaders().set("Proxy-Authenticate", "Basic realm=a");
+            }
+            if (!path.equals("/drop")) {
+              exchange.sendResponseHeaders(407, -1);
+            }
+          }
+        });
+    server.start();
+  }
+
+  @AfterEach
+  void stop() {
+    direct.close();
+    server.stop(0);
+  }
+
+  private static int post(OutboundClient client, String url, Duration timeout) throws Exception {
+    var request = HttpRequest.newBuilder(URI.create(url)).POST(HttpRequest.BodyPublishers.noBody());
+    return client.send(request.build(), HttpResponse.BodyHandlers.ofString(), timeout).statusCode();
+  }
+
+  @Test
+  void aLostRequestOnAPooledConnectionWasSentAndARefusedConnectionWasNot() throws Exception {
+    post(direct, url, PATIENCE);
+    assertThatThrownBy(() -> post(direct, url + "/drop", PATIENCE))
+        .isInstanceOf(IOException.class)
+        .isNotInstanceOf(RequestNotSentException.class);
+    server.stop(0);
+    assertThatThrownBy(() -> post(direct, url, PATIENCE))
+        .isInstanceOf(RequestNotSentException.class)
+        .hasMessageContaining("does not accept connections");
+  }
+
+  @Test
+  void aTimeoutIsNotSentOnlyBeforeTheHandshakeEnds() throws Exception {
+    try (var silent = new ServerSocket(0, 5, LOOPBACK)) {
+      String address = "://127.0.0.1:" + silent.getLocalPort();
+      assertThatThrownBy(() -> post(direct, "https" + address, Duration.ofMillis(300)))
+          .isInstanceOf(RequestNotSentException.class);
+      assertThatThrownBy(() -> post(direct, "http" + address, Duration.ofSeconds(2)))
+          .isInstanceOf(HttpTimeoutException.class);
+    }
+  }
+
+  @Test
+  void onlyAProxysOwnChallengeMeansNotSent() throws Exception {
+    try (var proxied =
+        new OutboundClient(HttpClient.newBuilder().proxy(ProxySelector.of(server.getAddress())))) {
+      assertThatThrownBy(() -> post(proxied, url + "/challenge", PATIENCE))
+          .isInstanceOf(RequestNotSentException.class)
+          .hasMessageContaining("Check the login");
+      assertThat(post(proxied, url + "/relayed", PATIENCE)).isEqualTo(407);
+      assertThat(post(direct, url + "/challenge", PATIENCE)).isEqualTo(407);
+    }
+  }
+
+  @Test
+  void aWrittenRequestIsNotSentOnlyIfItsOnlyConnectionRefusedTheCertificate() {
+    assertThat(alert("unknown_ca", 1)).isInstanceOf(RequestNotSentException.class);
+    assertThat(alert("unknown_ca", 2)).isNotInstanceOf(RequestNotSentException.class);
+    assertThat(alert("handshake_failure", 1)).isNotInstanceOf(RequestNotSentException.class);
+  }
+
+  private static IOException alert(String name, int writes) {
+    var alert = new SSLHandshakeException("Received fatal alert: " + name);
+    return new NetworkFailure(alert, Optional.empty()).toException(writes);
+  }
+
+  @Test
+  void aChildProcessGetsTheSameLogin() {
+    ProxyServer proxy = ProxyServer.parse("http://a%40b:p%3A+%20%25@proxy.test:1", "proxy");
+    assertThat(ProxyServer.parse(proxy.url(), "proxy")).isEqualTo(proxy);
+  }
+}
