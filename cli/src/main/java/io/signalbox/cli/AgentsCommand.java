@@ -5,30 +5,19 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import picocli.CommandLine;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** The {@code agents} command, which lists, compares and restores the versions of an agent. */
 @CommandLine.Command(
     name = "agents",
     mixinStandardHelpOptions = true,
     versionProvider = VersionProvider.class,
-    description = "List, compare and roll back the versions of an agent.",
     subcommands = {
       AgentsCommand.VersionsCommand.class,
       AgentsCommand.CompareVersionsCommand.class,
       AgentsCommand.RollbackCommand.class
     })
-final class AgentsCommand implements Runnable {
-  @Spec private CommandSpec spec = CommandSpec.create();
-
-  @Override
-  public void run() {
-    throw new ParameterException(spec.commandLine(), "Specify versions, diff or rollback.");
-  }
-
+final class AgentsCommand {
   private static String path(String agent) {
     return "/v1/agents/" + CliPathEncoder.encode(agent);
   }

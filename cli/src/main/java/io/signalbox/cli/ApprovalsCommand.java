@@ -10,9 +10,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** The {@code approvals} command, which lists approval requests or shows one in full. */
-@CommandLine.Command(
-    name = "approvals",
-    description = "List approval requests, or show one with its arguments.")
+@CommandLine.Command(name = "approvals", description = "Alone, it lists the requests, or shows ID.")
 final class ApprovalsCommand extends PageCommand {
   @Parameters(
       index = "0",

@@ -1,5 +1,7 @@
 package io.signalbox.cli;
 
+import java.util.List;
+import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Help.Ansi;
 import picocli.CommandLine.ParameterException;
@@ -24,7 +26,11 @@ public final class Main {
       unreadable.print();
       return CommandLine.ExitCode.USAGE;
     }
-    return new CommandLine(new SignalboxCommand())
+    if (args.length > 0 && args[0].equals("help")) {
+      var command = Stream.of(args).skip(1).takeWhile(it -> !it.startsWith("-"));
+      return run(Stream.concat(command, Stream.of("--help")).toArray(String[]::new));
+    }
+    return SignalboxCommand.parserFor(List.of(args))
         .setExpandAtFiles(
             false) // @FILE names a run's input, so picocli must not expand it into arguments.
         .setColorScheme(CommandLine.Help.defaultColorScheme(Ansi.OFF))

@@ -7,16 +7,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** The {@code runs} command, which lists runs or shows one. */
-@CommandLine.Command(
-    name = "runs",
-    description = "List runs, newest first, or show one.",
-    subcommands = {
-      RunControlCommand.RetryCommand.class,
-      RunControlCommand.CancelCommand.class,
-      RunControlCommand.MigrateCommand.class,
-      RunControlCommand.ForkCommand.class,
-      SearchCommand.class
-    })
+@CommandLine.Command(name = "runs", description = "Alone, it lists the newest runs, or shows RUN.")
 final class RunsCommand extends PageCommand {
   @Parameters(
       index = "0",

@@ -32,75 +32,153 @@ import io.signalbox.cli.resource.DiffCommand;
 import io.signalbox.cli.resource.ExportCommand;
 import io.signalbox.cli.resource.GetResourceCommand;
 import io.signalbox.cli.resource.ListResourcesCommand;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import picocli.AutoComplete.GenerateCompletion;
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
-/** The root command, which lists all subcommands. */
+/**
+ * The tree of commands: a few nouns, each with its verbs. The name that a verb's own class declares
+ * is its hidden alias without the noun, as which earlier releases knew it.
+ */
 @Command(
     name = "signalbox",
     mixinStandardHelpOptions = true,
     versionProvider = VersionProvider.class,
-    description = "An agent gateway for durable workflows and governed agents.",
-    subcommands = {
-      DeployCommand.class,
-      ImportOpenApiCommand.class,
-      ImportLiteLlmCommand.class,
-      ExportCommand.class,
-      DiffCommand.class,
-      ApplyCommand.class,
-      GetResourceCommand.class,
-      ListResourcesCommand.class,
-      DeleteResourceCommand.class,
-      StartRunCliCommand.class,
-      RunsCommand.class,
-      WatchCommand.class,
-      WhyCommand.class,
-      ProblemsCommand.class,
-      AffectedRunsCommand.class,
-      ActionsCommand.class,
-      ApprovalsCommand.class,
-      DecisionCommand.ApproveCommand.class,
-      DecisionCommand.RejectCommand.class,
-      ResolveCommand.class,
-      RunControlCommand.RetryCommand.class,
-      AgentsCommand.class,
-      EventsCommand.class,
-      ProvidersCommand.class,
-      SecretsCommand.class,
-      PolicyTemplatesCommand.class,
-      LoginCommand.class,
-      KeysCommand.class,
-      TeamsCommand.class,
-      CorrectBudgetCommand.class,
-      PricesCommand.class,
-      PeopleCommand.class,
-      SchedulesCommand.class,
-      SeparationCommand.class,
-      AuditCommand.class,
-      RetentionCommand.class,
-      CallsCommand.class,
-      KnowledgeCommand.class,
-      IncidentCommand.class,
-      UsageCommand.class,
-      OpenJobCommand.class,
-      CallToolCommand.class,
-      ReplayCommand.class,
-      ReviewCommand.class,
-      EvalCommand.class,
-      SuitesCommand.class,
-      DraftsCommand.class,
-      CompareModelsCommand.class,
-      StatusCommand.class,
-      UpgradeCommand.class,
-      DemoCommand.class
-    })
-final class SignalboxCommand implements Runnable {
-  @Spec private CommandSpec spec = CommandSpec.create();
+    customSynopsis = "signalbox COMMAND [SUBCOMMAND] [--help]",
+    footer = "To work on Signalbox itself, use build, test, package and bench.")
+final class SignalboxCommand {
+  private final List<Noun> nouns = new ArrayList<>();
 
-  @Override
-  public void run() {
-    throw new ParameterException(spec.commandLine(), "Specify a command.");
+  private SignalboxCommand() {
+    noun(DemoCommand.class, "Try Signalbox on a sample or on your own repository.");
+    noun(LoginCommand.class);
+    group("server", "Start, stop, inspect and upgrade a server.")
+        .verbs(LauncherCommands.start(), LauncherCommands.stop(), StatusCommand.class)
+        .verbs(LauncherCommands.logs(), LauncherCommands.dataDir(), UpgradeCommand.class)
+        .verb("run", LauncherCommands.serve());
+    group("resources", "Apply, list, export and delete configuration of any kind.")
+        .verbs(ApplyCommand.class, DiffCommand.class, ExportCommand.class, DeployCommand.class)
+        .verbs(ListResourcesCommand.class, GetResourceCommand.class, DeleteResourceCommand.class)
+        .verbs(PolicyTemplatesCommand.class, ImportLiteLlmCommand.class);
+    group("models", "Add providers and prices, and see calls, usage and cost.")
+        .verbs(ProvidersCommand.class, PricesCommand.class, CallsCommand.class, UsageCommand.class)
+        .verb("compare", CompareModelsCommand.class);
+    group("tools", "Import and call tools, and list the actions that they took.")
+        .verbs(CallToolCommand.class, ImportOpenApiCommand.class, ActionsCommand.class)
+        .verbs(LauncherCommands.connector(), LauncherCommands.sandbox());
+    noun(AgentsCommand.class, "Manage the versions, drafts, knowledge and jobs of agents.")
+        .verbs(DraftsCommand.class, KnowledgeCommand.class, OpenJobCommand.class);
+    group("workflows", "Run and test workflows, send events and list schedules.")
+        .verbs(StartRunCliCommand.class, SchedulesCommand.class)
+        .verb("test", LauncherCommands.tryWorkflows())
+        .verb("send-events", EventsCommand.class);
+    noun(RunsCommand.class, "List, show, search, watch, explain, retry and cancel runs.")
+        .verbs(SearchCommand.class, WatchCommand.class, WhyCommand.class, ResolveCommand.class)
+        .verbs(RunControlCommand.RetryCommand.class, RunControlCommand.CancelCommand.class)
+        .verbs(RunControlCommand.MigrateCommand.class, RunControlCommand.ForkCommand.class);
+    noun(ApprovalsCommand.class, "List, show, approve and reject approval requests.")
+        .verbs(DecisionCommand.ApproveCommand.class, DecisionCommand.RejectCommand.class);
+    noun(ProblemsCommand.class, "List the causes of failed runs, and repair the runs.")
+        .verbs(AffectedRunsCommand.class);
+    noun(SuitesCommand.class, "Test agents on past work, with replays and evaluations.")
+        .verbs(EvalCommand.class, ReplayCommand.class)
+        .verb("review-replay", ReviewCommand.class);
+    noun(KeysCommand.class);
+    noun(SecretsCommand.class);
+    noun(TeamsCommand.class, "List teams, and set their members, budgets and separation.")
+        .verbs(SeparationCommand.class, CorrectBudgetCommand.class);
+    noun(PeopleCommand.class);
+    noun(AuditCommand.class, "List and verify the audit log, set retention, trace incidents.")
+        .verbs(LauncherCommands.verify(), RetentionCommand.class, IncidentCommand.class);
+    var completion = CommandSpec.forAnnotatedObject(new GenerateCompletion()).name("completion");
+    completion.usageMessage().description("Load it with: source <(signalbox completion)");
+    noun(completion, "Print the completion script for bash and zsh.");
+  }
+
+  /** Returns a parser with only the commands that these arguments need, which starts faster. */
+  static CommandLine parserFor(List<String> args) {
+    var tree = new SignalboxCommand();
+    var root = new CommandLine(tree);
+    String first = args.isEmpty() ? "" : args.getFirst();
+    for (Noun noun : tree.nouns) {
+      noun.verbs.values().stream()
+          .filter(it -> name(it).equals(first))
+          .forEach(root::addSubcommand);
+      if (name(noun.command).equals(first) && !first.equals("completion")) {
+        root.addSubcommand(noun.parserFor(args.subList(1, args.size())));
+      }
+    }
+    if (root.getSubcommands().isEmpty()) {
+      tree.nouns.forEach(it -> root.addSubcommand(it.parserFor(List.of())));
+    }
+    return root.setAllowSubcommandsAsOptionParameters(true);
+  }
+
+  private Noun group(String name, String summary) {
+    var spec = CommandSpec.create().name(name).versionProvider(new VersionProvider());
+    return noun(spec.mixinStandardHelpOptions(true), summary);
+  }
+
+  private Noun noun(Object command, String... summary) {
+    nouns.add(new Noun(command, List.of(summary), new LinkedHashMap<>()));
+    return nouns.getLast();
+  }
+
+  private static String name(Object command) {
+    return command instanceof Class<?> type
+        ? type.getAnnotation(Command.class).name()
+        : ((CommandSpec) command).name();
+  }
+
+  /** A command and its verbs, each of which is an annotated class or a {@link CommandSpec}. */
+  private record Noun(Object command, List<String> summary, Map<String, Object> verbs) {
+    Noun verbs(Object... commands) {
+      List.of(commands).forEach(it -> verb(name(it), it));
+      return this;
+    }
+
+    Noun verb(String name, Object verb) {
+      verbs.put(name, verb);
+      return this;
+    }
+
+    CommandLine parserFor(List<String> args) {
+      var noun = new CommandLine(command);
+      noun.getCommandSpec().usageMessage().header(summary.toArray(String[]::new));
+      if ((command == RunsCommand.class || command == ApprovalsCommand.class) && showsOne(args)) {
+        return noun;
+      }
+      for (var entry : verbs.entrySet()) {
+        var verb = new CommandLine(entry.getValue()).setCommandName(entry.getKey());
+        verb.getCommandSpec().preprocessor((_, _, _, _) -> requireFirst(verb, args));
+        noun.addSubcommand(verb);
+      }
+      return noun;
+    }
+
+    /** A single word is an ID even if a verb has that name: {@code runs why} shows a run. */
+    private boolean showsOne(List<String> args) {
+      var alone = new CommandLine(command).setExpandAtFiles(false);
+      try {
+        var parsed = alone.parseArgs(args.toArray(String[]::new));
+        return parsed.hasMatchedPositional(0) && !parsed.isUsageHelpRequested();
+      } catch (ParameterException needsVerb) {
+        return false;
+      }
+    }
+
+    /** A verb would ignore an option before it, such as {@code --url}, and call another server. */
+    private static boolean requireFirst(CommandLine verb, List<String> args) {
+      if (args.indexOf(verb.getCommandName()) > 0) {
+        throw new ParameterException(verb, "Put all options and arguments after the subcommand.");
+      }
+      return false; // The parser continues as usual.
+    }
   }
 }

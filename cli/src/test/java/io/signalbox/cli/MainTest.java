@@ -14,7 +14,7 @@ class MainTest {
   void wrongUsageExitsWithTwoAndListsTheChoices() {
     var nothing = CliHarness.plain();
     assertThat(nothing.exit()).isEqualTo(2);
-    assertThat(nothing.err()).contains("Specify a command").contains("approvals");
+    assertThat(nothing.err()).contains("Missing required subcommand").contains("approvals");
     assertThat(CliHarness.plain("frobnicate").exit()).isEqualTo(2);
     assertThat(CliHarness.plain("watch").exit()).isEqualTo(2);
     assertThat(CliHarness.plain("runs", "--help").exit()).isZero();

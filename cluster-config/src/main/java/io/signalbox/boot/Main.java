@@ -46,7 +46,7 @@ public final class Main {
       arguments = ServerArguments.parse(List.of(args));
     } catch (InvalidConfigurationException e) {
       stderr.println(e.getMessage());
-      stderr.println(ServerArguments.USAGE);
+      stderr.println("Run `signalbox server run --help` to list the options.");
       System.exit(EXIT_USAGE);
       return;
     }

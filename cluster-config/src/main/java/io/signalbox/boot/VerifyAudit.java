@@ -37,17 +37,7 @@ import java.util.Optional;
  */
 public final class VerifyAudit {
   private static final String USAGE =
-      "usage: signalbox verify CHECKPOINT [--db-url URL | --data DIR] [--config FILE] [--key FILE]"
-          + " [--json]\n"
-          + "  CHECKPOINT   a file from GET /v1/audit/checkpoint, preferably with ?with=heads;\n"
-          + "               with ?with=rows, no database is needed\n"
-          + "  --db-url     the database whose journal is verified (jdbc:postgresql:// or"
-          + " postgresql://)\n"
-          + "  --data       the data folder whose embedded database is verified\n"
-          + "  --config     a gateway's configuration file, for its database settings\n"
-          + "  --key        a file with the public key (base64) that must have signed the"
-          + " checkpoint\n"
-          + "  --json       print the result as JSON";
+      "Name one checkpoint file. Run `signalbox audit verify --help` to list the options.";
   private static final int EXIT_USAGE = 2;
 
   private VerifyAudit() {}

@@ -24,62 +24,59 @@ final class CliReferencePageTest {
   private static final String CASE_LABEL = "(?m)^ +([-\\w=*]+(?: \\| [-\\w=*]+)*)\\)";
 
   @Test
-  void everyLauncherCommandHasASection() throws IOException {
-    List<String> commands =
-        caseLabels(between(read(LAUNCHER), "\ncase $verb in\n", "\nesac")).stream()
-            .filter(label -> label.matches("[a-z][a-z-]*"))
-            .toList();
-
-    assertThat(commands).contains("start", "deploy", "help");
-    assertThat(matches("(?m)^### (.+)$", read(PAGE)))
-        .as("The command sections of %s", PAGE)
-        .containsExactlyInAnyOrderElementsOf(commands);
-  }
-
-  @Test
-  void everyClientOptionIsDocumented() throws IOException, ClassNotFoundException {
+  void everyCommandIsDocumentedWithItsOptions() throws Exception {
     String page = read(PAGE);
-    Map<String, CommandLine> commands =
-        new CommandLine(Class.forName("io.signalbox.cli.SignalboxCommand")).getSubcommands();
+    Map<String, CommandLine> nouns = commands().getSubcommands();
 
-    assertThat(commands).isNotEmpty();
-    commands.forEach(
-        (name, command) ->
-            assertDocumented(
-                name,
-                section(page, name) + section(page, "Client options"),
-                command.getCommandSpec().optionsMap().keySet()));
+    assertThat(nouns).isNotEmpty();
+    for (CommandLine noun : nouns.values()) {
+      assertHasSection(page, noun.getCommandName(), noun);
+      for (CommandLine verb : noun.getSubcommands().values()) {
+        String name = noun.getCommandName() + " " + verb.getCommandName();
+        if (page.contains("# " + name + "\n")) {
+          assertHasSection(page, name, verb);
+        } else {
+          assertThat(section(page, noun.getCommandName()))
+              .as(name)
+              .containsAnyOf("`" + name, "`" + verb.getCommandName());
+        }
+      }
+    }
   }
 
   @ParameterizedTest
   @CsvSource({
-    "serve, cluster-config/src/main/java/io/signalbox/boot/config/ServerArguments.java",
-    "verify, cluster-config/src/main/java/io/signalbox/boot/VerifyAudit.java",
-    "connector, cluster-config/src/main/java/io/signalbox/boot/connector/ConnectorOptions.java",
-    "sandbox, examples/sandbox/src/main/java/io/signalbox/sandbox/Sandbox.java"
+    "server run, cluster-config/src/main/java/io/signalbox/boot/config/ServerArguments.java",
+    "audit verify, cluster-config/src/main/java/io/signalbox/boot/VerifyAudit.java",
+    "tools connector, cluster-config/src/main/java/io/signalbox/boot/connector/ConnectorOptions.java",
+    "tools sandbox, examples/sandbox/src/main/java/io/signalbox/sandbox/Sandbox.java"
   })
-  void everyOptionOfAProgramIsDocumented(String command, String parser) throws IOException {
-    assertDocumented(
-        command, section(read(PAGE), command), matches("\"(--[a-z-]+)\"", read(parser)));
+  void everyOptionOfAProgramIsInItsHelp(String command, String parser) throws Exception {
+    assertThat(optionsInHelp(command)).containsAll(matches("\"(--[a-z-]+)\"", read(parser)));
   }
 
   @Test
-  void everyOptionOfAShellCommandIsDocumented() throws IOException {
+  void everyOptionOfAShellCommandIsDocumented() throws Exception {
     String page = read(PAGE);
-    String launcher = read(LAUNCHER);
+    String script = read("scripts/server.sh");
 
-    assertDocumented(
-        "start", section(page, "start"), shellOptions(between(launcher, "\nstart() {", "\n}")));
+    assertThat(shellOptions(between(script, "\nstart() {", "\n}")))
+        .isNotEmpty()
+        .isSubsetOf(optionsInHelp("server start"));
     assertDocumented(
         "stop and logs",
-        section(page, "stop") + section(page, "logs"),
-        shellOptions(between(launcher, "\nparse_options() {", "\n}")));
+        section(page, "server stop") + section(page, "server logs"),
+        shellOptions(between(script, "\nparse_options() {", "\n}")));
     assertDocumented("test", section(page, "test"), shellOptions(read("e2e/run-tests")));
   }
 
   @Test
   void everyLauncherVariableIsDocumented() throws IOException {
-    List<String> variables = matches("\\$\\{?(SIGNALBOX_[A-Z_]+)", read(LAUNCHER));
+    StringBuilder scripts = new StringBuilder(read(LAUNCHER));
+    for (String script : matches("shellcheck source=(.+)", read(LAUNCHER))) {
+      scripts.append(read(script));
+    }
+    List<String> variables = matches("\\$\\{?(SIGNALBOX_[A-Z_]+)", scripts.toString());
 
     assertThat(matches("(?m)^\\| `(\\w+)`", section(read(PAGE), "Environment variables")))
         .as("The environment variables in %s", PAGE)
@@ -92,6 +89,24 @@ final class CliReferencePageTest {
 
     assertThat(options(section(page, "stop"))).containsExactly("--node-index", "-f");
     assertThat(options(section(page, "logs"))).containsExactly("--node");
+  }
+
+  private static CommandLine commands() throws ReflectiveOperationException {
+    var parserFor =
+        Class.forName("io.signalbox.cli.SignalboxCommand")
+            .getDeclaredMethod("parserFor", List.class);
+    parserFor.setAccessible(true);
+    return (CommandLine) parserFor.invoke(null, List.of());
+  }
+
+  private static Collection<String> optionsInHelp(String name) throws ReflectiveOperationException {
+    var parsed = commands().parseArgs((name + " --help").split(" ", -1));
+    return parsed.asCommandLineList().getLast().getCommandSpec().optionsMap().keySet();
+  }
+
+  private static void assertHasSection(String page, String name, CommandLine command) {
+    String text = section(page, name) + section(page, "Client options");
+    assertDocumented(name, text, command.getCommandSpec().optionsMap().keySet());
   }
 
   private static void assertDocumented(String command, String text, Collection<String> expected) {

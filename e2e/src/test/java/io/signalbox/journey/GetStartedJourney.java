@@ -86,7 +86,7 @@ final class GetStartedJourney {
           RUNNER_TEMP=$FOLDER/runner GITHUB_PATH=$FOLDER/runner/path PATH=${PATH#*:}
           ARCHIVE=file://$RUNNER_TEMP/archive.tar.gz SIGNALBOX_DATA=$RUNNER_TEMP/data
           mkdir "$RUNNER_TEMP"
-          tar -czf "$RUNNER_TEMP/archive.tar.gz" -C "$FOLDER" ./signalbox ./runtime ./lib
+          tar -czf "$RUNNER_TEMP/archive.tar.gz" -C "$FOLDER" ./signalbox ./scripts ./runtime ./lib
           trap 'signalbox stop >&2' EXIT
         %s
         )

@@ -257,6 +257,63 @@ class LauncherJourney {
         .allMatch(it -> it.contains("-XX:-UseBASE64Intrinsics") == isVulnerable);
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "serve, server run, boot.Main --foreground, --config c --port 1 --cluster-port 2",
+    "connector, tools connector, ConnectorMain, --gateway g --certificate c --key k --tools t",
+    "sandbox, tools sandbox, Sandbox, --port 1 --data d --seed s --token t",
+    "verify, audit verify, VerifyAudit, file --db-url u --data d --config c --key k --json",
+    "try, workflows test, WorkflowTestCommand, file --json"
+  })
+  void bothSpellingsStartTheSameProgram(String old, String grouped, String program, String options)
+      throws Exception {
+    replaceJava();
+    writeScript(folder.resolve("runtime/bin/java"), "#!/bin/sh\necho \"$*\"");
+    Files.createFile(folder.resolve("lib/sandbox.jars"));
+    Said said = launchLine(old + " " + options);
+    assertThat(said.text()).endsWith(program + " " + options + "\n");
+    assertThat(launchLine(grouped + " " + options)).isEqualTo(said);
+    assertThat(launchLine(grouped + " -h").text()).endsWith("cli.Main help " + grouped + " -h\n");
+  }
+
+  @Test
+  void bothSpellingsSuperviseAServerAlike() throws Exception {
+    replaceJava();
+    String start = "start --port=7420 --host 127.0.0.1 --db-url u --config c --nodes 2";
+    List<String> transcripts = new ArrayList<>();
+    for (String noun : List.of("", "server ")) {
+      StringBuilder transcript = new StringBuilder();
+      for (String command : List.of(start, "logs", "data-dir --data d", "stop --node 2", "stop")) {
+        Said said = launchLine(noun + command);
+        assertThat(said.code()).as(said.text()).isZero();
+        transcript.append(said.text().replaceAll("process \\d+|Starting .*\n", ""));
+      }
+      transcripts.add(transcript.toString());
+    }
+    assertThat(transcripts.getFirst()).contains("node 2: ready").isEqualTo(transcripts.getLast());
+  }
+
+  @Test
+  void theOtherReleasedCommandsOfTheLauncherKeepTheirNames() throws Exception {
+    replaceJava();
+    for (String command : List.of("test", "package", "bench")) {
+      assertThat(launch(command).text()).contains("`" + command + "` needs the source code");
+    }
+    for (String command : List.of("version", "--version", "-V")) {
+      assertThat(launch(command).text()).matches("signalbox \\d.*\n");
+    }
+    for (String command : List.of("help", "--help", "-h")) {
+      launch(command);
+    }
+    assertThat(Files.readAllLines(folder.resolve("commands")))
+        .filteredOn(it -> it.endsWith("cli.Main help"))
+        .hasSize(3);
+  }
+
+  private Said launchLine(String line) throws Exception {
+    return launch(line.split(" ", -1));
+  }
+
   /** Replaces uname. Programs that only Linux has record their use and fail. */
   private void pretendToBe(String system, String processor) throws IOException {
     Path bin = Files.createDirectories(folder.resolve("bin"));

@@ -24,6 +24,7 @@ final class TestDistribution {
         Path.of("../signalbox"), folder.resolve("signalbox"), StandardCopyOption.COPY_ATTRIBUTES);
     Files.createSymbolicLink(
         folder.resolve("runtime"), Path.of(System.getProperty("java.home", "")));
+    Files.createSymbolicLink(folder.resolve("scripts"), Path.of("../scripts").toRealPath());
     Path lib = Files.createDirectory(folder.resolve("lib"));
     List<String> names = new ArrayList<>();
     for (String part : System.getProperty("java.class.path", "").split(File.pathSeparator, -1)) {

@@ -10,6 +10,7 @@ import io.signalbox.cli.GatewayClient;
 import io.signalbox.cli.InputReader;
 import io.signalbox.cli.ServerCommand;
 import io.signalbox.cli.TextTable;
+import io.signalbox.cli.VersionProvider;
 import io.signalbox.cli.resource.DocumentParser;
 import io.signalbox.cli.resource.SourceDocument;
 import java.math.BigDecimal;
@@ -17,15 +18,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** The {@code drafts} command, which saves and publishes the drafts of agents and crews. */
 @CommandLine.Command(
     name = "drafts",
+    mixinStandardHelpOptions = true,
+    versionProvider = VersionProvider.class,
     description = "List, save, show, publish or discard the drafts of agents and crews.",
     subcommands = {
       DraftsCommand.ListDraftsCommand.class,
@@ -35,21 +35,7 @@ import picocli.CommandLine.Spec;
       DraftsCommand.DiscardDraftCommand.class,
       DraftsCommand.RequireSuiteCommand.class
     })
-public final class DraftsCommand implements Runnable {
-  @Spec private CommandSpec spec = CommandSpec.create();
-
-  @Option(
-      names = {"-h", "--help"},
-      usageHelp = true,
-      description = "Show this help message and exit.")
-  boolean wantsHelp;
-
-  @Override
-  public void run() {
-    throw new ParameterException(
-        spec.commandLine(), "Specify list, save, show, publish, discard or require.");
-  }
-
+public final class DraftsCommand {
   private static String describe(JsonNode required) {
     int repeats = required.path("minRepeats").asInt(1);
     BigDecimal rate = required.path("minPassRate").decimalValue();

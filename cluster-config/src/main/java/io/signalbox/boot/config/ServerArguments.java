@@ -26,18 +26,6 @@ public record ServerArguments(
     int nodes,
     Optional<Integer> clusterPort,
     boolean foreground) {
-  public static final String USAGE =
-      "options:\n"
-          + "  --port N           HTTP port (default 8080; 0 picks a free port)\n"
-          + "  --host NAME        interface to listen on (default 127.0.0.1)\n"
-          + "  --data DIR         folder for the database, logs and admin key (default data)\n"
-          + "  --db-url URL       external PostgreSQL database to use instead of the embedded one\n"
-          + "  --config FILE      configuration file in HOCON\n"
-          + "  --nodes N          number of nodes on this machine (default 1)\n"
-          + "  --node-index I     index of this node (default 1)\n"
-          + "  --cluster-port N   cluster port of the first node (default: HTTP port + 10000)\n"
-          + "  --foreground       also log to standard error";
-
   private static final int DEFAULT_PORT = 8080;
 
   /** Parses a command line and reports all errors at once. */

@@ -37,16 +37,12 @@ public final class ConnectorMain {
         new PrintStream(new FileOutputStream(FileDescriptor.out), true, StandardCharsets.UTF_8);
     PrintStream stderr =
         new PrintStream(new FileOutputStream(FileDescriptor.err), true, StandardCharsets.UTF_8);
-    if (List.of(args).contains("--help")) {
-      stdout.println(ConnectorOptions.USAGE);
-      return;
-    }
     ConnectorOptions options;
     try {
       options = ConnectorOptions.parse(List.of(args));
     } catch (InvalidConfigurationException e) {
       stderr.println(e.getMessage());
-      stderr.println(ConnectorOptions.USAGE);
+      stderr.println("Run `signalbox tools connector --help` to list the options.");
       System.exit(EXIT_USAGE);
       return;
     }

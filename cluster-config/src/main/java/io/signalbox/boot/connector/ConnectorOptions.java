@@ -20,20 +20,6 @@ import java.util.function.Consumer;
  * The connector's command line. It covers the most common settings, and the rest come from a file.
  */
 record ConnectorOptions(Optional<Path> config, Config settings) {
-  static final String USAGE =
-      "usage: signalbox connector --gateway URL --certificate FILE --key FILE --authorities FILE"
-          + " --tools NAME,...\n"
-          + "  --gateway URL       wss://HOST:PORT of the gateway's connector endpoint; if"
-          + " repeated, the first that answers is used\n"
-          + "  --certificate FILE  this connector's certificate in PEM\n"
-          + "  --key FILE          the certificate's private key in PEM\n"
-          + "  --authorities FILE  the certificate authorities that are trusted for the gateway\n"
-          + "  --tools NAME,...    the tools that it may execute: NAME, NAME* or"
-          + " NAME@sha256:DIGEST\n"
-          + "  --proxy URL         an outbound proxy, as http://HOST:PORT\n"
-          + "  --config FILE       a configuration file in HOCON, for allowed hosts and networks,"
-          + " credentials and more";
-
   private static final Map<String, String> KEYS =
       Map.of(
           "--certificate", "certificate",

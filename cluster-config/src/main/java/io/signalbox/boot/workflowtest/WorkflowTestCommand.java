@@ -19,13 +19,6 @@ import java.util.stream.Stream;
  * none is found, and 2 for a usage error.
  */
 public final class WorkflowTestCommand {
-  private static final String USAGE =
-"""
-usage: signalbox try PATH... [--json]
-  PATH    a file NAME.test.yaml, the workflow NAME.yaml beside it, or a folder of such files
-  --json  print the results as JSON\
-""";
-
   /** The result of one test, which has passed if it has no failures. */
   record Result(String file, String name, List<String> failures) {}
 
@@ -41,8 +34,8 @@ usage: signalbox try PATH... [--json]
   static int run(List<String> args, PrintStream out) {
     List<String> paths = args.stream().filter(it -> !it.equals("--json")).toList();
     if (paths.isEmpty() || paths.stream().anyMatch(it -> it.startsWith("-"))) {
-      out.println(USAGE);
-      return args.contains("--help") ? 0 : 2;
+      out.println("Name the tests to run. `signalbox workflows test --help` lists the options.");
+      return 2;
     }
     List<Result> results =
         paths.stream().map(Path::of).flatMap(it -> test(it).stream()).distinct().toList();

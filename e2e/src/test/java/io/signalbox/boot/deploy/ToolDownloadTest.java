@@ -54,11 +54,12 @@ class ToolDownloadTest {
     mirror.createContext("/", this::serve);
     mirror.start();
     OptionalPrograms.require("curl");
-    for (String file : List.of("signalbox", "scripts/download", "http-api/console/bundle")) {
+    for (String file : List.of("signalbox", "http-api/console/bundle")) {
       write(
           file,
           Files.readString(Path.of("..", file)).replace("JAVA_AT_LEAST=25", "JAVA_AT_LEAST=99"));
     }
+    Files.createSymbolicLink(home.resolve("scripts"), Path.of("../scripts").toRealPath());
     write("pom.xml", "");
     write("bin/mvn", MAVEN);
     write("bin/node", "echo v18.0.0");
@@ -84,6 +85,15 @@ class ToolDownloadTest {
     assertThat(launch("off", 0))
         .contains("The downloaded Java runs.")
         .doesNotContain("not installed", "Built");
+  }
+
+  @Test
+  void theHelpOfAFreshCloneBuildsTheCliButDownloadsNoJdk() throws Exception {
+    assertThat(launch("--help", url, 0))
+        .contains("not built yet", "docs/reference/cli.md")
+        .doesNotContain("Downloading");
+    launch(url, 0);
+    assertThat(launch("--help", url, 0)).contains("built first", "The downloaded Java runs.");
   }
 
   @Test
@@ -147,7 +157,11 @@ class ToolDownloadTest {
   }
 
   private String launch(String downloads, int exitCode) throws Exception {
-    var launcher = new ProcessBuilder("sh", home + "/signalbox", "serve").redirectErrorStream(true);
+    return launch("serve", downloads, exitCode);
+  }
+
+  private String launch(String command, String downloads, int exitCode) throws Exception {
+    var launcher = new ProcessBuilder("sh", home + "/signalbox", command).redirectErrorStream(true);
     launcher.environment().clear();
     launcher.environment().put("HOME", home.toString());
     launcher.environment().put("PATH", home + "/bin:" + System.getenv("PATH"));
