@@ -1,5 +1,5 @@
 # Checks every credential and permission that the review of one repository needs, and changes nothing:
-#   ./signalbox run compliance/check-access '{"owner": "acme", "repo": "payments"}' --wait
+#   ./signalbox workflows run compliance/check-access '{"owner": "acme", "repo": "payments"}' --wait
 # The run faults with a list of all problems and their remedies.
 document:
   dsl: '1.0.3'

@@ -1,5 +1,5 @@
 # Your repositories, policies and channels. README.md describes each setting.
-# After a change, run `./signalbox deploy team.yaml`. The next review uses it.
+# After a change, run `./signalbox resources deploy team.yaml`. The next review uses it.
 document: { dsl: '1.0.3', namespace: compliance, name: team, version: '0.0.0-auto', title: Settings of the compliance review }
 
 do:

@@ -46,7 +46,7 @@ export const suiteJourneys = {
     const { id } = await shop.runAgent(`${name}-4711`, 4711)
     await shop.runAgent(`${name}-4712`, 4712)
     const page = await open(`/runs/${id}`)
-    await page.getByText(`signalbox replay ${name}-4711 -- YOUR_COMMAND`).waitFor()
+    await page.getByText(`signalbox suites replay ${name}-4711 -- YOUR_COMMAND`).waitFor()
     await assertAccessible(page, 'recorded-job')
     await saveToSuite(page, user, name, '1 case')
     await until('both jobs are listed', async () => (await env.request('GET', `/v1/runs?q=${name}-`)).items.length === 2, 30_000)

@@ -21,7 +21,7 @@ export function data<T>(reply: { data?: T; error?: unknown; response: Response }
   return reply.data as T
 }
 
-/** Returns the address of the replay job that `signalbox replay` or `signalbox eval` has opened for this process. */
+/** Returns the address of the replay job that `signalbox suites replay` or `signalbox suites eval` has opened for this process. */
 export const activeReplay = (): string | undefined => process.env.SIGNALBOX_REPLAY || undefined
 
 /** Returns the response, unless it is a success that does not confirm replay mode. An older gateway opens a real job instead. */

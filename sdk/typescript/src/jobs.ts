@@ -119,7 +119,7 @@ export class Job {
  * until it has received no requests for `idle` seconds.
  * `task` is the user's request. Taint tracking then trusts it and nothing else in the job's prompts.
  * `onBehalfOf` names the end user whose sessions, memory and budget the job uses.
- * Under `signalbox replay` and `signalbox eval`, this joins their replay job instead, whatever the name is.
+ * Under `signalbox suites replay` and `signalbox suites eval`, this joins their replay job instead, whatever the name is.
  */
 export async function job<T>(name: string, work: (job: Job) => Promise<T>, { client = new Client(), idle, ...body }: { client?: Client; idle?: number; task?: string; onBehalfOf?: string } = {}): Promise<T> {
   const path = { job: name }

@@ -96,7 +96,7 @@ export function EvaluateForm({ suite, draft, requirements = [], first }: Evaluat
         </FieldRow>
       </MoreFields>
       {isIgnored && <Notice>This evaluation will not count for publishing, which needs the draft’s own model and at least {countOf(required.minRepeats, 'repeat')}.</Notice>}
-      {suite && <MoreFields title="Evaluate an agent that runs outside the gateway"><CommandLine words={['signalbox', 'eval', suite.name, '--', 'YOUR_COMMAND']} /></MoreFields>}
+      {suite && <MoreFields title="Evaluate an agent that runs outside the gateway"><CommandLine words={['signalbox', 'suites', 'eval', suite.name, '--', 'YOUR_COMMAND']} /></MoreFields>}
     </DialogForm>
   )
 }

@@ -28,7 +28,7 @@ export function Gaps({ gaps, missing }: { gaps: Gap[]; missing: 'readers' | 'res
             ))}
             {ids.length > LISTED_GAPS && missing === 'readers' && (
               <p>
-                The command <code>signalbox incident --json</code> lists all of them.
+                The command <code>signalbox audit incident --json</code> lists all of them.
               </p>
             )}
           </details>

@@ -26,7 +26,7 @@ export function AffectedRuns() {
       <div>
         <h2>Runs affected by a database failover</h2>
         {page.items.map((item) => <p key={`${item.run} ${item.foundAt}`}><Link to="/runs/$id" params={{ id: item.run }}>{item.run}</Link> {describeEntry(item)}</p>)}
-        {page.nextCursor && <p>More runs are affected. <code>signalbox affected</code> lists them.</p>}
+        {page.nextCursor && <p>More runs are affected. <code>signalbox problems affected</code> lists them.</p>}
       </div>
     </section>
   )

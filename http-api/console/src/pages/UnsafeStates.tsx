@@ -30,7 +30,7 @@ export function UnsafeStates() {
             {subjects.length > 0 && (
               <ul>
                 {subjects.slice(0, SHOWN).map((subject) => <li key={subject}>{subject}</li>)}
-                {subjects.length > SHOWN && <li>and {subjects.length - SHOWN + omitted} more; see <code>signalbox status</code></li>}
+                {subjects.length > SHOWN && <li>and {subjects.length - SHOWN + omitted} more; see <code>signalbox server status</code></li>}
               </ul>
             )}
             <p>{remedy.split('`').map((part, index) => (index % 2 ? <code key={index}>{part}</code> : part))}</p>

@@ -123,7 +123,7 @@ function RunView({ run, text, history }: { run: Run; text: string; history: Retu
       {isJob && !replay && run.labels.job && (
         <div className={css.command}>
           <p><b>Test a changed agent against this job.</b> No gateway tool is executed, but the agent’s own tools are.</p>
-          <CommandLine words={['signalbox', 'replay', run.labels.job, '--', 'YOUR_COMMAND']} />
+          <CommandLine words={['signalbox', 'suites', 'replay', run.labels.job, '--', 'YOUR_COMMAND']} />
         </div>
       )}
       <Suspense>{!isGenerated(run) && spoken}</Suspense>

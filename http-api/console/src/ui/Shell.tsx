@@ -51,7 +51,7 @@ export function Shell() {
         {upgrade?.finalized === false && (
           <p role="status" className={css.cut}>
             <b>The upgrade is not finalized.</b> You can still roll back, and features that need format level {upgrade.newestLevel} are off.
-            {upgrade.olderNodes.length > 0 ? ' Upgrade the remaining nodes, and then run ' : ' When you no longer need to roll back, run '}<code>signalbox upgrade finalize</code>.
+            {upgrade.olderNodes.length > 0 ? ' Upgrade the remaining nodes, and then run ' : ' When you no longer need to roll back, run '}<code>signalbox server upgrade finalize</code>.
           </p>
         )}
         {tabs.length > 1 && (

@@ -145,7 +145,7 @@ def job(
     `task` is the user's request. Taint tracking then trusts it and nothing else in the job's prompts.
     `on_behalf_of` names the end user whose sessions, memory and budget the job uses.
 
-    Under `signalbox replay`, `signalbox eval` and the pytest fixture, this joins their replay job instead, whatever the name is.
+    Under `signalbox suites replay`, `signalbox suites eval` and the pytest fixture, this joins their replay job instead, whatever the name is.
     """
     own = client or Client()
     try:

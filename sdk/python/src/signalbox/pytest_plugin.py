@@ -231,7 +231,7 @@ def _case_names(suite: str) -> Iterator[str]:
 
 @cache
 def _import(folder: Path, url: str, key: str) -> str:
-    """Imports the files under a name that follows from their content, as `signalbox eval` does."""
+    """Imports the files under a name that follows from their content, as `signalbox suites eval` does."""
     digest = hashlib.sha256()
     batches: list[list[dict[str, str]]] = []
     size = 0

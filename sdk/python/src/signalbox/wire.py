@@ -24,7 +24,7 @@ _JOB_PATH = re.compile(r"/(?:jobs|replays)/[^/]+(/.*)?")
 
 
 def active_replay() -> str | None:
-    """Returns the address of the replay job that `signalbox replay`, `signalbox eval` or the pytest fixture has opened for this process."""
+    """Returns the address of the replay job that `signalbox suites replay`, `signalbox suites eval` or the pytest fixture has opened for this process."""
     return os.environ.get("SIGNALBOX_REPLAY") or None
 
 
