@@ -4,6 +4,7 @@ import { definitionOf, valueAt, type Draft } from '../forms/draft'
 import { FieldRow } from '../forms/inputs'
 import { BoundMoreFields, ResourceDialog, useDraft } from '../forms/ResourceDialog'
 import { useNameChoices, useRoleChoices, useUserChoices } from '../forms/useChoices'
+import { BoundAccessFields } from '../tools/AccessFields'
 import { KIND_LABELS, withKind, type ChannelKind } from './kinds'
 
 const SECURITY = { '': 'Default (STARTTLS)', starttls: 'STARTTLS', tls: 'TLS', none: 'None' }
@@ -82,6 +83,7 @@ function Settings({ kind, needsPassword, usesOAuth }: { kind: ChannelKind; needs
     case 'webhook': return <>
       <BoundText at="/config/url" label="URL" required placeholder="https://ops.example.com/approvals" />
       <SecretInput at="/config/secret" label="Signing secret" holds="the key that signs each request" />
+      <BoundAccessFields at="/config" />
     </>
   }
 }

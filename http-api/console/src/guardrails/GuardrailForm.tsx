@@ -3,6 +3,7 @@ import { BoundCheck, BoundChecks, BoundDuration, BoundJson, BoundLines, BoundLis
 import { valueAt, withValue, type Draft } from '../forms/draft'
 import { FieldRow } from '../forms/inputs'
 import { BoundMoreFields, ResourceDialog, useDraft } from '../forms/ResourceDialog'
+import { BoundAccessFields } from '../tools/AccessFields'
 import { useApproverChoices, useNameChoices, useNamespaceChoices, useUserChoices } from '../forms/useChoices'
 import { ACTIONS, DETECTOR_LABELS, DETECTORS, guardrailDraft, STAGES, withDetector, type Detector, type Option } from './detectors'
 
@@ -66,12 +67,13 @@ function CheckFields({ at, check }: { at: string; check: Draft }) {
         <BoundSelect at={`${at}/action`} label="Action" options={ACTIONS} />
       </FieldRow>
       <BoundChecks at={`${at}/on`} label="Inspect" options={STAGES} />
-      {options.map((option) => <OptionField key={option} at={`${at}/${option}`} option={option} detector={detector} />)}
+      {options.map((option) => <OptionField key={option} at={`${at}/${option}`} option={option} detector={detector} hasPolicy={!!check.authentication} />)}
+      {options.includes('credential') && <BoundAccessFields at={at} />}
     </>
   )
 }
 
-function OptionField({ at, option, detector }: { at: string; option: Option; detector: Detector }) {
+function OptionField({ at, option, detector, hasPolicy }: { at: string; option: Option; detector: Detector; hasPolicy: boolean }) {
   switch (option) {
     case 'threshold':
       return <BoundNumber at={at} label="Threshold" max={1} fraction hint={`From 0 to 1. A lower value finds more. The default is ${THRESHOLDS[detector] ?? 0.5}.`} />
@@ -89,7 +91,7 @@ function OptionField({ at, option, detector }: { at: string; option: Option; det
         ? <BoundText at={at} label="URL" hint="Leave empty to use the vendor’s address." />
         : <BoundText at={at} label="URL" required hint={detector === 'judge' ? 'It receives the text and the stage by POST, and returns a score.' : 'The address of the service.'} />
     case 'timeout': return <BoundDuration at={at} label="Timeout" fallback="PT5S" options={['PT1S', 'PT2S', 'PT10S', 'PT30S', 'PT1M']} />
-    case 'credential': return <BoundText at={at} label="Credential" required={WITH_REQUIRED_KEY.includes(detector)} hint="The name of the secret that holds the key." />
+    case 'credential': return <BoundText at={at} label="Credential" required={!hasPolicy && WITH_REQUIRED_KEY.includes(detector)} hint="The name of the secret that holds the key." />
     case 'header': return <BoundText at={at} label="Header for the credential" placeholder={detector === 'generic-guardrail' ? 'x-api-key' : 'Authorization'} />
     case 'batchCharacters': return <BoundNumber at={at} label="Characters in a batch" hint="Short texts share a request up to this length. The default is 2000." />
     case 'commands': return <BoundCheck at={at} label="Judge only shell commands that are not routine" />

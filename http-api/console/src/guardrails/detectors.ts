@@ -2,7 +2,7 @@ import type { Schemas } from '../api/gateway'
 import { definitionOf, type Draft } from '../forms/draft'
 
 export type Detector = Schemas['GuardrailCheck']['detector']
-export type Option = Exclude<keyof Schemas['GuardrailCheck'], 'detector' | 'on' | 'action'>
+export type Option = Exclude<keyof Schemas['GuardrailCheck'], 'detector' | 'on' | 'action' | 'authentication' | 'tls'>
 
 interface DetectorInfo { label: string; options: Option[]; hint?: string }
 

@@ -4,6 +4,7 @@ import { read, type Schemas } from '../api/gateway'
 import { useList } from '../api/lists'
 import { DialogForm } from '../forms/dialogs'
 import { FieldRow, MoreFields, TextInput } from '../forms/inputs'
+import { AccessFields, type Access } from '../tools/AccessFields'
 import { definitionOf } from '../ui/formValues'
 import { Notice } from '../ui/Notice'
 import { MultiPicker, Picker } from '../ui/Picker'
@@ -31,6 +32,7 @@ export function ProviderForm({ provider, done }: { provider?: Provider; done: (s
     kind: provider?.kind ?? 'openai', name: provider?.name ?? '', baseUrl: provider?.baseUrl ?? '', apiKey: '',
     secret: provider?.apiKeySecret ?? '', apis: (provider?.apis ?? []) as string[], prices: toPriceRows(provider?.prices), cloud: toCloudForm(provider),
   })
+  const [access, setAccess] = useState<Access>({ authentication: provider?.authentication, tls: provider?.tls })
   const set = <K extends keyof typeof form>(key: K) => (value: (typeof form)[K]) => setForm({ ...form, [key]: value })
   const kinds = useQuery(read('/v1/provider-kinds')).data?.items ?? []
   const kind = kinds.find((each) => each.kind === form.kind)
@@ -38,7 +40,7 @@ export function ProviderForm({ provider, done }: { provider?: Provider; done: (s
   const name = form.name.trim() || form.kind
   const models = useModelCatalog().offered.filter((model) => model.startsWith(`${name}/`)).map((model) => model.slice(name.length + 1))
   const cloud = form.cloud.method in methodsOf(form.kind) ? form.cloud : { ...form.cloud, method: 'apiKey' as const }
-  const usesKey = cloud.method === 'apiKey'
+  const usesKey = cloud.method === 'apiKey' && !access.authentication
   const apiKey = usesKey ? form.apiKey.trim() : ''
   const baseUrl = form.baseUrl.trim() || undefined
   const movesKey = usesKey && provider?.apiKeySecret && provider.apiKeySecret === form.secret && apiKey === '' && (baseUrl !== provider.baseUrl || form.kind !== provider.kind)
@@ -47,7 +49,7 @@ export function ProviderForm({ provider, done }: { provider?: Provider; done: (s
     if (!/^[a-z0-9][a-z0-9-]*$/.test(name)) throw new Error(`“Name” may have lowercase letters, digits and hyphens. “${name}” does not fit.`)
     if (usesKey && kind?.requiresKey && !baseUrl && !apiKey && !form.secret) throw new Error(`Paste an API key. ${form.kind} needs one.`)
     const body = {
-      ...definitionOf(provider), ...toCloudFields(form.kind, cloud, provider),
+      ...definitionOf(provider), ...toCloudFields(form.kind, cloud, provider), ...access,
       kind: form.kind, baseUrl, apiKeySecret: (usesKey && form.secret) || undefined, apis: form.apis as Provider['apis'], prices: toPrices(form.prices),
     }
     return saveProvider(name, body, apiKey, provider)
@@ -73,6 +75,7 @@ export function ProviderForm({ provider, done }: { provider?: Provider; done: (s
         <TextInput label="Models behind names" optional kind="code" rows={2} placeholder="chat-prod = gpt-5-mini" value={cloud.models} onChange={(next) => set('cloud')({ ...cloud, models: next })}
           hint="One line for each ARN or deployment. Its model decides the price and the abilities." />
       </MoreFields>
+      <AccessFields value={access} onChange={setAccess} />
     </DialogForm>
   )
 }

@@ -13,11 +13,11 @@ import { Failure, SecretInput } from './fields'
 import { definitionFrom, draftOf, serverDefinition, type McpDraft, type Pair } from './mcpDraft'
 import css from './Tools.module.css'
 import { RISKS } from './toolSources'
+import { AccessFields, SchemeSecretInput, SHARED_SCHEMES } from './AccessFields'
 import { UserAuthenticationFields } from './UserAuthenticationFields'
 
 const TRANSPORTS = { http: 'A URL (Streamable HTTP)', stdio: 'A program on the gateway (stdio)' }
-const SCHEMES = { '': 'None', user: 'Each person’s own account', bearer: 'Bearer token', basic: 'Basic authentication', digest: 'Digest authentication', oauth2: 'OAuth 2', oidc: 'OpenID Connect' }
-const OAUTH_HINT = 'The secret is a JSON object with authority, grant and client.'
+const SCHEMES = { '': 'None', user: 'Each person’s own account', ...SHARED_SCHEMES }
 
 export default function McpServerPage() {
   const { name } = useParams({ strict: false }) as { name?: string }
@@ -60,10 +60,8 @@ function ServerForm({ stored }: { stored?: Schemas['McpServerDefinition'] }) {
               <SelectInput label="Authentication" value={draft.scheme} options={SCHEMES} onChange={set('scheme')} hint="For an API key in a header, add the header below." />
               {draft.scheme === 'user' && <UserAuthenticationFields value={draft.user} onChange={set('user')} />}
               {needsConnection && <p className="quiet">The server’s tools appear once an administrator has connected an account.</p>}
-              {draft.scheme !== '' && draft.scheme !== 'user' && (
-                <SecretInput value={draft.secret} onChange={set('secret')} isLogin={['basic', 'digest'].includes(draft.scheme)}
-                  hint={['oauth2', 'oidc'].includes(draft.scheme) ? OAUTH_HINT : undefined} />
-              )}
+              {draft.scheme !== '' && draft.scheme !== 'user' && <SchemeSecretInput scheme={draft.scheme} value={draft.secret} onChange={set('secret')} />}
+              <AccessFields hasScheme={false} value={{ tls: draft.tls }} onChange={({ tls }) => set('tls')(tls)} />
             </>
           ) : (
             <>

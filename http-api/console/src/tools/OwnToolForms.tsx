@@ -11,6 +11,7 @@ import { FailsWhenInput } from './FailsWhenInput'
 import { SecretInput } from './fields'
 import type { Risk, Tool } from './toolSources'
 import { withUrlArguments } from './urlArguments'
+import { AccessFields, type Access } from './AccessFields'
 import { UserAuthenticationFields } from './UserAuthenticationFields'
 
 const METHOD_RISKS: Record<string, Risk> = { GET: 'read', POST: 'write', PUT: 'write', PATCH: 'write', DELETE: 'destructive' }
@@ -28,6 +29,7 @@ export function HttpToolForm() {
   const set = (key: keyof typeof form) => (value: string) => setForm({ ...form, [key]: value })
   const { description, method, url, secret, scheme, keyName } = form
   const [user, setUser] = useState<Schemas['UserAuthentication']>()
+  const [access, setAccess] = useState<Access>({})
   const maySendSecrets = usePermissions()('admin:tool:write')
 
   async function save() {
@@ -36,7 +38,7 @@ export function HttpToolForm() {
     const parameters = withUrlArguments({ type: 'object' }, url)
     const credential = secret === '' ? undefined : { secret, scheme, ...(needsKeyName(scheme) && { keyName }) }
     const failsWhen = form.failsWhen.trim() || undefined
-    return saveTool(name, { kind: 'http', description, failsWhen, risk: METHOD_RISKS[method], parameters, config: { method, url: url.trim(), credential, authentication: user && { user } } })
+    return saveTool(name, { kind: 'http', description, failsWhen, risk: METHOD_RISKS[method], parameters, config: { method, url: url.trim(), credential, ...access, ...(user && { authentication: { user } }) } })
   }
 
   return (
@@ -54,6 +56,7 @@ export function HttpToolForm() {
       {maySendSecrets && !user && <SecretInput optional value={secret} onChange={set('secret')} isLogin={scheme === 'basic'} />}
       {secret !== '' && <SelectInput label="Send it as" value={scheme} options={SCHEMES} onChange={set('scheme')} />}
       {secret !== '' && needsKeyName(scheme) && <TextInput label="Header or parameter" value={keyName} onChange={set('keyName')} />}
+      {maySendSecrets && <AccessFields hasScheme={!user} value={access} onChange={setAccess} />}
     </DialogForm>
   )
 }

@@ -14,6 +14,7 @@ import { inheritedApproval, isNewWrite } from './inheritedApproval'
 import { DocumentChanges, OperationChooser, type Selection } from './OperationChooser'
 import { SCHEMES } from './OwnToolForms'
 import css from './Tools.module.css'
+import { AccessFields, type Access } from './AccessFields'
 import { UserAuthenticationFields } from './UserAuthenticationFields'
 
 type Service = Schemas['OpenApiService']
@@ -45,6 +46,7 @@ export function ServiceForm({ stored, preview, source, scheme, children }: Servi
     name: stored?.name ?? suggestName(preview.title), baseUrl: preview.baseUrl ?? '', secret: stored?.secret ?? '', approvers: ['role:admin'],
   })
   const [user, setUser] = useState(stored?.authentication?.user)
+  const [access, setAccess] = useState<Access>({ authentication: user ? undefined : stored?.authentication, tls: stored?.tls })
   const set = <K extends keyof typeof form>(key: K) => (value: (typeof form)[K]) => setForm((now) => ({ ...now, [key]: value }))
   const chosen = preview.operations.filter(({ id }) => selection.chosen.includes(id))
   const security = chosen.find((it) => it.security)?.security
@@ -81,7 +83,7 @@ export function ServiceForm({ stored, preview, source, scheme, children }: Servi
       const body = {
         description: stored?.description, prefix: stored?.prefix, timeout: stored?.timeout,
         ...source, documentDigest: preview.documentDigest, baseUrl: form.baseUrl.trim(),
-        operations: chosen.map(({ id }) => id), tools: overrides(),
+        operations: chosen.map(({ id }) => id), tools: overrides(), ...access,
         ...(user ? { authentication: { user } } : form.secret !== '' && { secret: form.secret, ...scheme }),
       }
       return unwrap(gateway.PUT('/v1/openapi-services/{name}', { params: { path: { name } }, body }))
@@ -104,8 +106,9 @@ export function ServiceForm({ stored, preview, source, scheme, children }: Servi
           <CheckInput checked={!!user} onChange={(isOn) => setUser(isOn ? { method: 'token' } : undefined)}>Call it under each person’s own account</CheckInput>
           {user && <UserAuthenticationFields value={user} onChange={setUser} />}
           {!user && <SecretInput optional value={form.secret} onChange={set('secret')} isLogin={(scheme.scheme ?? security?.scheme) === 'basic'} />}
-          {!user && security?.scheme && form.secret === '' && <Notice>The chosen operations need a credential ({SCHEMES[security.scheme]}). Choose or create a secret.</Notice>}
+          {!user && !access.authentication && security?.scheme && form.secret === '' && <Notice>The chosen operations need a credential ({SCHEMES[security.scheme]}). Choose or create a secret.</Notice>}
           {!user && form.secret !== '' && children}
+          <AccessFields hasScheme={!user} value={access} onChange={setAccess} />
           {inheriting.length > 0 && <Notice>These new tools get the approvers of the existing tools: {inheriting.join(', ')}.</Notice>}
           {unguarded.length > 0 && <Notice>These new tools change data and have no approvers: {unguarded.join(', ')}. Select “Needs approval” to add approvers.</Notice>}
           {needsApprovers && <ApproversInput values={form.approvers} onChange={set('approvers')} />}

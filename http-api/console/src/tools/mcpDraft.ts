@@ -15,6 +15,7 @@ export interface McpDraft {
   scheme: string
   secret: string
   user: Schemas['UserAuthentication']
+  tls: Definition['tls']
   values: Pair[]
   secrets: Pair[]
   risk: Risk
@@ -32,7 +33,7 @@ export function draftOf(server?: Definition): McpDraft {
   return {
     name: server?.name ?? '', description: server?.description ?? '', transport: server?.transport ?? 'http',
     url: server?.url ?? '', command: server?.command ?? '', args: server?.args?.join('\n') ?? '',
-    scheme, secret: options.use ?? '', user: server?.authentication?.user ?? { method: 'oauth' },
+    tls: server?.tls, scheme, secret: options.use ?? '', user: server?.authentication?.user ?? { method: 'oauth' },
     values: Object.entries(server?.headers ?? server?.env ?? {}), secrets: Object.entries(server?.secrets ?? {}),
     risk: server?.risk ?? 'write', trustAnnotations: server?.trustAnnotations ?? false,
   }
@@ -60,8 +61,8 @@ export function definitionFrom(draft: McpDraft, stored?: Definition): Definition
     const isUnchanged = draft.args === stored?.args?.join('\n')
     return { ...common, command: draft.command.trim(), args: isUnchanged ? stored?.args : draft.args.split('\n').filter(Boolean), env: values }
   }
-  if (scheme === 'user') return { ...common, url: draft.url.trim(), headers: values, authentication: { user: draft.user } }
+  if (scheme === 'user') return { ...common, url: draft.url.trim(), tls: draft.tls, headers: values, authentication: { user: draft.user } }
   if (scheme !== '' && secret === '') throw new Error('Choose a secret, or set “Authentication” to “None”.')
   const authentication = scheme === '' ? undefined : ({ [scheme]: { use: secret } } as unknown as Definition['authentication'])
-  return { ...common, url: draft.url.trim(), headers: values, authentication }
+  return { ...common, url: draft.url.trim(), tls: draft.tls, headers: values, authentication }
 }

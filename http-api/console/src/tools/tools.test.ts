@@ -12,7 +12,7 @@ test('a search needs every word, and equal risks are sorted by name', () => {
 })
 
 test('editing an MCP server keeps its approvers and its credential', () => {
-  const stored = { transport: 'http', url: 'https://a.example', authentication: { oauth2: { use: 'crm' } }, tools: { pay: { approvers: ['role:boss'] } } }
+  const stored = { transport: 'http', url: 'https://a.example', authentication: { oauth2: { use: 'crm' } }, tls: { use: 'client' }, tools: { pay: { approvers: ['role:boss'] } } }
   expect(definitionFrom({ ...draftOf(stored as never), description: 'New' }, stored as never)).toMatchObject({ ...stored, description: 'New' })
 })
 

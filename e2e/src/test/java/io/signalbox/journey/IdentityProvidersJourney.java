@@ -160,6 +160,27 @@ class IdentityProvidersJourney {
   }
 
   @Test
+  void entraExchangesEachPersonsTokenOnTheirBehalf() throws Exception {
+    StandInIdentityProvider entra = provider(Vendor.ENTRA);
+    admin.put(
+        "/v1/secrets/middle", "value: '{\"id\": \"console\", \"secret\": \"a-client-secret\"}'");
+    admin
+        .put(
+            "/v1/tools/orders",
+            "{kind: http, description: d, risk: read, config: {url: '%s/api', authentication: {user: {method: exchange, audience: 'api://orders', provider: {issuer: '%<s', client: {use: middle}}}}}}"
+                .formatted(entra.url()))
+        .expect(201);
+    for (String name : List.of("cy", "di")) {
+      Client person = admin.keyFor("user:" + name, "member");
+      String consent = person.get("/connect/orders").expect(303).header("Location");
+      person.get(entra.authorize(consent, name)).expect(303);
+      entra.expireAccessTokens();
+      assertThat(call(person, "orders").expect(200).response().body())
+          .contains(name + " at api://orders/.default");
+    }
+  }
+
+  @Test
   void metadataOfAnotherIssuerServesOnceThatIssuerIsNamed() throws Exception {
     try (RecordingService server = RecordingService.open();
         RecordingService other = RecordingService.open()) {

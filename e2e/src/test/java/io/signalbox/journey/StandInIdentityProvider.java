@@ -48,6 +48,7 @@ final class StandInIdentityProvider implements AutoCloseable {
   final LocalIssuer issuer = LocalIssuer.open();
   final Map<String, List<String>> groups = new ConcurrentHashMap<>();
   private final Vendor vendor;
+  private final Map<String, String> consentedScopes = new ConcurrentHashMap<>();
   private final Map<String, Grant> grants = new ConcurrentHashMap<>();
   private final Map<String, String> accessTokens = new ConcurrentHashMap<>();
 
@@ -87,6 +88,7 @@ final class StandInIdentityProvider implements AutoCloseable {
   /** Signs a person in, and returns the path with which the browser returns to the gateway. */
   String authorize(String location, String person) {
     Map<String, String> query = LocalIssuer.form(URI.create(location).getRawQuery());
+    consentedScopes.put(person, query.getOrDefault("scope", ""));
     boolean hasScope = query.getOrDefault("scope", "").contains("offline_access");
     boolean hasPrompt = "consent".equals(query.get("prompt"));
     boolean isRefused =
@@ -126,6 +128,9 @@ final class StandInIdentityProvider implements AutoCloseable {
 
   private Said issueTokens(Received request) throws JOSEException {
     Map<String, String> form = LocalIssuer.form(request.body());
+    if (vendor == Vendor.ENTRA && form.getOrDefault("grant_type", "").startsWith("urn:")) {
+      return onBehalfOf(form);
+    }
     Grant grant = grants.remove(form.getOrDefault("code", form.get("refresh_token")));
     if (grant == null) {
       return error(400, vendor == Vendor.SLACK ? "invalid_refresh_token" : "invalid_grant");
@@ -145,6 +150,24 @@ final class StandInIdentityProvider implements AutoCloseable {
       body.put("refresh_token", issue(grants, new Grant(grant.person(), Optional.empty(), true)));
     }
     return Said.json(200, body.toString());
+  }
+
+  /** Follows Microsoft's "OAuth 2.0 On-Behalf-Of flow". The token must be for the client. */
+  private Said onBehalfOf(Map<String, String> form) {
+    String person = accessTokens.get(form.getOrDefault("assertion", ""));
+    if (!form.getOrDefault("grant_type", "").endsWith(":jwt-bearer")) {
+      return error(400, "unsupported_grant_type");
+    }
+    if (!"on_behalf_of".equals(form.get("requested_token_use"))
+        || !form.containsKey("scope")
+        || form.containsKey("resource")) {
+      return error(400, "invalid_request");
+    }
+    if (person == null || !consentedScopes.getOrDefault(person, "").contains("console/")) {
+      return error(400, "invalid_grant");
+    }
+    String token = issue(accessTokens, person + " at " + form.get("scope"));
+    return Said.json(200, Json.object().put("access_token", token).toString());
   }
 
   private Said serve(Received request, boolean hasGroups) {

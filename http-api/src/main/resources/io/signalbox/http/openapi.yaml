@@ -4989,6 +4989,8 @@ components:
         kind: {type: string, description: "One of `GET /v1/provider-kinds`. Use `openai` for any server with OpenAI's API."}
         baseUrl: {type: string, description: "The address of the API, such as `http://127.0.0.1:8000/v1`. The default is that of the kind."}
         apiKeySecret: {type: string, description: "The secret that holds the key, as `NAME` or `NAME.FIELD`."}
+        authentication: {$ref: "#/components/schemas/SharedAuthentication"}
+        tls: {$ref: "#/components/schemas/SecretReference"}
         region: {type: string, description: "The AWS region of the kind `bedrock`. The default is `us-east-1`."}
         accessKey:
           type: object
@@ -6315,7 +6317,17 @@ components:
         secret: {type: string, description: The name of the secret that authenticates the calls.}
         scheme: {enum: [bearer, basic, header, query], description: How the secret is sent. The default is each operation's security scheme.}
         keyName: {type: string, description: The header or query parameter for the schemes `header` and `query`.}
-        authentication: {type: object, properties: {user: {$ref: "#/components/schemas/UserAuthentication"}}, description: Replaces `secret` with each caller's own account.}
+        authentication:
+          type: object
+          description: Replaces `secret` with one shared scheme, or with each caller's own account.
+          properties:
+            user: {$ref: "#/components/schemas/UserAuthentication"}
+            basic: {$ref: "#/components/schemas/SecretReference"}
+            bearer: {$ref: "#/components/schemas/SecretReference"}
+            digest: {$ref: "#/components/schemas/SecretReference"}
+            oauth2: {$ref: "#/components/schemas/SecretReference"}
+            oidc: {$ref: "#/components/schemas/SecretReference"}
+        tls: {$ref: "#/components/schemas/SecretReference"}
         prefix: {type: string, description: The prefix of the tools' names. The default is the service's name followed by a dot.}
         timeout: {type: string, format: duration, description: The timeout of one call. The default is PT30S.}
         tools:
@@ -6390,6 +6402,7 @@ components:
         url: {type: string, description: The Streamable HTTP endpoint.}
         headers: {type: object, additionalProperties: {type: string}}
         authentication: {type: object, additionalProperties: true, properties: {user: {$ref: "#/components/schemas/UserAuthentication"}}, description: "Either `{user: {method}}` for each caller's own account, or `{SCHEME: {use: SECRET}}`, where the scheme is `basic`, `bearer`, `digest`, `oauth2` or `oidc`. The secret is a JSON object with the fields that the scheme needs. Inline credentials are rejected."}
+        tls: {$ref: "#/components/schemas/SecretReference"}
         command: {type: string, description: The command that starts the server. The operator must enable the `stdio` transport.}
         args: {type: array, items: {type: string}}
         env: {type: object, additionalProperties: {type: string}}
@@ -6827,6 +6840,8 @@ components:
         url: {type: string, description: "For `judge`: an endpoint that receives `{text, stage}` by POST and returns `{score}`. For the other services: the base URL."}
         timeout: {type: string, format: duration, default: PT5S}
         credential: {type: string, description: "For a service: the name of the secret that holds its key. A `judge` can also name a configured credential."}
+        authentication: {$ref: "#/components/schemas/SharedAuthentication"}
+        tls: {$ref: "#/components/schemas/SecretReference"}
         header: {type: string, description: "For `judge`, `presidio` and `generic-guardrail`: the header that carries the credential."}
         commands: {type: boolean, default: false, description: "For `judge`: it gets only the shell commands of local tools that are neither routine nor read-only, and `ask` holds the single call."}
         batchCharacters: {type: integer, minimum: 0, maximum: 999999, default: 2000, description: "For `judge`: the length up to which short texts are joined in one request. With 0, each text has its own."}
@@ -7730,6 +7745,20 @@ components:
         revocationUrl: {type: string}
         metadataDocument: {type: string, description: "The address of a copy of the gateway's client ID metadata document, or `none`."}
         resource: {type: string, description: "The value of the parameter `resource` (RFC 8707), or `none` to leave it out."}
+    SecretReference:
+      type: object
+      description: Names a secret. For `tls`, it holds a client certificate and its key in PEM format.
+      required: [use]
+      properties: {use: {type: string}}
+    SharedAuthentication:
+      type: object
+      description: One scheme, whose secret is a JSON object with the fields that the scheme needs.
+      properties:
+        basic: {$ref: "#/components/schemas/SecretReference"}
+        bearer: {$ref: "#/components/schemas/SecretReference"}
+        digest: {$ref: "#/components/schemas/SecretReference"}
+        oauth2: {$ref: "#/components/schemas/SecretReference"}
+        oidc: {$ref: "#/components/schemas/SecretReference"}
     UserAuthentication:
       description: Makes each call under the account of its owner.
       allOf: [{$ref: "#/components/schemas/ConnectionIssuer"}]

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
  * authenticated connection.
  *
  * @param certificate this side's certificate, followed by any intermediate certificates
- * @param key its private key, in unencrypted PKCS #8
+ * @param key its private key, unencrypted
  * @param authorities the authorities whose certificates the other side may present
  * @param revoked the authorities' revocation lists (CRLs); if they are set, a certificate is
  *     accepted only if its authority's list is present and current and does not contain it
