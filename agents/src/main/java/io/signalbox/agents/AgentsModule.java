@@ -140,9 +140,8 @@ public final class AgentsModule {
   /** Creates the sender of notifications, whose connections are closed with the system. */
   public static NotificationSender notificationSender(
       ActorSystem<?> system, AgentsSettings settings) {
-    var it = openUpstreams(system, settings.tools());
-    return new NotificationChannels(
-        settings.notifications(), it.transport(), it.secrets(), it.tokens(), NodeClock.SOURCE);
+    var upstreams = openUpstreams(system, settings.tools());
+    return new NotificationChannels(settings.notifications(), upstreams, NodeClock.SOURCE);
   }
 
   private static UpstreamAuthorizer openUpstreams(ActorSystem<?> system, ToolSettings tools) {

@@ -94,12 +94,12 @@ class UpstreamAuthenticationJourney {
 
   private static Callable<Reply> define(String kind) throws Exception {
     String access = "authentication: {oauth2: {use: %s}}, tls: {use: %<s-tls}".formatted(kind);
-    switch (kind) {
+    return switch (kind) {
       case "provider" -> {
         put("providers/own", "{kind: openai, baseUrl: 'URL/v1', " + access + "}");
         assertThat(admin.post("/v1/providers/own/test", "{}").response().body())
             .contains("1 model");
-        return () -> chat("own");
+        yield () -> chat("own");
       }
       case "openapi" -> {
         put(
@@ -107,13 +107,13 @@ class UpstreamAuthenticationJourney {
             "{baseUrl: 'URL', operations: [order], document: {openapi: 3.0.3, info: {title: t, version: '1'}, paths: {/orders: {post: {operationId: order, responses: {'200': {description: d}}}}}}, "
                 + access
                 + "}");
-        return () -> call("shop.order");
+        yield () -> call("shop.order");
       }
       case "mcp" -> {
         put("mcp-servers/crm", "{transport: http, url: 'URL/mcp', " + access + "}");
         Eventually.get(
             "the tool is listed", () -> admin.get("/v1/tools/crm.order"), it -> it.status() == 200);
-        return () -> call("crm.order");
+        yield () -> call("crm.order");
       }
       case "guardrail" -> {
         put(
@@ -124,7 +124,7 @@ class UpstreamAuthenticationJourney {
             "{tools: [guarded], checks: [{detector: judge, url: 'URL/judge', timeout: PT30S, 'on': [arguments], action: block, "
                 + access
                 + "}]}");
-        return () -> call("guarded");
+        yield () -> call("guarded");
       }
 
       case "workflow" -> {
@@ -132,7 +132,7 @@ class UpstreamAuthenticationJourney {
             "own",
             "use: {secrets: [workflow, workflow-tls]}\ndo: [{send: {call: http, with: {method: post, endpoint: {uri: '%s/orders', %s}}}}]"
                 .formatted(service.url(), access));
-        return () ->
+        yield () ->
             admin.get("/v1/runs/" + admin.ended(admin.start("own", "")).path("id").asText());
       }
       default -> {
@@ -140,9 +140,9 @@ class UpstreamAuthenticationJourney {
             "tools/" + kind,
             "{kind: %s, description: d, risk: write, config: {method: POST, url: 'URL%s', %s}}"
                 .formatted(kind, kind.equals("http") ? "/orders" : "", access));
-        return () -> call(kind);
+        yield () -> call(kind);
       }
-    }
+    };
   }
 
   @Test

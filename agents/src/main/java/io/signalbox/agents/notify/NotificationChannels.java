@@ -3,10 +3,8 @@ package io.signalbox.agents.notify;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.signalbox.agents.tool.auth.OAuthTokenCache;
 import io.signalbox.agents.tool.auth.UpstreamAuthorizer;
 import io.signalbox.agents.tool.http.HttpCallScope;
-import io.signalbox.agents.tool.http.OutboundHttpTransport;
 import io.signalbox.agents.tool.http.OutboundRequest;
 import io.signalbox.agents.tool.http.OutboundResponse;
 import io.signalbox.agents.tool.http.RetryAfterHeader;
@@ -54,11 +52,7 @@ import org.apache.pekko.util.ByteString;
  * Delivers a notification through its kind of channel. It blocks, so call it on a virtual thread.
  */
 public record NotificationChannels(
-    NotificationSettings settings,
-    OutboundHttpTransport transport,
-    SecretStore secretStore,
-    OAuthTokenCache tokens,
-    InstantSource clock)
+    NotificationSettings settings, UpstreamAuthorizer upstreams, InstantSource clock)
     implements NotificationSender {
   private static final String PREFIX = "whsec_";
 
@@ -104,7 +98,7 @@ public record NotificationChannels(
         yield Optional.empty();
       }
       case EMAIL -> {
-        new EmailNotifier(settings.timeout(), new SmtpCredentials(this, secretStore, tokens))
+        new EmailNotifier(settings.timeout(), new SmtpCredentials(this, upstreams))
             .send(notification);
         yield Optional.empty();
       }
@@ -134,17 +128,10 @@ public record NotificationChannels(
     requireSuccess(post(url, body, headers, notification), "The webhook's receiver");
   }
 
-  private void requireOrigin(Notification notification, String field, URI address)
-      throws CallException {
-    secretStore
-        .forTenant(notification.tenant())
-        .requireOrigin(notification.channel().config().path(field).asText(""), address);
-  }
-
   /** Returns the value of the secret that the channel's config names in this field. */
   String secret(Notification notification, String field) throws CallException {
     String name = notification.channel().config().at("/" + field).asText("");
-    String value = secretStore.forTenant(notification.tenant()).fields(name).get("");
+    String value = upstreams.secrets().forTenant(notification.tenant()).fields(name).get("");
     if (value == null) {
       String detail =
           "The channel needs a single value, but the secret '" + name + "' has several values.";
@@ -157,21 +144,21 @@ public record NotificationChannels(
   OutboundResponse post(
       URI url, byte[] body, Map<String, List<String>> headers, Notification notification)
       throws CallException {
-    for (String field : List.of("token", "secret", "url")) {
-      requireOrigin(notification, field, url);
+    SecretStore secrets = upstreams.secrets().forTenant(notification.tenant());
+    for (String name : notification.channel().secretNames()) {
+      secrets.requireOrigin(name, url);
     }
     Map<String, List<String>> allHeaders = new HashMap<>(headers);
     allHeaders.put("Content-Type", List.of("application/json; charset=utf-8"));
     var content = Optional.of(ByteString.fromArray(body));
-    var authorization =
-        new UpstreamAuthorizer(transport, secretStore, tokens)
-            .authorize(notification.tenant(), UpstreamAccess.of(notification.channel().config()));
+    var access = UpstreamAccess.of(notification.channel().config());
     var request = new OutboundRequest("POST", url, allHeaders, content, true);
-    return scope(notification).send(request, authorization);
+    return scope(notification).send(request, upstreams.authorize(notification.tenant(), access));
   }
 
   HttpCallScope scope(Notification notification) {
-    return transport.scope(clock.instant().plus(settings.timeout()), notification.leaseUntil());
+    Instant deadline = clock.instant().plus(settings.timeout());
+    return upstreams.transport().scope(deadline, notification.leaseUntil());
   }
 
   void requireSuccess(OutboundResponse response, String receiver) throws CallException {
@@ -441,8 +428,7 @@ public record NotificationChannels(
    * Supplies what an email channel signs in with: a password, or an OAuth access token. Methods
    * block.
    */
-  record SmtpCredentials(
-      NotificationChannels channels, SecretStore secretStore, OAuthTokenCache tokens) {
+  record SmtpCredentials(NotificationChannels channels, UpstreamAuthorizer upstreams) {
 
     static boolean usesOAuth(JsonNode config) {
       return config.path("oauth").isObject();
@@ -460,7 +446,7 @@ public record NotificationChannels(
       }
       // A token is worth as much as its secret, so the secret's origins must include the mail
       // server.
-      SecretStore secrets = secretStore.forTenant(notification.tenant());
+      SecretStore secrets = upstreams.secrets().forTenant(notification.tenant());
       for (String name : notification.channel().secretNames()) {
         secrets.requireDestination(
             name,
@@ -491,7 +477,8 @@ public record NotificationChannels(
         subject.put("token", channels.secret(notification, "oauth/refreshToken"));
       }
       try {
-        return tokens.token(channels.scope(notification), notification.tenant(), options, rejected);
+        var http = channels.scope(notification);
+        return upstreams.tokens().token(http, notification.tenant(), options, rejected);
       } catch (CallException e) {
         // The issuer's error is logged and stored, and it may repeat what it was sent.
         throw new CallException(SecretMasker.maskingOnly(secrets).mask(e.outcome()));

@@ -103,7 +103,7 @@ public final class ToolExecutorRegistry implements AutoCloseable {
                 UpstreamAccess.of(call.tool().map(ToolDefinition::config).orElseGet(Json::object)),
                 call.run().tenant(),
                 secretStore.forCall(call),
-                users.authorize(call));
+                users.find(call));
     this.callExecutors =
         Map.of(
             CallKind.HTTP,

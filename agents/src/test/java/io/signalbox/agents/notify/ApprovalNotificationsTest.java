@@ -12,6 +12,7 @@ import io.signalbox.agents.notify.NotificationChannels.SmtpCredentials;
 import io.signalbox.agents.notify.NotificationChannels.TeamsApprovalCard;
 import io.signalbox.agents.tool.ToolSettings;
 import io.signalbox.agents.tool.auth.OAuthTokenCache;
+import io.signalbox.agents.tool.auth.UpstreamAuthorizer;
 import io.signalbox.agents.tool.http.OutboundHttpTransport;
 import io.signalbox.agents.tool.secrets.SecretStore;
 import io.signalbox.protocol.Json;
@@ -99,11 +100,9 @@ class ApprovalNotificationsTest {
     var settings =
         new NotificationSettings(Duration.ofSeconds(30), URI.create("https://slack.example"));
     try (var transport = new OutboundHttpTransport(tools.http(), tools.egress(), clock)) {
+      var upstreams = new UpstreamAuthorizer(transport, secrets, tokens);
       SmtpCredentials credentials =
-          new SmtpCredentials(
-              new NotificationChannels(settings, transport, secrets, tokens, clock),
-              secrets,
-              tokens);
+          new SmtpCredentials(new NotificationChannels(settings, upstreams, clock), upstreams);
       assertThat(credentials.get(notification(config), Optional.empty())).isEqualTo("access-1");
       assertThat(credentials.get(notification(config), Optional.of("access-1")))
           .isEqualTo("access-2");

@@ -25,6 +25,7 @@ import io.signalbox.protocol.Json;
 import io.signalbox.protocol.account.ConnectionTarget;
 import io.signalbox.protocol.catalog.Catalog;
 import io.signalbox.protocol.catalog.Catalog.PinnedService;
+import io.signalbox.protocol.connection.SecretOrigins;
 import io.signalbox.protocol.openapi.OpenApiService;
 import io.signalbox.protocol.openapi.OpenApiToolRule;
 import io.signalbox.protocol.support.json.JsonFieldReader;
@@ -32,7 +33,6 @@ import io.signalbox.protocol.tool.ActionDeclaration;
 import io.signalbox.protocol.tool.CredentialPlacement;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
 import io.signalbox.protocol.tool.ToolRisk;
-import java.net.URI;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -191,7 +191,7 @@ public record OpenApiServiceKind(OpenApiDocumentImporter importer, SecretUseChec
       fields.addError("document", "must be the text of a document in JSON or YAML, or an object");
     }
     Optional<String> url = fields.text("url");
-    if (url.filter(it -> !isWebAddress(it)).isPresent()) {
+    if (url.filter(it -> !SecretOrigins.isUrlWithoutLogin(it)).isPresent()) {
       fields.addError("url", "must be an http or https address without user and password");
     } else if (url.isPresent() && document.isPresent()) {
       fields.addError("url", "cannot be combined with document; give one of them");
@@ -216,18 +216,7 @@ public record OpenApiServiceKind(OpenApiDocumentImporter importer, SecretUseChec
   }
 
   static boolean isBaseUrl(String text) {
-    return isWebAddress(text) && !text.contains("?") && !text.contains("#");
-  }
-
-  private static boolean isWebAddress(String text) {
-    try {
-      URI uri = URI.create(text);
-      return ("http".equals(uri.getScheme()) || "https".equals(uri.getScheme()))
-          && uri.getHost() != null
-          && uri.getUserInfo() == null;
-    } catch (IllegalArgumentException _) {
-      return false;
-    }
+    return SecretOrigins.isUrlWithoutLogin(text) && !text.contains("?") && !text.contains("#");
   }
 
   private static Optional<Duration> timeout(JsonFieldReader fields) {

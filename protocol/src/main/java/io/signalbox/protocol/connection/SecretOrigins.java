@@ -33,6 +33,21 @@ public final class SecretOrigins {
     }
   }
 
+  /** Returns the address of an upstream, unless it is not an http or https address with a host. */
+  public static Optional<URI> parseUrl(String text) {
+    try {
+      return Optional.of(new URI(text))
+          .filter(it -> it.getHost() != null && text.matches("https?:.*"));
+    } catch (URISyntaxException _) {
+      return Optional.empty();
+    }
+  }
+
+  /** Returns whether the text is such an address, and has no user name or password. */
+  public static boolean isUrlWithoutLogin(String text) {
+    return parseUrl(text).filter(it -> it.getRawUserInfo() == null).isPresent();
+  }
+
   /** Returns the origin of an address, without a default port. */
   public static String of(URI address) {
     return of(lowerCase(address.getScheme()), lowerCase(address.getHost()), address.getPort());

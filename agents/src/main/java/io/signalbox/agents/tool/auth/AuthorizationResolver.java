@@ -1,6 +1,7 @@
 package io.signalbox.agents.tool.auth;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.signalbox.agents.tool.http.ClientCertificate;
@@ -15,11 +16,10 @@ import io.signalbox.protocol.Json;
 import io.signalbox.protocol.connection.UpstreamAccess;
 import io.signalbox.protocol.support.json.UntrustedJson;
 import java.nio.charset.StandardCharsets;
-import java.security.SecureRandom;
 import java.util.Base64;
-import java.util.HexFormat;
-import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Converts the DSL's authentication policies into request authorizations. All expressions in a
@@ -31,20 +31,23 @@ public record AuthorizationResolver(OAuthTokenCache tokens) {
       throws CallException {
     var scheme = resolve(endpoint.path("authentication"), tenant, masker);
     var secret = UpstreamAccess.of(endpoint).certificateSecret();
+    if (endpoint.hasNonNull("tls") && secret.isEmpty()) {
+      throw CallException.invalid("/tls: must be {use: SECRET}");
+    }
     return new BoundAuthorization(scheme, ClientCertificate.load(masker.store(), secret), masker);
   }
 
   /**
    * Resolves the same fields of a stored definition, for one request.
    *
-   * @param personal the authorization of an upstream that has no shared policy
+   * @param personal the caller's own account, if the upstream takes one
    */
   public RequestAuthorization resolve(
-      UpstreamAccess access, String tenant, SecretStore secrets, RequestAuthorization personal)
+      UpstreamAccess access, String tenant, SecretStore secrets, Optional<UserCredential> personal)
       throws CallException {
     var masker = SecretMasker.empty(secrets);
-    var policy = access.sharedPolicy();
-    var scheme = policy.isPresent() ? resolve(policy.get(), tenant, masker) : personal;
+    var policy = access.sharedPolicy().orElseGet(MissingNode::getInstance);
+    var scheme = personal.isPresent() ? personal.get() : resolve(policy, tenant, masker);
     var certificate = ClientCertificate.load(secrets, access.certificateSecret());
     return new BoundAuthorization(scheme, certificate, masker);
   }
@@ -69,9 +72,10 @@ public record AuthorizationResolver(OAuthTokenCache tokens) {
       case "digest" ->
           new DigestAuthorization(
               requiredText(options, "username"), requiredText(options, "password"));
-      case "oauth2", "oidc" ->
-          new OAuthAuthorization(
-              tokens, OAuthTokenRequest.parse(options, scheme.equals("oidc")), tenant, masker);
+      case "oauth2", "oidc" -> {
+        var request = OAuthTokenRequest.parse(options, scheme.equals("oidc"));
+        yield new OAuthAuthorization(tokens, request, tenant, masker, new AtomicBoolean());
+      }
       default ->
           throw CallException.invalid(
               "/authentication: the scheme '"
@@ -101,21 +105,14 @@ public record AuthorizationResolver(OAuthTokenCache tokens) {
     ObjectNode resolved = Json.object();
     for (var field : masker.fields(secret).entrySet()) {
       var name = field.getKey().isEmpty() && scheme.equals("bearer") ? "token" : field.getKey();
-      if (field.getValue().stripLeading().startsWith("{") || field.getValue().startsWith("[")) {
-        resolved.set(name, parseJsonOrText(field.getValue()));
-      } else {
-        resolved.put(name, field.getValue());
-      }
-      masker.addSensitiveValue(
-          field.getValue(), secret + (field.getKey().isEmpty() ? "" : "." + name));
+      String value = field.getValue();
+      // Some options, such as the client, are JSON themselves.
+      var nested = UntrustedJson.parse(value).filter(JsonNode::isContainerNode);
+      resolved.set(name, nested.orElse(TextNode.valueOf(value)));
+      masker.addSensitiveValue(value, secret + (field.getKey().isEmpty() ? "" : "." + name));
     }
     masker.addUnreferencedValue(resolved.at("/client/secret").asText(), secret + ".client");
     return resolved;
-  }
-
-  /** Some options, such as {@code client}, are JSON objects. */
-  private static JsonNode parseJsonOrText(String text) {
-    return UntrustedJson.parse(text).orElseGet(() -> TextNode.valueOf(text));
   }
 
   private static String requiredText(JsonNode options, String name) throws CallException {
@@ -196,23 +193,13 @@ public record AuthorizationResolver(OAuthTokenCache tokens) {
    * OAuth 2 and OpenID Connect authorization. It uses this node's cached token and renews it once
    * if the server rejects it.
    */
-  private static final class OAuthAuthorization implements RequestAuthorization {
-    private final OAuthTokenCache tokenCache;
-    private final OAuthTokenRequest tokenRequest;
-    private final String tenant;
-    private final SecretMasker masker;
-    private boolean renewed;
-
-    OAuthAuthorization(
-        OAuthTokenCache tokenCache,
-        OAuthTokenRequest tokenRequest,
-        String tenant,
-        SecretMasker masker) {
-      this.tokenCache = tokenCache;
-      this.tokenRequest = tokenRequest;
-      this.tenant = tenant;
-      this.masker = masker;
-    }
+  private record OAuthAuthorization(
+      OAuthTokenCache tokenCache,
+      OAuthTokenRequest tokenRequest,
+      String tenant,
+      SecretMasker masker,
+      AtomicBoolean renewed)
+      implements RequestAuthorization {
 
     @Override
     public OutboundRequest apply(HttpCallScope http, OutboundRequest request) throws CallException {
@@ -223,10 +210,10 @@ public record AuthorizationResolver(OAuthTokenCache tokens) {
     public Optional<OutboundRequest> retryAfterUnauthorized(
         HttpCallScope http, OutboundRequest rejected, OutboundResponse response)
         throws CallException {
-      if (renewed) {
+      if (renewed.getAndSet(true)) {
         return Optional.empty();
       }
-      renewed = true;
+
       var header = rejected.headers().getOrDefault("Authorization", java.util.List.of());
       var rejectedToken = String.join("", header).replaceFirst("^Bearer ", "");
       var fresh = token(http, Optional.of(rejectedToken));
@@ -251,7 +238,6 @@ public record AuthorizationResolver(OAuthTokenCache tokens) {
 
   /** Digest authentication (RFC 7616). The password itself is never sent. */
   private static final class DigestAuthorization implements RequestAuthorization {
-    private static final SecureRandom RANDOM = new SecureRandom();
 
     private final String username;
     private final String password;
@@ -273,7 +259,8 @@ public record AuthorizationResolver(OAuthTokenCache tokens) {
         HttpCallScope http, OutboundRequest rejected, OutboundResponse response)
         throws CallException {
       var challenges = AuthChallenge.parseAll(response.headers().allValues("www-authenticate"));
-      var challenge = selectChallenge(challenges);
+      // The server lists its challenges in order of preference.
+      var challenge = challenges.stream().filter(DigestAuthResponse::supports).findFirst();
       if (challenge.isEmpty()) {
         String detail =
             "The server asks for "
@@ -287,22 +274,10 @@ public record AuthorizationResolver(OAuthTokenCache tokens) {
         return Optional.empty();
       }
       challengeAnswered = true;
-      var bytes = new byte[16];
-      RANDOM.nextBytes(bytes);
-      String nonce = HexFormat.of().formatHex(bytes);
+      String nonce = UUID.randomUUID().toString().replace("-", "");
       var value =
           new DigestAuthResponse(challenge.get(), username, password, nonce).header(rejected);
       return Optional.of(rejected.withHeader("Authorization", value));
-    }
-
-    /**
-     * Selects the first supported challenge, because the server lists them in order of preference.
-     */
-    private static Optional<AuthChallenge> selectChallenge(List<AuthChallenge> challenges) {
-      return challenges.stream()
-          .filter(it -> it.scheme().equalsIgnoreCase("Digest"))
-          .filter(it -> DigestAuthResponse.algorithm(it).isPresent())
-          .findFirst();
     }
   }
 }

@@ -64,7 +64,7 @@ record ConnectionRenewer(
       }
       if (isRefreshed) {
         // The grant is alive, so a new consent would meet the same refusal of the exchange.
-        throw OAuthIssuerClient.authenticationFailure(it.detail());
+        throw CallException.unauthenticated(it.detail());
       }
       if (refresh.isEmpty()) {
         // Either the token or the definition is at fault, so other calls still try.

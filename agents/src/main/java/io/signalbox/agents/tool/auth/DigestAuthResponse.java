@@ -28,6 +28,10 @@ record DigestAuthResponse(
     };
   }
 
+  static boolean supports(AuthChallenge challenge) {
+    return challenge.scheme().equalsIgnoreCase("Digest") && algorithm(challenge).isPresent();
+  }
+
   private static String algorithmName(AuthChallenge challenge) {
     return challenge.parameter("algorithm").orElse("MD5").toUpperCase(Locale.ROOT);
   }

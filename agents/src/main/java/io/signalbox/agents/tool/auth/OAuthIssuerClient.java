@@ -1,9 +1,8 @@
 package io.signalbox.agents.tool.auth;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.node.TextNode;
+import com.google.common.collect.ImmutableListMultimap;
 import com.google.common.collect.Maps;
 import io.signalbox.agents.tool.http.HttpCallScope;
 import io.signalbox.agents.tool.http.HttpRequestEncoder;
@@ -45,15 +44,12 @@ final class OAuthIssuerClient {
     var acceptedIssuers =
         request.issuers().isEmpty() ? List.of(request.issuer()) : request.issuers();
     if (acceptedIssuers.stream().noneMatch(it -> isSameIssuer(it, issuer))) {
-      throw authenticationFailure(
-          "The metadata at "
-              + request.metadataUrl()
-              + " belongs to the issuer '"
-              + issuer
-              + "', which is not the expected issuer.");
+      throw CallException.unauthenticated(
+          "The metadata at %s belongs to the issuer '%s', which is not the expected issuer."
+              .formatted(request.metadataUrl(), issuer));
     }
     if (endpoint.isEmpty()) {
-      throw authenticationFailure(
+      throw CallException.unauthenticated(
           "The metadata at " + request.metadataUrl() + " contains no token_endpoint.");
     }
     return endpoint;
@@ -91,19 +87,14 @@ final class OAuthIssuerClient {
       var uri = URI.create(endpoint);
       throw errorResponse(http, "The token endpoint " + uri.getHost() + uri.getPath(), response);
     }
-    return parseTokenResponse(
-        http, request, ResponseBodyParser.json(response, OutcomeClassifier.READ));
-  }
-
-  private static OAuthToken parseTokenResponse(
-      HttpCallScope http, OAuthTokenRequest request, JsonNode body) throws CallException {
+    JsonNode body = ResponseBodyParser.json(response, OutcomeClassifier.READ);
     var token = body.path("access_token").asText("");
     if (token.isEmpty()) {
       // Slack and GitHub send their errors with status 200.
       var error =
           IssuerError.describe(
               body.path("error").asText(), body.path("error_description").asText());
-      throw authenticationFailure(
+      throw CallException.unauthenticated(
           error.isEmpty()
               ? "The token endpoint responded without an access_token."
               : "The token endpoint answered with the error \"" + error + "\".");
@@ -111,13 +102,13 @@ final class OAuthIssuerClient {
     var type = body.path("token_type").asText("Bearer");
     // Slack names the holder of its bearer tokens here.
     if (!type.matches("(?i)bearer|n_a|user|bot")) {
-      throw authenticationFailure(
+      throw CallException.unauthenticated(
           "The token endpoint returned a token of type '" + type + "', which is not supported.");
     }
     if (!request.issuers().isEmpty()) {
       var issuer = claimsOf(token).path("iss").asText("");
       if (request.issuers().stream().noneMatch(it -> isSameIssuer(it, issuer))) {
-        throw authenticationFailure(
+        throw CallException.unauthenticated(
             issuer.isEmpty()
                 ? "The token does not state its issuer, so it cannot be checked against 'issuers'."
                 : "The token is from the issuer '" + issuer + "', which is not one of 'issuers'.");
@@ -167,22 +158,13 @@ final class OAuthIssuerClient {
         : CallException.failed("authentication", 401, detail);
   }
 
-  static CallException authenticationFailure(String reason) {
-    return CallException.failed("authentication", 401, reason);
-  }
-
   private static ObjectNode toJson(TokenForm form) {
     var object = Json.object();
-    for (var field : form.fields()) {
-      var previous = object.get(field.getKey());
-      if (previous instanceof ArrayNode list) {
-        list.add(field.getValue());
-      } else if (previous != null) {
-        object.putArray(field.getKey()).add(previous).add(TextNode.valueOf(field.getValue()));
-      } else {
-        object.put(field.getKey(), field.getValue());
-      }
-    }
+    ImmutableListMultimap.copyOf(form.fields())
+        .asMap()
+        .forEach(
+            (name, all) ->
+                object.set(name, Json.tree(all.size() > 1 ? all : all.iterator().next())));
     return object;
   }
 }

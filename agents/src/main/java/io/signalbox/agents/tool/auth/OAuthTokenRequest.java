@@ -95,10 +95,10 @@ record OAuthTokenRequest(JsonNode options, boolean usesDiscovery) {
     return switch (text("grant")) {
       case "client_credentials" -> TokenForm.clientCredentials();
       case "password" -> TokenForm.password(required("username"), required("password"));
-      case "refresh_token" -> TokenForm.refresh(subject("token"));
-      case JWT_BEARER -> TokenForm.assertion(subject("token"));
+      case "refresh_token" -> TokenForm.refresh(required("subject.token"));
+      case JWT_BEARER -> TokenForm.assertion(required("subject.token"));
       case EXCHANGE -> {
-        TokenForm form = TokenForm.exchange(subject("token"), subject("type"));
+        TokenForm form = TokenForm.exchange(required("subject.token"), required("subject.type"));
         yield options.has("actor")
             ? form.with("actor_token", options.at("/actor/token").asText())
                 .with("actor_token_type", options.at("/actor/type").asText())
@@ -115,7 +115,9 @@ record OAuthTokenRequest(JsonNode options, boolean usesDiscovery) {
     return switch (method) {
       case "client_secret_basic" -> form.withBasicClient(id, client("secret"));
       case "", "client_secret_post" -> form.withClientSecret(id, client("secret"));
-      case "client_secret_jwt" -> form.withClientAssertion(id, signWithSecret(endpoint, now));
+      case "client_secret_jwt" ->
+          form.withClientAssertion(
+              id, JwtSigner.withSecret(required("client.secret"), claims(endpoint, now)));
       case "private_key_jwt" ->
           form.withClientAssertion(
               id, client("key").isEmpty() ? client("assertion") : signWithKey(endpoint, now));
@@ -124,14 +126,6 @@ record OAuthTokenRequest(JsonNode options, boolean usesDiscovery) {
       default ->
           throw invalid("The client authentication method '" + method + "' is not supported.");
     };
-  }
-
-  private String signWithSecret(String endpoint, Instant now) throws CallException {
-    try {
-      return JwtSigner.withSecret(client("secret"), claims(endpoint, now));
-    } catch (IllegalArgumentException e) {
-      throw invalid("The client secret cannot sign a JWT: " + e.getMessage());
-    }
   }
 
   private String signWithKey(String endpoint, Instant now) throws CallException {
@@ -164,14 +158,6 @@ record OAuthTokenRequest(JsonNode options, boolean usesDiscovery) {
     return value.isObject() ? value.toString() : value.asText("");
   }
 
-  private String subject(String name) throws CallException {
-    var value = options.at("/subject/" + name).asText("");
-    if (value.isEmpty()) {
-      throw invalid("The grant '" + text("grant") + "' needs subject." + name + ".");
-    }
-    return value;
-  }
-
   private String required(String name) throws CallException {
     if (text(name).isEmpty()) {
       throw invalid("The grant '" + text("grant") + "' needs '" + name + "'.");
@@ -180,7 +166,7 @@ record OAuthTokenRequest(JsonNode options, boolean usesDiscovery) {
   }
 
   private String text(String name) {
-    return options.path(name).asText("");
+    return options.at("/" + name.replace('.', '/')).asText("");
   }
 
   private List<String> list(String name) {

@@ -92,8 +92,7 @@ record UpstreamOAuthClient(
     var form = TokenForm.revocation(grant.refreshToken().orElse(grant.token()), hint);
     var response = post(http, masker, "revocation", form);
     if (!response.isSuccess()) {
-      throw OAuthIssuerClient.authenticationFailure(
-          "The issuer answered " + response.status() + ".");
+      throw CallException.unauthenticated("The issuer answered " + response.status() + ".");
     }
   }
 

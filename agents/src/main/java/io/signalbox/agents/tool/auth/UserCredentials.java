@@ -5,7 +5,6 @@ import com.google.common.collect.Interners;
 import io.signalbox.agents.tool.http.ClientCertificate;
 import io.signalbox.agents.tool.http.HttpCallScope;
 import io.signalbox.agents.tool.http.OutboundHttpTransport;
-import io.signalbox.agents.tool.http.RequestAuthorization;
 import io.signalbox.agents.tool.secrets.SecretMasker;
 import io.signalbox.agents.tool.secrets.SecretStore;
 import io.signalbox.agents.tool.support.CallException;
@@ -119,11 +118,6 @@ public final class UserCredentials {
     }
     Optional<Stored> stored = query(it -> it.findForListing(tenant, target, preferred));
     return stored.isEmpty() ? Optional.empty() : Optional.of(open(stored.get(), target));
-  }
-
-  /** Returns a call's authorization, which adds nothing if its tool has a shared credential. */
-  public RequestAuthorization authorize(Perform call) throws CallException {
-    return find(call).map(RequestAuthorization.class::cast).orElse(RequestAuthorization.NONE);
   }
 
   private UserCredential open(Stored stored, ConnectionTarget target) throws CallException {

@@ -2,7 +2,6 @@ package io.signalbox.agents.tool.http;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.signalbox.agents.tool.outcome.OutcomeClassifier;
@@ -28,6 +27,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.pekko.util.ByteString;
 
@@ -126,7 +126,7 @@ public record HttpToolExecutor(
     var query = template.fill(config.path("query"));
     var body = body(config.path("body"), template, call.arguments());
     boolean bodyless = HttpRequestEncoder.isSafe(method) || method.equals("DELETE");
-    var unused = unusedArguments(template, call.arguments());
+    var unused = template.unusedArguments();
     if (bodyless && config.path("query").isMissingNode()) {
       query = unused;
     }
@@ -174,14 +174,6 @@ public record HttpToolExecutor(
     }
     boolean useAllArguments = declared.isTextual() && declared.asText().equals("arguments");
     return Optional.of(useAllArguments ? arguments : template.fill(declared));
-  }
-
-  private static ObjectNode unusedArguments(ArgumentTemplate template, JsonNode arguments) {
-    var unused = JsonNodeFactory.instance.objectNode();
-    arguments.properties().stream()
-        .filter(argument -> !template.isUsed(argument.getKey()))
-        .forEach(argument -> unused.set(argument.getKey(), argument.getValue()));
-    return unused;
   }
 
   /**
@@ -236,9 +228,11 @@ public record HttpToolExecutor(
       this.arguments = arguments;
     }
 
-    /** Returns whether a template has used the argument. */
-    boolean isUsed(String name) {
-      return used.contains(name);
+    /** Returns the arguments that no template has used so far. */
+    ObjectNode unusedArguments() {
+      var all = Json.object();
+      arguments.forEachEntry(all::set);
+      return all.remove(used);
     }
 
     String fillAddress(String template) throws CallException {
@@ -251,18 +245,16 @@ public record HttpToolExecutor(
 
     private String fillAddress(String template, ExpansionBudget addressBudget)
         throws CallException {
-      for (var placeholder : PLACEHOLDER.matcher(template).results().toList()) {
-        var value = value(placeholder);
-        if (!value.isValueNode() || value.isNull() || value.isMissingNode()) {
-          throw CallException.invalid("/" + placeholder.group(1) + ": needed in the address");
-        }
-      }
       var filled = new StringBuilder();
       int copiedTo = 0;
       for (var placeholder : PLACEHOLDER.matcher(template).results().toList()) {
+        var value = value(placeholder);
+        if (!value.isValueNode() || value.isNull()) {
+          throw CallException.invalid("/" + placeholder.group(1) + ": needed in the address");
+        }
         filled
             .append(template, copiedTo, placeholder.start())
-            .append(PathSegments.encode(addressBudget.charged(value(placeholder).asText())));
+            .append(PathSegments.encode(addressBudget.charged(value.asText())));
         copiedTo = placeholder.end();
       }
       return filled.append(template.substring(copiedTo)).toString();
@@ -313,20 +305,12 @@ public record HttpToolExecutor(
         return budget.charged(value(matcher.toMatchResult()));
       }
       return TextNode.valueOf(
-          PLACEHOLDER
-              .matcher(template)
-              .replaceAll(placeholder -> quoted(budget.charged(value(placeholder).asText()))));
-    }
-
-    private static String quoted(String text) {
-      return java.util.regex.Matcher.quoteReplacement(text);
+          matcher.replaceAll(it -> Matcher.quoteReplacement(budget.charged(value(it).asText()))));
     }
 
     private JsonNode value(MatchResult placeholder) {
       used.add(placeholder.group(1));
-      return arguments.has(placeholder.group(1))
-          ? arguments.get(placeholder.group(1))
-          : MissingNode.getInstance();
+      return arguments.path(placeholder.group(1));
     }
   }
 }

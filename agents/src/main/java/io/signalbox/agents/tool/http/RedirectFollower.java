@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.NullNode;
 import io.signalbox.agents.tool.outcome.CallEnding;
 import io.signalbox.agents.tool.outcome.HttpStatusClassifier;
 import io.signalbox.agents.tool.support.CallException;
+import io.signalbox.protocol.connection.SecretOrigins;
 import io.signalbox.protocol.run.Outcome.Failed;
 import java.net.URI;
 import java.util.List;
@@ -171,9 +172,7 @@ public final class RedirectFollower {
     try {
       var target = from.resolve(location);
       boolean downgraded = "https".equals(from.getScheme()) && !"https".equals(target.getScheme());
-      if (downgraded
-          || target.getHost() == null
-          || !("http".equals(target.getScheme()) || "https".equals(target.getScheme()))) {
+      if (downgraded || SecretOrigins.parseUrl(target.toString()).isEmpty()) {
         throw CallException.failed(
             "communication", 502, "The request was redirected to an unsafe address: " + target);
       }
@@ -186,9 +185,7 @@ public final class RedirectFollower {
 
   /** Returns whether the scheme, host and port are equal. */
   public static boolean sameOrigin(URI one, URI other) {
-    return one.getScheme().equals(other.getScheme())
-        && one.getHost().equalsIgnoreCase(other.getHost())
-        && port(one) == port(other);
+    return SecretOrigins.of(one).equals(SecretOrigins.of(other));
   }
 
   private static Map<String, List<String>> withoutCredentials(
@@ -199,9 +196,5 @@ public final class RedirectFollower {
     headers.remove("cookie");
     call.secretHeaders().forEach(headers::remove);
     return headers;
-  }
-
-  private static int port(URI uri) {
-    return uri.getPort() >= 0 ? uri.getPort() : uri.getScheme().equals("https") ? 443 : 80;
   }
 }

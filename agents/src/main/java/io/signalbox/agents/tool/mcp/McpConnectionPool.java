@@ -15,7 +15,6 @@ import io.signalbox.agents.tool.support.CallException;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.mcp.McpTransportConfig;
 import io.signalbox.protocol.outage.NodeClock;
-import io.signalbox.protocol.run.Outcome;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -180,16 +179,10 @@ public final class McpConnectionPool implements AutoCloseable {
   /** Describes a failure and masks any secrets that the server sent back. */
   String describeMasked(String tenant, CallException failure) {
     try {
-      return masker(tenant).mask(detail(failure));
+      return masker(tenant).mask(failure.detail());
     } catch (CallException unreadable) {
-      return detail(unreadable);
+      return unreadable.detail();
     }
-  }
-
-  private static String detail(CallException failure) {
-    return failure.outcome() instanceof Outcome.Failed failed
-        ? failed.detail()
-        : String.valueOf(failure.getMessage());
   }
 
   /** Opens a connection outside the pool, which the caller must close. */

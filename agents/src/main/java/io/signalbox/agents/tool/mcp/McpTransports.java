@@ -19,8 +19,6 @@ import io.signalbox.agents.tool.secrets.SecretMasker;
 import io.signalbox.agents.tool.secrets.SecretStore;
 import io.signalbox.agents.tool.secrets.SecretsSettings;
 import io.signalbox.agents.tool.support.CallException;
-import io.signalbox.protocol.ErrorCode;
-import io.signalbox.protocol.account.ConnectionTarget;
 import io.signalbox.protocol.connection.UpstreamAccess;
 import io.signalbox.protocol.mcp.McpTransportConfig;
 import io.signalbox.protocol.support.net.OutboundClient;
@@ -112,24 +110,18 @@ final class McpTransports implements AutoCloseable {
       throws CallException {
     URI uri = URI.create(http.url());
     SecretStore secrets = secretStore.forTenant(connectionKey.tenant());
-    // The OAuth client of personal connections goes only to the issuer.
-    boolean isPersonal = ConnectionTarget.of(connectionKey.server(), http).isPresent();
-    for (String reference : isPersonal ? http.secrets().values() : http.secretReferences()) {
-      secrets.requireOrigin(reference, uri);
-    }
+
     Map<String, String> headers = new HashMap<>(http.headers());
     for (var secret : http.secrets().entrySet()) {
-      headers.put(secret.getKey(), resolveSecret(secrets, secret.getValue(), true));
+      secrets.requireOrigin(secret.getValue(), uri);
+      headers.put(secret.getKey(), secrets.headerValue(secret.getValue()));
     }
     // Each request reads the secrets again, because a file may change while a session is open.
     var access = new UpstreamAccess(http.authentication(), http.tls());
-    var personal =
-        connectionKey
-            .credential()
-            .map(RequestAuthorization.class::cast)
-            .orElse(RequestAuthorization.NONE);
+    var personal = connectionKey.credential();
     Authorizer authorizer =
         () -> authorizations.resolve(access, connectionKey.tenant(), secrets, personal);
+    var _ = authorizer.get(); // An unusable secret fails before anything is opened.
     McpHttpClient signing =
         new McpHttpClient(
             (request, method, target) -> {
@@ -225,8 +217,7 @@ final class McpTransports implements AutoCloseable {
     environment.putAll(stdio.env());
     for (var secret : stdio.secrets().entrySet()) {
       secretStore.forTenant(tenant).requireUnbound(secret.getValue());
-      environment.put(
-          secret.getKey(), resolveSecret(secretStore.forTenant(tenant), secret.getValue(), false));
+      environment.put(secret.getKey(), secretStore.forTenant(tenant).value(secret.getValue()));
     }
     try {
       return McpStdioTransport.start(
@@ -235,21 +226,6 @@ final class McpTransports implements AutoCloseable {
       throw CallException.failed(
           "runtime", 500, "Processes cannot be started on this node: " + e.getMessage());
     }
-  }
-
-  /** Resolves a reference of the form {@code NAME} or {@code NAME.FIELD}. */
-  private static String resolveSecret(SecretStore secrets, String reference, boolean isHeader)
-      throws CallException {
-    int dot = reference.indexOf('.');
-    Map<String, String> fields = secrets.fields(dot < 0 ? reference : reference.substring(0, dot));
-    String value = fields.get(dot < 0 ? "" : reference.substring(dot + 1));
-    if (value == null) {
-      String detail =
-          "The server's configuration refers to the secret '%s', which has no such value."
-              .formatted(reference);
-      throw CallException.failed("configuration", 400, detail).withCode(ErrorCode.SECRET_INVALID);
-    }
-    return isHeader ? secrets.headerValue(reference) : value;
   }
 
   /**

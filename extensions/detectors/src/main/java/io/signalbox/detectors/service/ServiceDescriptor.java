@@ -10,11 +10,10 @@ import io.signalbox.agents.guardrail.DetectorUnavailableException;
 import io.signalbox.agents.guardrail.Redactor;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.JsonDigest;
+import io.signalbox.protocol.connection.SecretOrigins;
 import io.signalbox.protocol.connection.UpstreamAccess;
 import io.signalbox.protocol.guardrail.GuardrailStage;
 import io.signalbox.text.pii.DetectorMatch;
-import java.net.URI;
-import java.net.URISyntaxException;
 import java.time.Duration;
 import java.time.format.DateTimeParseException;
 import java.util.HashMap;
@@ -69,7 +68,8 @@ public record ServiceDescriptor(
   public void validate(JsonNode options, BiConsumer<String, String> errors) {
     DetectorOptionRules.checkThreshold(options, errors);
     String url = options.path("url").asText();
-    if ((options.has("url") || service.defaultUrl(options).isEmpty()) && !isHttpUrl(url)) {
+    if ((options.has("url") || service.defaultUrl(options).isEmpty())
+        && SecretOrigins.parseUrl(url).isEmpty()) {
       errors.accept("url", "must be the http address of the service");
     } else if (!service.path(options).isEmpty() && url.matches(".*[?#].*")) {
       errors.accept("url", "must be the service's address without a query");
@@ -147,14 +147,6 @@ public record ServiceDescriptor(
   @Override
   public boolean inspectsDefinitions() {
     return false;
-  }
-
-  private static boolean isHttpUrl(String text) {
-    try {
-      return text.matches("https?://\\S+") && new URI(text).getHost() != null;
-    } catch (URISyntaxException _) {
-      return false;
-    }
   }
 
   private static boolean isValidTimeout(String text) {

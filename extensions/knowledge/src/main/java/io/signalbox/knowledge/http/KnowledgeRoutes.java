@@ -16,11 +16,10 @@ import io.signalbox.knowledge.document.KnowledgeRepository;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.access.AccessLevel;
 import io.signalbox.protocol.access.Permissions;
+import io.signalbox.protocol.connection.SecretOrigins;
 import io.signalbox.protocol.reference.ResourceId;
 import io.signalbox.protocol.support.json.JsonFieldReader;
 import io.signalbox.text.credential.PlainCredentials;
-import java.net.URI;
-import java.net.URISyntaxException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -160,13 +159,6 @@ public record KnowledgeRoutes(KnowledgeRepository knowledge, DefinitionGuard gua
   }
 
   private static boolean isHttpUrl(String text) {
-    try {
-      URI it = new URI(text);
-      return text.matches("https?://[!-~]{1,2000}")
-          && it.getHost() != null
-          && it.getUserInfo() == null;
-    } catch (URISyntaxException _) {
-      return false;
-    }
+    return text.matches("https?://[!-~]{1,2000}") && SecretOrigins.isUrlWithoutLogin(text);
   }
 }

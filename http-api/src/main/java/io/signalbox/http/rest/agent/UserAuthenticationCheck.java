@@ -11,7 +11,7 @@ import io.signalbox.protocol.connection.SecretOrigins;
 import io.signalbox.protocol.connection.UpstreamAccess;
 import io.signalbox.protocol.support.json.JsonFieldReader;
 
-/** Checks the definitions that have the block {@code authentication.user}. */
+/** Checks the access of the upstreams that may have the block {@code authentication.user}. */
 public final class UserAuthenticationCheck {
   private UserAuthenticationCheck() {}
 

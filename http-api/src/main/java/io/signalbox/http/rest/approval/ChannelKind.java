@@ -10,10 +10,9 @@ import io.signalbox.protocol.approval.NotificationChannel;
 import io.signalbox.protocol.approval.NotificationChannel.Kind;
 import io.signalbox.protocol.approval.NotificationChannel.Person;
 import io.signalbox.protocol.catalog.Catalog;
+import io.signalbox.protocol.connection.SecretOrigins;
 import io.signalbox.protocol.connection.UpstreamAccess;
 import io.signalbox.protocol.support.json.JsonFieldReader;
-import java.net.URI;
-import java.net.URISyntaxException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -148,17 +147,8 @@ public record ChannelKind(SecretUseCheck secrets) implements ResourceKind<Notifi
 
   private static void validateUrl(JsonFieldReader config, String name, boolean required) {
     String value = required ? config.requiredText(name) : config.text(name).orElse("");
-    if (value.isEmpty()) {
-      return;
-    }
-    try {
-      URI uri = new URI(value);
-      boolean isHttp = "https".equals(uri.getScheme()) || "http".equals(uri.getScheme());
-      if (!isHttp || uri.getHost() == null || uri.getUserInfo() != null) {
-        config.addError(name, "must be an http or https URL without a user name or password");
-      }
-    } catch (URISyntaxException _) {
-      config.addError(name, "is not a valid URL");
+    if (!value.isEmpty() && !SecretOrigins.isUrlWithoutLogin(value)) {
+      config.addError(name, "must be an http or https URL without a user name or password");
     }
   }
 }

@@ -22,18 +22,17 @@ import io.signalbox.protocol.catalog.CatalogResource;
 import io.signalbox.protocol.connection.CloudAccess;
 import io.signalbox.protocol.connection.ConnectionDirectory;
 import io.signalbox.protocol.connection.ProviderDefinition;
+import io.signalbox.protocol.connection.SecretOrigins;
 import io.signalbox.protocol.connection.UpstreamAccess;
 import io.signalbox.protocol.run.SecretMarker;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.protocol.support.json.JsonFieldReader;
 import io.signalbox.text.credential.PlainCredentials;
 import java.net.URI;
-import java.net.URISyntaxException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -203,27 +202,18 @@ public record ProviderKind(ConnectionDirectory directory)
   }
 
   static Optional<String> findUrlError(String text) {
-    Optional<String> malformed =
-        Optional.of("must be an http or https address, such as http://127.0.0.1:8000/v1");
-    try {
-      URI url = new URI(text);
-      if (url.getHost() == null
-          || !Set.of("http", "https").contains(String.valueOf(url.getScheme()))
-          || url.getPort() > 65_535
-          || text.length() > MAX_URL_LENGTH) {
-        return malformed;
-      }
-      boolean isPlain =
-          url.getRawUserInfo() == null
-              && url.getRawQuery() == null
-              && url.getRawFragment() == null
-              && PlainCredentials.maskText(text).equals(text);
-      String rule =
-          "must have no login, key, query or fragment; put the key in a secret and name it in apiKeySecret";
-      return isPlain ? Optional.empty() : Optional.of(rule);
-    } catch (URISyntaxException _) {
-      return malformed;
+    URI url = SecretOrigins.parseUrl(text).orElse(null);
+    if (url == null || url.getPort() > 65_535 || text.length() > MAX_URL_LENGTH) {
+      return Optional.of("must be an http or https address, such as http://127.0.0.1:8000/v1");
     }
+    boolean isPlain =
+        url.getRawUserInfo() == null
+            && url.getRawQuery() == null
+            && url.getRawFragment() == null
+            && PlainCredentials.maskText(text).equals(text);
+    String rule =
+        "must have no login, key, query or fragment; put the key in a secret and name it in apiKeySecret";
+    return isPlain ? Optional.empty() : Optional.of(rule);
   }
 
   static Optional<String> findSecretError(String reference) {
