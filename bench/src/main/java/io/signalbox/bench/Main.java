@@ -1,8 +1,8 @@
 package io.signalbox.bench;
 
 import io.signalbox.bench.actions.ActionsBenchmark;
+import io.signalbox.bench.agents.AgentsBenchmark;
 import io.signalbox.bench.crash.CrashBenchmark;
-import io.signalbox.bench.crews.AgentsBenchmark;
 import io.signalbox.bench.crews.CrewsBenchmark;
 import io.signalbox.bench.failover.FailoverBench;
 import io.signalbox.bench.fairness.FairnessBench;

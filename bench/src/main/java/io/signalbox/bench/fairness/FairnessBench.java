@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.bench.Benchmark;
 import io.signalbox.bench.kit.BenchPostgres;
 import io.signalbox.bench.kit.BenchmarkOptions;
+import io.signalbox.bench.kit.CompilerWarmUp;
 import io.signalbox.bench.kit.FixedRateLoad;
 import io.signalbox.bench.kit.GatewayProcess;
 import io.signalbox.bench.kit.ProgressLog;
@@ -47,9 +48,12 @@ public final class FairnessBench implements Benchmark {
                 tenants.configuration(scratch.folder()).toString())) {
       FixedRateLoad quiet = new FixedRateLoad(server, tenants.key(server, "quiet"));
       FloodLoad flood = new FloodLoad(server, tenants.key(server, "flood"), callers);
-      ProgressLog.print("warming up");
       // alone it may do what it likes, which makes the server warm soonest
-      flood.run(() -> Thread.sleep(Duration.ofSeconds(options.quick() ? 20 : 40)));
+      CompilerWarmUp.run(
+          "signalbox",
+          List.of(server.pid()),
+          Duration.ofSeconds(options.quick() ? 20 : 120),
+          () -> flood.run(() -> Thread.sleep(CompilerWarmUp.WINDOW)));
       flood.run(() -> quiet.run(options.quick() ? 5 : 10, rate));
       List<List<Long>> baseline = new ArrayList<>();
       List<List<Long>> flooded = new ArrayList<>();

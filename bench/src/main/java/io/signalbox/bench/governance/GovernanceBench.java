@@ -9,6 +9,7 @@ import io.signalbox.bench.governance.PacedCaller.Side;
 import io.signalbox.bench.kit.BenchHttpConnection;
 import io.signalbox.bench.kit.BenchPostgres;
 import io.signalbox.bench.kit.BenchmarkOptions;
+import io.signalbox.bench.kit.CompilerWarmUp;
 import io.signalbox.bench.kit.GatewayProcess;
 import io.signalbox.bench.kit.ProgressLog;
 import io.signalbox.bench.kit.ScratchDirectory;
@@ -93,19 +94,12 @@ public final class GovernanceBench implements Benchmark {
   private static void warmUp(PacedCaller caller, GatewayProcess server, int seconds)
       throws IOException, InterruptedException {
     caller.steady(3, 20, List.of(Side.values())); // a cold server is not hurried
-    long end = System.nanoTime() + seconds * 1_000_000_000L;
-    while (System.nanoTime() < end) {
-      Duration before = server.cpuTime();
-      double perSecond = caller.busy(8, LOAD);
-      double took = server.cpuTime().minus(before).toNanos() / 1e6;
-      ProgressLog.print(
-          String.format(
-              Locale.ROOT,
-              "warming up: %.0f calls/s, %.2f ms of the server's processor time each",
-              perSecond,
-              took / (perSecond * LOAD.toSeconds())));
-      RetryPause.of(REST);
-    }
+    CompilerWarmUp.LoadPass pass =
+        () -> {
+          ProgressLog.print(String.format(Locale.ROOT, "%.0f calls/s", caller.busy(8, LOAD)));
+          RetryPause.of(REST);
+        };
+    CompilerWarmUp.run("signalbox", List.of(server.pid()), Duration.ofSeconds(seconds), pass);
   }
 
   private static void report(

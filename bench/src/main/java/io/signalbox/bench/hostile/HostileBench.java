@@ -5,12 +5,14 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.bench.Benchmark;
 import io.signalbox.bench.kit.BenchPostgres;
 import io.signalbox.bench.kit.BenchmarkOptions;
+import io.signalbox.bench.kit.CompilerWarmUp;
 import io.signalbox.bench.kit.FixedRateLoad;
 import io.signalbox.bench.kit.GatewayProcess;
 import io.signalbox.bench.kit.LatencyRecorder;
 import io.signalbox.bench.kit.ProgressLog;
 import io.signalbox.bench.kit.ScratchDirectory;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -56,8 +58,11 @@ public final class HostileBench implements Benchmark {
                 postgres.createDatabase("hostile"),
                 List.of("-XX:+UseG1GC", "-Xms256m", "-Xmx700m"))) {
       FixedRateLoad ordinary = new FixedRateLoad(server, server.key());
-      ProgressLog.print("warming up");
-      ordinary.run(options.quick() ? 10 : 30, 4 * rate);
+      CompilerWarmUp.run(
+          "signalbox",
+          List.of(server.pid()),
+          Duration.ofSeconds(options.quick() ? 10 : 120),
+          () -> ordinary.run(5, 4 * rate));
       ResourceHeavyRuns before = new ResourceHeavyRuns(server, "before");
       before.begin(KINDS);
       ordinary.run(options.quick() ? 10 : 30, rate);

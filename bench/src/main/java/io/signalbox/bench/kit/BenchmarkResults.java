@@ -20,6 +20,10 @@ public final class BenchmarkResults {
     return values.path(name).asLong();
   }
 
+  public ObjectNode json() {
+    return values.deepCopy();
+  }
+
   public void print(BenchmarkOptions options) {
     if (options.json()) {
       System.out.println(values);

@@ -2,13 +2,13 @@ package io.signalbox.bench.kit;
 
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.concurrent.atomic.DoubleAdder;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 
 /**
  * Generates closed-loop load: each of a fixed number of callers sends its next request as soon as
@@ -48,21 +48,44 @@ public final class ClosedLoopLoad {
     long begin = System.nanoTime() + warmUp.toNanos();
     long end = begin + measure.toNanos();
     DoubleAdder shares = new DoubleAdder();
+    LatencyRecorder latencies = runAll(callers, i -> () -> loop(provider, i, begin, end, shares));
+    double perSecond = shares.sum() / (measure.toNanos() / 1e9);
+    return new Measurement(callers, latencies.count(), perSecond, latencies);
+  }
+
+  /** Measures a fixed number of calls of each caller. */
+  public static Measurement runCalls(int callers, int callsEach, CallerProvider provider)
+      throws IOException, InterruptedException {
+    long begin = System.nanoTime();
+    LatencyRecorder latencies = runAll(callers, i -> () -> repeat(provider, i, callsEach));
+    double perSecond = latencies.count() * 1e9 / (System.nanoTime() - begin);
+    return new Measurement(callers, latencies.count(), perSecond, latencies);
+  }
+
+  private static LatencyRecorder runAll(int callers, IntFunction<Callable<LatencyRecorder>> loops)
+      throws IOException, InterruptedException {
     try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
-      List<Future<LatencyRecorder>> loops = new ArrayList<>();
-      for (int i = 0; i < callers; i++) {
-        int number = i;
-        loops.add(threads.submit(() -> loop(provider, number, begin, end, shares)));
-      }
       LatencyRecorder combined = new LatencyRecorder();
-      for (Future<LatencyRecorder> loop : loops) {
+      for (var loop : threads.invokeAll(IntStream.range(0, callers).mapToObj(loops).toList())) {
         combined.addAll(loop.get());
       }
-      double perSecond = shares.sum() / (measure.toNanos() / 1e9);
-      return new Measurement(callers, combined.count(), perSecond, combined);
+      return combined;
     } catch (ExecutionException e) {
       throw new IOException("A caller failed: " + e.getCause(), e.getCause());
     }
+  }
+
+  private static LatencyRecorder repeat(CallerProvider provider, int number, int calls)
+      throws IOException {
+    LatencyRecorder latencies = new LatencyRecorder();
+    try (Caller caller = provider.open(number)) {
+      while (latencies.count() < calls) {
+        long from = System.nanoTime();
+        caller.call();
+        latencies.add(System.nanoTime() - from);
+      }
+    }
+    return latencies;
   }
 
   private static LatencyRecorder loop(

@@ -21,6 +21,17 @@ public record PeerInstallation(String id, String pinFile, String output, List<St
     return new PeerInstallation(id, "package-lock.json", "node_modules", command);
   }
 
+  public static PeerInstallation ofPip(String id) {
+    String pip =
+        "python3 -m pip install -q --no-deps --upgrade --target target -r requirements.txt";
+    return new PeerInstallation(id, "requirements.txt", "target", List.of(pip.split(" ")));
+  }
+
+  public static PeerInstallation ofMaven(String id) {
+    List<String> command = List.of(System.getProperty("signalbox.mvn", "mvn"), "-q", "package");
+    return new PeerInstallation(id, "pom.xml", "target", command);
+  }
+
   public Path folder() {
     return Path.of(System.getProperty("signalbox.home", "."), "bench", "peers", id)
         .toAbsolutePath();
@@ -42,7 +53,8 @@ public record PeerInstallation(String id, String pinFile, String output, List<St
       return;
     }
     ProgressLog.print("installing " + id);
-    ExternalCommand.run(folder(), TIMEOUT, Map.of(), command);
+    ExternalCommand.run(
+        folder(), TIMEOUT, Map.of("JAVA_HOME", System.getProperty("java.home", "")), command);
     Files.write(packages().resolve(".installed"), Files.readAllBytes(folder().resolve(pinFile)));
   }
 

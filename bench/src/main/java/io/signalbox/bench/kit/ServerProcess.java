@@ -6,12 +6,20 @@ import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** Waits for a server that announces its readiness on standard output. */
+/** Waits for a server that announces its readiness on standard output, and stops it. */
 public final class ServerProcess {
   private static final int START_SECONDS = 300;
+  private static final int STOP_SECONDS = 30;
   private static final String READY = "ready";
 
   private ServerProcess() {}
+
+  /** Stops a server that ends when its standard input closes. */
+  public static void stop(Process process) throws IOException {
+    process.getOutputStream().close();
+    process.onExit().completeOnTimeout(process, STOP_SECONDS, TimeUnit.SECONDS).join();
+    process.destroyForcibly();
+  }
 
   /**
    * Returns the rest of the line that starts with {@code ready}. The process is killed if that line

@@ -12,7 +12,6 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.UUID;
@@ -32,11 +31,8 @@ enum PeerGateway {
   }
 
   PeerInstallation installation() {
-    String pip =
-        "python3 -m pip install -q --no-deps --upgrade --target target -r requirements.txt";
     return switch (this) {
-      case FERRO ->
-          new PeerInstallation(id(), "requirements.txt", "target", List.of(pip.split(" ")));
+      case FERRO -> PeerInstallation.ofPip(id());
       case PORTKEY -> PeerInstallation.ofNpm(id());
     };
   }

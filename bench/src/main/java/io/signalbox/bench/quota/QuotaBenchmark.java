@@ -7,8 +7,8 @@ import io.signalbox.bench.kit.BenchHttpConnection;
 import io.signalbox.bench.kit.BenchPostgres;
 import io.signalbox.bench.kit.BenchmarkOptions;
 import io.signalbox.bench.kit.ClosedLoopLoad;
+import io.signalbox.bench.kit.CompilerWarmUp;
 import io.signalbox.bench.kit.GatewayProcess;
-import io.signalbox.bench.kit.ProgressLog;
 import io.signalbox.bench.kit.ScratchDirectory;
 import java.io.IOException;
 import java.time.Duration;
@@ -42,9 +42,12 @@ public final class QuotaBenchmark implements Benchmark {
       try (GatewayProcess server =
           GatewayProcess.start(scratch.folder().resolve("ours"), database, List.of())) {
         deploy(server);
-        ProgressLog.print("warming up");
         load(server, 16, Duration.ofSeconds(5));
-        load(server, callers, Duration.ofSeconds(options.quick() ? 5 : 15));
+        CompilerWarmUp.run(
+            "signalbox",
+            List.of(server.pid()),
+            Duration.ofSeconds(options.quick() ? 5 : 120),
+            () -> load(server, callers, CompilerWarmUp.WINDOW));
         long[] before = journalCounts(database);
         long startNanos = System.nanoTime();
         ClosedLoopLoad.Measurement measurement = load(server, callers, Duration.ofSeconds(seconds));

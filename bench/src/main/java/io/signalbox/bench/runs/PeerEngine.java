@@ -17,14 +17,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.OptionalLong;
-import java.util.concurrent.TimeUnit;
 
 /** Another durable workflow engine that runs the same five steps. See {@code bench/peers}. */
 enum PeerEngine {
   DBOS("dbos-java"),
   RESTATE("restate");
-
-  private static final int STOP_SECONDS = 30;
 
   private final String id;
 
@@ -38,12 +35,7 @@ enum PeerEngine {
 
   PeerInstallation installation() {
     return switch (this) {
-      case DBOS ->
-          new PeerInstallation(
-              id,
-              "pom.xml",
-              "target",
-              List.of(System.getProperty("signalbox.mvn", "mvn"), "-q", "package"));
+      case DBOS -> PeerInstallation.ofMaven(id);
       case RESTATE -> PeerInstallation.ofNpm(id);
     };
   }
@@ -84,13 +76,6 @@ enum PeerEngine {
         database.password());
   }
 
-  /** Both engines end when their standard input closes. */
-  private static void stop(Process process) throws IOException {
-    process.getOutputStream().close();
-    process.onExit().completeOnTimeout(process, STOP_SECONDS, TimeUnit.SECONDS).join();
-    process.destroyForcibly();
-  }
-
   /** DBOS is a library, so its process also contains the callers. */
   private record RunningDbos(Process process) implements MeasuredEngine {
     @Override
@@ -126,7 +111,7 @@ enum PeerEngine {
 
     @Override
     public void close() throws IOException {
-      stop(process);
+      ServerProcess.stop(process);
     }
   }
 
@@ -144,7 +129,7 @@ enum PeerEngine {
 
     @Override
     public void close() throws IOException {
-      stop(process);
+      ServerProcess.stop(process);
     }
   }
 

@@ -5,6 +5,7 @@ import io.signalbox.bench.kit.BenchHttpConnection;
 import io.signalbox.bench.kit.BenchPostgres;
 import io.signalbox.bench.kit.BenchmarkOptions;
 import io.signalbox.bench.kit.ClosedLoopLoad;
+import io.signalbox.bench.kit.CompilerWarmUp;
 import io.signalbox.bench.kit.GatewayProcess;
 import io.signalbox.bench.kit.ProgressLog;
 import io.signalbox.bench.kit.ScratchDirectory;
@@ -13,7 +14,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.concurrent.atomic.LongAdder;
 
 /** Several nodes on this machine, either as one cluster or as independent gateways. */
@@ -23,7 +23,6 @@ final class GatewayGroup implements AutoCloseable {
   private static final int MIN_WARM_UP_OPERATIONS = 600;
   private static final int MAX_WINDOWS = 20;
   private static final Duration METRICS_DELAY = Duration.ofSeconds(6);
-  private static final double STEADY_RATIO = 0.95;
   private static final List<String> FLAGS =
       List.of(
           "-Xms512m",
@@ -154,24 +153,19 @@ final class GatewayGroup implements AutoCloseable {
   }
 
   /**
-   * Applies load until the processor time per run is no lower than two windows earlier. Several
-   * nodes share the processors with their JIT compilers, so this takes minutes. The quick form only
-   * uses every shard.
+   * Applies load until the compilers of all nodes are quiet. Several nodes share the processors
+   * with their JIT compilers, so this takes minutes. The quick form only uses every shard.
    */
   void warmUp(ScaleOperation operation, Duration window) throws IOException, InterruptedException {
-    List<Double> millis = new ArrayList<>();
+    if (!isQuick) {
+      List<Long> pids = nodes().stream().map(it -> it.startServer().pid()).toList();
+      CompilerWarmUp.run(
+          operation.label(), pids, window.multipliedBy(MAX_WINDOWS), () -> load(operation, window));
+      return;
+    }
     long operations = 0;
-    for (int i = 0; i < MAX_WINDOWS; i++) {
-      LoadResult loaded = load(operation, window);
-      operations += loaded.operations();
-      millis.add(loaded.perOperation().nodesMs());
-      ProgressLog.print(
-          String.format(
-              Locale.ROOT, "warming up: %.2f ms a %s", millis.getLast(), operation.label()));
-      boolean isSteady = i > 1 && millis.getLast() > STEADY_RATIO * millis.get(i - 2);
-      if (operations >= MIN_WARM_UP_OPERATIONS && (isSteady || isQuick)) {
-        break;
-      }
+    for (int i = 0; i < MAX_WINDOWS && operations < MIN_WARM_UP_OPERATIONS; i++) {
+      operations += load(operation, window).operations();
     }
   }
 

@@ -6,6 +6,7 @@ import io.signalbox.bench.Benchmark;
 import io.signalbox.bench.kit.BenchHttpConnection;
 import io.signalbox.bench.kit.BenchPostgres;
 import io.signalbox.bench.kit.BenchmarkOptions;
+import io.signalbox.bench.kit.CompilerWarmUp;
 import io.signalbox.bench.kit.GatewayProcess;
 import io.signalbox.bench.kit.ProgressLog;
 import io.signalbox.bench.kit.ScratchDirectory;
@@ -15,6 +16,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Measures the time, rows and bytes per step for runs of 10 to 100,000 steps, beyond the cost of an
@@ -25,7 +27,7 @@ public final class StepsBenchmark implements Benchmark {
   /** The minimum number of steps measured at each level. */
   private static final int MIN_STEPS_PER_LEVEL = 10_000;
 
-  private static final int WARM_UP_RUNS = 1500;
+  private static final Duration MAX_WARM_UP = Duration.ofMinutes(1);
   private static final int EMPTY_RUNS = 300;
   private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
   private static final String DONE = "\"status\":\"completed\"";
@@ -72,11 +74,14 @@ public final class StepsBenchmark implements Benchmark {
     GatewayProcess server = GatewayProcess.start(data, database, List.of());
     try (BenchHttpConnection connection = server.connect()) {
       loop.deploy(connection);
-      ProgressLog.print(loop.text() + ": warming up");
-      for (int i = 0; i < WARM_UP_RUNS; i++) {
-        // Warm up both starting runs and executing steps.
-        run(connection, database, loop, "warm-" + i, i % 3 == 0 ? 100 : 10);
-      }
+      AtomicInteger warmUpRuns = new AtomicInteger();
+      CompilerWarmUp.LoadPass pass =
+          () -> {
+            // Warm up both starting runs and executing steps.
+            int i = warmUpRuns.getAndIncrement();
+            run(connection, database, loop, "warm-" + i, i % 3 == 0 ? 100 : 10);
+          };
+      CompilerWarmUp.run(loop.text(), List.of(server.pid()), MAX_WARM_UP, pass);
       ObjectNode steps = result.putObject("steps");
       for (int level : levels) {
         int count = Math.max(1, MIN_STEPS_PER_LEVEL / level);

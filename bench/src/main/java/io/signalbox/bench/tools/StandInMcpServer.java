@@ -11,13 +11,13 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 
 /** An MCP server on loopback with 20 tools of 1 kB each. Every call returns 1 kB of new text. */
-final class StandInMcpServer implements AutoCloseable {
+public final class StandInMcpServer implements AutoCloseable {
   static final int RESULT_BYTES = 1_000;
   private final ProseGenerator prose = new ProseGenerator(1);
   private final ObjectNode list = Json.object();
   private final HttpServer server;
 
-  StandInMcpServer() throws IOException {
+  public StandInMcpServer() throws IOException {
     for (int i = 0; i < 20; i++) {
       list.withArrayProperty("tools")
           .addObject()
@@ -33,7 +33,7 @@ final class StandInMcpServer implements AutoCloseable {
     server.start();
   }
 
-  String url() {
+  public String url() {
     return "http://127.0.0.1:" + server.getAddress().getPort() + "/mcp";
   }
 

@@ -139,7 +139,8 @@ public final class ToolsBenchmark implements Benchmark {
     await(database, UNREAD_ROWS, 0);
   }
 
-  private static String send(BenchHttpConnection http, String path, String method)
+  /** Sends an MCP request, which names the first tool of the server {@code s0}. */
+  public static String send(BenchHttpConnection http, String path, String method)
       throws IOException {
     String request =
         """

@@ -1,6 +1,9 @@
 package io.signalbox.bench.traffic;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.bench.kit.ProgressLog;
+import io.signalbox.protocol.Json;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;
@@ -8,6 +11,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -17,6 +21,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.DoubleAdder;
+import java.util.function.UnaryOperator;
 
 /**
  * A model on loopback that speaks the Chat Completions API. It answers a plain request at once, and
@@ -36,6 +41,10 @@ public final class StandInModelServer implements AutoCloseable {
 
   private static final String ENVELOPE =
       "{\"id\":\"c\",\"created\":1,\"model\":\"gpt-4o\",\"object\":";
+  private static final String CHOICE =
+      "{\"index\":0,\"message\":{\"role\":\"assistant\",\"content\":\""
+          + ANSWER
+          + "\"},\"finish_reason\":\"stop\"}";
   private static final byte[] STREAM_HEAD =
       bytes(
           "HTTP/1.1 200 OK\r\nContent-Type: text/event-stream\r\nTransfer-Encoding: chunked\r\n\r\n");
@@ -52,12 +61,23 @@ public final class StandInModelServer implements AutoCloseable {
   private final ScheduledExecutorService ticker = Executors.newSingleThreadScheduledExecutor();
   private final AtomicLong calls = new AtomicLong();
   private final DoubleAdder billedMicros = new DoubleAdder();
+  private final Optional<UnaryOperator<JsonNode>> script;
   private volatile TokenPace pace = TokenPace.AGENT;
 
-  private StandInModelServer() throws IOException {}
+  private StandInModelServer(Optional<UnaryOperator<JsonNode>> script) throws IOException {
+    this.script = script;
+  }
 
   public static StandInModelServer start() throws IOException {
-    StandInModelServer server = new StandInModelServer();
+    return listen(new StandInModelServer(Optional.empty()));
+  }
+
+  /** Starts a model that reads each request, and answers at once with the script's choice. */
+  public static StandInModelServer start(UnaryOperator<JsonNode> script) throws IOException {
+    return listen(new StandInModelServer(Optional.of(script)));
+  }
+
+  private static StandInModelServer listen(StandInModelServer server) {
     server.threads.execute(server::accept);
     return server;
   }
@@ -102,6 +122,13 @@ public final class StandInModelServer implements AutoCloseable {
       OutputStream out = socket.getOutputStream();
       while (true) {
         HttpMessageReader.Head head = reader.readHead();
+        if (script.isPresent() && head.line().contains("/chat/completions ")) {
+          ByteArrayOutputStream body = new ByteArrayOutputStream(head.length());
+          reader.readBody(head, body::write);
+          JsonNode choice = script.get().apply(Json.MAPPER.readTree(body.toByteArray()));
+          answer(out, body.size(), choice.toString());
+          continue;
+        }
         RequestScanner request = new RequestScanner();
         reader.readBody(head, request);
         if (!head.line().contains("/chat/completions ")) {
@@ -114,7 +141,7 @@ public final class StandInModelServer implements AutoCloseable {
         if (request.streams) {
           stream(out, request.bytes, pace);
         } else {
-          answer(out, request.bytes);
+          answer(out, request.bytes, CHOICE);
         }
       }
     } catch (IOException | InterruptedException | RejectedExecutionException _) {
@@ -141,13 +168,12 @@ public final class StandInModelServer implements AutoCloseable {
     }
   }
 
-  private static void answer(OutputStream out, int requestBytes) throws IOException {
+  private static void answer(OutputStream out, int requestBytes, String choice) throws IOException {
     String body =
         ENVELOPE
-            + "\"chat.completion\",\"choices\":[{\"index\":0,\"message\":{\"role\":\"assistant\","
-            + "\"content\":\""
-            + ANSWER
-            + "\"},\"finish_reason\":\"stop\"}]"
+            + "\"chat.completion\",\"choices\":["
+            + choice
+            + "]"
             + usage(requestBytes, 1)
             + "}";
     out.write(

@@ -63,7 +63,7 @@ public final class Dbos {
     return input.equals(dbos.startWorkflow(() -> workflow.run(input)).getResult());
   }
 
-  private static DBOSConfig config(Options options, DataSource pool) {
+  static DBOSConfig config(Options options, DataSource pool) {
     return DBOSConfig.defaults("signalbox-bench")
         .withDataSource(pool)
         .withDatabaseSchema(options.schema())
@@ -71,7 +71,7 @@ public final class Dbos {
   }
 
   /** As DBOS makes its own pool, but for its size (there 10) and that it waits for a connection. */
-  private static HikariDataSource pool(Options options) {
+  static HikariDataSource pool(Options options) {
     HikariConfig config = new HikariConfig();
     config.setJdbcUrl(options.dbUrl());
     config.setUsername(options.user());

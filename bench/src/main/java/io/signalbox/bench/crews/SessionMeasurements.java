@@ -1,12 +1,12 @@
 package io.signalbox.bench.crews;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.signalbox.bench.Benchmark;
 import io.signalbox.bench.kit.BenchCluster;
 import io.signalbox.bench.kit.BenchHttpConnection;
 import io.signalbox.bench.kit.BenchPostgres;
 import io.signalbox.bench.kit.BenchmarkOptions;
 import io.signalbox.bench.kit.BenchmarkResults;
+import io.signalbox.bench.kit.CompilerWarmUp;
 import io.signalbox.bench.kit.GatewayProcess;
 import io.signalbox.bench.kit.HeapProbe;
 import io.signalbox.bench.kit.LatencyRecorder;
@@ -24,7 +24,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
-import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -41,7 +40,7 @@ import java.util.stream.IntStream;
  * Measures messaging between scripted agents on one node and on three, and many concurrent sessions
  * with a stub model.
  */
-public final class AgentsBenchmark implements Benchmark {
+public final class SessionMeasurements {
   private static final int QUESTIONS_PER_MESSAGE = 10;
   private static final int CALLERS = 32;
   private static final int SESSIONS_PER_RUN = 50;
@@ -53,44 +52,50 @@ public final class AgentsBenchmark implements Benchmark {
       """
           .formatted(SESSIONS_PER_RUN);
 
-  @Override
-  public Set<String> options() {
-    return Set.of("sessions", "seconds");
-  }
+  private SessionMeasurements() {}
 
-  @Override
-  public int run(BenchmarkOptions options) throws IOException, InterruptedException {
-    BenchmarkResults results = new BenchmarkResults();
-    Duration time = Duration.ofSeconds(options.number("seconds", options.quick() ? 2 : 20));
-    try (ScratchDirectory scratch = ScratchDirectory.create();
-        BenchPostgres postgres = BenchPostgres.start(scratch.folder().resolve("postgres"))) {
+  /** Measures messages on one node and on three, and returns their warm-ups. */
+  public static List<CompilerWarmUp> measureHops(
+      ScratchDirectory scratch, BenchmarkOptions options, BenchmarkResults results)
+      throws IOException, InterruptedException {
+    try (BenchPostgres postgres = BenchPostgres.start(scratch.folder().resolve("hops"))) {
+      CompilerWarmUp oneNode;
       try (GatewayProcess server =
           GatewayProcess.start(
               scratch.folder().resolve("one"), postgres.createDatabase("one"), List.of())) {
-        measureMessages(new RetryingClusterClient(() -> List.of(server)), "oneNode", time, results);
+        oneNode =
+            measureMessages(
+                new RetryingClusterClient(() -> List.of(server)), "oneNode", options, results);
       }
       try (BenchCluster nodes =
           BenchCluster.start(
               scratch.folder().resolve("three"), postgres.createDatabase("three"), List.of(), 3)) {
-        measureMessages(RetryingClusterClient.of(nodes), "threeNodes", time, results);
+        return List.of(
+            oneNode,
+            measureMessages(RetryingClusterClient.of(nodes), "threeNodes", options, results));
       }
-      measureSessions(
-          scratch,
-          postgres,
-          Math.max(
-              1, options.number("sessions", options.quick() ? 500 : 10_000) / SESSIONS_PER_RUN),
-          results);
     }
-    results.print(options);
-    return 0;
+  }
+
+  /** Measures the heap of many concurrent sessions, and the time until all have answered. */
+  public static void measureMemory(
+      ScratchDirectory scratch, BenchmarkOptions options, BenchmarkResults results)
+      throws IOException, InterruptedException {
+    int sessions = options.number("sessions", options.quick() ? 500 : 10_000);
+    try (BenchPostgres postgres = BenchPostgres.start(scratch.folder().resolve("memory"))) {
+      measureSessions(scratch, postgres, Math.max(1, sessions / SESSIONS_PER_RUN), results);
+    }
   }
 
   /**
    * A hop is a question and its reply, timed from the journal row that sends it to the row that
    * records the reply.
    */
-  private static void measureMessages(
-      RetryingClusterClient client, String prefix, Duration time, BenchmarkResults results)
+  private static CompilerWarmUp measureMessages(
+      RetryingClusterClient client,
+      String prefix,
+      BenchmarkOptions options,
+      BenchmarkResults results)
       throws IOException, InterruptedException {
     client.put(
         "/v1/agents/echo",
@@ -114,8 +119,13 @@ public final class AgentsBenchmark implements Benchmark {
                                 "arguments",
                                 Map.of("to", "echo", "message", "number " + i)))
                 .toList()));
-    ProgressLog.print(prefix + ": warming up");
-    sendMessages(client, CALLERS, time.multipliedBy(3));
+    Duration time = Duration.ofSeconds(options.number("seconds", options.quick() ? 2 : 10));
+    CompilerWarmUp warmUp =
+        CompilerWarmUp.run(
+            prefix,
+            client.servers().get().stream().map(GatewayProcess::pid).toList(),
+            Duration.ofSeconds(options.number("warmup", options.quick() ? 6 : 60)),
+            () -> sendMessages(client, CALLERS, CompilerWarmUp.WINDOW));
     long startNanos = System.nanoTime();
     int done = sendMessages(client, CALLERS, time).size();
     results.put(
@@ -136,6 +146,7 @@ public final class AgentsBenchmark implements Benchmark {
     }
     results.put(prefix + "HopP50Ms", hops.quantileMillis(0.5));
     results.put(prefix + "HopP99Ms", hops.quantileMillis(0.99));
+    return warmUp;
   }
 
   private static List<String> sendMessages(RetryingClusterClient client, int callers, Duration time)
