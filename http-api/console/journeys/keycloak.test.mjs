@@ -130,7 +130,7 @@ describe('a company with Keycloak', { skip: browserPath ? false : 'Chromium was 
     await call.waitFor()
     assert.equal(await lead.getByText(QUESTION).count(), 0)
     await call.click()
-    await lead.getByText(/^The conversation is private to/).waitFor()
+    await lead.getByText(/^The messages are private to/).waitFor()
     assert.equal(await lead.getByText(/4711/).filter({ hasText: /order/ }).count(), 0)
     assert.deepEqual((await env.request('GET', '/v1/model-calls', undefined, await tokenOf('accountant'))).items, [])
   })

@@ -106,7 +106,7 @@ export const problemJourneys = {
     assert.equal(await page.locator('[data-step]').count(), 0)
     await assertAccessible(page, 'chat-run')
     await user.press(page, 'link', 'Open the whole session')
-    await page.getByRole('region', { name: 'Conversation' }).getByText('My order 48203').waitFor()
+    await page.getByRole('region', { name: 'Session', exact: true }).getByText('My order 48203').waitFor()
     await assertAccessible(page, 'activity-agent')
   },
 

@@ -66,8 +66,8 @@ function PersonalKeys() {
 function Readings({ isSeparated }: { isSeparated: boolean }) {
   const readings = usePages(['/v1/me/readings'], (cursor, signal) => unwrap(gateway.GET('/v1/me/readings', { params: { query: { limit: ROWS_PER_PAGE, cursor } }, signal })))
   const lead = isSeparated
-    ? 'Only administrators and auditors can open your conversations and runs. Each time they do, it is listed here.'
-    : 'Teams are not separated on this gateway. Everybody with the permission can open your conversations and runs, and that is not listed here.'
+    ? 'Only administrators and auditors can open your threads, sessions and runs. Each time they do, it is listed here.'
+    : 'Teams are not separated on this gateway. Everybody with the permission can open your threads, sessions and runs, and that is not listed here.'
   return (
     <Card title="Who read your content" lead={lead}>
       <Table label="Readings of your content" rows={readings.rows} of={({ at, reader, id }) => `${at} ${reader} ${id}`} more={readings.more}

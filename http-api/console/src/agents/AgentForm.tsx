@@ -99,7 +99,7 @@ function AgentFields() {
       </BoundMoreFields>
       <BoundMoreFields title="Memory and other agents">
         <BoundMultiPicker at="/memory" label="Memory scopes" options={MEMORY_SCOPES} />
-        <BoundPicker at="/record" label="Record conversations in" options={MEMORY_SCOPES} />
+        <BoundPicker at="/record" label="Record sessions in" options={MEMORY_SCOPES} />
         <BoundNumber at="/window/exchanges" label="Recent exchanges that the model sees" min={1} />
         <BoundCheck at="/window/summarise" label="Summarise older exchanges" />
         <BoundCheck at="/window/pin" label="Let the model pin facts to its prompt" />

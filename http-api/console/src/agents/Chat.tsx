@@ -58,9 +58,9 @@ export function Chat({ agent, session, open }: { agent: string; session: string;
   }
   const error = say.error ?? exported.error ?? attached.error
   return (
-    <section className={css.chat} aria-label="Conversation">
+    <section className={css.chat} aria-label="Session">
       {data?.replay && <Notice>This session belongs to <Link to="/runs/$id" params={{ id: data.replay }}>a replay</Link>, so it is read-only.</Notice>}
-      {turns.length === 0 && !data?.replay && !say.isPending && <p className="quiet">No messages yet. Send one to start the conversation.</p>}
+      {turns.length === 0 && !data?.replay && !say.isPending && <p className="quiet">No messages yet. Send one to start the session.</p>}
       {turns.length > 0 && turns[0]!.role !== 'user' && <p className="quiet">This session is long, so only its newest messages are shown.</p>}
       <ConversationView entries={[...entries, ...unsent]} focus={focus} live />
       {turns.some(isTruncated) && <p><Button isDisabled={exported.isPending} onPress={() => exported.mutate()}>Load the full text of long messages</Button></p>}

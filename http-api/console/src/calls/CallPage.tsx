@@ -42,12 +42,12 @@ export default function CallPage() {
   const actions = (
     <>
       {call.run && isReadable && <ButtonLink href={`/runs/${encodeURIComponent(call.run)}`}>Open run</ButtonLink>}
-      {path && <ButtonLink look="main" href={`/calls/${encodeURIComponent(id)}`}>Open conversation</ButtonLink>}
+      {path && <ButtonLink look="main" href={`/calls/${encodeURIComponent(id)}`}>Open messages</ButtonLink>}
     </>
   )
   return (
     <Page title={`Call of ${call.model}`} lead={`${timestamp(call.startedAt)}, by ${call.caller}. ${call.status === 200 ? describeUsage(call) : describeFailure(call)}`} actions={actions}>
-      {!isReadable && <Notice>The conversation is private to {call.caller}. You can see what the call cost and how it ended.</Notice>}
+      {!isReadable && <Notice>The messages are private to {call.caller}. You can see what the call cost and how it ended.</Notice>}
       {estimate && <Notice>{estimate}</Notice>}
       <Card title="Entry in the call log"><Fields value={call} /></Card>
     </Page>

@@ -25,7 +25,7 @@ function JobConversation({ events }: { events: HistoryEvent[] }) {
   const loaded = useThread(thread)
   const isLoading = events.length === 0 || (thread !== '' && !loaded.thread && !loaded.error)
   return (
-    <Card title="Conversation" actions={thread && <ButtonLink look="quiet" href={`/threads/${thread}`}>Open thread</ButtonLink>}>
+    <Card title="Messages" actions={thread && <ButtonLink look="quiet" href={`/threads/${thread}`}>Open thread</ButtonLink>}>
       {isLoading ? <p className="quiet" role="status">Loading …</p> : <ThreadView loaded={loaded} events={events} />}
       {others.length > 0 && <p>The job also used other threads: {others.map((id) => <span key={id}><Link to="/threads/$id" params={{ id }}>{id.slice(0, 8)}</Link> </span>)}</p>}
     </Card>
@@ -39,7 +39,7 @@ function ModelCalls({ run, events }: { run: string; events: HistoryEvent[] }) {
   const thread = call?.thread && <ButtonLink href={`/calls/${encodeURIComponent(call.id)}`}>Open in its thread</ButtonLink>
   if (entries.length === 0) return null
   return (
-    <Card title="Conversation" actions={thread}>
+    <Card title="Messages" actions={thread}>
       {entries.length > shown && <Button look="quiet" onPress={() => setShown(shown + 10 * SHOWN_ENTRIES)}>Show earlier messages ({entries.length - shown})</Button>}
       <ConversationView entries={entries.slice(-shown)} />
     </Card>

@@ -45,7 +45,7 @@ function Thread({ id, call }: { id: string; call?: string }) {
     <Page title={thread.name ?? preview ?? `Thread ${thread.id.slice(0, 8)}`} actions={actions}
       lead={`${count(thread.calls)} ${thread.calls === 1 ? 'call' : 'calls'} by ${thread.caller} since ${timestamp(thread.createdAt)}. ${totals}`}>
       <Suspense><ModelComparisonList thread={thread.id} /></Suspense>
-      <section className={css.sheet} aria-label="Conversation"><ThreadView loaded={loaded} events={events} /></section>
+      <section className={css.sheet} aria-label="Messages"><ThreadView loaded={loaded} events={events} /></section>
     </Page>
   )
 }

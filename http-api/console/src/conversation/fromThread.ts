@@ -70,7 +70,7 @@ export function fromJob(calls: TranscriptCall[], journal: JournalCall[], period:
 function describeBranch(call: TranscriptCall, previous: TranscriptCall, before?: Earlier): string | undefined {
   if (call.content !== 'kept' || !isConversation(call.api)) return undefined
   const shared = call.sharedMessages ?? 0
-  if (shared === 0) return 'A new conversation begins in this thread.'
+  if (shared === 0) return 'The messages of this thread start again here.'
   if (call.continues !== previous.id || shared < (before?.messageCount ?? 0)) return `The next call branches off after message ${shared} of an earlier call.`
   return call.addedMessages === 0 ? 'The same messages were sent again.' : undefined
 }

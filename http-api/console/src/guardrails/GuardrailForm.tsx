@@ -36,7 +36,7 @@ function GuardrailFields() {
       <h3>Checks</h3>
       <BoundList at="/checks" noun="check" initial={NEW_CHECK} min={1} max={50}>{(at, check) => <CheckFields at={at} check={check} />}</BoundList>
       {(asks || hasApprovers) && <BoundMultiPicker at="/approvers" label="Approvers" required={asks} options={approvers} hint="They review the content that a check holds." />}
-      <BoundSelect at="/onBlock" label="If a model request is blocked" options={ON_BLOCK} hint="A notice lets the conversation continue." />
+      <BoundSelect at="/onBlock" label="If a model request is blocked" options={ON_BLOCK} hint="A notice lets the thread continue." />
       <h3>Scope</h3>
       <p className="quiet">Leave these empty to apply the guardrail everywhere. In a name, * matches any text.</p>
       <BoundMultiPicker at="/teams" label="Teams" options={useNameChoices('/v1/teams')} />

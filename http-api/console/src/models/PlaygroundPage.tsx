@@ -43,7 +43,7 @@ export default function PlaygroundPage() {
   const choices = models.map(({ id, pricing }) => ({ value: id, description: pricing && `${formatPrice(pricing.input)} in, ${formatPrice(pricing.output)} out per million tokens` }))
   return (
     <Page title="Playground" lead="Try a model without a key. These calls are logged and paid like any other."
-      actions={<>{turns.length > 0 && <Button look="quiet" onPress={clear}>New conversation</Button>}<ButtonLink href="/account">Get a key</ButtonLink></>}>
+      actions={<>{turns.length > 0 && <Button look="quiet" onPress={clear}>New thread</Button>}<ButtonLink href="/account">Get a key</ButtonLink></>}>
       {models.length === 0 && <Notice><NoModels /></Notice>}
       <div className={css.playground}>
         <div className={css.settings}>
@@ -51,7 +51,7 @@ export default function PlaygroundPage() {
           {team && <SelectInput label="Team that pays" value={team} options={Object.fromEntries(viewer.teams.map(({ name }) => [name, name]))} onChange={(next) => change({ team: next })} />}
         </div>
         <MoreFields title="Instructions"><TextInput label="System prompt" optional rows={3} value={instructions} onChange={setInstructions} /></MoreFields>
-        {turns.length > 0 && <ol aria-label="Conversation" aria-live="polite" aria-busy={isStreaming}>{turns.map((turn) => <TurnView key={turn.id} turn={turn} />)}</ol>}
+        {turns.length > 0 && <ol aria-label="Thread" aria-live="polite" aria-busy={isStreaming}>{turns.map((turn) => <TurnView key={turn.id} turn={turn} />)}</ol>}
         <form onSubmit={(event) => { event.preventDefault(); submit() }}>
           <textarea aria-label="Message" placeholder="Write a message. Enter sends it, and Shift+Enter starts a new line." rows={3} value={message}
             onChange={({ target }) => setMessage(target.value)} onKeyDown={sendOnEnter} />

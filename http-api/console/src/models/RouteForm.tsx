@@ -73,7 +73,7 @@ export function RouteForm({ route, done }: { route?: Route; done: (saved: unknow
           <TextInput label="Cache replies for" kind="number" value={form.cache} onChange={set('cache')} hint="Seconds" />
         </FieldRow>
         <CheckInput checked={form.live} onChange={set('live')}>Stream text at once. A fallback can then take over only before the first word</CheckInput>
-        <CheckInput checked={form.cacheMarkers} onChange={set('cacheMarkers')}>Ask Claude to cache the conversations of clients that cannot ask</CheckInput>
+        <CheckInput checked={form.cacheMarkers} onChange={set('cacheMarkers')}>Ask Claude to cache the threads of clients that cannot ask</CheckInput>
         <CheckInput checked={form.metadata} onChange={set('metadata')}>Store only metadata, and no prompts or replies</CheckInput>
       </MoreFields>
     </DialogForm>

@@ -16,7 +16,7 @@ export default function SettingsPage() {
   const isSeparated = separation === 'teams'
   const separationSwitch = isSeparated ? (
     <ActionDialog button="Turn separation off …" title="Turn separation off?" act="Turn off" look="plain" stop send={() => unwrap(gateway.PUT('/v1/access-settings', { body: { separation: 'off' } }))}>
-      <p>Everybody with a permission to read can then read the conversations of all people and teams, including earlier ones. Their owners are not told.</p>
+      <p>Everybody with a permission to read can then read the threads and sessions of all people and teams, including earlier ones. Their owners are not told.</p>
     </ActionDialog>
   ) : <DialogButton button="Turn separation on …" look="main"><SeparationForm /></DialogButton>
   return (
@@ -25,7 +25,7 @@ export default function SettingsPage() {
         <StatusBadge small state={isSeparated ? 'done' : 'caution'} word={isSeparated ? 'On' : 'Off'} />
         <p>{isSeparated
           ? 'People see their own content and that of their team’s services. A lead also sees the team’s spending. Administrators and auditors can read everything, and the owner sees each reading.'
-          : 'A permission applies to the things of all people and teams. A member can read a colleague’s conversations and change another team’s agents.'}</p>
+          : 'A permission applies to the things of all people and teams. A member can read a colleague’s threads and sessions and change another team’s agents.'}</p>
       </Card>
       <Card title="Member default" actions={mayWrite && <MemberDefaultSwitch isOn={!!memberDefault} />}>
         <p>{memberDefault ? 'On. Every key holds the role member, unless it has an exclusive role.' : 'Off. A key has only the permissions of its roles.'} If you define a role named member, it applies to every key in either case.</p>

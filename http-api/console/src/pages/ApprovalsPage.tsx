@@ -253,7 +253,7 @@ function ApprovalDetails({ id }: { id: string }) {
 function ConversationLink({ approval: { run, requestedAt } }: { approval: Approval }) {
   const calls = read('/v1/model-calls', { query: { run, to: requestedAt, limit: 1 } })
   const call = useQuery({ ...calls, retry: false }).data?.items[0]
-  return call ? <ButtonLink look="quiet" href={`/calls/${encodeURIComponent(call.id)}`}>View conversation</ButtonLink> : null
+  return call ? <ButtonLink look="quiet" href={`/calls/${encodeURIComponent(call.id)}`}>View messages</ButtonLink> : null
 }
 
 function until({ expires, escalate, escalated }: Approval): string {

@@ -135,7 +135,7 @@ function RunView({ run, text, history }: { run: Run; text: string; history: Retu
             {isGenerated(run) && spoken}
             {isBuiltIn && modelCalls}
             {(kind === 'agent' || kind === 'tool') && !erasure && (
-              <Card title={kind === 'agent' ? 'Conversation' : 'Call'} actions={<SessionLink run={run} />}><RunTranscript run={run} events={history.events} /></Card>
+              <Card title={kind === 'agent' ? 'Messages' : 'Call'} actions={<SessionLink run={run} />}><RunTranscript run={run} events={history.events} /></Card>
             )}
           </Suspense>
           {isGenerated(run) && <div><Button look="quiet" aria-expanded={showsSteps} onPress={() => setWantsSteps(!showsSteps)}>{showsSteps ? 'Hide' : 'Show'} the internal steps</Button></div>}

@@ -17,7 +17,7 @@ export function SeparationOffer({ onChange }: { onChange: (separates: boolean) =
   return (
     <div>
       <CheckInput checked={separates} onChange={setChoice}>Turn separation on</CheckInput>
-      <p className="quiet">Without it, members can read the conversations of other teams. {effect}</p>
+      <p className="quiet">Without it, members can read the threads and sessions of other teams. {effect}</p>
     </div>
   )
 }

@@ -21,7 +21,7 @@ export function ServiceKeyForm({ team, done }: { team: Team; done: (key: IssuedK
   }
   return (
     <DialogForm title={`New service key for ${team.name}`} act="Create key" send={create} done={done}>
-      <p>The key uses the team’s models, tools and budget. Every member of the team can read its conversations.</p>
+      <p>The key uses the team’s models, tools and budget. Every member of the team can read its threads and sessions.</p>
       <TextInput label="Application" value={name} onChange={setName} hint="Reports show the key’s spending under this name." />
       <Picker label="Expires" options={LIFETIMES} value={days} onChange={(next) => setDays(next || days)} />
     </DialogForm>

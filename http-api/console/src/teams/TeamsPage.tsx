@@ -34,7 +34,7 @@ export default function TeamsPage() {
     <Page title="Teams" lead="A team gives its members models, tools and a budget."
       actions={may('admin:team:write') && <TeamForm offersSeparation={all.length === 0 && separation !== 'teams' && may('admin:role:write')} done={(team) => void go({ to: '/teams/$name', params: { name: team.name } })} />}>
       {separation !== 'teams' && all.length > 0 && may('admin:role:write') && (
-        <Notice>Teams are not separated, so a member can read the conversations of others. Turn separation on under <Link to="/settings">Settings</Link>.</Notice>
+        <Notice>Teams are not separated, so a member can read the threads and sessions of others. Turn separation on under <Link to="/settings">Settings</Link>.</Notice>
       )}
       <Card title={countOf(all.length, 'team')}>
         {teams.search}
