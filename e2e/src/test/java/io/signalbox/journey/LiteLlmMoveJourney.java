@@ -160,6 +160,10 @@ class LiteLlmMoveJourney {
             "/bedrock/model/m/converse",
             "/vertex_ai/v1/projects/p",
             "/key/generate",
+            "/cursor/chat/completions",
+            "/v1beta/interactions",
+            "/mcp-rest/tools/call",
+            "/a,b/mcp",
             "/v1/responses/compact",
             "/gemini/v1beta/models/m:predict",
             "/openai/v1/files")) {
@@ -201,6 +205,63 @@ class LiteLlmMoveJourney {
     assertThat(embedded.json().at("/embeddings/0/values/0").asDouble()).isEqualTo(0.5);
     assertThat(embedded.header("Signalbox-Dropped")).isEqualTo("task_type");
     bot.post("/v1beta/models/large:embedContent", "content: {parts: [{text: Hi}]}").expect(403);
+  }
+
+  @Test
+  void mcpClientsKeepTheirAddressesKeysAndToolNames() throws Exception {
+    MODEL.answers(_ -> StubOpenAiModel.says("Hello"));
+    MODEL.outside().on("/mcp", it -> McpClient.answerAsServer(it.body(), "{type: object}"));
+    String servers =
+        """
+    model_list: [{model_name: eyes, litellm_params: {model: lm_studio/gpt-4o, api_base: "%1$s"}}]
+    mcp_servers:
+      my_shop: {url: "%1$s/mcp"}
+      bank: {url: "%1$s/mcp", disallowed_tools: [pay]}
+      local: {transport: stdio, command: node}
+    """
+            .formatted(MODEL.outside().url());
+    String rows =
+        """
+    teams: [{team_id: t, team_alias: buyers}]
+    users: [{user_id: bea}]
+    object_permissions: [{object_permission_id: p, mcp_servers: [my_shop, bank]}]
+    keys:
+      - {token: "%s", team_id: t, object_permission_id: p}
+      - {token: "%s", team_id: t, object_permission_id: p, user_id: bea}
+      - {token: "%s", team_id: t, user_id: bea}
+    """
+            .formatted(Sha256.hex("sk-service"), Sha256.hex("sk-person"), Sha256.hex("sk-without"));
+    Path config = Files.writeString(folder.resolve("config.yaml"), servers);
+    Path export = Files.writeString(folder.resolve("export.yaml"), rows);
+    Path files = folder.resolve("files");
+    Client admin = GATEWAY.client();
+    CliSession cli = CliSession.of(admin, folder);
+    CliSession.runLocally("import-litellm", config, files, "--keys", export).expect(0);
+    cli.run("apply", files).expect(0);
+    cli.run("keys", "import", files.resolve(".keys.json")).expect(0);
+    for (String name : List.of("my_shop", "bank")) {
+      Eventually.get(
+          name + " is up",
+          () -> admin.get("/v1/mcp-servers/" + name).json(),
+          it -> it.path("health").asText().equals("up"));
+    }
+
+    for (String key : List.of("sk-service", "sk-person")) {
+      Client client = new Client(admin.gateway(), key);
+      assertThat(McpClient.open(client).names("tools/list", "tools", "name"))
+          .containsExactly("my_shop-pay");
+      McpClient.open(client, "/my_shop/mcp", "2025-06-18", "{}")
+          .ask("tools/call", "{name: my_shop-pay, arguments: {by: " + key + "}}");
+      McpClient.open(client).ask("tools/call", "{name: bank-pay, arguments: {}}");
+      ask(client, "eyes", "\"n\": 1").expect(200);
+    }
+    McpClient without = McpClient.open(new Client(admin.gateway(), "sk-without"));
+    assertThat(without.names("tools/list", "tools", "name")).isEmpty();
+    without.ask("tools/call", "{name: my_shop-pay, arguments: {}}");
+    assertThat(MODEL.outside().received("/mcp"))
+        .filteredOn(it -> it.body().contains("tools/call"))
+        .hasSize(2)
+        .allMatch(it -> it.body().contains("sk-"));
   }
 
   @Test

@@ -36,8 +36,6 @@ import org.apache.pekko.http.javadsl.model.HttpRequest;
 record RequestAuthenticator(CallerAuthenticator access) {
   private static final String SCHEME = "bearer ";
   private static final String INVALID_TOKEN_PARAMETER = ", error=\"invalid_token\"";
-  private static final List<String> MODEL_KEY_HEADERS =
-      List.of("x-api-key", "x-goog-api-key", "api-key");
 
   /** A token of Entra ID with its maximum of 200 groups has about 12 KB, and more with names. */
   static final int MAX_CREDENTIAL_LENGTH = 32_768;
@@ -89,9 +87,7 @@ record RequestAuthenticator(CallerAuthenticator access) {
   /** Returns whether the request presents any credential, valid or not. */
   static boolean hasCredential(HttpRequest request) {
     return request.getHeader("Authorization").isPresent()
-        || KeyHeaders.gatewayKey(request).isPresent()
-        || KeyHeaders.liteLlmKey(request).isPresent()
-        || modelApiKey(request).isPresent()
+        || KeyHeaders.otherKey(request).isPresent()
         || ConsoleSessionCookie.read(request).isPresent();
   }
 
@@ -101,7 +97,7 @@ record RequestAuthenticator(CallerAuthenticator access) {
         KeyHeaders.gatewayKey(request)
             .map(SCHEME::concat)
             .or(() -> request.getHeader("Authorization").map(HttpHeader::value))
-            .or(() -> modelApiKey(request).map(SCHEME::concat));
+            .or(() -> otherKey(request).map(SCHEME::concat));
     Optional<String> session =
         header.isPresent() ? Optional.empty() : ConsoleSessionCookie.read(request);
     if (session.isPresent()) {
@@ -117,7 +113,7 @@ record RequestAuthenticator(CallerAuthenticator access) {
       Stream<String> usable =
           fallback.stream()
               .filter(it -> !ClientAccessToken.isToken(it) && it.length() <= MAX_CREDENTIAL_LENGTH);
-      return Stream.concat(Stream.of(credentialOf(request)), usable).toList();
+      return Stream.concat(Stream.of(credentialOf(request)), usable).distinct().toList();
     } catch (ProblemException problem) {
       return List.of(requireUsable(request, fallback.orElseThrow(() -> problem)));
     }
@@ -171,13 +167,13 @@ record RequestAuthenticator(CallerAuthenticator access) {
             });
   }
 
-  /** Returns the key in the header that Anthropic's, Gemini's or Azure's clients use. */
-  private static Optional<String> modelApiKey(HttpRequest request) {
-    return MODEL_KEY_HEADERS.stream()
-        .flatMap(name -> request.getHeader(name).stream())
-        .map(HttpHeader::value)
-        .findFirst()
-        .filter(_ -> ModelErrors.apiOf(request).isPresent());
+  /** A proxy may add a key header of its own, which must not displace a session of the console. */
+  private static Optional<String> otherKey(HttpRequest request) {
+    return KeyHeaders.otherKey(request)
+        .filter(
+            _ ->
+                ModelErrors.apiOf(request).isPresent()
+                    || ConsoleSessionCookie.read(request).isEmpty());
   }
 
   private static String parseBearerToken(String header) {

@@ -9,6 +9,7 @@ import io.signalbox.protocol.access.AuthenticationResult;
 import io.signalbox.protocol.access.CallerAuthenticator;
 import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.support.concurrent.Blocking;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
@@ -68,6 +69,25 @@ class KeyHeadersTest {
   })
   void theHeaderOfLiteLlmCountsOnlyIfTheUsualOneNamesNoCaller(String key, String authorization) {
     assertThat(callerOf(post(LITELLM, key, authorization))).isEqualTo("user:carol");
+  }
+
+  @ParameterizedTest
+  @CsvSource({LITELLM, "Signalbox-Key", "x-api-key", "x-goog-api-key", "api-key"})
+  void everyEndpointTakesEveryKeyHeader(String header) {
+    for (String path : List.of("/mcp", "/jobs/7/mcp", "/a2a", "/v1/keys", "/v1/messages")) {
+      HttpRequest request = HttpRequest.POST(path);
+      assertThat(callerOf(request.addHeader(RawHeader.create(header, "Bearer carol-key"))))
+          .isEqualTo("user:carol");
+      assertThatThrownBy(() -> callerOf(request.addHeader(RawHeader.create(header, "wrong"))))
+          .hasMessageContaining("unknown");
+    }
+  }
+
+  @Test
+  void onlyModelsAndMcpTryASecondCredential() {
+    HttpRequest both = post(LITELLM, "carol-key", "Bearer own");
+    assertThat(callerOf(both.withUri("/mcp/crm"))).isEqualTo("user:carol");
+    assertThatThrownBy(() -> callerOf(both.withUri("/v1/keys"))).hasMessageContaining("unknown");
   }
 
   @Test

@@ -29,7 +29,7 @@ import picocli.CommandLine.Parameters;
  * limits. It can be repeated, because it changes no existing key and never lowers a budget's count.
  */
 @CommandLine.Command(name = "import", description = "Import existing keys by their hashes.")
-final class ImportKeysCommand extends ServerCommand {
+public final class ImportKeysCommand extends ServerCommand {
   private static final int MIN_STRONG_LENGTH = 20;
 
   @Parameters(paramLabel = "FILE", description = "The file .keys.json that import-litellm wrote.")
@@ -85,10 +85,15 @@ final class ImportKeysCommand extends ServerCommand {
       TerminalWriter.warn(
           "The key in " + variable + " is short enough to be guessed. Rotate it soon.");
     }
+    return key.put("secretHash", sha256(secret));
+  }
+
+  /** Returns the digest in hex, as LiteLLM stores it for a key. */
+  public static String sha256(String text) {
     try {
       byte[] hash =
-          MessageDigest.getInstance("SHA-256").digest(secret.getBytes(StandardCharsets.UTF_8));
-      return key.put("secretHash", HexFormat.of().formatHex(hash));
+          MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8));
+      return HexFormat.of().formatHex(hash);
     } catch (NoSuchAlgorithmException e) {
       throw new IllegalStateException("Every Java platform has SHA-256.", e);
     }

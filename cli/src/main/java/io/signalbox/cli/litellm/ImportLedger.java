@@ -33,7 +33,6 @@ final class ImportLedger {
           new Hint(
               "custom_auth|enable_jwt_auth|litellm_jwtauth|allowed_ips|allowed_routes",
               "This restriction will not apply. Use single sign-on, roles or your network's rules."),
-          new Hint("mcp_servers", "Define each server as a resource of the kind mcp-server."),
           new Hint(
               "\\w*callbacks?|alerting\\w*",
               "Signalbox runs no callbacks. It has a call log, metrics, OpenTelemetry export and channels."),

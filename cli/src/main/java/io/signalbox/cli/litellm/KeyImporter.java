@@ -17,7 +17,8 @@ import java.util.function.Function;
 /**
  * Turns the rows of LiteLLM's database into teams, roles and budgets, and into the list of keys for
  * {@code signalbox keys import}. A key is left out if its team, user or budget is, so it never gets
- * more than it had. A key belongs to its user or else to a service, and can only call models.
+ * more than it had. A key belongs to its user or else to a service, and can only call models and
+ * MCP tools.
  */
 final class KeyImporter {
   private static final Set<String> MODEL_ROUTES = Set.of("llm_api_routes", "openai_routes");
@@ -34,6 +35,7 @@ final class KeyImporter {
   private final ImportLedger ledger;
   private final RowBudgetImporter budgets;
   private final ModelAccessLists access;
+  private final McpAccessLists mcp;
   private final Instant now;
   private final KeyNames names = new KeyNames();
   private final ObjectNode keyFile = CliJson.object();
@@ -43,10 +45,15 @@ final class KeyImporter {
   private record ImportedTeam(String name, List<String> models, ObjectNode spec) {}
 
   KeyImporter(
-      ImportLedger ledger, RowBudgetImporter budgets, ModelAccessLists access, Instant now) {
+      ImportLedger ledger,
+      RowBudgetImporter budgets,
+      ModelAccessLists access,
+      McpAccessLists mcp,
+      Instant now) {
     this.ledger = ledger;
     this.budgets = budgets;
     this.access = access;
+    this.mcp = mcp;
     this.now = now;
     names.choose("", SHARED_TEAM, "");
     names.choose(SHARED_TEAM, "master-key", "");
@@ -74,13 +81,19 @@ final class KeyImporter {
             masterKey.change(
                 "The master key becomes a key that can call all routes, and cannot administer.");
             String principal = "service:" + sharedTeam().name() + "/master-key";
-            addKey(principal, "LiteLLM master key", List.of("*")).put("secretFromEnv", variable);
+            ObjectNode key = addKey(principal, "LiteLLM master key", List.of("*"));
+            key.put("secretFromEnv", variable);
+            if (!mcp.ofMasterKey().isEmpty()) {
+              addRole(key, "key-litellm.master-key", ModelAccessLists.ALL, mcp.ofMasterKey());
+            }
           });
     }
   }
 
   void importDatabase(Setting export) {
     budgets.index(it -> rows(export, it));
+    List.of("team", "user", "organization", "object_permission")
+        .forEach(it -> mcp.index(rows(export, it + "s"), it + "_id"));
     rows(export, "users").forEach(it -> userRows.put(it.cell("user_id"), it));
     for (Setting row : rows(export, "teams")) {
       teams.put(
@@ -211,11 +224,24 @@ final class KeyImporter {
       if (isFirst) {
         team.spec().withArrayProperty("members").add(principal);
       }
-    } else if (isNarrower) {
-      ObjectNode role = CliJson.object().put("description", "The models of the " + resource);
-      models.forEach(it -> role.withArrayProperty("permissions").add("model:" + it + ":call"));
-      key.withArrayProperty("roles").add(ledger.add("role", ownName, role));
     }
+    Setting reported = row.get("object_permission_id").or(row.get("token"));
+    List<String> tools = ledger.attempt(reported, () -> mcp.ofKey(row)).orElse(List.of());
+    if (!tools.isEmpty() || (isNarrower && person.isEmpty())) {
+      addRole(key, ownName, person.isEmpty() ? models : List.of(), tools);
+    }
+  }
+
+  /** Tools come from a role of the key, because a team's would reach all of its members. */
+  private void addRole(ObjectNode key, String name, List<String> models, List<String> tools) {
+    String subject = tools.isEmpty() ? "The models" : "The permissions";
+    ObjectNode role =
+        CliJson.object()
+            .put("description", subject + " of the key " + key.path("principal").asText());
+    models.forEach(it -> role.withArrayProperty("permissions").add("model:" + it + ":call"));
+    tools.forEach(role.withArrayProperty("permissions")::add);
+    tools.forEach(key.withArrayProperty("scopes")::add);
+    key.withArrayProperty("roles").add(ledger.add("role", name, role));
   }
 
   /** Returns the address of the key's user, or else the user's ID. */

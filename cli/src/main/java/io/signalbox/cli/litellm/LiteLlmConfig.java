@@ -21,7 +21,7 @@ record LiteLlmConfig(List<Setting> files) {
 
   static LiteLlmConfig read(Path file, ImportLedger ledger) throws CliException {
     List<Setting> files = new ArrayList<>(List.of(ledger.open(readMapping(file))));
-    if (Stream.of("model_list", "include", "general_settings", "litellm_settings")
+    if (Stream.of("model_list", "mcp_servers", "include", "general_settings", "litellm_settings")
         .noneMatch(files.getFirst().value()::has)) {
       throw CliException.local(
           file + " is not a LiteLLM configuration, because it has no model_list at its top level.",
@@ -84,7 +84,7 @@ record LiteLlmConfig(List<Setting> files) {
     return section("router_settings").get(name).or(library(name));
   }
 
-  private Setting section(String name) {
+  Setting section(String name) {
     Stream<Setting> settings = files.stream().map(it -> it.get(name));
     return settings.reduce((earlier, later) -> later.or(earlier)).orElseThrow();
   }

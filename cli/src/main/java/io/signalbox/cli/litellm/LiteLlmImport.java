@@ -13,6 +13,7 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -65,7 +66,13 @@ record LiteLlmImport(
     new RouteImporter(ledger, config, deployments).importRoutes();
     budgets.importGlobal(config);
     var rowBudgets = new RowBudgetImporter(ledger, budgets, deployments);
-    KeyImporter keys = new KeyImporter(ledger, rowBudgets, new ModelAccessLists(deployments), now);
+    var mcp = new McpServerImporter(ledger, secrets);
+    List<McpServerImporter.ImportedServer> servers = new ArrayList<>();
+    for (var it : ledger.fieldsOf(config.section("mcp_servers")).entrySet()) {
+      ledger.run(it.getValue(), () -> servers.add(mcp.importServer(it.getKey(), it.getValue())));
+    }
+    var tools = new McpAccessLists(servers, config);
+    var keys = new KeyImporter(ledger, rowBudgets, new ModelAccessLists(deployments), tools, now);
     keys.importMasterKey(config.general("master_key"), secrets);
     if (database.isPresent()) {
       Setting export = ledger.open(LiteLlmConfig.readMapping(database.get()));

@@ -35,6 +35,14 @@ final class SecretImporter {
         || setting.children().stream().anyMatch(SecretImporter::mayBeSecret);
   }
 
+  /** Returns whether an address or a program's argument may have or announce a credential. */
+  static boolean mayHoldSecret(String text) {
+    boolean hasOption = text.startsWith("-") || text.matches("(?s).*[= ].*");
+    return SECRET_VALUE.matcher(text).find()
+        || text.contains("/sk-")
+        || (hasOption && SECRET_NAME.matcher(text).find());
+  }
+
   /**
    * Returns the name of the secret for a credential.
    *

@@ -47,6 +47,10 @@ record Setting(ImportLedger ledger, SourceDocument source, String path, JsonNode
         .toList();
   }
 
+  List<String> texts() {
+    return items().stream().map(Setting::requiredText).toList();
+  }
+
   Map<String, Setting> fields() {
     require(!isSet() || value.isObject(), "must be a mapping");
     Map<String, Setting> fields = new LinkedHashMap<>();

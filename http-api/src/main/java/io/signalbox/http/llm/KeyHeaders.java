@@ -1,7 +1,9 @@
 package io.signalbox.http.llm;
 
 import io.signalbox.http.llm.error.ModelErrors;
+import io.signalbox.http.llm.error.ModelPaths;
 import io.signalbox.protocol.access.AuthenticationResult;
+import io.signalbox.protocol.access.BrowserTokens;
 import io.signalbox.protocol.access.CallerAuthenticator;
 import io.signalbox.protocol.llm.wire.CallerKey;
 import io.signalbox.protocol.support.concurrent.Blocking;
@@ -42,17 +44,29 @@ public final class KeyHeaders {
 
   /** Returns the key in {@code Signalbox-Key}, which has precedence at the model endpoints. */
   public static Optional<String> gatewayKey(HttpRequest request) {
-    return read(request, "signalbox-key");
+    return read(request, "signalbox-key").filter(_ -> ModelErrors.apiOf(request).isPresent());
   }
 
-  /** Returns the key in LiteLLM's header, which counts if the usual headers name no caller. */
+  /**
+   * Returns the key in LiteLLM's header. At the endpoints for models and MCP, it also counts if the
+   * usual headers name no caller, since they may hold a credential for the upstream.
+   */
   public static Optional<String> liteLlmKey(HttpRequest request) {
-    return read(request, "x-litellm-api-key").filter(_ -> gatewayKey(request).isEmpty());
+    return read(request, "x-litellm-api-key")
+        .filter(_ -> gatewayKey(request).isEmpty())
+        .filter(_ -> ModelErrors.apiOf(request).isPresent() || ModelPaths.isMcp(request));
+  }
+
+  /** Returns the key in any header but {@code Authorization}, which browser tokens must use. */
+  public static Optional<String> otherKey(HttpRequest request) {
+    return Stream.of("signalbox-key", "x-api-key", "x-goog-api-key", "api-key", "x-litellm-api-key")
+        .flatMap(it -> read(request, it).stream())
+        .findFirst()
+        .filter(it -> !BrowserTokens.isToken(it) || ModelErrors.apiOf(request).isPresent());
   }
 
   private static Optional<String> read(HttpRequest request, String name) {
-    Optional<String> key = request.getHeader(name).map(it -> withoutScheme(it.value()));
-    return key.filter(it -> !it.isEmpty() && ModelErrors.apiOf(request).isPresent());
+    return request.getHeader(name).map(it -> withoutScheme(it.value())).filter(it -> !it.isEmpty());
   }
 
   private static String withoutScheme(String value) {

@@ -17,6 +17,10 @@ class ModelRequestHeadTest {
     "/messages/count_tokens, /v1/messages/count_tokens",
     "/models/a/b:generateContent, /v1/models/a/b:generateContent",
     "/v2/rerank, /v1/rerank",
+    "/crm/mcp/?search=true, /mcp/crm?search=true",
+    "/toolset/a/mcp, /mcp/toolsets/a",
+    "/jobs/7/mcp, /jobs/7/mcp",
+    "/a2a/mcp, /a2a/mcp",
     "/openai/deployments/a/embeddings?onBehalfOf=c, /v1/embeddings?onBehalfOf=c&deployment=a",
     "/openai/v1/keys, /openai/v1/keys",
     "/v2/models, /v2/models",
@@ -44,6 +48,7 @@ class ModelRequestHeadTest {
     "/v1/files/f1/content, Files",
     "/upload/v1beta/files, Files",
     "/batches, Batch",
+    "/gemini/v1beta/interactions, Interactions",
     "/v1/messages/batches, Batch",
     "/jobs/7/v1/realtime, Realtime"
   })

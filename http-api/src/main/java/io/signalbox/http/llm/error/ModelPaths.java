@@ -49,6 +49,13 @@ public final class ModelPaths {
       Pattern.compile(
           JOB + "/(?:openai/deployments|engines)/(.+?)(" + String.join("|", ENDPOINTS) + ")");
 
+  /** LiteLLM's address of a toolset or a server, unless a route of the gateway has that form. */
+  private static final Pattern MCP_ALIAS =
+      Pattern.compile(
+          "/(?:(toolset)/|(?!(?:mcp|v1|jobs|replays|a2a|connect)/))(\\w[\\w.-]*)/mcp/?");
+
+  private static final Pattern MCP_PATH = Pattern.compile(JOB + "/mcp(?:/.*)?");
+
   /** The addresses at which load balancers probe a LiteLLM proxy. */
   private static final Map<String, String> PROBES =
       Map.of(
@@ -90,6 +97,18 @@ public final class ModelPaths {
               "(?:key|team|user|model|customer|budget)/(?:generate|new|update|delete|list|info)|spend/logs",
               "LiteLLM's administration routes are not supported. Use the gateway's own API, such as /v1/keys, /v1/teams and /v1/usage."),
           new UnsupportedApi(
+              "cursor",
+              "LiteLLM's address for Cursor is not supported, because it mixes two APIs. Use the base address /v1, with chat completions or responses."),
+          new UnsupportedApi(
+              "interactions",
+              "The Interactions API is not supported. Use generateContent, or POST /v1/responses."),
+          new UnsupportedApi(
+              "sse|mcp-rest|mcp/(?:sse|tools|server)|[^/]+,[^/]+/mcp",
+              "This MCP address is not supported. Use streamable HTTP at /mcp, /mcp/SERVER or, for several servers, /mcp/toolsets/NAME."),
+          new UnsupportedApi(
+              "model_group/info|v2/model/info",
+              "This list of LiteLLM is not supported. Use GET /model/info."),
+          new UnsupportedApi(
               "realtime|ws/google\\.ai\\..+",
               "The Realtime API is not supported, because budgets and guardrails cannot follow a realtime session. Use the endpoints for transcription, chat and speech."));
 
@@ -100,10 +119,15 @@ public final class ModelPaths {
     return MODEL_PATH.matcher(path).matches();
   }
 
+  /** Returns whether the request is for an MCP endpoint. */
+  public static boolean isMcp(HttpRequest request) {
+    return MCP_PATH.matcher(request.getUri().path()).matches();
+  }
+
   /**
    * Gives a request for a model endpoint its usual path, whichever base address it used, so that
    * all later checks see one path. A browser that asks for a page gets the console instead.
-   * LiteLLM's probes get the paths of the gateway's own.
+   * LiteLLM's probes and MCP addresses get the paths of the gateway's own.
    */
   public static HttpRequest withVersion(HttpRequest request) {
     String path = request.getUri().path();
@@ -112,6 +136,11 @@ public final class ModelPaths {
     }
     if (PROBES.containsKey(path)) {
       return request.withUri(request.getUri().path(PROBES.get(path)));
+    }
+    Matcher mcp = MCP_ALIAS.matcher(path);
+    if (mcp.matches() && !asksForPage(request)) {
+      String root = mcp.group(1) == null ? "/mcp/" : "/mcp/toolsets/";
+      return request.withUri(request.getUri().path(root + mcp.group(2)));
     }
     Matcher azure = WITH_DEPLOYMENT.matcher(path);
     if (azure.matches()) {
