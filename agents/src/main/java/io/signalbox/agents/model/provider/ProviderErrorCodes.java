@@ -39,7 +39,8 @@ final class ProviderErrorCodes {
    * @param error the object that describes the error, or a missing node
    */
   static Optional<String> of(int status, JsonNode error, String message) {
-    String own = error.path("code").isTextual() ? error.get("code").textValue() : "";
+    JsonNode code = error.has("code") ? error.get("code") : error.at("/details/error_code");
+    String own = code.isTextual() ? code.textValue() : "";
     if (CODE.matcher(own).matches() && !GENERAL_CODES.contains(own)) {
       return Optional.of(own);
     }

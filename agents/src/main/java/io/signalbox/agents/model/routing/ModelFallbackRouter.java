@@ -10,6 +10,7 @@ import io.signalbox.agents.model.provider.ProviderResult;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.access.GlobPattern;
 import io.signalbox.protocol.agent.ModelAnswer;
+import io.signalbox.protocol.llm.wire.ProviderFailure;
 import io.signalbox.protocol.model.ModelRoute;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.protocol.support.concurrent.ExponentialBackoff;
@@ -220,7 +221,8 @@ public final class ModelFallbackRouter {
    *   <li>A rate limit ends soon.
    *   <li>The prompt is too long for a model that works, and clients then shorten it.
    *   <li>The failure that passes soonest.
-   *   <li>Any refusal of the request, and otherwise the last failure.
+   *   <li>Any refusal of the request, a provider's error if the last model could not take the
+   *       request, and otherwise the last failure.
    * </ol>
    *
    * @param failures the latest failure of each model, in the order in which they were first tried
@@ -234,18 +236,28 @@ public final class ModelFallbackRouter {
     Predicate<ProviderResult.Failed<T>> isBriefLimit =
         it -> it.status() == 429 && expectedWait(it.failure()).compareTo(UNSTATED_OUTAGE) <= 0;
     var firstSent = failures.stream().filter(it -> it.contact().hasProvider()).findFirst();
+    var reported = failures.stream().filter(it -> it.details().isPresent()).findFirst();
+    boolean isUntranslatable =
+        failures.getLast().status() == 400 && failures.getLast().details().isEmpty();
     return firstSent
         .filter(ModelFallbackRouter::refusesRequest)
         .or(() -> soonest.filter(isBriefLimit))
         .or(() -> failures.stream().filter(ProviderResult.Failed::overflowed).findFirst())
         .or(() -> soonest)
         .or(() -> failures.stream().filter(ModelFallbackRouter::refusesRequest).findFirst())
+        .or(() -> reported.filter(_ -> isUntranslatable))
         .orElse(failures.getLast());
   }
 
   /** A missing key, missing credit and a billed response that was unusable are no such refusals. */
   private static boolean refusesRequest(ProviderResult.Failed<?> failed) {
+    // A client restores missing state, such as a message thread, when it sees the provider's code.
+    boolean lacksState =
+        failed.status() == 404
+            && failed.details().flatMap(ProviderFailure::code).isPresent()
+            && !ModelCircuitBreaker.isProviderFault(failed);
     return failed.overflowed()
+        || lacksState
         || (REQUEST_ERRORS.contains(failed.status())
             && failed.details().isPresent()
             && failed.failure().errorCode() != ErrorCode.PROVIDER_QUOTA_EXHAUSTED);
