@@ -54,7 +54,7 @@ export function UsageReport({ rows, period, interval, filters, dimension, metric
         <Notice>The cost leaves out {countOf(totals.unpriced, 'call')} of unknown cost. Such a call was lost with its node, or its model has no price. The page Calls shows which.</Notice>
       )}
       {totals.estimated > 0 && (
-        <Notice>The cost includes {countOf(totals.estimated, 'call')} at an estimated cost. Such a call ended early, or its price is assumed. <code>signalbox prices import</code> imports current prices.</Notice>
+        <Notice>The cost includes {countOf(totals.estimated, 'call')} at an estimated cost. Such a call ended early, or its model or a hosted tool has no price. <code>signalbox prices import</code> imports current prices.</Notice>
       )}
       <Card title={`${label} by ${interval}`}>
         <Suspense fallback={<div className={css.chart} />}><DailyChart days={days} series={series} metric={metric} /></Suspense>
@@ -87,8 +87,13 @@ export function UsageReport({ rows, period, interval, filters, dimension, metric
 
 /** Lost calls and calls without a price never appear as free. */
 export function Cost({ totals: { cost, calls, unpriced, estimated } }: { totals: Totals }) {
-  if (unpriced === 0 && estimated > 0) return <div>{dollars(cost)}<p className={css.unpriced}>{countOf(estimated, 'call')} estimated</p></div>
-  if (unpriced === 0) return dollars(cost)
+  if (unpriced === 0 && estimated === 0) return dollars(cost)
   if (unpriced === calls) return <span className={css.unpriced}>Unknown</span>
-  return <div>{dollars(cost)}<p className={css.unpriced}>and {countOf(unpriced, 'call')} of unknown cost</p></div>
+  return (
+    <div>
+      {dollars(cost)}
+      {estimated > 0 && <p className={css.unpriced}>{countOf(estimated, 'call')} estimated</p>}
+      {unpriced > 0 && <p className={css.unpriced}>and {countOf(unpriced, 'call')} of unknown cost</p>}
+    </div>
+  )
 }

@@ -3,6 +3,7 @@ package io.signalbox.journey;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import java.io.IOException;
 import java.net.Socket;
@@ -479,5 +480,90 @@ class NativeModelApisJourney {
       }
       return response.headers().firstValue("Signalbox-Run").orElseThrow();
     }
+  }
+
+  @Test
+  void theAnsweringModelGivesThePriceOnEveryPath() throws Exception {
+    String usage =
+        "model: gpt-4o-mini-2024-07-18, usage: {prompt_tokens: 1000, completion_tokens: 1000}";
+    String whole =
+        Client.yaml("{choices: [{finish_reason: stop, message: {content: hi}}], " + usage + "}")
+            .toString();
+    String events = "data: " + whole.replace("message", "delta") + "\n\ndata: [DONE]\n\n";
+    MODEL.answers(
+        it ->
+            it.body().contains("\"stream\":true")
+                ? new RecordingService.Said(200, "text/event-stream", events)
+                : RecordingService.Said.json(200, whole));
+    client.put("/v1/model-routes/deployed", "{models: [{model: openai/prod}]}").expect(201);
+    for (String path : List.of("/v1/chat/completions", "/v1/messages")) {
+      for (String model : List.of("openai/prod", "deployed, stream: true")) {
+        client
+            .post(
+                path,
+                "{model: " + model + ", max_tokens: 50, messages: [{role: user, content: price}]}")
+            .expect(200);
+      }
+    }
+    client.put("/v1/agents/deployed", "{model: openai/prod}").expect(201);
+    client.post("/v1/agents/deployed/sessions/s/messages", "{content: hi}").expect(200);
+    String vectors =
+        "{model: text-embedding-3-small, data: [{index: 0, embedding: [1]}], usage: {prompt_tokens: 1000}}";
+    PROVIDERS.on(
+        "/embeddings", _ -> RecordingService.Said.json(200, Client.yaml(vectors).toString()));
+    client.post("/v1/embeddings", "{model: openai/prod, input: hi}").expect(200);
+
+    JsonNode total =
+        Eventually.get(
+            "all calls are in the totals",
+            () -> client.get("/v1/usage?by=model&model=openai/prod").json().at("/items/0"),
+            it -> it.path("calls").asInt() == 6);
+    assertThat(total.path("costMicros").asInt()).isEqualTo(5 * 750 + 20);
+    assertThat(total.path("estimatedCalls").asInt()).isZero();
+  }
+
+  @Test
+  void aRouteKeepsTheErrorOfItsProvider() throws Exception {
+    client
+        .put("/v1/roles/threads", "{permissions: ['model:*:call', 'provider-tool:thread:use']}")
+        .expect(201);
+    JsonNode key =
+        client.post("/v1/keys", "{principal: 'service:threads', roles: [threads]}").json();
+    Client caller = new Client(client.gateway(), key.path("secret").asText());
+    client
+        .put(
+            "/v1/model-routes/threaded",
+            "{models: [{model: anthropic/claude-x, order: 1}, {model: openai/m, order: 2}]}")
+        .expect(201);
+    String request =
+        "{model: threaded, max_tokens: 9, stream: %s, thread: {type: continue, previous_message_id: m}, messages: [{role: user, content: hi}]}";
+    for (String details : List.of("{error_code: thread_not_found}", "{other: cause}")) {
+      String error =
+          "{type: error, error: {type: not_found_error, message: Gone, details: " + details + "}}";
+      PROVIDERS.on(
+          "/anthropic", _ -> RecordingService.Said.json(404, Client.yaml(error).toString()));
+      for (boolean stream : List.of(false, true)) {
+        assertThat(
+                caller
+                    .post("/v1/messages", request.formatted(stream))
+                    .expect(404)
+                    .json()
+                    .at("/error/details"))
+            .isEqualTo(Client.yaml(details));
+      }
+    }
+  }
+
+  @Test
+  void aListedModelHasItsLifecycleAndAbilities() throws Exception {
+    client
+        .put("/v1/model-routes/able", "{models: [{model: anthropic/claude-sonnet-4-5}]}")
+        .expect(201);
+    assertThat(client.get("/v1/models/able").json().path("lifecycle").asText()).isEqualTo("active");
+    assertThat(client.get("/model/info").json().findValues("model_info"))
+        .filteredOn(it -> it.path("id").asText().equals("able"))
+        .singleElement()
+        .asString()
+        .contains("\"mode\":\"chat\"", "\"supports_vision\":true");
   }
 }

@@ -67,7 +67,7 @@ record ReportScenarios(Client admin) {
         });
     String csv = cli.run("usage", "--by", "month,team", "--team", "ledger", "--csv").expect(0);
     assertThat(csv.lines().skip(1).toList())
-        .zipSatisfy(expected, (line, end) -> assertThat(line).endsWith(end));
+        .zipSatisfy(expected, (line, end) -> assertThat(line).endsWith(end + ",0"));
     assertThat(cli.run("usage", "--by", "month", "--from", first.atDay(9)).expect(0))
         .contains("only a part of its first or last month");
   }

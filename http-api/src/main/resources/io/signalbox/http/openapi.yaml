@@ -4495,7 +4495,7 @@ paths:
     get:
       operationId: listLiteLlmModels
       summary: List available models for LiteLLM's clients
-      description: Lists the models of `GET /v1/models`, with their sizes and their prices for one token.
+      description: Lists the models of `GET /v1/models`, with their sizes, their prices for one token, their `mode` and their `supports_*` flags.
       tags: [models]
       responses:
         "200": {description: The response in LiteLLM's format., content: {application/json: {schema: {type: object}}}}
@@ -5218,7 +5218,7 @@ components:
         budgetedMicros: {type: integer, description: "The estimate that budgets counted for a lost call, with its earlier attempts. Only lists have it, and only for a call without a run."}
         quantities:
           type: array
-          description: Everything that the call consumed. Absent if it has only text tokens that the provider reported and that have a rate.
+          description: Everything that the call consumed. Absent if it has only text tokens that the provider reported and that have the requested model's rates.
           items:
             type: object
             required: [name, count]

@@ -20,6 +20,11 @@ public final class TestResourceKinds {
   static final ModelDirectory NO_MODELS =
       new ModelDirectory() {
         @Override
+        public Optional<ModelFacts.Abilities> findAbilities(String tenant, String model) {
+          return Optional.empty();
+        }
+
+        @Override
         public String qualify(String tenant, ModelApi api, String name) {
           return name;
         }

@@ -133,7 +133,14 @@ record ListedPrices(Map<String, ObjectNode> prices, Map<String, List<String>> sk
     String model = kindOf(prefix).equals(provider) ? key.substring(slash + 1) : key;
     Matcher variant = IMAGE_VARIANT.matcher(model);
     if (!variant.matches()) {
-      add(provider, model, liteLlmPrice(entry));
+      ObjectNode usable = entry.deepCopy();
+      if (provider.equals("openai")
+          && !model.contains("search")
+          && !entry.path("supports_reasoning").asBoolean()) {
+        // The fee of these models depends on the type of the tool, which the list does not state.
+        usable.remove("search_context_cost_per_query");
+      }
+      add(provider, model, liteLlmPrice(usable));
       return;
     }
     long pixels = Long.parseLong(variant.group(2)) * Long.parseLong(variant.group(3));

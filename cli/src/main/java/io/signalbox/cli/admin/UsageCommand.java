@@ -80,7 +80,9 @@ public final class UsageCommand extends ServerCommand {
       COUNTS.forEach(it -> cells.add(DisplayFormat.count(row.path(it).asLong())));
       long cost = row.path("costMicros").asLong();
       cells.add(DisplayFormat.dollars(cost));
-      cells.add("█".repeat(cost <= 0 ? 0 : (int) Math.ceil((double) BAR_WIDTH * cost / highest)));
+      String bar = "█".repeat(cost <= 0 ? 0 : (int) Math.ceil((double) BAR_WIDTH * cost / highest));
+      long estimates = row.path("estimatedCalls").asLong();
+      cells.add(estimates == 0 ? bar : bar + " " + DisplayFormat.count(estimates) + " estimated");
       table.row(cells.toArray());
     }
     table.print(out);
@@ -89,7 +91,7 @@ public final class UsageCommand extends ServerCommand {
     if (estimated > 0) {
       out.println(
           AnsiStyle.YELLOW.apply(
-              "Calls at an estimated cost, because they ended early or need `signalbox prices import`: "
+              "Calls at an estimated cost, because they ended early, used a tool without a rate or need `signalbox prices import`: "
                   + DisplayFormat.count(estimated)));
     }
     long unpriced = sum(rows, "unpricedCalls");

@@ -144,4 +144,20 @@ class ListedPricesTest {
     assertThat(ListedPrices.isListOf("together", "imported-together-ai", kinds)).isFalse();
     assertThat(ListedPrices.isListOf("openai", "imported-openai", kinds)).isFalse();
   }
+
+  @Test
+  void aSearchFeeThatDependsOnTheToolIsLeftToTheShippedPrices() {
+    for (boolean reasons : List.of(true, false)) {
+      var list = CliJson.object();
+      list.putObject("m")
+          .put("litellm_provider", "openai")
+          .put("input_cost_per_token", 1e-6)
+          .put("output_cost_per_token", 1e-6)
+          .put("supports_reasoning", reasons)
+          .putObject("search_context_cost_per_query")
+          .put("search_context_size_medium", 0.025);
+      assertThat(ListedPrices.read(list).prices().toString().contains("web-search"))
+          .isEqualTo(reasons);
+    }
+  }
 }

@@ -7,9 +7,12 @@ import io.signalbox.cli.CliJson;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -18,7 +21,8 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Keeps the command line's index of priced models equal to the gateway's lists. With {@code
- * -Dprices=FILE}, it first writes the vendors' prices from that copy of LiteLLM's list.
+ * -Dprices=FILE}, it first writes the vendors' prices and the models' abilities from that copy of
+ * LiteLLM's list.
  */
 class ShippedPricesTest {
   private static final Path LISTS =
@@ -36,6 +40,7 @@ class ShippedPricesTest {
     if (!source.isEmpty()) {
       writeVendors(ListedPrices.read(CliJson.parseLenient(Files.readString(Path.of(source)))));
       Files.writeString(INDEX, index());
+      writeAbilities(CliJson.parseLenient(Files.readString(Path.of(source))));
     }
     assertThat(Files.readString(INDEX).equals(index()))
         .as("The index is current. Update it with -Dprices=model_prices_and_context_window.json")
@@ -80,6 +85,54 @@ class ShippedPricesTest {
               }
             });
     Files.writeString(VENDORS, text);
+  }
+
+  /** Keeps the file's comment. Models that can do the same share a line. */
+  private static void writeAbilities(JsonNode listed) throws IOException {
+    List<String> flags =
+        List.of(
+            "vision",
+            "function_calling",
+            "parallel_function_calling",
+            "tool_choice",
+            "prompt_caching",
+            "reasoning",
+            "response_schema",
+            "system_messages",
+            "pdf_input",
+            "audio_input",
+            "audio_output",
+            "computer_use",
+            "web_search");
+    List<String> lists = index().lines().map(it -> it.split(" ", 2)[0]).toList();
+    Map<String, List<String>> groups = new TreeMap<>();
+    Set<String> seen = new HashSet<>();
+    for (var entry : listed.properties()) {
+      JsonNode info = entry.getValue();
+      String kind = ListedPrices.kindOf(info.path("litellm_provider").asText());
+      String list = kind.replace('_', '-');
+      String[] parts = entry.getKey().split("/", 2);
+      String model =
+          list
+              + "/"
+              + (parts.length == 2 && ListedPrices.kindOf(parts[0]).equals(kind)
+                  ? parts[1]
+                  : entry.getKey());
+      if ((lists.contains(list) || List.of("ollama", "openrouter").contains(list))
+          && info.has("mode")
+          && seen.add(model)) {
+        var supported = flags.stream().filter(it -> info.path("supports_" + it).asBoolean());
+        String group =
+            "mode = %s, supports = %s".formatted(info.path("mode").asText(), supported.toList());
+        groups.computeIfAbsent(group, _ -> new ArrayList<>()).add('"' + model + '"');
+      }
+    }
+    Path file = LISTS.resolve("model-abilities.conf");
+    StringBuilder text =
+        new StringBuilder(Files.readString(file).split("groups = ", 2)[0]).append("groups = [\n");
+    groups.forEach(
+        (group, models) -> text.append("  { %s, models = %s }\n".formatted(group, models)));
+    Files.writeString(file, text.append("]\n"));
   }
 
   private static String hocon(JsonNode value) {

@@ -68,11 +68,18 @@ record ModelListing(ModuleClients modules, ModelAuthorizer authorizer) {
   ApiResponse listForLiteLlm(ApiCall call) {
     ObjectNode list = Json.object();
     ArrayNode data = list.putArray("data");
+    ModelCallRules rules = authorizer.rules(call);
     for (ObjectNode entry : entries(call, names(call, ModelApi.CHAT))) {
       JsonNode name = entry.path("id");
       ObjectNode item = data.addObject().set("model_name", name);
-      item.putObject("litellm_params").put("model", entry.at("/models/0").asText(name.asText()));
+      String model = entry.at("/models/0").asText(name.asText());
+      item.putObject("litellm_params").put("model", model);
       ObjectNode info = item.putObject("model_info").set("id", name);
+      String qualified =
+          entry.has("models") ? model : authorizer.qualify(call, rules, ModelApi.CHAT, model);
+      var abilities = authorizer.directory().findAbilities(call.tenant(), qualified);
+      info.put("mode", abilities.map(ModelFacts.Abilities::mode).orElse(null));
+      abilities.ifPresent(it -> it.supports().forEach(flag -> info.put("supports_" + flag, true)));
       LITELLM_FIELDS.forEach(
           (field, pointer) -> {
             JsonNode value = entry.at(pointer);
@@ -230,6 +237,7 @@ record ModelListing(ModuleClients modules, ModelAuthorizer authorizer) {
         .put("owned_by", "signalbox")
         .put("type", "model")
         .put("display_name", name)
+        .put("lifecycle", "active")
         .put("created_at", Instant.EPOCH.toString());
   }
 

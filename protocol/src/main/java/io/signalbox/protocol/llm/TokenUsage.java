@@ -6,6 +6,7 @@ import com.google.common.collect.Sets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -20,6 +21,7 @@ import java.util.Set;
  * @param options the options under which the provider served the call
  * @param details the parts of the totals that have a modality or a model of their own or are
  *     assumed, and everything that is billed besides tokens
+ * @param model the model that the response names
  */
 public record TokenUsage(
     long input,
@@ -29,7 +31,8 @@ public record TokenUsage(
     long output,
     long reasoning,
     @JsonInclude(JsonInclude.Include.NON_EMPTY) Set<PriceOption> options,
-    @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Quantity> details) {
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Quantity> details,
+    @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> model) {
   public static final TokenUsage NONE = of(0, 0);
 
   /** No call has more tokens. The limit keeps a faulty report from overflowing any sum. */
@@ -46,6 +49,7 @@ public record TokenUsage(
     reasoning = Math.clamp(reasoning, 0, output);
     options = Sets.immutableEnumSet(Objects.requireNonNullElse(options, Set.<PriceOption>of()));
     details = List.copyOf(Objects.requireNonNullElse(details, List.of()));
+    model = Objects.requireNonNullElse(model, Optional.empty());
   }
 
   /** Creates the usage of a call without options. */
@@ -56,19 +60,34 @@ public record TokenUsage(
       long cacheWriteLong,
       long output,
       long reasoning) {
-    this(input, cachedInput, cacheWrite, cacheWriteLong, output, reasoning, Set.of(), List.of());
+    this(
+        input,
+        cachedInput,
+        cacheWrite,
+        cacheWriteLong,
+        output,
+        reasoning,
+        Set.of(),
+        List.of(),
+        Optional.empty());
   }
 
   /** Returns the same tokens, served under these options. */
   public TokenUsage withOptions(Set<PriceOption> served) {
     return new TokenUsage(
-        input, cachedInput, cacheWrite, cacheWriteLong, output, reasoning, served, details);
+        input, cachedInput, cacheWrite, cacheWriteLong, output, reasoning, served, details, model);
   }
 
   /** Returns the same totals with other details. */
   public TokenUsage withDetails(List<Quantity> other) {
     return new TokenUsage(
-        input, cachedInput, cacheWrite, cacheWriteLong, output, reasoning, options, other);
+        input, cachedInput, cacheWrite, cacheWriteLong, output, reasoning, options, other, model);
+  }
+
+  /** Returns the same usage, as that of a response which names this model. */
+  public TokenUsage withModel(Optional<String> other) {
+    return new TokenUsage(
+        input, cachedInput, cacheWrite, cacheWriteLong, output, reasoning, options, details, other);
   }
 
   /** Returns everything that the call consumed. Each token is in exactly one quantity. */
@@ -103,7 +122,7 @@ public record TokenUsage(
 
   /** Returns the usage with an estimate of the input, of which a part was read from the cache. */
   public TokenUsage assumingInput(long all, long cached) {
-    return new TokenUsage(all, cached, 0, 0, output, reasoning, options, details)
+    return new TokenUsage(all, cached, 0, 0, output, reasoning, options, details, model)
         .assuming(Quantity.INPUT, all - cached)
         .assuming(Quantity.CACHED_INPUT, cached);
   }
@@ -113,13 +132,22 @@ public record TokenUsage(
     return all <= output
         ? this
         : new TokenUsage(
-                input, cachedInput, cacheWrite, cacheWriteLong, all, reasoning, options, details)
+                input,
+                cachedInput,
+                cacheWrite,
+                cacheWriteLong,
+                all,
+                reasoning,
+                options,
+                details,
+                model)
             .assuming(Quantity.OUTPUT, all - reasoning);
   }
 
   private TokenUsage assuming(String name, long count) {
     List<Quantity> all = new ArrayList<>(details);
-    all.removeIf(it -> it.name().equals(name) && it.model().isEmpty());
+    all.removeIf(
+        it -> it.name().equals(name) && (it.model().isEmpty() || it.model().equals(model)));
     all.add(Quantity.of(name, (double) count).asAssumed());
     return withDetails(all);
   }

@@ -24,4 +24,7 @@ public interface ModelDirectory {
 
   /** Returns the tenant's routes and limits. */
   CompletionStage<ModelCallRules> rules(String tenant);
+
+  /** Returns what a model can do, if that is known. */
+  Optional<ModelFacts.Abilities> findAbilities(String tenant, String model);
 }

@@ -126,7 +126,8 @@ final class ModelCallRows {
                 .flatMap(it -> Stream.of(it.split(",")))
                 .flatMap(it -> PriceOption.parse(it).stream())
                 .collect(Collectors.toSet()),
-            readQuantities(row, id)),
+            readQuantities(row, id),
+            Optional.empty()),
         Optional.ofNullable(row.getObject("cost_micros", Long.class)),
         row.getBoolean("estimated"));
   }

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.llm.ModelApi;
+import io.signalbox.protocol.llm.Quantity;
 import io.signalbox.protocol.llm.TokenUsage;
 import io.signalbox.protocol.llm.wire.ClientRequest;
 import io.signalbox.protocol.thread.CallLog;
@@ -222,6 +223,9 @@ final class TranscriptReader {
       if (missed <= 0 || !isMiss || !overlap.isRelated()) {
         return Optional.empty();
       }
+      // The quantities name the model that gave the price, unless it is the requested one.
+      var largest = usage.details().stream().max(Comparator.comparingDouble(Quantity::count));
+      Optional<String> answering = largest.flatMap(Quantity::model);
       TokenUsage withHit =
           new TokenUsage(
               usage.input(),
@@ -231,9 +235,11 @@ final class TranscriptReader {
               usage.output(),
               usage.reasoning(),
               usage.options(),
-              List.of());
+              List.of(),
+              answering);
       var message = Optional.of(overlap.sharedMessages() + 1).filter(_ -> cause == Cause.MESSAGE);
-      var cost = pricing.costMicros(call.model(), usage.withDetails(List.of()));
+      var cost =
+          pricing.costMicros(call.model(), usage.withDetails(List.of()).withModel(answering));
       var extraCost =
           cost.flatMap(
               paid ->

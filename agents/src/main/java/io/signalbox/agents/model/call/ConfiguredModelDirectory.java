@@ -41,4 +41,9 @@ public record ConfiguredModelDirectory(ModelDispatcher models, ModelCallRulesSou
   public Optional<ModelFacts> describe(String tenant, String model) {
     return models.providers().prices().forTenant(tenant).describe(model);
   }
+
+  @Override
+  public Optional<ModelFacts.Abilities> findAbilities(String tenant, String model) {
+    return models.providers().prices().forTenant(tenant).findAbilities(model);
+  }
 }

@@ -106,7 +106,9 @@ final class EmbeddingsCall {
     TokenUsage tokens =
         reported > 0
             ? QuantityReader.read(TokenUsage.of(reported, 0), request, envelope)
-            : estimate().assumingInput(estimate().input(), 0);
+            : estimate()
+                .assumingInput(estimate().input(), 0)
+                .withModel(QuantityReader.findModel(envelope));
     String model = envelope.path("model").asText(operation.model());
     envelope.put("object", "list").put("model", model);
     (usage instanceof ObjectNode it ? it : envelope.putObject("usage"))

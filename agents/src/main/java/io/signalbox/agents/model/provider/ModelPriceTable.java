@@ -130,12 +130,19 @@ public final class ModelPriceTable implements TenantPrices {
    * own figure counts unless the operator set a price. A zero does not overrule a list price,
    * because proxies report it for a model that they do not know.
    */
-  public ProviderResult.Consumption charge(String model, TokenUsage usage) {
-    ModelTariff tariff = tariff(model);
+  public ProviderResult.Consumption charge(String model, TokenUsage reported) {
+    Optional<String> answering = reported.model().filter(it -> changesPrice(model, it));
+    TokenUsage usage = reported.withModel(answering);
+    ModelTariff tariff = tariff(answering.map(it -> providerOf(model) + "/" + it).orElse(model));
     Map<Optional<String>, List<Quantity>> byConsumer = new LinkedHashMap<>();
     for (Quantity it : usage.quantities()) {
       if (!it.name().equals(Quantity.REPORTED_COST)) {
-        byConsumer.computeIfAbsent(it.model(), _ -> new ArrayList<>()).add(it);
+        boolean isCalled =
+            it.model().isEmpty() || (tariff.isOwn() && it.model().equals(reported.model()));
+        Optional<String> consumer = isCalled ? answering : it.model();
+        byConsumer
+            .computeIfAbsent(consumer, _ -> new ArrayList<>())
+            .add(consumer.map(it::withModel).orElse(it));
       } else if (!tariff.isOwn() && (it.count() > 0 || find(model).isEmpty())) {
         return new ProviderResult.Consumption(
             usage.withDetails(usage.quantities()), Optional.of(Math.round(it.count() * 1e6)));
@@ -150,7 +157,7 @@ public final class ModelPriceTable implements TenantPrices {
     for (Map.Entry<Optional<String>, List<Quantity>> part : byConsumer.entrySet()) {
       // A faster service is for the called model only, but a region binds all that it calls.
       ModelTariff.Charge charge =
-          part.getKey().isEmpty()
+          part.getKey().equals(answering)
               ? tariff.charge(part.getValue(), usage.options())
               : tariff(providerOf(model) + "/" + part.getKey().get())
                   .charge(
@@ -160,9 +167,31 @@ public final class ModelPriceTable implements TenantPrices {
       isEstimate |= charge.isEstimate();
       charged.addAll(charge.quantities());
     }
-    boolean totalsSayAll = usage.details().isEmpty() && !isEstimate;
+    boolean totalsSayAll = usage.details().isEmpty() && !isEstimate && answering.isEmpty();
     return new ProviderResult.Consumption(
         totalsSayAll ? usage : usage.withDetails(charged), Optional.of(micros), isEstimate);
+  }
+
+  /**
+   * Returns whether the model that answered gives another price than the requested one. It does not
+   * if the operator has priced the requested one, or if no list knows the response's name.
+   */
+  private boolean changesPrice(String requested, String answering) {
+    ModelTariff before = tariff(requested);
+    ModelTariff after = tariff(providerOf(requested) + "/" + answering);
+    if (before.isOwn()
+        || !after.hasPrice()
+        || after.equals(before)
+        || List.of(CAUTIOUS, CAUTIOUS_EMBEDDING).contains(after.prices().getFirst())) {
+      return false;
+    }
+    // A response omits what only the request states, such as the region in eu.anthropic.claude.
+    String kind = billing(providerOf(requested)).kind();
+    String plain = ShippedModelPrices.namesOf(kind, answering).getLast();
+    return find(requested).isEmpty()
+        || ShippedModelPrices.namesOf(kind, realName(requested)).stream()
+            .noneMatch(
+                it -> it.equals(answering) || it.endsWith("." + plain) || it.endsWith("/" + plain));
   }
 
   /** Returns the cost of a call in millionths of a dollar, or nothing if the model has no price. */
@@ -192,6 +221,17 @@ public final class ModelPriceTable implements TenantPrices {
                         it.rate(Quantity.CACHE_WRITE)),
                     known(model).flatMap(price -> price.maxInputTokens().stream()).findFirst(),
                     maxOutputTokens(model)));
+  }
+
+  /** Returns what the model can do at its provider, or else at its maker, whatever its price. */
+  public Optional<ModelFacts.Abilities> findAbilities(String model) {
+    ProviderBilling billing = billing(providerOf(model));
+    List<String> names = ShippedModelPrices.namesOf(billing.kind(), realName(model));
+    return Stream.concat(
+            Stream.of(providerOf(model), billing.vendor(), billing.kind()), MAKERS.stream())
+        .flatMap(list -> names.stream().map(it -> list + "/" + it))
+        .flatMap(it -> Stream.ofNullable(ShippedModelPrices.ABILITIES.get(it)))
+        .findFirst();
   }
 
   /** Returns whether the names in the provider's own list can be called, unlike at Azure. */

@@ -26,17 +26,20 @@ public record ModelTariff(
       Map.of(PriceOption.FAST, 2.0, PriceOption.PRIORITY, 2.5, PriceOption.ULTRAFAST, 6.0);
 
   private static final Map<String, Double> CAUTIOUS_RATES =
-      Map.of(
-          "image", 0.25,
-          "second", 0.0005,
-          "character", 0.00003,
-          "search", 0.005,
-          "web-search", 0.025,
-          "grounding", 0.035,
-          "maps-grounding", 0.025,
-          "file-search", 0.0025,
-          "code-session", 0.03,
-          "audio-second", 0.0005);
+      Map.ofEntries(
+          Map.entry("image", 0.25),
+          Map.entry("second", 0.0005),
+          Map.entry("character", 0.00003),
+          Map.entry("search", 0.005),
+          Map.entry("web-search", 0.025),
+          Map.entry("grounding", 0.035),
+          Map.entry("maps-grounding", 0.025),
+          Map.entry("file-search", 0.0025),
+          Map.entry("code-session", 0.03),
+          Map.entry("code-session/4g", 0.12),
+          Map.entry("code-session/16g", 0.48),
+          Map.entry("code-session/64g", 1.92),
+          Map.entry("audio-second", 0.0005));
 
   /** Providers usually charge more for these than for text, and the same for other modalities. */
   private static final Set<String> DEARER_THAN_TEXT =

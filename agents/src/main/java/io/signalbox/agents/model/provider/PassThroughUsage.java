@@ -87,7 +87,8 @@ public record PassThroughUsage(PassThroughEndpoint endpoint, RawJson request) {
     long written = choices.valueStream().mapToLong(it -> it.path("text").asText().length()).sum();
     return TokenUsage.NONE
         .assumingInput(PromptProfile.tokens(textBytes()), 0)
-        .assumingOutput(PromptProfile.tokens(written));
+        .assumingOutput(PromptProfile.tokens(written))
+        .withModel(QuantityReader.findModel(response));
   }
 
   /** Returns the size of the request's text, without its files. */

@@ -1,6 +1,7 @@
 package io.signalbox.agents.model.provider;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.formats.anthropic.AnthropicProviderCodec;
 import io.signalbox.protocol.llm.Quantity;
 import io.signalbox.protocol.llm.TokenUsage;
 import io.signalbox.protocol.llm.wire.RawJson;
@@ -36,12 +37,10 @@ public final class QuantityReader {
           new Count("server_tool_use", "web_search_requests", WEB_SEARCH),
           new Count("server_tool_use_details", "web_search_requests", WEB_SEARCH));
 
-  /** The items of a response of the Responses API that have a fee. */
-  private static final Map<String, String> ITEMS =
-      Map.of(
-          "web_search_call", WEB_SEARCH,
-          "file_search_call", "file-search",
-          "x_search_call", "x-search");
+  /** The types of the tools that the client runs, or that cost only their tokens. */
+  private static final Pattern WITHOUT_FEE =
+      Pattern.compile(
+          "function|custom_tool|computer|local_shell|apply_patch|mcp|tool_search.*|web_fetch|advisor");
 
   private static final Pattern MODEL = Pattern.compile("[!-~]{1,200}");
   private static final double TICKS_PER_DOLLAR = 1e10;
@@ -72,13 +71,16 @@ public final class QuantityReader {
     }
     reader.readChat();
     reader.readItems();
-    reader.readAdvisors();
+    reader.readClaude();
     reader.readGemini();
     List<Quantity> details = new ArrayList<>();
     reader.counts.forEach((it, count) -> details.add(it.withCount(count)));
     findCost(response).ifPresent(details::add);
     details.addAll(totals.details());
-    return totals.withDetails(details).withOptions(PriceOptionReader.served(request, response));
+    return totals
+        .withDetails(details)
+        .withOptions(PriceOptionReader.served(request, response))
+        .withModel(findModel(response));
   }
 
   private void add(Quantity quantity) {
@@ -130,43 +132,85 @@ public final class QuantityReader {
   private void readItems() {
     for (JsonNode item : response.path("output")) {
       String type = item.path("type").asText();
-      if (item.path("status").asText().equals("failed")) {
-        continue;
-      }
-      // Opening a page that a search has found is free.
-      if (ITEMS.containsKey(type) && item.at("/action/type").asText("search").equals("search")) {
-        add(Quantity.of(ITEMS.get(type), 1));
-      } else if (type.equals("code_interpreter_call")) {
-        counts.put(Quantity.of("code-session", 0), 1.0);
-      } else if (type.equals("image_generation_call")) {
-        JsonNode tool =
-            Stream.of(response.path("tools"), request.field("tools"))
-                .flatMap(JsonNode::valueStream)
-                .filter(it -> it.path("type").asText().equals("image_generation"))
-                .findFirst()
-                .orElse(item);
-        String quality = item.path("quality").asText(tool.path("quality").asText());
-        String size = item.path("size").asText(tool.path("size").asText());
-        add(
-            Quantity.of("image", quality + "/" + size, 1)
-                .withModel(model(tool).orElse("gpt-image-1")));
+      if (type.endsWith("_call") && !item.path("status").asText().equals("failed")) {
+        readCall(type.substring(0, type.lastIndexOf('_')), item);
       }
     }
     JsonNode billed = response.at("/tool_usage/web_search/num_requests");
     if (billed.asDouble() > 0) {
-      counts.put(Quantity.of(WEB_SEARCH, 0), billed.asDouble());
+      counts.put(Quantity.of(searchFee(), 0), billed.asDouble());
     }
   }
 
-  private static Optional<String> model(JsonNode owner) {
-    return Optional.ofNullable(owner.path("model").textValue()).filter(MODEL.asMatchPredicate());
+  private void readCall(String type, JsonNode item) {
+    switch (type) {
+      case "web_search" -> {
+        // Opening a page that a search has found is free.
+        boolean searches = item.at("/action/type").asText("search").equals("search");
+        add(Quantity.of(searchFee(), searches ? 1 : 0));
+      }
+      case "code_interpreter", "shell" -> {
+        var hosts =
+            Stream.concat(Stream.of(item), tools(type)).map(it -> it.at("/environment/type"));
+        if (!type.equals("shell") || hosts.anyMatch(it -> it.asText().startsWith("container"))) {
+          var sizes = tools(type).flatMap(it -> it.findValuesAsText("memory_limit").stream());
+          String size = sizes.filter(it -> it.endsWith("g")).findFirst().orElse("");
+          counts.put(Quantity.of("code-session", size, 0), 1.0);
+        }
+      }
+      case "image_generation" -> {
+        JsonNode tool = tools(type).findFirst().orElse(item);
+        String quality = item.path("quality").asText(tool.path("quality").asText());
+        String size = item.path("size").asText(tool.path("size").asText());
+        String model = findModel(tool).orElse("gpt-image-1");
+        add(Quantity.of("image", quality + "/" + size, 1).withModel(model));
+      }
+      default -> addFee(type);
+    }
   }
 
-  /** Claude's advisor is another model. Its tokens are in the totals, but have its own rates. */
-  private void readAdvisors() {
+  private String searchFee() {
+    return tools("web_search_preview").findAny().isPresent() ? "web-search/preview" : WEB_SEARCH;
+  }
+
+  /** Returns the declarations of a tool in any of its dated versions. */
+  private Stream<JsonNode> tools(String type) {
+    return Stream.of(response.path("tools"), request.field("tools"))
+        .flatMap(JsonNode::valueStream)
+        .filter(it -> it.path("type").asText().startsWith(type));
+  }
+
+  /** A fee has the name of its tool's type, so an unknown tool makes the cost an estimate. */
+  private void addFee(String type) {
+    String name = type.replace('_', '-');
+    if (!WITHOUT_FEE.matcher(type).matches()) {
+      boolean isUsable =
+          Quantity.RATE_NAME.matcher(name).matches() && !Quantity.UNITS.contains(name);
+      add(Quantity.of(isUsable ? name : "hosted-tool", 1));
+    }
+  }
+
+  /** Returns the model that a response or one of its parts names. */
+  static Optional<String> findModel(JsonNode owner) {
+    JsonNode routed = owner.path("trace").path("promptRouter").path("invokedModelId");
+    String name = owner.path("model").asText(owner.path("modelVersion").asText(routed.asText()));
+    return Optional.of(name).filter(MODEL.asMatchPredicate());
+  }
+
+  /** An advisor and each attempt of a fallback are in the totals, but have their models' rates. */
+  private void readClaude() {
+    for (JsonNode block : response.path("content")) {
+      String name = block.path("name").asText();
+      if (block.path("type").asText().equals("server_tool_use") && !name.equals("web_search")) {
+        addFee(name.endsWith("code_execution") ? "code_execution" : name);
+      }
+    }
+    List<JsonNode> apart =
+        usage.has("iterations") ? AnthropicProviderCodec.findBilledApart(response) : List.of();
     for (JsonNode it : usage.path("iterations")) {
-      Optional<String> model = model(it);
-      if (model.isPresent() && it.path("type").asText().equals("advisor_message")) {
+      Optional<String> model = findModel(it);
+      boolean isFallback = it.path("type").asText().equals("fallback_message");
+      if (model.isPresent() && (isFallback || apart.contains(it))) {
         double hour = it.at("/cache_creation/ephemeral_1h_input_tokens").asDouble();
         double thinking = it.at("/output_tokens_details/thinking_tokens").asDouble();
         Stream.of(
@@ -199,6 +243,7 @@ public final class QuantityReader {
     }
     for (JsonNode candidate : response.path("candidates")) {
       JsonNode grounding = candidate.path("groundingMetadata");
+      add(Quantity.of("retrieval", grounding.path("retrievalQueries").size()));
       JsonNode searches = grounding.path("webSearchQueries");
       long queries = searches.valueStream().filter(it -> !it.asText().isEmpty()).count();
       if (grounding.path("groundingChunks").valueStream().anyMatch(it -> it.has("maps"))) {

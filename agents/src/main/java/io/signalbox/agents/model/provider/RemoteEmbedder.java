@@ -101,7 +101,7 @@ public final class RemoteEmbedder implements TextEmbeddingModel {
       return new ProviderResult.Failed<>(
           new ModelAnswer.Failed(503, "The embedding server cannot be reached: " + e.getMessage()),
           Optional.empty(),
-          isSent ? Optional.of(price(0, texts, prices)) : Optional.empty(),
+          isSent ? Optional.of(price(Json.object(), texts, prices)) : Optional.empty(),
           contact());
     }
   }
@@ -109,8 +109,7 @@ public final class RemoteEmbedder implements TextEmbeddingModel {
   private ProviderResult<List<float[]>> read(
       String response, List<String> texts, ModelPriceTable prices) {
     JsonNode body = ProviderJson.parse(response);
-    long tokens = body.at("/usage/prompt_tokens").asLong(body.at("/usage/total_tokens").asLong());
-    ProviderResult.Consumption consumed = price(tokens, texts, prices);
+    ProviderResult.Consumption consumed = price(body, texts, prices);
     JsonNode data = body.path("data");
     if (data.size() != texts.size()
         || !data.valueStream().allMatch(it -> it.at("/embedding/0").isNumber())) {
@@ -128,10 +127,11 @@ public final class RemoteEmbedder implements TextEmbeddingModel {
   }
 
   private ProviderResult.Consumption price(
-      long reported, List<String> texts, ModelPriceTable prices) {
+      JsonNode body, List<String> texts, ModelPriceTable prices) {
+    long reported = body.at("/usage/prompt_tokens").asLong(body.at("/usage/total_tokens").asLong());
     TokenUsage tokens =
         TokenUsage.of(reported > 0 ? reported : PromptProfile.tokens(bytes(texts)), 0);
-    return prices.charge(qualifiedModel(), tokens);
+    return prices.charge(qualifiedModel(), tokens.withModel(QuantityReader.findModel(body)));
   }
 
   /** Returns the size of the texts, which no token count exceeds. */

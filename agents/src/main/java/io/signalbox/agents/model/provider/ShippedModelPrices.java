@@ -4,6 +4,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigParseOptions;
 import com.typesafe.config.ConfigUtil;
+import io.signalbox.protocol.quota.ModelFacts;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -23,6 +24,9 @@ final class ShippedModelPrices {
 
   /** Further prices by address and model. They include retired models, so no list offers them. */
   private static final Map<String, Map<String, ModelPrice>> BY_ADDRESS = loadByAddress();
+
+  /** What models can do, keyed by {@code provider/model}. */
+  static final Map<String, ModelFacts.Abilities> ABILITIES = loadAbilities();
 
   /** Bedrock's regional inference profiles. The profiles global and us-gov have other prices. */
   private static final Pattern REGION = Pattern.compile("^(?:us|eu|apac|jp|au|ca|in)\\.");
@@ -57,6 +61,16 @@ final class ShippedModelPrices {
         .collect(
             Collectors.toUnmodifiableMap(
                 it -> it, it -> ModelPrice.readAll(all.getConfig(ConfigUtil.joinPath(it)))));
+  }
+
+  private static Map<String, ModelFacts.Abilities> loadAbilities() {
+    Map<String, ModelFacts.Abilities> all = new HashMap<>();
+    for (Config group : parse("model-abilities.conf").getConfigList("groups")) {
+      var abilities =
+          new ModelFacts.Abilities(group.getString("mode"), group.getStringList("supports"));
+      group.getStringList("models").forEach(it -> all.put(it, abilities));
+    }
+    return Map.copyOf(all);
   }
 
   private static Config parse(String file) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
 import io.signalbox.agents.model.provider.descriptor.ProviderRegistry;
+import io.signalbox.formats.anthropic.AnthropicProviderCodec;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.llm.PriceOption;
 import io.signalbox.protocol.llm.Quantity;
@@ -118,6 +119,7 @@ class ModelTariffTest {
           openai/plain | {`usage`:{`prompt_tokens_details`:{`audio_tokens`:10,`image_tokens`:10}}} | 0.002? input/audio
           openai/plain | {`output`:[{`type`:`x_search_call`}]} | 0.002? x-search
           openai/fees | {`output`:[{`type`:`x_search_call`}],`usage`:{`prompt_tokens_details`:{`audio_tokens`:1000}}} | 0.504
+          anthropic/claude-haiku-4-5 | {`content`:[{`type`:`server_tool_use`,`name`:`bash_code_execution`},{`type`:`server_tool_use`,`name`:`web_fetch`}]} | 0.006? code-execution
           free/m | {`output`:[{`type`:`web_search_call`}]} | 0.0
           anthropic/claude-haiku-4-5 | {`usage`:{`server_tool_use`:{`web_search_requests`:3}}} | 0.036
           anthropic/claude-haiku-4-5 | {`usage`:{`iterations`:[{`type`:`advisor_message`,`model`:`claude-opus-4-8`,`input_tokens`:900,`output_tokens`:800}]}} | 0.0256
@@ -144,6 +146,107 @@ class ModelTariffTest {
             .map(it -> " " + it.name())
             .collect(Collectors.joining());
     assertThat(describe(charged) + unpriced).isEqualTo(expected);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "openai/chat-prod, gpt-4o-mini-2024-07-18, 0.15",
+    "openai/gpt-4o, gpt-4o-mini-2024-07-18, 0.15",
+    "openai/gpt-4o-mini, gpt-4o, 2.5",
+    "openai/gpt-4o, gpt-4o-2024-05-13, 5.0",
+    "openai/gpt-4o, unlisted, 2.5",
+    "openai/chat-prod, unlisted, 15.0?",
+    "openai/chat-prod, plain, 1.0",
+    "openai/plain, gpt-4o, 1.0",
+    "free/chat, gpt-4o, 0.0",
+    "reseller/gpt-4o, claude-opus-5-5, 4.0?",
+    "bedrock-us/us.anthropic.claude-opus-5-5, claude-opus-5-5, 4.4",
+    "bedrock/eu.amazon.nova-pro-v1:0, amazon.nova-pro-v1:0, 1.05"
+  })
+  void theAnsweringModelGivesThePriceUnlessTheOperatorSetOne(
+      String requested, String answering, String dollars) {
+    for (String field : List.of("model", "modelVersion")) {
+      TokenUsage usage =
+          QuantityReader.read(MILLION, json("{}"), Json.object().put(field, answering));
+      assertThat(describe(PRICES.charge(requested, usage))).isEqualTo(dollars);
+    }
+  }
+
+  @Test
+  void theAnsweringModelKeepsItsOptionsAndALaterEstimate() {
+    var response = json("{`model`:`gpt-5`,`service_tier`:`priority`}").tree();
+    var charged = PRICES.charge("openai/prod", QuantityReader.read(MILLION, json("{}"), response));
+    assertThat(describe(charged)).isEqualTo("2.5");
+    assertThat(describe(PRICES.charge("openai/prod", charged.tokens().assumingInput(1000, 0))))
+        .isEqualTo("0.0025?");
+  }
+
+  /** Fable costs 10 and 50 dollars for a million tokens, and Opus 5 and 25. */
+  @ParameterizedTest
+  @CsvSource({
+    "claude-opus-4-8, cyber, 0, 0.03",
+    "claude-opus-4-8, bio, 0, 0.04",
+    "claude-opus-4-8, cyber, 100, 0.045",
+    "claude-unheard-of, cyber, 0, 0.09?"
+  })
+  void eachBilledAttemptOfAFallbackHasItsModelsRates(
+      String fallback, String category, int output, String dollars) {
+    String response =
+        """
+    {`model`:`%1$s`,`content`:[{`type`:`fallback`,`trigger`:{`category`:`%2$s`}}],
+     `usage`:{`input_tokens`:1000,`output_tokens`:1000,`iterations`:[
+       {`type`:`message`,`model`:`claude-fable-5`,`input_tokens`:1000,`output_tokens`:%3$d},
+       {`type`:`fallback_message`,`model`:`%1$s`,`input_tokens`:1000,`output_tokens`:1000}]}}
+    """
+            .formatted(fallback, category, output);
+    var body = json(response).tree();
+    TokenUsage totals = new AnthropicProviderCodec().decodeReply(body).usage();
+    assertThat(
+            describe(
+                PRICES.charge(
+                    "anthropic/claude-fable-5", QuantityReader.read(totals, json("{}"), body))))
+        .isEqualTo(dollars);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          gpt-4.1 | `web_search` | web_search | 0.01
+          gpt-4o | `web_search_preview_2025_03_11` | web_search | 0.025
+          gpt-5 | `web_search_preview` | web_search | 0.01
+          gpt-5 | `shell`,`environment`:{`type`:`container_auto`,`memory_limit`:`16g`} | shell | 0.48?
+          gpt-5 | `shell`,`environment`:{`type`:`local`} | shell | 0.0
+          gpt-5 | `code_interpreter`,`container`:{`memory_limit`:`4g`} | code_interpreter | 0.12?
+          gpt-5 | `file_search` | file_search | 0.0025
+          gpt-5 | `novel` | novel | 0.0?
+          gpt-5 | `function` | function | 0.0
+          """)
+  void aFeeFollowsTheTypeOfItsTool(String model, String tool, String item, String dollars) {
+    TokenUsage usage =
+        QuantityReader.read(
+            TokenUsage.NONE,
+            json("{`tools`:[{`type`:" + tool + "}]}"),
+            json("{`output`:[{`type`:`" + item + "_call`}]}").tree());
+    assertThat(describe(PRICES.charge("openai/" + model, usage))).isEqualTo(dollars);
+  }
+
+  @Test
+  void aModelHasItsAbilitiesUnderEachNameAndPrice() {
+    for (String model :
+        List.of(
+            "anthropic/claude-sonnet-4-5",
+            "free/gpt-4o",
+            "bedrock-us/arn:aws:bedrock:us-west-2:1:application-inference-profile/a")) {
+      assertThat(PRICES.findAbilities(model).orElseThrow().supports())
+          .contains("vision", "function_calling", "prompt_caching");
+    }
+    assertThat(PRICES.findAbilities("openai/gpt-3.5-turbo").orElseThrow().supports())
+        .doesNotContain("vision");
+    assertThat(PRICES.findAbilities("openai/text-embedding-3-small").orElseThrow().mode())
+        .isEqualTo("embedding");
+    assertThat(PRICES.findAbilities("own/some-model")).isEmpty();
   }
 
   @Test

@@ -14,7 +14,7 @@ public final class UsageCsv {
   private static final Pattern FORMULA = Pattern.compile("^(?:[\\t\\r\\n]|\\s*[=+@-])");
   private static final Pattern PLAIN = Pattern.compile("[\\w:/.@-]*");
 
-  /** Scripts read columns by their position, so the file leaves out the total that came later. */
+  /** Scripts read columns by their position, so the total that came later is the last column. */
   static final List<String> TOTALS =
       UsageQuery.TOTALS.stream().filter(it -> !it.equals("estimatedCalls")).toList();
 
@@ -23,12 +23,15 @@ public final class UsageCsv {
   /** A file is passed on without its request, so each row says which days and calls it covers. */
   static String write(UsageQuery query, String covers, List<ObjectNode> items) {
     List<String> columns = Stream.concat(query.by().stream(), TOTALS.stream()).toList();
-    Stream<String> extraColumns = Stream.of("costDollars", "from", "to", "covers");
+    Stream<String> extraColumns =
+        Stream.of("costDollars", "from", "to", "covers", "estimatedCalls");
     StringBuilder csv = new StringBuilder(line(Stream.concat(columns.stream(), extraColumns)));
     for (ObjectNode item : items) {
       String dollars = new BigDecimal(item.path("costMicros").bigIntegerValue(), 6).toPlainString();
       String prefix = item.path("day").asText(item.path("month").asText(""));
-      var extraCells = Stream.of(dollars, firstDay(query, prefix), lastDay(query, prefix), covers);
+      String estimated = item.path("estimatedCalls").asText("0");
+      var extraCells =
+          Stream.of(dollars, firstDay(query, prefix), lastDay(query, prefix), covers, estimated);
       csv.append(
           line(Stream.concat(columns.stream().map(it -> item.path(it).asText("")), extraCells)));
     }

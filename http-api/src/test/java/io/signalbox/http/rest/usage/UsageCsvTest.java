@@ -17,14 +17,16 @@ class UsageCsvTest {
     LocalDate day = LocalDate.of(2026, 1, 5);
     List<ObjectNode> items =
         Stream.of("openai/m", "a,\"b\"\nc", "=1+1", " @SUM(A1)", "-2", null)
-            .map(it -> Json.object().put("tag:t", it).put("calls", 3))
+            .map(it -> Json.object().put("tag:t", it).put("calls", 3).put("estimatedCalls", 2))
             .toList();
     assertThat(
             UsageCsv.write(new UsageQuery(List.of("tag:t"), Map.of(), day, day), "all", items)
                 .split("\r\n"))
-        .extracting(line -> line.replaceAll(",+0\\.0+,2026-01-05,2026-01-05,all$", ""))
+        .extracting(line -> line.replaceAll(",+0\\.0+,2026-01-05,2026-01-05,all,2$", ""))
         .containsExactly(
-            "tag:t," + String.join(",", UsageCsv.TOTALS) + ",costDollars,from,to,covers",
+            "tag:t,"
+                + String.join(",", UsageCsv.TOTALS)
+                + ",costDollars,from,to,covers,estimatedCalls",
             "openai/m,3",
             "\"a,\"\"b\"\"\nc\",3",
             "\"'=1+1\",3",

@@ -3,7 +3,6 @@ package io.signalbox.formats.anthropic;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.google.common.collect.Lists;
 import io.signalbox.formats.CacheMarker;
 import io.signalbox.formats.ContentBlock;
 import io.signalbox.formats.GenerationOptions;
@@ -28,7 +27,10 @@ import java.util.stream.Collectors;
 
 /** Speaks Anthropic's Messages API towards providers. */
 public final class AnthropicProviderCodec implements ProviderCodec {
-  private static final Set<String> BILLED_APART = Set.of("compaction", "advisor_message");
+
+  /** The categories in which Anthropic bills an attempt that declined before any output. */
+  private static final Set<String> BILLED_REFUSALS =
+      Set.of("bio", "frontier_llm", "reasoning_extraction");
 
   @Override
   public ObjectNode encodeRequest(Prompt prompt, ProviderTarget target, TranslationLosses losses) {
@@ -49,7 +51,7 @@ public final class AnthropicProviderCodec implements ProviderCodec {
     String model = body.path("model").asText("");
     var citations = AnthropicCitations.read(body);
     return new ModelReply(
-        body.path("id").asText(""), model, blocks, finish, usage(body.path("usage")), citations);
+        body.path("id").asText(""), model, blocks, finish, usage(body), citations);
   }
 
   @Override
@@ -108,12 +110,40 @@ public final class AnthropicProviderCodec implements ProviderCodec {
         reason, word, Optional.ofNullable(body.path("stop_sequence").textValue()));
   }
 
+  /**
+   * Returns the iterations that are billed although the top-level counts lack them: compaction, an
+   * advisor, and the attempts of the models that declined before a fallback answered.
+   */
+  public static List<JsonNode> findBilledApart(JsonNode body) {
+    List<JsonNode> handovers = ofType(body.path("content"), "fallback");
+    JsonNode iterations = body.path("usage").path("iterations");
+    List<JsonNode> attempts = ofType(iterations, "message");
+    List<JsonNode> fallbacks = ofType(iterations, "fallback_message");
+    List<JsonNode> models = attempts.stream().map(it -> it.path("model")).distinct().toList();
+    List<JsonNode> billed = new ArrayList<>(ofType(iterations, "compaction"));
+    billed.addAll(ofType(iterations, "advisor_message"));
+    for (JsonNode it : attempts) {
+      int hop = models.indexOf(it.path("model"));
+      String category =
+          hop < handovers.size() ? handovers.get(hop).at("/trigger/category").asText() : "";
+      boolean declined =
+          fallbacks.stream().anyMatch(last -> !last.path("model").equals(it.path("model")));
+      if (declined
+          && (it.path("output_tokens").asLong() > 0 || BILLED_REFUSALS.contains(category))) {
+        billed.add(it);
+      }
+    }
+    return billed;
+  }
+
+  private static List<JsonNode> ofType(JsonNode items, String type) {
+    return items.valueStream().filter(it -> it.path("type").asText().equals(type)).toList();
+  }
+
   /** Anthropic's {@code input_tokens} excludes cache reads and writes. */
-  private static TokenUsage usage(JsonNode usage) {
-    // Compaction and an advisor are billed, but their tokens are not part of the top-level counts.
-    List<JsonNode> parts = Lists.newArrayList(usage.path("iterations").elements());
-    parts.removeIf(it -> !BILLED_APART.contains(it.path("type").asText()));
-    parts.add(usage);
+  private static TokenUsage usage(JsonNode body) {
+    List<JsonNode> parts = new ArrayList<>(findBilledApart(body));
+    parts.add(body.path("usage"));
     long read = sum(parts, "/cache_read_input_tokens");
     long hour = sum(parts, "/cache_creation/ephemeral_1h_input_tokens");
     long itemized = hour + sum(parts, "/cache_creation/ephemeral_5m_input_tokens");
