@@ -239,7 +239,7 @@ class LiteLlmMoveJourney {
     CliSession.runLocally("import-litellm", config, files, "--keys", export).expect(0);
     cli.run("apply", files).expect(0);
     cli.run("keys", "import", files.resolve(".keys.json")).expect(0);
-    for (String name : List.of("my_shop", "bank")) {
+    for (String name : List.of("my-shop", "bank")) {
       Eventually.get(
           name + " is up",
           () -> admin.get("/v1/mcp-servers/" + name).json(),

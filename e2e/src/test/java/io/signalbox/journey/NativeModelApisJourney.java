@@ -536,7 +536,7 @@ class NativeModelApisJourney {
             "{models: [{model: anthropic/claude-x, order: 1}, {model: openai/m, order: 2}]}")
         .expect(201);
     String request =
-        "{model: threaded, max_tokens: 9, stream: %s, thread: {type: continue, previous_message_id: m}, messages: [{role: user, content: hi}]}";
+        "{model: threaded, max_tokens: 9, stream: STREAM, thread: {type: continue, previous_message_id: m}, messages: [{role: user, content: hi}]}";
     for (String details : List.of("{error_code: thread_not_found}", "{other: cause}")) {
       String error =
           "{type: error, error: {type: not_found_error, message: Gone, details: " + details + "}}";
@@ -545,7 +545,7 @@ class NativeModelApisJourney {
       for (boolean stream : List.of(false, true)) {
         assertThat(
                 caller
-                    .post("/v1/messages", request.formatted(stream))
+                    .post("/v1/messages", request.replace("STREAM", "" + stream))
                     .expect(404)
                     .json()
                     .at("/error/details"))

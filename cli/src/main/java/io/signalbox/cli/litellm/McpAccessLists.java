@@ -126,7 +126,8 @@ final class McpAccessLists {
     }
     Stream<String> others =
         tools.contains("*") ? Stream.of(".get-prompt", ".read-resource") : Stream.empty();
-    return Stream.concat(tools.stream().map("-"::concat), others)
-        .map(it -> "tool:" + server.name() + it + ":call");
+    return Stream.concat(
+            tools.stream().map(server.prefix()::concat), others.map(server.name()::concat))
+        .map(it -> "tool:" + it + ":call");
   }
 }

@@ -5,6 +5,7 @@ import io.signalbox.cli.CliJson;
 import io.signalbox.cli.admin.ImportKeysCommand;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 
 /** Turns an entry of {@code mcp_servers} into a server whose tools keep LiteLLM's names. */
@@ -22,16 +23,22 @@ record McpServerImporter(ImportLedger ledger, SecretImporter secrets) {
    * @param tools the tools that keys may get, where {@code *} stands for all
    */
   record ImportedServer(
-      String name, Set<String> ids, List<String> groups, List<String> tools, boolean isOpen) {}
+      String name,
+      String prefix,
+      Set<String> ids,
+      List<String> groups,
+      List<String> tools,
+      boolean isOpen) {}
 
   ImportedServer importServer(String key, Setting entry) {
     String alias = entry.get("alias").text().orElse("");
-    String name = alias.isEmpty() ? key : alias;
-    entry.require(name.matches("[A-Za-z0-9]\\w{0,62}"), "needs a name of letters, digits and _");
+    String written = alias.isEmpty() ? key : alias;
+    entry.require(written.matches("[A-Za-z]\\w{0,61}"), "needs a name of letters, digits and _");
+    String name = written.toLowerCase(Locale.ROOT).replace('_', '-');
     String resource = "mcp-server " + name;
     String transport = entry.get("transport").text().orElse("http");
     entry.get("transport").require(transport.matches("http|stdio"), "must be http or stdio");
-    ObjectNode spec = CliJson.object().put("transport", transport).put("prefix", name + "-");
+    ObjectNode spec = CliJson.object().put("transport", transport).put("prefix", written + "-");
     entry.require(ledger.add("mcp-server", name, spec).equals(name), "repeats another's name");
     entry.get("description").text().ifPresent(it -> spec.put("description", it));
     entry.get("timeout").count().ifPresent(it -> spec.put("timeout", "PT" + it + "S"));
@@ -49,7 +56,7 @@ record McpServerImporter(ImportLedger ledger, SecretImporter secrets) {
     String identity = String.join("|", key, url, transport, entry.cell("auth_type"), alias);
     String id =
         entry.get("server_id").text().orElse(ImportKeysCommand.sha256(identity).substring(0, 32));
-    Set<String> ids = new HashSet<>(List.of(key, name, id));
+    Set<String> ids = new HashSet<>(List.of(key, written, id));
     for (String tool : entry.get("disallowed_tools").texts()) {
       // LiteLLM accepts a tool's name with and without the prefix.
       String own = ids.contains(tool.split("-", 2)[0]) ? tool.replaceFirst(".*?-", "") : tool;
@@ -61,6 +68,7 @@ record McpServerImporter(ImportLedger ledger, SecretImporter secrets) {
         .forEach(it -> entry.get(it).change("This selects only the tools of imported keys."));
     return new ImportedServer(
         name,
+        written + "-",
         ids,
         entry.get("access_groups").texts(),
         grantableTools(entry),

@@ -15,6 +15,7 @@ import io.signalbox.protocol.mcp.McpToolset;
 import io.signalbox.protocol.reference.ResourceId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -33,7 +34,10 @@ record McpCatalogView(
     boolean searches) {
   /** Returns the view at the request's address, or fails with 404. */
   static McpCatalogView of(ApiCall call, McpServerCatalog.Listing listing) {
-    Optional<String> server = Optional.ofNullable(call.path().get("server"));
+    // LiteLLM's clients write a server's name with capitals and underscores.
+    Optional<String> server =
+        Optional.ofNullable(call.path().get("server"))
+            .map(it -> it.toLowerCase(Locale.ROOT).replace('_', '-'));
     Optional<McpToolset> toolset =
         Optional.ofNullable(call.path().get("toolset")).map(it -> findToolset(listing, it));
     Optional<String> search = call.query("search");

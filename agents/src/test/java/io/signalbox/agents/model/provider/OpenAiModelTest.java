@@ -74,7 +74,7 @@ class OpenAiModelTest extends ChatContract {
         .isEqualTo(TokenUsage.of(12, 3));
     assertThat(priced.metadata().has("estimated")).isFalse();
 
-    server.willAnswer(200, textBody());
+    server.willAnswer(200, textBody().replaceFirst("\"model\": *\"[^\"]*", "\"model\":\"other"));
     var unpriced =
         (ModelAnswer.Text)
             ask(
