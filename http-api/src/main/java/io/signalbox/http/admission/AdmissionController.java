@@ -233,9 +233,9 @@ public final class AdmissionController {
     }
   }
 
-  /** An idle node needs only one tick in each window. This method takes no lock. */
+  /** An idle node needs only one tick a second. This method takes no lock. */
   boolean skipsTick() {
-    return isIdle && timerTicks.incrementAndGet() % TICKS_PER_WINDOW != 0;
+    return isIdle && timerTicks.incrementAndGet() % (1000 / TICK.toMillis()) != 0;
   }
 
   void recordDelay(long nanos) {

@@ -84,7 +84,7 @@ class ModelOverloadTest {
   @Test
   void anIdleNodeSkipsTicksUntilARequestArrives() {
     passATenthOfASecond(Duration.ZERO);
-    assertThat(Stream.generate(admission::skipsTick).limit(20)).filteredOn(it -> !it).hasSize(2);
+    assertThat(Stream.generate(admission::skipsTick).limit(200)).filteredOn(it -> !it).hasSize(2);
     assertThat(send("search", 1).getFirst()).isCompleted();
     passATenthOfASecond(Duration.ZERO);
     assertThat(Stream.generate(admission::skipsTick).limit(20)).containsOnly(false);

@@ -52,10 +52,18 @@ public final class ClusterPoller {
   /** A poll that waits for one locked table must not keep its locks on the others. */
   private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
+  /**
+   * Planning the statement costs ten times as much as running it, so it has a parameter and is
+   * prepared. A poll that takes this long may have a plan for tables that have since grown, and
+   * gets a new one.
+   */
+  private static final Duration REPLAN_AFTER = Duration.ofMillis(25);
+
   private final Map<String, PolledQuery> queries = new ConcurrentHashMap<>();
   private final LongSupplier nanoTime;
   private volatile BooleanSupplier isMember = () -> true;
   private boolean isFailing;
+  private long plan;
 
   /** A message between the pollers of two nodes. */
   public sealed interface Message extends Sent {}
@@ -140,12 +148,14 @@ public final class ClusterPoller {
     if (own.isEmpty()) {
       return values;
     }
-    var asArray = Collectors.joining(",\n", "select unnest(array[", "]) as polled");
+    var asArray =
+        Collectors.joining(",\n", "select unnest(array[", "]) as polled limit ? -- plan " + plan);
     String sql = own.stream().map(PolledQuery::sql).collect(asArray);
     long askedAt = nanoTime.getAsLong();
     try (Connection connection = pool.getConnection()) {
       List<Optional<String>> found =
-          Sql.queryWithin(connection, TIMEOUT, sql, row -> Sql.optionalText(row, "polled"));
+          Sql.queryWithin(
+              connection, TIMEOUT, sql, row -> Sql.optionalText(row, "polled"), own.size());
       for (int i = 0; i < own.size(); i++) {
         own.get(i).accept(new PolledQuery.Result(found.get(i), askedAt, Optional.empty()));
         values.put(own.get(i).key(), found.get(i));
@@ -155,6 +165,9 @@ public final class ClusterPoller {
       LOG.atLevel(isFailing ? Level.DEBUG : Level.INFO)
           .log("The shared poll failed, so each task polls for itself: {}", e.toString());
       isFailing = true;
+    }
+    if (nanoTime.getAsLong() - askedAt > REPLAN_AFTER.toNanos()) {
+      plan++;
     }
     return values;
   }
