@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -35,7 +36,7 @@ final class WarmUpTraffic {
   static final String MODEL = NAME + "/m";
 
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
-  private static final Duration RETRY_DELAY = Duration.ofMillis(100);
+  private static final Duration RETRY_DELAY = Duration.ofMillis(10);
   private static final Duration CHECK_INTERVAL = Duration.ofMillis(100);
   private static final int TOKENS = 20;
 
@@ -67,7 +68,7 @@ final class WarmUpTraffic {
        "parameters": {"type": "object", "properties": {"note": {"type": "string", "maxLength": 100}}},
        "config": {"method": "get", "url": "URL"}}
       """;
-  private static final Map<String, String> GOVERNANCE =
+  private static final Map<String, String> RESOURCES =
       Map.of(
           "/v1/policies/NAME",
           """
@@ -81,13 +82,17 @@ final class WarmUpTraffic {
           """
           {"tools": ["NAME"], "checks": [{"detector": "secret", "on": ["arguments", "result"], "action": "block"}]}
           """,
+          "/v1/agents/NAME",
+          """
+          {"model": "NAME/m", "instructions": "Answer briefly.", "tools": ["echo"]}
+          """,
           "/v1/teams/NAME",
           """
           {"models": ["NAME/*"], "budget": "100000/month"}
           """);
   private static final String KEY =
       """
-      {"principal": "service:NAME", "scopes": ["mcp:write", "model:NAME/m:call", "tool:*:call", "run:start", "run:read"]}
+      {"principal": "service:NAME", "scopes": ["mcp:write", "model:NAME/m:call", "tool:*:call", "run:start", "run:read", "agent:NAME:message"]}
       """;
   private static final String RUN =
       """
@@ -138,7 +143,13 @@ final class WarmUpTraffic {
     Work run =
         new Work(
             "runs", "/v1/runs?wait=PT15S", n -> RUN.replace("COUNT", "" + n % 6), "\"completed\"");
-    List<Work> mixed = List.of(stream, run, large, tool, translated, run, refused);
+    Work turn =
+        new Work(
+            "turns",
+            "/v1/agents/NAME/sessions/SESSION/messages",
+            n -> "{\"content\": \"Question " + n + "\"}",
+            "word");
+    List<Work> mixed = List.of(stream, run, turn, large, tool, translated, run, turn, refused);
     CompletableFuture<?>[] callers = new CompletableFuture<?>[CALLERS];
     for (int i = 0; i < CALLERS; i++) {
       int mixedFrom = i * REQUESTS_PER_MIXED_CALLER;
@@ -157,7 +168,7 @@ final class WarmUpTraffic {
   private String createResources(URI standIn) throws IOException {
     require("POST", "/v1/workflows", adminKey, WORKFLOW, "");
     require("PUT", "/v1/tools/NAME", adminKey, TOOL.replace("URL", standIn + "/tool"), "");
-    GOVERNANCE.forEach((path, resource) -> require("PUT", path, adminKey, resource, ""));
+    RESOURCES.forEach((path, resource) -> require("PUT", path, adminKey, resource, ""));
     String created = require("POST", "/v1/keys", adminKey, KEY, "\"secret\"");
     return Json.MAPPER.readTree(created).path("secret").asText();
   }
@@ -167,11 +178,13 @@ final class WarmUpTraffic {
         () -> {
           int rounds = 0;
           do {
+            String session = UUID.randomUUID().toString();
             for (Work work : round.get()) {
               if (rounds > 0 && ended.get()) {
                 break;
               }
-              require("POST", work.path(), key, work.body().apply(rounds), work.proof());
+              String path = work.path().replace("SESSION", session);
+              require("POST", path, key, work.body().apply(rounds), work.proof());
               answered.merge(work.kind(), 1, Integer::sum);
             }
             rounds++;
@@ -193,7 +206,7 @@ final class WarmUpTraffic {
         .formatted(MODEL, stream, earlier, number, line.repeat(number % 40));
   }
 
-  /** Returns the body of the expected answer. A cold gateway may refuse a request at first. */
+  /** Returns the body of the expected answer. The gateway refuses some requests at first. */
   private String require(String method, String path, String key, String body, String proof) {
     Answer answer =
         Blocking.poll(

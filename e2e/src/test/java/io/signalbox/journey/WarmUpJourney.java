@@ -67,7 +67,7 @@ class WarmUpJourney {
         Client admin = server.ready();
         assertThat(log(data))
             .containsPattern(
-                "took \\d+ ms and completed \\{model calls=\\d+, refusals=\\d+, runs=\\d+, streams=\\d+, tool calls=\\d+}")
+                "took \\d+ ms and completed \\{model calls=\\d+, refusals=\\d+, runs=\\d+, streams=\\d+, tool calls=\\d+, turns=\\d+}")
             .containsOnlyOnce("ReadinessMonitor ready");
         await(() -> !Files.exists(data.resolve("warm-up-1")));
         assertThat(tablesThatMention(NAME)).isEmpty();
