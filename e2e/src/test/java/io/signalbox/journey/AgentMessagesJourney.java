@@ -4,6 +4,7 @@ import static io.signalbox.journey.Crews.is;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.tool.InternalTools;
 import java.util.List;
 import java.util.UUID;
 import java.util.stream.Collectors;
@@ -211,6 +212,14 @@ class AgentMessagesJourney implements HandoffScenarios {
       assertThat(retry(run).at("/error/detail").asText()).contains("namespace lab");
       crews.agent("scout", "script: [{reply: told}]");
       assertThat(retry(run).at("/error/detail").asText()).contains("now forbids it");
+      crews.agent("scout", scout.formatted(variant, ""));
+      client
+          .put(
+              "/v1/policies/told",
+              "rules: [{effect: ask, tools: ['%s']}]".formatted(InternalTools.TELL))
+          .expect(201);
+      assertThat(retry(run).at("/error/detail").asText()).contains("needs an approval");
+      client.send("DELETE", "/v1/policies/told", "").expect(204);
       crews.agent("scout", scout.formatted(variant, variant.equals("repeating") ? tell : ""));
       assertThat(retry(run).path("status").asText()).isEqualTo("completed");
       assertThat(replies("keeper", variant)).as(variant).containsExactly("noted");

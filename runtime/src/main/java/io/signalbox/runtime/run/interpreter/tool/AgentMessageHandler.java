@@ -158,10 +158,13 @@ public record AgentMessageHandler(
       JsonNode arguments = earlier.asked().arguments();
       List<String> allowed = AgentMessageBuilder.receivers(context.rules(), from, call);
       PolicyDecision decision = policies.decide(message, from, InternalTools.TELL, arguments);
-      if (decision instanceof PolicyDecision.Refused
+      if (!(decision instanceof PolicyDecision.Allowed)
           || checkFreeze(InternalTools.TELL).isPresent()
           || !allowed.contains(MessageArguments.read(arguments).recipient())) {
-        String reason = "A policy, a freeze or the definition of " + from + " now forbids it.";
+        String reason =
+            "A policy, a freeze or the definition of "
+                + from
+                + " now forbids it. If it needs an approval, the agent must send it again.";
         var failure = new Outcome.Failed("authorization", 403, reason, Optional.empty());
         context.settle(message, failure.withCode(ErrorCode.NOT_ALLOWED), "answer");
       } else {
