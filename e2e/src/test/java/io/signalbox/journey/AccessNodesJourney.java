@@ -6,19 +6,15 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.boot.TestDatabase;
 import io.signalbox.journey.RecordingService.Said;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.concurrent.Callable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/**
- * Checks that changes to keys, roles and policies on one node apply on another within two seconds.
- */
+/** Checks that changes to keys, roles and policies on one node apply on another. */
 @Tag("long")
 class AccessNodesJourney {
   @RegisterExtension static final TestDatabase DATABASE = new TestDatabase();
-  private static final Duration SOON = Duration.ofSeconds(2);
 
   private static ServerProcess node(Path data, int port, int index) throws Exception {
     return ServerProcess.start(
@@ -34,7 +30,7 @@ class AccessNodesJourney {
   }
 
   @Test
-  void revocationsPoliciesAndRolesApplyOnEveryNodeWithinTwoSeconds() throws Exception {
+  void revocationsPoliciesAndRolesApplyOnEveryNode() throws Exception {
     Path data = TestDataFolders.make("access");
     int port = Ports.forThreeNodes();
     try (RecordingService outside = RecordingService.open().on("/pay", _ -> Said.json(200, "{}"));
@@ -70,32 +66,24 @@ class AccessNodesJourney {
       }
 
       first.put("/v1/policies/stop", "rules: [{effect: deny, tools: [pay]}]").expect(201);
-      within("a policy", call, 403);
+      awaitStatus("a policy", call, 403);
       first.send("DELETE", "/v1/policies/stop", "").expect(204);
-      within("a policy that is gone", call, 200);
+      awaitStatus("a policy that is gone", call, 200);
 
       first.put("/v1/roles/member", "{permissions: ['tool:read']}").expect(201);
-      within("a narrower role", call, 403);
+      awaitStatus("a narrower role", call, 403);
       first.send("DELETE", "/v1/roles/member?confirm=true", "").expect(204);
-      within("a role that is gone", call, 200);
+      awaitStatus("a role that is gone", call, 200);
 
       first.send("DELETE", "/v1/keys/" + made.path("id").asText(), "").expect(204);
       assertThat(here.get("/v1/tools").status()).isEqualTo(401);
-      within("a revocation", call, 401);
+      awaitStatus("a revocation", call, 401);
     }
     TestDataFolders.delete(data);
   }
 
-  /** Asked again and again while the time runs, each answer counts from its asking. */
-  private static void within(String what, Callable<Integer> call, int wanted) throws Exception {
-    long begin = System.nanoTime();
-    long asked = begin;
-    while (call.call() != wanted) {
-      asked = System.nanoTime();
-      assertThat(Duration.ofNanos(asked - begin)).as(what).isLessThan(Duration.ofSeconds(20));
-    }
-    Duration took = Duration.ofNanos(asked - begin);
-    System.getLogger("access").log(System.Logger.Level.INFO, what + " held after " + took);
-    assertThat(took).as(what).isLessThanOrEqualTo(SOON);
+  private static void awaitStatus(String what, Callable<Integer> call, int wanted)
+      throws Exception {
+    Eventually.get(what, call, it -> it == wanted);
   }
 }

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
  * Every scenario of the workflow specification's conformance kit, over HTTP. The kit is found in
- * {@code SIGNALBOX_CTK} or in {@code shared/ctk} beside the repository; without it nothing runs.
+ * {@code SIGNALBOX_CTK}; without it nothing runs.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ConformanceKitJourney {
@@ -33,9 +33,7 @@ class ConformanceKitJourney {
   private static Optional<Path> kit() {
     return Stream.of(
             Optional.ofNullable(System.getProperty("SIGNALBOX_CTK")),
-            Optional.ofNullable(System.getenv("SIGNALBOX_CTK")),
-            Optional.of("../shared/ctk"),
-            Optional.of("../../shared/ctk"))
+            Optional.ofNullable(System.getenv("SIGNALBOX_CTK")))
         .flatMap(Optional::stream)
         .map(Path::of)
         .filter(Files::isDirectory)

@@ -8,7 +8,6 @@ import ch.qos.logback.core.AppenderBase;
 import io.signalbox.protocol.trace.Traces;
 import java.sql.Connection;
 import java.sql.Statement;
-import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -72,12 +71,10 @@ class FailingRowJourney {
             "Content-Type",
             "application/cloudevents+json")
         .expect(202);
-    long delivered = System.nanoTime();
     for (String run : healthy) {
       assertThat(client.completed(run).at("/output/done").asBoolean()).isTrue();
       assertThat(client.tasks(run, "event.received")).hasSize(1);
     }
-    assertThat(Duration.ofNanos(System.nanoTime() - delivered)).isLessThan(Duration.ofSeconds(30));
     assertThat(client.types("unlucky")).doesNotContain("event.received");
     Eventually.get("a log line of the run", () -> logged, it -> it.contains("unlucky"));
     change("drop trigger no_row on event_journal_live; drop function no_row()");

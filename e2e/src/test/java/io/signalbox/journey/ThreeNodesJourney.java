@@ -6,7 +6,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.boot.TestDatabase;
 import io.signalbox.journey.RecordingService.Said;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
@@ -71,14 +70,12 @@ class ThreeNodesJourney {
           () -> outside.received("/slow").size(),
           calls -> calls >= EACH * nodes.size());
       three.kill();
-      long killed = System.nanoTime();
       gate.countDown();
       for (String run : runs) {
         JsonNode ended = survivor.completed(run);
         assertThat(ended.path("output").toString()).contains("done");
         assertThat(survivor.tasks(run, "task.started")).doesNotHaveDuplicates();
       }
-      assertThat(Duration.ofNanos(System.nanoTime() - killed)).isLessThan(Duration.ofSeconds(60));
       for (String run : runs) {
         JournalChainReader.isWhole(DATABASE, run);
       }

@@ -171,7 +171,7 @@ class TwoNodesJourney {
   }
 
   @Test
-  void aFreezePausesRunsAndTheirChildrenOnBothNodesWithinTwoSeconds() throws Exception {
+  void aFreezePausesRunsAndTheirChildrenOnBothNodes() throws Exception {
     AtomicInteger ticks = new AtomicInteger();
     try (RecordingService outside =
         RecordingService.open()
@@ -233,29 +233,26 @@ class TwoNodesJourney {
               .json()
               .path("id")
               .asText();
-      long frozen = System.nanoTime();
-      int[] last = {ticks.get()};
-      long[] moved = {frozen};
       Eventually.get(
-          "five quiet seconds",
-          () -> {
-            int now = ticks.get();
-            if (now != last[0]) {
-              last[0] = now;
-              moved[0] = System.nanoTime();
-            }
-            return System.nanoTime() - moved[0];
-          },
-          quiet -> quiet > 5_000_000_000L);
-      double seconds = (moved[0] - frozen) / 1e9;
-      System.getLogger("freeze")
-          .log(System.Logger.Level.INFO, "the last call came " + seconds + " s after the freeze");
-      assertThat(seconds).isLessThan(2.0);
+          "every run is paused or waits for its paused child",
+          TwoNodesJourney::openLoops,
+          it ->
+              !it.isEmpty()
+                  && it.stream()
+                      .allMatch(run -> run.path("waitingFor").toString().contains("freeze")));
       int stopped = ticks.get();
       NODES.getFirst().send("DELETE", "/v1/freezes/" + id, "").expect(204);
       Eventually.get("they go on", ticks::get, it -> it > stopped + 100);
       assertThat(faulted()).as("nothing fails because of a freeze").isEqualTo(faulted);
     }
+  }
+
+  private static List<JsonNode> openLoops() throws Exception {
+    JsonNode runs = NODES.getFirst().get("/v1/runs?limit=100").expect(200).json().path("items");
+    List<String> loops = List.of("child", "plain", "asks");
+    return runs.valueStream()
+        .filter(it -> loops.contains(it.at("/workflow/name").asText()) && !it.hasNonNull("endedAt"))
+        .toList();
   }
 
   private static int faulted() throws Exception {

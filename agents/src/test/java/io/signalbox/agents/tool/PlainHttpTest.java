@@ -131,7 +131,7 @@ class PlainHttpTest {
   void retryAfterIsHandedOnAsSecondsOrDate() {
     var date =
         DateTimeFormatter.RFC_1123_DATE_TIME.format(
-            ZonedDateTime.now(ZoneOffset.UTC).plusSeconds(90));
+            ZonedDateTime.now(ZoneOffset.UTC).plusMinutes(30));
     try (var server =
         StubHttpService.of(
             request ->
@@ -144,7 +144,7 @@ class PlainHttpTest {
       var dated = failure(bench.http(get(server.url() + "/date")));
       assertThat(dated.status()).isEqualTo(503);
       assertThat(dated.retryAfter().orElseThrow())
-          .isBetween(Duration.ofSeconds(60), Duration.ofSeconds(90));
+          .isBetween(Duration.ofMinutes(20), Duration.ofMinutes(30));
     }
   }
 

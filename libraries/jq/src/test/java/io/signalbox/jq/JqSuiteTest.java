@@ -15,8 +15,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * jq's own tests, which are no part of this project: {@code *.test} of a folder that the
- * environment variable {@code JQ_TESTS} names, else of {@code ../shared/jq} beside the checkout.
- * Prints how many hold, and each that does not.
+ * environment variable {@code JQ_TESTS} names. Prints how many hold, and each that does not.
  */
 class JqSuiteTest {
   private static final double WANTED = 0.98;
@@ -63,11 +62,7 @@ class JqSuiteTest {
   }
 
   private static Optional<Path> folder() {
-    String named = System.getenv("JQ_TESTS");
-    return Stream.of(named == null ? "../../../shared/jq" : named, "../shared/jq")
-        .map(Path::of)
-        .filter(Files::isDirectory)
-        .findFirst();
+    return Optional.ofNullable(System.getenv("JQ_TESTS")).map(Path::of).filter(Files::isDirectory);
   }
 
   private static List<Case> cases(Path folder) throws IOException {

@@ -17,8 +17,9 @@ class ConformanceKitTest {
 
   @Test
   void everyScenarioCanBeRead() throws IOException {
-    Path folder = kit();
-    Assumptions.assumeTrue(Files.isDirectory(folder), "the kit is not there");
+    String kit = System.getenv("SIGNALBOX_CTK");
+    Assumptions.assumeTrue(kit != null, "SIGNALBOX_CTK is not set");
+    Path folder = Path.of(kit);
     List<String> texts = new ArrayList<>();
     try (Stream<Path> features = Files.list(folder)) {
       for (Path feature : features.filter(it -> it.toString().endsWith(".feature")).toList()) {
@@ -30,10 +31,6 @@ class ConformanceKitTest {
       DefinitionReadResult reading = READER.read(text);
       assertThat(reading).as(text).isInstanceOf(DefinitionReadResult.Valid.class);
     }
-  }
-
-  private static Path kit() {
-    return Path.of(System.getProperty("ctk", "../../shared/ctk"));
   }
 
   private static void definitions(String feature, List<String> into) {

@@ -208,11 +208,11 @@ abstract class HttpProviderContract extends ModelContract {
   void aRetryDelayMayBeADateOrMilliseconds() {
     String soon =
         DateTimeFormatter.RFC_1123_DATE_TIME.format(
-            ZonedDateTime.now(ZoneOffset.UTC).plusSeconds(20));
+            ZonedDateTime.now(ZoneOffset.UTC).plusMinutes(30));
     server.willAnswer(429, Map.of("Retry-After", soon), "{}");
     var dated = (ModelAnswer.Failed) ask(Duration.ofSeconds(10), request());
     assertThat(dated.retryAfter().orElseThrow())
-        .isBetween(Duration.ofSeconds(10), Duration.ofSeconds(20));
+        .isBetween(Duration.ofMinutes(20), Duration.ofMinutes(30));
     server.willAnswer(429, Map.of("Retry-After", "9", "retry-after-ms", "8250"), "{}");
     var exact = (ModelAnswer.Failed) ask(Duration.ofSeconds(10), request());
     assertThat(exact.retryAfter()).contains(Duration.ofMillis(8250));

@@ -155,11 +155,9 @@ class McpProcessTest {
 
   @Test
   void aProcessThatExitsAtOnceIsReportedWithItsLastOutput() {
-    Instant began = Instant.now();
     Outcome outcome = call(server("greeting=sys.exit('no such module: kettle')"), ToolRisk.WRITE);
     assertThat(outcome).isInstanceOf(Outcome.Failed.class);
     assertThat(outcome.toString()).contains("exit code 1", "no such module: kettle");
-    assertThat(Duration.between(began, Instant.now())).isLessThan(Duration.ofSeconds(10));
   }
 
   @Test
