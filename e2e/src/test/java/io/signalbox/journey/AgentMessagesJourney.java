@@ -216,7 +216,8 @@ class AgentMessagesJourney implements HandoffScenarios {
       client
           .put(
               "/v1/policies/told",
-              "rules: [{effect: ask, approvers: [admin], tools: ['%s']}]".formatted(InternalTools.TELL))
+              "rules: [{effect: ask, approvers: [admin], tools: ['%s']}]"
+                  .formatted(InternalTools.TELL))
           .expect(201);
       assertThat(retry(run).at("/error/detail").asText()).contains("needs an approval");
       client.send("DELETE", "/v1/policies/told", "").expect(204);
