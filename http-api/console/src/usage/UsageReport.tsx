@@ -54,7 +54,7 @@ export function UsageReport({ rows, period, interval, filters, dimension, metric
         <Notice>The cost leaves out {countOf(totals.unpriced, 'call')} of unknown cost. Such a call was lost with its node, or its model has no price. The page Calls shows which.</Notice>
       )}
       {totals.estimated > 0 && (
-        <Notice>The cost includes {countOf(totals.estimated, 'call')} at an estimated cost. Such a call ended early, or its model or a hosted tool has no price. <code>signalbox prices import</code> imports current prices.</Notice>
+        <Notice>The cost includes {countOf(totals.estimated, 'call')} at an estimated cost. Such a call ended early, or its model or a hosted tool has no price. <code>signalbox models prices import</code> imports current prices.</Notice>
       )}
       <Card title={`${label} by ${interval}`}>
         <Suspense fallback={<div className={css.chart} />}><DailyChart days={days} series={series} metric={metric} /></Suspense>
