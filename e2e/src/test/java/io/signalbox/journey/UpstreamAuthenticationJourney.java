@@ -53,7 +53,7 @@ class UpstreamAuthenticationJourney {
             Map.of("SIGNALBOX_OUTBOUND_CA_FILE", authority.certificate().toString()),
             "--port",
             "0",
-            "--database",
+            "--db-url",
             LiveGateway.address(DATABASE),
             "--config",
             settings.toString());
