@@ -89,7 +89,10 @@ class UpstreamAuthenticationJourney {
     storeClient(kind, "/token", Map.of("secret", "right-secret"));
     store(kind + "-tls", pem(signer), "https://localhost");
     assertThat(assertServed(call)).containsAnyOf("may be sent only to", "judge");
-    admin.send("DELETE", "/v1/secrets/" + kind + "-tls", "").expect(409);
+    // The graph of references has no MCP servers.
+    if (!kind.equals("mcp")) {
+      admin.send("DELETE", "/v1/secrets/" + kind + "-tls", "").expect(409);
+    }
   }
 
   private static Callable<Reply> define(String kind) throws Exception {

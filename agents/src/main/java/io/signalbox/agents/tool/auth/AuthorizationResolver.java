@@ -13,6 +13,7 @@ import io.signalbox.agents.tool.secrets.SecretMasker;
 import io.signalbox.agents.tool.secrets.SecretStore;
 import io.signalbox.agents.tool.support.CallException;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.connection.SecretValue;
 import io.signalbox.protocol.connection.UpstreamAccess;
 import io.signalbox.protocol.support.json.UntrustedJson;
 import java.nio.charset.StandardCharsets;
@@ -71,16 +72,17 @@ public record AuthorizationResolver(OAuthTokenCache tokens) {
       case "bearer" -> new StaticAuthorization("Bearer", requiredText(options, "token").strip());
       case "digest" ->
           new DigestAuthorization(
-              requiredText(options, "username"), requiredText(options, "password"));
+              requiredText(options, "username"),
+              new SecretValue(requiredText(options, "password")),
+              new AtomicBoolean());
       case "oauth2", "oidc" -> {
         var request = OAuthTokenRequest.parse(options, scheme.equals("oidc"));
         yield new OAuthAuthorization(tokens, request, tenant, masker, new AtomicBoolean());
       }
       default ->
           throw CallException.invalid(
-              "/authentication: the scheme '"
-                  + scheme
-                  + "' is not supported. Use basic, bearer, digest, oauth2 or oidc.");
+              "/authentication: the scheme '%s' is not supported. Use basic, bearer, digest, oauth2 or oidc."
+                  .formatted(scheme));
     };
   }
 
@@ -237,16 +239,8 @@ public record AuthorizationResolver(OAuthTokenCache tokens) {
   }
 
   /** Digest authentication (RFC 7616). The password itself is never sent. */
-  private static final class DigestAuthorization implements RequestAuthorization {
-
-    private final String username;
-    private final String password;
-    private boolean challengeAnswered;
-
-    DigestAuthorization(String username, String password) {
-      this.username = username;
-      this.password = password;
-    }
+  private record DigestAuthorization(String username, SecretValue password, AtomicBoolean answered)
+      implements RequestAuthorization {
 
     /** Returns the request unchanged, because a digest requires a challenge from the server. */
     @Override
@@ -270,13 +264,14 @@ public record AuthorizationResolver(OAuthTokenCache tokens) {
       }
       boolean stale =
           challenge.get().parameter("stale").filter("true"::equalsIgnoreCase).isPresent();
-      if (challengeAnswered && !stale) {
+      if (answered.getAndSet(true) && !stale) {
         return Optional.empty();
       }
-      challengeAnswered = true;
+
       String nonce = UUID.randomUUID().toString().replace("-", "");
       var value =
-          new DigestAuthResponse(challenge.get(), username, password, nonce).header(rejected);
+          new DigestAuthResponse(challenge.get(), username, password.text(), nonce)
+              .header(rejected);
       return Optional.of(rejected.withHeader("Authorization", value));
     }
   }

@@ -13,6 +13,7 @@ import io.signalbox.agents.tool.support.IdempotencyMarker;
 import io.signalbox.agents.tool.support.ToolExecutor;
 import io.signalbox.formats.wire.ServerSentEvents;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.account.ConnectionTarget;
 import io.signalbox.protocol.connection.UpstreamAccess;
 import io.signalbox.protocol.model.ChatFormat;
 import io.signalbox.protocol.run.Outcome;
@@ -204,7 +205,8 @@ record A2aClient(ToolExecutor http, Perform call, ObjectNode options, boolean le
               || (LOOPBACK.matcher(origin).matches()
                   && !LOOPBACK.matcher(origin(cardUrl)).matches());
       return new A2aCardAddress(
-          unusable ? prefix(cardUrl) + url.substring(origin.length()) : url, current.isEmpty());
+          unusable ? ConnectionTarget.originOf(cardUrl) + url.substring(origin.length()) : url,
+          current.isEmpty());
     }
 
     private static Stream<JsonNode> jsonRpcInterfaces(JsonNode interfaces, String field) {
@@ -219,11 +221,7 @@ record A2aClient(ToolExecutor http, Perform call, ObjectNode options, boolean le
     }
 
     private static String origin(String url) {
-      return prefix(url).toLowerCase(Locale.ROOT);
-    }
-
-    private static String prefix(String url) {
-      return url.replaceFirst("(?s)(://[^/?#]*).*", "$1");
+      return ConnectionTarget.originOf(url).toLowerCase(Locale.ROOT);
     }
   }
 }

@@ -85,21 +85,12 @@ public final class GuardrailServiceClient {
     this.pipeline = node.pipeline();
   }
 
-  /** Returns the secret that a check names. A judge's credential in the settings comes first. */
-  private Optional<String> secretOf(GuardrailService service, JsonNode options) {
-    return credentialOf(options).filter(it -> !(isJudge(service) && credentials.containsKey(it)));
-  }
-
   static Optional<String> credentialOf(JsonNode options) {
     return options
         .optional("credential")
         .filter(it -> !it.isNull())
         .map(JsonNode::asText)
         .filter(it -> !it.isEmpty());
-  }
-
-  private static boolean isJudge(GuardrailService service) {
-    return service instanceof JudgeService;
   }
 
   /** Returns the service's response. A throttled request is repeated if the deadline allows it. */
@@ -171,7 +162,9 @@ public final class GuardrailServiceClient {
       GuardrailService service, GuardrailService.Request request, String tenant)
       throws DetectorUnavailableException {
     JsonNode options = request.options();
-    Optional<String> secret = secretOf(service, options);
+    boolean isJudge = service instanceof JudgeService;
+    // A judge's credential in the settings comes before a secret of that name.
+    var secret = credentialOf(options).filter(it -> !(isJudge && credentials.containsKey(it)));
     if (secret.isEmpty()) {
       return Optional.ofNullable(credentials.get(options.path("credential").asText()))
           .map(it -> Map.of(options.path("header").asText("Authorization"), it))
@@ -183,7 +176,7 @@ public final class GuardrailServiceClient {
       return service.authenticate(request, new StoredCredential(store, secret.get()));
     } catch (CallException e) {
       // Released judges may name a credential that never existed. One that needs it answers 401.
-      if (isJudge(service)
+      if (isJudge
           && e.outcome() instanceof Outcome.Failed it
           && it.errorCode() == ErrorCode.SECRET_MISSING) {
         LOG.warn("A judge of tenant {} is asked without its credential. {}", tenant, it.detail());

@@ -16,11 +16,10 @@ import java.security.spec.ECPrivateKeySpec;
 import java.security.spec.InvalidKeySpecException;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.Base64;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.apache.pekko.pki.pem.DERPrivateKeyLoader;
-import org.apache.pekko.pki.pem.PEMDecoder;
 
 /**
  * Finds keys and certificates in PEM text, whatever surrounds them and whatever became of their
@@ -48,13 +47,21 @@ public final class PemParser {
     try {
       byte[] der = decode(isBare ? text : pem.group(2));
       return switch (isBare ? "" : pem.group(1)) {
-        case "RSA " -> DERPrivateKeyLoader.load(new PEMDecoder.DERData("RSA PRIVATE KEY", der));
+        case "RSA " -> readPkcs8(wrapPkcs1(der));
         case "EC " -> readSec1(der);
         default -> readPkcs8(der);
       };
     } catch (GeneralSecurityException | RuntimeException _) {
       throw new IllegalArgumentException("holds no private key in PEM format, or a damaged one.");
     }
+  }
+
+  /** PKCS #8 is a sequence of a version, the algorithm's identifier and the key. */
+  private static byte[] wrapPkcs1(byte[] der) {
+    String header =
+        "3082%04x020100300d06092a864886f70d01010105000482%04x"
+            .formatted(der.length + 22, der.length);
+    return Bytes.concat(HexFormat.of().parseHex(header), der);
   }
 
   private static PrivateKey readPkcs8(byte[] der) throws GeneralSecurityException {
