@@ -97,8 +97,8 @@ final class FakeCatalog implements Catalog {
   }
 
   @Override
-  public CompletionStage<?> requireTool(String tenant, String tool) {
-    return get(tenant, "tool", tool);
+  public CompletionStage<?> require(String tenant, String kind, String name) {
+    return get(tenant, kind, name);
   }
 
   @Override

@@ -59,7 +59,8 @@ public final class SharedServicesModule {
                 ConversationEntity.KEY,
                 it -> ConversationEntity.create(it.getEntityId(), it.getShard()))
             .withRole(NodeRole.RUNTIME.text()));
-    PostgresThreadStore threads = new PostgresThreadStore(database, keys);
+    PostgresThreadStore threads =
+        new PostgresThreadStore(database, keys, system.executionContext());
     MemoryServices memory = startMemory.get();
 
     scheduleMaintenance(system, "threads", threads::runMaintenance);
@@ -80,7 +81,8 @@ public final class SharedServicesModule {
     var mcpRequests =
         new McpUpgradeBridge(recorder, database, () -> FormatLevel.of(system).atLeast(9));
     scheduleMaintenance(system, "the MCP requests of release 0.5", mcpRequests::sweep);
-    SessionJournalReader journals = new JdbcSessionJournals(database, keys);
+    SessionJournalReader journals =
+        JdbcSessionJournals.create(database, keys, system.executionContext());
     return new SharedAgentServices(
         new ConversationService(sharding, database, keys),
         journals,

@@ -22,6 +22,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
 
 class RemoteReplyFinderTest {
@@ -47,8 +49,8 @@ class RemoteReplyFinderTest {
     }
 
     @Override
-    public Optional<Owner> findOwner(SessionId session) {
-      return Optional.empty();
+    public CompletionStage<Optional<Owner>> loadOwner(SessionId session) {
+      return CompletableFuture.completedStage(Optional.empty());
     }
 
     @Override

@@ -35,7 +35,7 @@ record SimulatedStorage(SimulatedCluster cluster) implements SessionJournalReade
   }
 
   @Override
-  public Optional<Owner> findOwner(SessionId session) {
+  public CompletionStage<Optional<Owner>> loadOwner(SessionId session) {
     throw new UnsupportedOperationException("The owners of sessions are not simulated.");
   }
 

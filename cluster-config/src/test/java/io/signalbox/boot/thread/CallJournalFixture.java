@@ -72,7 +72,7 @@ final class CallJournalFixture implements AutoCloseable {
             id,
             database,
             threads.keys,
-            new PostgresThreadStore(database, threads.keys),
+            new PostgresThreadStore(database, threads.keys, Runnable::run),
             outage,
             settings);
   }

@@ -300,7 +300,8 @@ class CallJournalTest extends CallJournalHarness {
             });
 
     Blocking.await(
-        new PostgresThreadStore(new Database(pool, threads.database.threads()), threads.keys)
+        new PostgresThreadStore(
+                new Database(pool, threads.database.threads()), threads.keys, Runnable::run)
             .record(List.of(attempt), Optional.empty()));
 
     assertThat(threads.number("select count(*) from model_call where tenant = ?", threads.tenant))

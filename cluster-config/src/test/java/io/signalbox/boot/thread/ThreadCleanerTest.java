@@ -148,7 +148,8 @@ class ThreadCleanerTest {
 
   @Test
   void aSharedRowLosesTheMessageThatOnlyTheErasedRunSent() {
-    ThreadStore plain = new PostgresThreadStore(threads.database, ContentKeyStore.disabled());
+    ThreadStore plain =
+        new PostgresThreadStore(threads.database, ContentKeyStore.disabled(), Runnable::run);
     StoredCall erased = threads.store(plain, Optional.empty(), chat("a", "b", "Zq7secret"), true);
     threads.store(plain, Optional.empty(), chat("a", "b", "harmless"), true);
     String find = "select count(*) from model_segment where position('Zq7secret' in content) > 0";

@@ -69,7 +69,7 @@ final class ThreadFixture {
   }
 
   PostgresThreadStore anotherNode() {
-    return new PostgresThreadStore(database, keys);
+    return new PostgresThreadStore(database, keys, Runnable::run);
   }
 
   static ClientRequest request(ModelApi api, String body) {

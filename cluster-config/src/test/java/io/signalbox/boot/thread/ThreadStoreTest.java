@@ -150,7 +150,8 @@ class ThreadStoreTest {
   void contentIsEncryptedOrIsNotKeptAtAll() {
     String find = "select count(*) from model_segment where position(? in content) > 0";
     byte[] secret = "Zq7secret".getBytes(StandardCharsets.UTF_8);
-    ThreadStore plain = new PostgresThreadStore(threads.database, ContentKeyStore.disabled());
+    ThreadStore plain =
+        new PostgresThreadStore(threads.database, ContentKeyStore.disabled(), Runnable::run);
     threads.store(chat("Zq7secret"));
     assertThat(threads.load(threads.store(plain, Optional.of("a"), chat("Zq7secret"), false)))
         .isEmpty();

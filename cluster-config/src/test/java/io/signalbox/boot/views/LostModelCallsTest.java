@@ -141,7 +141,9 @@ class LostModelCallsTest {
             TokenUsage.NONE,
             Optional.empty());
     new PostgresThreadStore(
-            new Database(pool, Thread::startVirtualThread), ContentKeyStore.disabled())
+            new Database(pool, Thread::startVirtualThread),
+            ContentKeyStore.disabled(),
+            Runnable::run)
         .record(List.of(call), Optional.empty())
         .toCompletableFuture()
         .join();

@@ -62,7 +62,7 @@ public final class ChatSessions {
     if (call.query("owner").isPresent()) {
       throw ProblemException.invalid("A chat is the caller's own session, so it takes no owner.");
     }
-    var _ = Blocking.await(target.find(sources.modules(), call));
+    var _ = Blocking.await(target.require(sources.modules(), call));
     return new ChatSession(this, call, target.agent(), session);
   }
 

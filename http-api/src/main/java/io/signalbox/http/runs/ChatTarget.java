@@ -82,6 +82,13 @@ public record ChatTarget(boolean isCrew, String name) {
     return CrewAgent.mayMessage(rights, agent());
   }
 
+  /** Fails as {@link #find} does, but reads no definition from the database. */
+  public CompletionStage<?> require(ModuleClients modules, ApiCall call) {
+    return isCrew
+        ? find(modules, call)
+        : modules.catalogFor(call).require(call.tenant(), ResourceId.AGENT, name);
+  }
+
   /** Finds the stored agent or crew, or fails with 404 if the caller may not use it. */
   public CompletionStage<CatalogResource> find(ModuleClients modules, ApiCall call) {
     Catalog catalog = modules.catalogFor(call);

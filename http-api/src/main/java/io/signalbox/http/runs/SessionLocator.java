@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
 import java.util.function.Predicate;
 
 /**
@@ -45,9 +46,9 @@ public record SessionLocator(SessionJournalReader journals) {
         || name.isEmpty()) {
       return CompletableFuture.completedStage(request);
     }
-    return Blocking.runOnVirtualThread(
-        () -> {
-          SessionId session = findOwn(call, request.input().path("agent").asText(), name);
+    var own = loadOwn(call, request.input().path("agent").asText(), name);
+    return own.thenApply(
+        session -> {
           ObjectNode input = Json.object().setAll((ObjectNode) request.input());
           return new RunStarter.StartRequest(
               request.namespace(),
@@ -62,7 +63,15 @@ public record SessionLocator(SessionJournalReader journals) {
 
   /** Returns the session to which the caller's messages go. It need not exist yet. */
   public SessionId findOwn(ApiCall call, String agent, String name) {
-    SessionId session = locate(call, agent, name, call.caller().owner(), _ -> false).id();
+    return Blocking.await(loadOwn(call, agent, name));
+  }
+
+  private CompletionStage<SessionId> loadOwn(ApiCall call, String agent, String name) {
+    return locate(call, agent, name, call.caller().owner(), _ -> false)
+        .thenApply(it -> requireStorable(it.id(), name));
+  }
+
+  private static SessionId requireStorable(SessionId session, String name) {
     if (session.text().length() > MAX_ID_LENGTH) {
       throw ProblemException.invalid(
           "The name of the session %s is too long for this agent and caller. Shorten it by %s characters."
@@ -84,7 +93,8 @@ public record SessionLocator(SessionJournalReader journals) {
     Visibility visibility = visibility(call);
     Predicate<Owner> mayRead =
         it -> named.isEmpty() && visibility.accessTo(it).allows(AccessLevel.READ);
-    Located found = locate(call, agent, name, named.orElse(call.caller().owner()), mayRead);
+    Located found =
+        Blocking.await(locate(call, agent, name, named.orElse(call.caller().owner()), mayRead));
     if (!visibility.accessTo(found.owner()).allows(AccessLevel.READ)) {
       throw missing();
     }
@@ -107,28 +117,32 @@ public record SessionLocator(SessionJournalReader journals) {
     return isReadable;
   }
 
-  private Located locate(
+  private CompletionStage<Located> locate(
       ApiCall call, String agent, String name, Owner owner, Predicate<Owner> acceptsOther) {
     SessionId own = new SessionId(call.tenant(), agent, OwnedNames.of(name, owner));
-    Optional<Owner> stored = journals.findOwner(own);
-    if (stored.isPresent() || owner.endUser().isPresent()) {
-      var team = stored.flatMap(Owner::team).filter(_ -> owner.endUser().isEmpty()).or(owner::team);
-      return new Located(own, new Owner(owner.principal(), team, owner.endUser()));
-    }
     SessionId plain = new SessionId(call.tenant(), agent, OwnedNames.plain(name));
-    Optional<Owner> first = journals.findOwner(plain);
-    boolean takesPlainName =
-        OwnedNames.isSame(owner, call.caller().owner()) && takesPlainNames(call, agent);
-    if (first.isEmpty()) {
-      return new Located(takesPlainName ? plain : own, owner);
-    }
-    // An early or unreadable journal names no sender. Its caller must not get an empty session.
-    boolean hasNoSender = first.get().equals(Owner.ADMINISTRATORS);
-    return OwnedNames.isSame(first.get(), owner)
-            || (hasNoSender && takesPlainName)
-            || acceptsOther.test(first.get())
-        ? new Located(plain, first.get())
-        : new Located(own, owner);
+    BiFunction<Optional<Owner>, Optional<Owner>, Located> choose =
+        (stored, first) -> {
+          if (stored.isPresent() || owner.endUser().isPresent()) {
+            var team =
+                stored.flatMap(Owner::team).filter(_ -> owner.endUser().isEmpty()).or(owner::team);
+            return new Located(own, new Owner(owner.principal(), team, owner.endUser()));
+          }
+          boolean takesPlainName =
+              OwnedNames.isSame(owner, call.caller().owner()) && takesPlainNames(call, agent);
+          if (first.isEmpty()) {
+            return new Located(takesPlainName ? plain : own, owner);
+          }
+          // An early or unreadable journal names no sender. Its caller must not get an empty
+          // session.
+          boolean hasNoSender = first.get().equals(Owner.ADMINISTRATORS);
+          return OwnedNames.isSame(first.get(), owner)
+                  || (hasNoSender && takesPlainName)
+                  || acceptsOther.test(first.get())
+              ? new Located(plain, first.get())
+              : new Located(own, owner);
+        };
+    return journals.loadOwner(own).thenCombine(journals.loadOwner(plain), choose);
   }
 
   /** The workflows of every namespace can write to a plain name, unless teams are separated. */

@@ -4,11 +4,13 @@ import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.access.Visibility;
+import io.signalbox.protocol.support.concurrent.Blocking;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 
-/** Reads session journals. Every method blocks and may throw {@link RefusalException}. */
+/** Reads session journals. Methods block and may throw {@link RefusalException}. */
 public interface SessionJournalReader {
   /**
    * Returns the next event batches after the given number of rows. The list is empty only at the
@@ -20,7 +22,12 @@ public interface SessionJournalReader {
   List<SessionEvent> eventsOf(MessageContext.MessageRef message);
 
   /** Returns the owner of a session that has a history. */
-  Optional<Owner> findOwner(SessionId session);
+  default Optional<Owner> findOwner(SessionId session) {
+    return Blocking.await(loadOwner(session));
+  }
+
+  /** Like {@link #findOwner}, but does not block. Concurrent requests share a statement. */
+  CompletionStage<Optional<Owner>> loadOwner(SessionId session);
 
   /** Returns the oldest 500 visible sessions that are paused or hold an undelivered message. */
   List<HaltedSession> findHalted(String tenant, Visibility visibility);

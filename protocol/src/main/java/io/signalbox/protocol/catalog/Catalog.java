@@ -60,8 +60,11 @@ public interface Catalog {
   /** Gets an agent, tool or other resource by name. Built-in tools exist without being deployed. */
   CompletionStage<Found> get(String tenant, String kind, String name);
 
-  /** Fails unless the tool exists. This precedes every tool call, so it is answered from memory. */
-  CompletionStage<?> requireTool(String tenant, String tool);
+  /**
+   * Fails unless the resource exists. This precedes every tool call and every message, so tools and
+   * agents are found in memory.
+   */
+  CompletionStage<?> require(String tenant, String kind, String name);
 
   /** Lists the latest version of each resource of a kind, newest first. */
   CompletionStage<Page> list(String tenant, String kind, int limit, Optional<String> cursor);

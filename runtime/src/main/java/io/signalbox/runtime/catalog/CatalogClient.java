@@ -209,16 +209,22 @@ record CatalogClient(
   }
 
   @Override
-  public CompletionStage<?> requireTool(String tenant, String tool) {
+  public CompletionStage<?> require(String tenant, String kind, String name) {
     return submit(
         operation -> {
-          operation.requireVisible(ResourceId.TOOL, tool);
+          operation.requireVisible(kind, name);
+          TenantRules rules = node.catalogs.current(tenant).rules();
           boolean isKnown =
-              node.catalogs.current(tenant).rules().tools().containsKey(tool)
-                  || Set.of(InternalTools.SEARCH, InternalTools.ADD).contains(tool);
+              switch (kind) {
+                case ResourceId.AGENT -> rules.agents().containsKey(name);
+                case ResourceId.TOOL ->
+                    rules.tools().containsKey(name)
+                        || Set.of(InternalTools.SEARCH, InternalTools.ADD).contains(name);
+                default -> false;
+              };
           return isKnown
-              ? completedStage(tool)
-              : find(operation, tenant, ResourceId.TOOL, tool).thenApply(_ -> tool);
+              ? completedStage(name)
+              : find(operation, tenant, kind, name).thenApply(_ -> name);
         });
   }
 

@@ -108,9 +108,15 @@ public record Database(
     try {
       return callBlocking(work);
     } catch (SQLException e) {
-      LoggerFactory.getLogger(Database.class).warn("A database operation failed: {}", e.toString());
-      throw RefusalException.busy(DatabaseFailureMessage.of(e))
-          .withCode(ErrorCode.DATABASE_UNAVAILABLE);
+      throw refusalFor(e);
     }
+  }
+
+  /** Logs a database failure, and returns the refusal that asks the caller to retry. */
+  public static RefusalException refusalFor(Throwable failure) {
+    LoggerFactory.getLogger(Database.class)
+        .warn("A database operation failed: {}", failure.toString());
+    return RefusalException.busy(DatabaseFailureMessage.of(failure))
+        .withCode(ErrorCode.DATABASE_UNAVAILABLE);
   }
 }

@@ -57,11 +57,12 @@ public final class PostgresThreadStore implements ThreadStore {
   private final PastCallFinder pastCalls;
   private final ThreadCache cache = new ThreadCache();
 
-  public PostgresThreadStore(Database database, ContentKeyStore keys) {
+  /** Creates a store whose commits wait for the work in the queue of {@code callers}. */
+  public PostgresThreadStore(Database database, ContentKeyStore keys, Executor callers) {
     this.database = database;
     this.keys = keys;
     this.pastCalls = new PastCallFinder(database, keys);
-    this.writer = new ThreadWriter(database, keys);
+    this.writer = new ThreadWriter(database, keys, callers);
     database.serverChanges().subscribe(cache::discard);
   }
 

@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
@@ -48,10 +49,11 @@ final class ThreadWriter {
   private final StatementBatcher<ThreadWrite, Boolean> batcher;
   private final AtomicLong waitingBytes = new AtomicLong();
 
-  ThreadWriter(Database database, ContentKeyStore keys) {
+  ThreadWriter(Database database, ContentKeyStore keys, Executor callers) {
     this.database = database;
     this.keys = keys;
-    var threads = StatementBatcher.threads("threads", LIMITS.lanes());
+    var threads =
+        StatementBatcher.viaQueueOf(callers, StatementBatcher.threads("threads", LIMITS.lanes()));
     this.batcher =
         new StatementBatcher<>(database.pool()::getConnection, threads, LIMITS, this::execute);
   }

@@ -1,5 +1,6 @@
 package io.signalbox.runtime.view;
 
+import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.access.OwnedNames;
@@ -17,6 +18,7 @@ import io.signalbox.runtime.encryption.DecryptingRowReader;
 import io.signalbox.runtime.storage.Database;
 import io.signalbox.runtime.storage.EntityJournalReader;
 import io.signalbox.runtime.storage.Sql;
+import io.signalbox.runtime.storage.StatementBatcher;
 import io.signalbox.runtime.storage.VisibilitySql;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -25,13 +27,39 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 
 /** Reads the rows of sessions directly from the journal. */
-public record JdbcSessionJournals(Database database, ContentKeyStore keys)
+public record JdbcSessionJournals(
+    Database database, ContentKeyStore keys, StatementBatcher<SessionId, Optional<Owner>> owners)
     implements SessionJournalReader {
   private static final int PAGE_SIZE = 200;
   private static final SessionEventBatch DELETED_ROW =
       new SessionEventBatch(Instant.EPOCH, "", List.of(), false);
+
+  private static final StatementBatcher.Limits LIMITS =
+      new StatementBatcher.Limits(2, 256, 100_000);
+
+  /** Finds the oldest live row of each session that has rows. The last row is never archived. */
+  private static final String OLDEST_ROWS =
+      """
+      select n, case when sequence_number = 1 and deleted_rows(id) is null then event_payload end as first_row
+      from unnest(?::text[]) with ordinality q(id, n), lateral (select sequence_number, event_payload
+        from event_journal_live where persistence_id = id order by sequence_number limit 1) oldest
+      """;
+
+  /** Creates a reader whose batches wait for the work in the queue of {@code callers}. */
+  public static JdbcSessionJournals create(
+      Database database, ContentKeyStore keys, Executor callers) {
+    Executor threads =
+        StatementBatcher.viaQueueOf(callers, StatementBatcher.threads("owners", LIMITS.lanes()));
+    var owners =
+        new StatementBatcher<>(
+            database.pool()::getConnection, threads, LIMITS, JdbcSessionJournals::findOwners);
+    return new JdbcSessionJournals(database, keys, owners);
+  }
 
   @Override
   public List<SessionEventBatch> readAfter(SessionId session, long rows) {
@@ -69,26 +97,60 @@ public record JdbcSessionJournals(Database database, ContentKeyStore keys)
   }
 
   @Override
-  public Optional<Owner> findOwner(SessionId session) {
-    return database.callOrRefuse(connection -> findOwner(connection, session));
+  public CompletionStage<Optional<Owner>> loadOwner(SessionId session) {
+    // No stored name has this character, and it would fail the statement for all other callers.
+    if (session.text().indexOf('\0') >= 0) {
+      return CompletableFuture.failedStage(
+          RefusalException.invalid(
+              "The name of an agent or a session cannot contain the character NUL."));
+    }
+    return owners
+        .submit(session)
+        .exceptionallyCompose(it -> CompletableFuture.failedStage(Database.refusalFor(it)));
   }
 
-  /** The first row nearly always names the owner. It is read without its encrypted content. */
+  /** The first row nearly always names the owner, so few sessions need a search of their own. */
+  private static List<Optional<Owner>> findOwners(Connection connection, List<SessionId> sessions)
+      throws SQLException {
+    List<Optional<Owner>> found =
+        new ArrayList<>(Collections.nCopies(sessions.size(), Optional.empty()));
+    Sql.RowHandler collect =
+        row -> {
+          int index = row.getInt("n") - 1;
+          SessionId session = sessions.get(index);
+          var owner =
+              Optional.ofNullable(row.getBytes("first_row")).flatMap(it -> ownerIn(session, it));
+          found.set(index, owner.isPresent() ? owner : findOwner(connection, session));
+        };
+    Sql.forEach(
+        connection,
+        OLDEST_ROWS,
+        collect,
+        sessions.stream().map(it -> "session|" + it.text()).toList());
+    return found;
+  }
+
+  /** Reads the row without its encrypted content. */
+  private static Optional<Owner> ownerIn(SessionId session, byte[] row) {
+    String id = "session|" + session.text();
+    return UnreadableRows.read(
+            "event_journal",
+            id,
+            () ->
+                JournalRow.read(row, SessionEventBatch.class).batch().facts().stream()
+                    .flatMap(it -> SessionOwners.of(session, it).stream())
+                    .findFirst())
+        .orElse(Optional.of(Owner.ADMINISTRATORS));
+  }
+
+  /** Searches the session's rows, including archived ones, for the first that names an owner. */
   static Optional<Owner> findOwner(Connection connection, SessionId session) throws SQLException {
     String id = "session|" + session.text();
     long next = countDeleted(connection, id) + 1;
     for (int size = 1; ; size = PAGE_SIZE) {
       List<byte[]> rows = EntityJournalReader.readFrom(connection, id, next, size);
       for (byte[] row : rows) {
-        Optional<Owner> owner =
-            UnreadableRows.read(
-                    "event_journal",
-                    id,
-                    () ->
-                        JournalRow.read(row, SessionEventBatch.class).batch().facts().stream()
-                            .flatMap(it -> SessionOwners.of(session, it).stream())
-                            .findFirst())
-                .orElse(Optional.of(Owner.ADMINISTRATORS));
+        Optional<Owner> owner = ownerIn(session, row);
         if (owner.isPresent()) {
           return owner;
         }

@@ -111,7 +111,8 @@ public record SuiteRoutes(SuiteAccess access, CaseSaver saver, CheckExpressions 
   private boolean isRegistered(ApiCall call, String tool) {
     try {
       var _ =
-          Blocking.await(expressions.modules().catalogFor(call).requireTool(call.tenant(), tool));
+          Blocking.await(
+              expressions.modules().catalogFor(call).require(call.tenant(), ResourceId.TOOL, tool));
       return true;
     } catch (ProblemException problem) {
       if (problem.status() >= 500) {

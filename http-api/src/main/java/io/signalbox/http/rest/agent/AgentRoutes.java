@@ -123,7 +123,9 @@ public record AgentRoutes(
               .thenCompose(run -> taskRunner.await(call, run, onReply));
     } else {
       CompletionStage<ObjectNode> prepared =
-          target.find(modules, call).thenApply(_ -> message.toInput(call, target.agent(), session));
+          target
+              .require(modules, call)
+              .thenApply(_ -> message.toInput(call, target.agent(), session));
       response = prepared.thenCompose(input -> taskRunner.run(call, "ask-agent", input, onReply));
     }
     return call.browser().isPresent()

@@ -102,7 +102,7 @@ public record AgentSessionRoutes(
     if (call.isLimitedToOwn() && !target.mayMessage(call.caller().rights())) {
       throw ProblemException.notPermitted(call.permission());
     }
-    join(target.find(modules, call));
+    join(target.require(modules, call));
   }
 
   private ApiResponse follow(ApiCall call) {
