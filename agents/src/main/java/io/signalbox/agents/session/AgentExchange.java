@@ -2,8 +2,8 @@ package io.signalbox.agents.session;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.collect.Iterables;
 import io.signalbox.protocol.agent.AgentCapabilities;
-import io.signalbox.protocol.agent.AgentDefinition;
 import io.signalbox.protocol.agent.ContextCompaction;
 import io.signalbox.protocol.agent.EarlierCall;
 import io.signalbox.protocol.agent.MessageContext;
@@ -43,6 +43,9 @@ record AgentExchange(
     @JsonInclude(JsonInclude.Include.NON_DEFAULT) int setAsideAt,
     @JsonInclude(JsonInclude.Include.NON_DEFAULT) int number,
     Optional<LocalDate> resumedOn) {
+  /** How many malformed tool calls of a turn are asked for again before one counts as a failure. */
+  private static final int MALFORMED_CALL_RETRIES = 2;
+
   AgentExchange {
     steps = List.copyOf(steps);
   }
@@ -158,23 +161,26 @@ record AgentExchange(
 
   /** Returns the latest step, apart from those that can arrive in any phase. */
   Optional<SessionEvent> lastStep() {
-    return steps.reversed().stream()
-        .filter(it -> !MemoryRecall.isResult(it))
-        .filter(
-            it ->
-                !(it instanceof SessionEvent.Interrupted || it instanceof SessionEvent.WaitSettled))
-        .findFirst();
+    for (SessionEvent it : steps.reversed()) {
+      if (!(MemoryRecall.isResult(it)
+          || it instanceof SessionEvent.Interrupted
+          || it instanceof SessionEvent.WaitSettled)) {
+        return Optional.of(it);
+      }
+    }
+    return Optional.empty();
   }
 
   /** Returns the purpose of a model call that was not made for the reply. */
   Optional<String> purpose(int call) {
-    return steps.stream()
-        .flatMap(
-            it ->
-                it instanceof SessionEvent.ModelAsked ask && ask.call() == call
-                    ? ask.purpose().stream()
-                    : Stream.empty())
-        .findFirst();
+    for (SessionEvent step : steps) {
+      if (step instanceof SessionEvent.ModelAsked it
+          && it.call() == call
+          && it.purpose().isPresent()) {
+        return it.purpose();
+      }
+    }
+    return Optional.empty();
   }
 
   /**
@@ -182,12 +188,15 @@ record AgentExchange(
    * resumed the exchange.
    */
   List<ModelReplied> repliesSinceResume() {
-    return steps.reversed().stream()
-        .takeWhile(it -> !(it instanceof SessionEvent.Steered))
-        .filter(ModelReplied.class::isInstance)
-        .map(ModelReplied.class::cast)
-        .toList()
-        .reversed();
+    List<ModelReplied> replies = new ArrayList<>();
+    for (SessionEvent step : steps) {
+      if (step instanceof SessionEvent.Steered) {
+        replies.clear();
+      } else if (step instanceof ModelReplied it) {
+        replies.add(it);
+      }
+    }
+    return replies;
   }
 
   /** Returns the first of the agent's models that has not failed. */
@@ -197,9 +206,17 @@ record AgentExchange(
 
   /** Returns the model that gets the call with this number. */
   Optional<String> modelOf(int call) {
-    return ModelFallbacks.after(
-        received.agent(),
-        countedReplies().filter(it -> it.call() < call).map(ModelReplied::answer).toList());
+    int failures = 0;
+    int malformed = 0;
+    for (ModelReplied it : repliesSinceResume()) {
+      if (it.call() < call && it.answer() instanceof ModelAnswer.Failed failed && isCounted(it)) {
+        boolean isRetried = failed.wroteMalformedCall() && ++malformed <= MALFORMED_CALL_RETRIES;
+        failures += isRetried ? 0 : 1;
+      }
+    }
+    return failures == 0
+        ? Optional.of(received.agent().model())
+        : received.agent().abilities().fallbacks().stream().skip(failures - 1).findFirst();
   }
 
   /**
@@ -207,12 +224,13 @@ record AgentExchange(
    * overflow that led to a compaction.
    */
   Stream<ModelReplied> countedReplies() {
-    return repliesSinceResume().stream()
-        .filter(it -> purpose(it.call()).isEmpty())
-        .filter(
-            it ->
-                !(it.answer() instanceof ModelAnswer.Failed)
-                    || compaction(it.call() + 1).flatMap(ContextCompaction::modelLimit).isEmpty());
+    return repliesSinceResume().stream().filter(this::isCounted);
+  }
+
+  private boolean isCounted(ModelReplied it) {
+    return purpose(it.call()).isEmpty()
+        && (!(it.answer() instanceof ModelAnswer.Failed)
+            || compaction(it.call() + 1).flatMap(ContextCompaction::modelLimit).isEmpty());
   }
 
   /** Returns whether the model call in flight is the last that the agent's limit allows. */
@@ -281,13 +299,15 @@ record AgentExchange(
 
   List<Settled> settled() {
     List<ModelAnswer.Call> all = calls();
-    return steps(ToolSettled.class)
-        .flatMap(
-            it ->
-                all.stream()
-                    .filter(call -> call.id().equals(it.callId()))
-                    .map(call -> new Settled(call, it.outcome(), it.edited())))
-        .toList();
+    List<Settled> settled = new ArrayList<>();
+    for (ToolSettled it : Iterables.filter(steps, ToolSettled.class)) {
+      for (ModelAnswer.Call call : all) {
+        if (call.id().equals(it.callId())) {
+          settled.add(new Settled(call, it.outcome(), it.edited()));
+        }
+      }
+    }
+    return settled;
   }
 
   /** Returns the gateway's own tool of this name, if it was offered to the model. */
@@ -323,21 +343,22 @@ record AgentExchange(
 
   /** Returns every tool call that the model requested, in order. */
   List<ModelAnswer.Call> calls() {
-    return modelReplies()
-        .map(ModelReplied::answer)
-        .filter(ModelAnswer.ToolCalls.class::isInstance)
-        .flatMap(answer -> ((ModelAnswer.ToolCalls) answer).calls().stream())
-        .toList();
+    List<ModelAnswer.Call> calls = new ArrayList<>();
+    for (SessionEvent step : steps) {
+      if (step instanceof ModelReplied it && it.answer() instanceof ModelAnswer.ToolCalls made) {
+        calls.addAll(made.calls());
+      }
+    }
+    return calls;
   }
 
   /** Returns the tool calls that have no outcome yet. */
   List<ModelAnswer.Call> pending() {
-    List<String> settled =
-        steps.stream()
-            .filter(ToolSettled.class::isInstance)
-            .map(step -> ((ToolSettled) step).callId())
-            .toList();
-    return calls().stream().filter(call -> !settled.contains(call.id())).toList();
+    List<ModelAnswer.Call> pending = calls();
+    for (ToolSettled it : Iterables.filter(steps, ToolSettled.class)) {
+      pending.removeIf(call -> call.id().equals(it.callId()));
+    }
+    return pending;
   }
 
   /**
@@ -394,26 +415,5 @@ record AgentExchange(
     Optional<String> first = MessageArguments.read(one.arguments()).to();
     Optional<String> second = MessageArguments.read(other.arguments()).to();
     return first.isEmpty() || second.isEmpty() || first.equals(second);
-  }
-
-  /** Chooses among an agent's model and its fallbacks. This class is pure. */
-  static final class ModelFallbacks {
-    /**
-     * How many malformed tool calls of a turn are asked for again before one counts as a failure.
-     */
-    private static final int MALFORMED_CALL_RETRIES = 2;
-
-    /** Returns the first model that has not failed with one of these answers. */
-    static Optional<String> after(AgentDefinition agent, List<ModelAnswer> answers) {
-      long failures = answers.stream().filter(ModelAnswer.Failed.class::isInstance).count();
-      long malformed = answers.stream().filter(ModelFallbacks::isMalformedCall).count();
-      return Stream.concat(Stream.of(agent.model()), agent.abilities().fallbacks().stream())
-          .skip(failures - Math.min(malformed, MALFORMED_CALL_RETRIES))
-          .findFirst();
-    }
-
-    static boolean isMalformedCall(ModelAnswer answer) {
-      return answer instanceof ModelAnswer.Failed it && it.wroteMalformedCall();
-    }
   }
 }

@@ -7,7 +7,6 @@ import io.signalbox.agents.model.provider.ModelTimeouts;
 import io.signalbox.agents.model.provider.PromptMessage;
 import io.signalbox.agents.model.provider.ScriptPlaceholders;
 import io.signalbox.agents.model.provider.StreamedOutput;
-import io.signalbox.agents.session.AgentExchange.ModelFallbacks;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.agent.AgentDefinition;
 import io.signalbox.protocol.agent.Attachment;
@@ -116,7 +115,7 @@ record PromptBuilder(
     } else if (exchange
         .countedReplies()
         .reduce((_, last) -> last)
-        .filter(it -> ModelFallbacks.isMalformedCall(it.answer()))
+        .filter(it -> it.answer() instanceof ModelAnswer.Failed last && last.wroteMalformedCall())
         .isPresent()) {
       prompt.addMalformedCallNotice();
     }

@@ -34,9 +34,10 @@ import java.util.stream.Stream;
 record SessionDecider(int maxQueue, BooleanSupplier isFinalized) {
   static final int MAX_PARALLEL_CALLS = 32;
 
-  /** The events to store and the effects to perform. */
-  record Decision(List<SessionEvent> events, List<SessionEffect> effects) {
-    static final Decision NOTHING = new Decision(List.of(), List.of());
+  /** The events to store, the effects to perform, and the state after the events, if any. */
+  record Decision(
+      List<SessionEvent> events, List<SessionEffect> effects, Optional<SessionState> after) {
+    static final Decision NOTHING = new Decision(List.of(), List.of(), Optional.empty());
   }
 
   Decision converse(SessionState state, SessionCommand.Converse message, Instant at) {
@@ -208,7 +209,8 @@ record SessionDecider(int maxQueue, BooleanSupplier isFinalized) {
         .filter(it -> it.phase() instanceof TurnPhase.Asking)
         .map(it -> new SessionEvent.ModelAsked(it.key(), it.asked(), it.purpose(it.asked()), true))
         .map(it -> advance(state, at, it))
-        .orElseGet(() -> new Decision(List.of(), SessionEffectPlanner.inFlight(state)));
+        .orElseGet(
+            () -> new Decision(List.of(), SessionEffectPlanner.inFlight(state), Optional.empty()));
   }
 
   /** Handles a reply that was stored or that can never be stored. */
@@ -269,7 +271,7 @@ record SessionDecider(int maxQueue, BooleanSupplier isFinalized) {
   private static Decision reply(SessionCommand.Converse message, Outcome outcome) {
     var reply =
         new SessionEffect.SendReply(message.run(), message.key(), message.attempt(), outcome);
-    return new Decision(List.of(), List.of(reply));
+    return new Decision(List.of(), List.of(reply), Optional.empty());
   }
 
   /** Returns a decision with these events and all events that follow from them. */
@@ -284,7 +286,8 @@ record SessionDecider(int maxQueue, BooleanSupplier isFinalized) {
         next = SessionStepPlanner.next(current)) {
       current = append(events, current, next.get(), at);
     }
-    return new Decision(List.copyOf(events), SessionEffectPlanner.of(current, events));
+    return new Decision(
+        List.copyOf(events), SessionEffectPlanner.of(current, events), Optional.of(current));
   }
 
   private static SessionState append(

@@ -1,18 +1,19 @@
 package io.signalbox.agents.session;
 
 import io.signalbox.protocol.agent.SessionEvent;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
 /** Derives the effects of session events, and the effects that must be repeated after a restart. */
 final class SessionEffectPlanner {
   static List<SessionEffect> of(SessionState state, List<SessionEvent> events) {
-    return Stream.of(
-            events.stream().flatMap(event -> immediateEffects(state, event)),
-            state.inProgress().flatMap(turn -> startedBy(events, state, turn)),
-            state.inProgress().flatMap(turn -> stops(state, turn)))
-        .flatMap(it -> it)
-        .toList();
+    List<SessionEffect> effects = new ArrayList<>();
+    List<AgentExchange> turns = state.inProgress().toList();
+    events.forEach(it -> immediateEffects(state, it).forEach(effects::add));
+    turns.forEach(it -> startedBy(events, state, it).forEach(effects::add));
+    turns.forEach(it -> stops(state, it).forEach(effects::add));
+    return effects;
   }
 
   private static Stream<SessionEffect> startedBy(

@@ -44,7 +44,6 @@ import org.apache.pekko.persistence.typed.PersistenceId;
 import org.apache.pekko.persistence.typed.RecoveryCompleted;
 import org.apache.pekko.persistence.typed.SnapshotAdapter;
 import org.apache.pekko.persistence.typed.javadsl.CommandHandlerWithReply;
-import org.apache.pekko.persistence.typed.javadsl.EffectFactories;
 import org.apache.pekko.persistence.typed.javadsl.EventHandler;
 import org.apache.pekko.persistence.typed.javadsl.EventSourcedBehaviorWithEnforcedReplies;
 import org.apache.pekko.persistence.typed.javadsl.ReplyEffect;
@@ -141,7 +140,6 @@ public final class SessionEntity
     this.models = new SessionModelCaller(context, timers, dependencies);
     this.writer =
         new SessionJournalWriter(
-            new EffectFactories<>(),
             cipher,
             new SessionEffectExecutor(context, dependencies, models, new PendingWithdrawals()));
     this.inputs = new SessionInputHandler(context, dependencies, writer, decider);
@@ -322,7 +320,7 @@ public final class SessionEntity
       case SessionCommand.Waiting it ->
           writer.persistDecision(state, new WaitDecider(state).onNotice(it, now), now);
       case SessionCommand.Withdraw it -> {
-        writer.executor().withdraw(state, it);
+        writer.executor.withdraw(state, it);
         yield Effect().noReply();
       }
       case SessionCommand.Interrupt it ->
@@ -387,7 +385,7 @@ public final class SessionEntity
     }
     if (lastSequenceNumber(context) <= wake.seenAt()) {
       SessionEffectPlanner.inFlight(state)
-          .forEach(effect -> writer.executor().execute(state, effect));
+          .forEach(effect -> writer.executor.execute(state, effect));
     }
     return Effect().noReply();
   }
@@ -430,8 +428,7 @@ public final class SessionEntity
 
   @Override
   public EventHandler<SessionState, JournalRow<SessionEventBatch>> eventHandler() {
-    return (state, row) ->
-        recovery.apply(state, row, () -> state.after(cipher.decrypt(row, SessionEventBatch.class)));
+    return (state, row) -> recovery.apply(state, row, () -> writer.stateAfter(state, row));
   }
 
   @Override

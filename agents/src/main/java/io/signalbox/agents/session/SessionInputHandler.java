@@ -73,7 +73,7 @@ record SessionInputHandler(
       case InputChecked it -> onInputChecked(state, it, now);
       case SessionCommand.Converse it ->
           writer.persistDecision(state, decider.converse(state, it, now), now);
-      default -> writer.effects().unhandled().thenNoReply();
+      default -> writer.effects.unhandled().thenNoReply();
     };
   }
 
@@ -97,7 +97,7 @@ record SessionInputHandler(
           }
           return new InputChecked(it, Optional.ofNullable(checked));
         });
-    return writer.effects().noReply();
+    return writer.effects.noReply();
   }
 
   private ReplyEffect<JournalRow<SessionEventBatch>, SessionState> onInputChecked(
@@ -112,14 +112,14 @@ record SessionInputHandler(
       dependencies
           .runs()
           .tell(request.run(), new RunCommand.Performed(request.key(), request.attempt(), failure));
-      return writer.effects().noReply();
+      return writer.effects.noReply();
     }
     SessionGuardrails.CheckedMessage checked = input.checked().get();
     checked.runCommand().ifPresent(it -> dependencies.runs().tell(request.run(), it));
     return checked
         .message()
         .map(message -> writer.persistDecision(state, decider.converse(state, message, now), now))
-        .orElseGet(() -> writer.effects().noReply());
+        .orElseGet(() -> writer.effects.noReply());
   }
 
   private ReplyEffect<JournalRow<SessionEventBatch>, SessionState> checkEdit(
@@ -145,7 +145,7 @@ record SessionInputHandler(
               SessionGuardrails.CheckedEdit.refused(command.act(), refusal),
               command.replyTo());
         });
-    return writer.effects().noReply();
+    return writer.effects.noReply();
   }
 
   private ReplyEffect<JournalRow<SessionEventBatch>, SessionState> onEditChecked(
@@ -154,7 +154,7 @@ record SessionInputHandler(
     Optional<Refusal> refusal =
         it.checked().refusal().or(() -> MailboxOperations.findRefusal(state, edit));
     if (refusal.isPresent()) {
-      return writer.effects().reply(it.replyTo(), new SessionCommand.Heeded(refusal));
+      return writer.effects.reply(it.replyTo(), new SessionCommand.Heeded(refusal));
     }
     it.checked().notice().ifPresent(notice -> dependencies.runs().tell(it.run(), notice));
     return steer(state, edit, it.replyTo(), now);
@@ -183,7 +183,7 @@ record SessionInputHandler(
         Blocking.runOnVirtualThread(
             () -> SessionCheckpoint.at(dependencies.services().journals(), point)),
         (checkpoint, failure) -> failure == null ? toCommand.apply(checkpoint) : WAKE);
-    return writer.effects().noReply();
+    return writer.effects.noReply();
   }
 
   /** A trial's session begins with the history in its recording, and any other with a session's. */
@@ -199,7 +199,7 @@ record SessionInputHandler(
     context.pipeToSelf(
         Blocking.runOnVirtualThread(() -> loadRecordedSeed(message, replay.get())),
         (command, failure) -> failure == null ? command : WAKE);
-    return writer.effects().noReply();
+    return writer.effects.noReply();
   }
 
   /** Unlike the other methods, this one runs on a virtual thread. */

@@ -19,10 +19,26 @@ import org.apache.pekko.persistence.typed.javadsl.EffectFactories;
 import org.apache.pekko.persistence.typed.javadsl.ReplyEffect;
 
 /** Journals a session's decisions, and has their effects executed after the write. */
-record SessionJournalWriter(
-    EffectFactories<JournalRow<SessionEventBatch>, SessionState> effects,
-    EntityEncryption cipher,
-    SessionEffectExecutor executor) {
+final class SessionJournalWriter {
+  final EffectFactories<JournalRow<SessionEventBatch>, SessionState> effects =
+      new EffectFactories<>();
+  final SessionEffectExecutor executor;
+  private final EntityEncryption cipher;
+  private Optional<SessionState> decided = Optional.empty();
+
+  SessionJournalWriter(EntityEncryption cipher, SessionEffectExecutor executor) {
+    this.cipher = cipher;
+    this.executor = executor;
+  }
+
+  /**
+   * Returns the state after a row. The events of a new row were applied while they were decided.
+   */
+  SessionState stateAfter(SessionState state, JournalRow<SessionEventBatch> row) {
+    Optional<SessionState> known = decided.filter(it -> it.digest().equals(row.digest()));
+    decided = Optional.empty();
+    return known.orElseGet(() -> state.after(cipher.decrypt(row, SessionEventBatch.class)));
+  }
 
   ReplyEffect<JournalRow<SessionEventBatch>, SessionState> persistDecision(
       SessionState state, SessionDecider.Decision decision, Instant now) {
@@ -35,15 +51,13 @@ record SessionJournalWriter(
       decision.effects().forEach(effect -> executor.execute(state, effect));
       return effects.none();
     }
-    SessionState after = state;
-    for (var event : decision.events()) {
-      after = after.after(event, now);
-    }
+    SessionState after = decision.after().orElseThrow();
     List<JournalRow<SessionEventBatch>> rows = new ArrayList<>();
     for (List<SessionEvent> events : byRow(decision.events())) {
       String previous = rows.isEmpty() ? state.digest() : rows.getLast().digest();
       rows.add(cipher.encrypt(batch(events, previous, after, now), previous.isEmpty()));
     }
+    decided = Optional.of(after.withDigest(rows.getLast().digest()));
     return effects.persist(rows).thenRun(stored -> executor.onStored(stored, decision.effects()));
   }
 

@@ -1,5 +1,6 @@
 package io.signalbox.agents.session;
 
+import com.google.common.collect.Iterables;
 import io.signalbox.agents.session.ContextWindow.LearnedLimit;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.RunId;
@@ -20,6 +21,7 @@ import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Usage;
 import io.signalbox.protocol.tool.InternalTools;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -127,8 +129,10 @@ record SessionState(
 
   /** Returns the started turns, and the one that is about to start. */
   Stream<AgentExchange> inProgress() {
-    return Stream.concat(
-        started().stream(), active().filter(it -> !it.phase().isStarted()).stream());
+    List<AgentExchange> started = started();
+    return started.size() == open.size()
+        ? started.stream()
+        : Stream.concat(started.stream(), active().filter(it -> !it.phase().isStarted()).stream());
   }
 
   List<SessionWait> waits() {
@@ -136,11 +140,11 @@ record SessionState(
   }
 
   Optional<AgentExchange> open(String key) {
-    return open.stream().filter(exchange -> exchange.key().equals(key)).findFirst();
+    return Iterables.tryFind(open, it -> it.key().equals(key)).toJavaUtil();
   }
 
   Optional<Answered> answered(String key) {
-    return answered.stream().filter(answer -> answer.key().equals(key)).findFirst();
+    return Iterables.tryFind(answered, it -> it.key().equals(key)).toJavaUtil();
   }
 
   boolean hasFailed(String key) {
@@ -156,8 +160,12 @@ record SessionState(
     for (SessionEvent event : row.batch().facts()) {
       state = state.after(event, row.batch().at());
     }
-    Draft copy = state.new Draft();
-    copy.digest = row.digest();
+    return state.withDigest(row.digest());
+  }
+
+  SessionState withDigest(String ofLastRow) {
+    var copy = new Draft();
+    copy.digest = ofLastRow;
     return copy.build();
   }
 
@@ -297,8 +305,10 @@ record SessionState(
   }
 
   static <T> List<T> appendBounded(List<T> list, T item, int maxSize) {
-    Stream<T> kept = list.stream().skip(Math.max(0, list.size() + 1 - maxSize));
-    return Stream.concat(kept, Stream.of(item)).toList();
+    List<T> kept =
+        new ArrayList<>(list.subList(Math.max(0, list.size() + 1 - maxSize), list.size()));
+    kept.add(item);
+    return List.copyOf(kept);
   }
 
   /** The changeable parts of a copy. */

@@ -61,7 +61,11 @@ sealed interface TurnPhase {
     if (last instanceof SessionEvent.Concluded it) {
       return new Concluding(it.result());
     }
-    if (turn.asked() > turn.modelReplies().count()) {
+    int replies = 0;
+    for (SessionEvent step : turn.steps()) {
+      replies += step instanceof SessionEvent.ModelReplied ? 1 : 0;
+    }
+    if (turn.asked() > replies) {
       return new Asking(turn.asked());
     }
     if (last instanceof SessionEvent.Steered) {

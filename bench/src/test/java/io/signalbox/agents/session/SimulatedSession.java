@@ -248,15 +248,15 @@ public final class SimulatedSession extends SimulatedEntity<SessionState, Sessio
       return;
     }
     Instant now = queue.instant();
-    SessionState decided = state();
-    for (SessionEvent event : decision.events()) {
-      decided = decided.after(event, now);
-    }
+    SessionState decided = decision.after().orElseThrow();
     List<JournalRow<SessionEventBatch>> written = new ArrayList<>();
     SessionState after = state();
     for (List<SessionEvent> events : SessionJournalWriter.byRow(decision.events())) {
       written.add(JournalRow.of(SessionJournalWriter.batch(events, after.digest(), decided, now)));
       after = after.after(written.getLast());
+    }
+    if (!after.equals(decided.withDigest(after.digest()))) {
+      throw new AssertionError("The decided state of " + this + " differs from that of its rows.");
     }
     persist(
         written,
