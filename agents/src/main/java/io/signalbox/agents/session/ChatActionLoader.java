@@ -61,15 +61,20 @@ record ChatActionLoader(SessionState state) {
                       turn.hasDelegated()
                           && (!it.waits().isEmpty() || turn.waits().all().findAny().isPresent()));
       case SessionCommand.Interrupt _, SessionCommand.Abandon _ -> isWatched && state.busy();
-      // A call that was in flight when its turn ended has its outcome only later, however many
-      // turns have followed.
-      case SessionCommand.Listen _ ->
-          isWatched
-              && (hasFailure(Integer.MAX_VALUE)
-                  || state.history().notes().stream()
-                      .anyMatch(it -> it.stage() == ActionNote.Stage.SENT));
+      case SessionCommand.Listen _ -> precedesReads();
       default -> false;
     };
+  }
+
+  /**
+   * A call that was in flight when its turn ended has its outcome only later, however many turns
+   * have followed.
+   */
+  boolean precedesReads() {
+    return state.history().actions().isPresent()
+        && (hasFailure(Integer.MAX_VALUE)
+            || state.history().notes().stream()
+                .anyMatch(it -> it.stage() == ActionNote.Stage.SENT));
   }
 
   /** Returns whether the turn goes on, or ends, without the outcome of one of its calls. */

@@ -1,5 +1,6 @@
 package io.signalbox.agents.session;
 
+import com.google.common.collect.Comparators;
 import com.google.common.collect.EvictingQueue;
 import io.signalbox.agents.session.SessionEffectExecutor.PendingWithdrawals;
 import io.signalbox.agents.tool.RunCommandSender;
@@ -258,8 +259,8 @@ public final class SessionEntity
   private boolean awaitsLoad(SessionState state, SessionCommand command, Instant now) {
     var loader = new ChatActionLoader(state);
     boolean isRead = command instanceof SessionCommand.Listen;
-    Duration interval = now.isBefore(activeAt.plus(ACTIVE_TIME)) ? SHORT_INTERVAL : LONG_INTERVAL;
-    if ((isRead && now.isBefore(loadedAt.plus(interval))) || !loader.precedes(command)) {
+
+    if ((isRead && now.isBefore(loadedAt.plus(loadInterval(now)))) || !loader.precedes(command)) {
       return false;
     }
     activeAt = isRead ? activeAt : now;
@@ -272,6 +273,10 @@ public final class SessionEntity
       load(state, command);
     }
     return true;
+  }
+
+  private Duration loadInterval(Instant now) {
+    return now.isBefore(activeAt.plus(ACTIVE_TIME)) ? SHORT_INTERVAL : LONG_INTERVAL;
   }
 
   private void loadForNext(SessionState state) {
@@ -302,6 +307,14 @@ public final class SessionEntity
           Effect().reply(it.replyTo(), MailboxOperations.of(state));
       case SessionCommand.Listen it ->
           Effect().reply(it.replyTo(), models.live(lastSequenceNumber(context)));
+      case SessionCommand.AwaitNews it -> {
+        // No run reports a late outcome, so the reader must return when its next load is due.
+        Duration due =
+            new ChatActionLoader(state).precedesReads() ? loadInterval(now) : it.maxWait();
+        long rows = lastSequenceNumber(context);
+        models.followers.add(it, Comparators.min(due, it.maxWait()), () -> models.live(rows));
+        yield Effect().noReply();
+      }
       case SessionEffectExecutor.ReplyStored it -> onReplyStored(state, it, now);
       case SessionCommand.ModelReplied it ->
           writer.persistDecision(state, decider.modelReplied(state, it, now), now);
@@ -428,7 +441,11 @@ public final class SessionEntity
 
   @Override
   public EventHandler<SessionState, JournalRow<SessionEventBatch>> eventHandler() {
-    return (state, row) -> recovery.apply(state, row, () -> writer.stateAfter(state, row));
+    return (state, row) -> {
+      // The session answers the reads that follow only when the row is stored.
+      models.followers.announce();
+      return recovery.apply(state, row, () -> writer.stateAfter(state, row));
+    };
   }
 
   @Override

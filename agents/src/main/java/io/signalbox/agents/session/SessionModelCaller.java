@@ -43,6 +43,7 @@ final class SessionModelCaller {
   private final SessionDependencies dependencies;
   private final SessionModelService modelService;
   private final SessionGuardrails guardrails;
+  final SessionFollowers followers = new SessionFollowers();
   private Optional<PendingCall> pending = Optional.empty();
   private Optional<String> limitingRule = Optional.empty();
   private String incarnationId = "";
@@ -112,7 +113,7 @@ final class SessionModelCaller {
     }
     AgentExchange exchange = state.active().get();
     var received = exchange.received();
-    streamedOutput = new StreamedOutput();
+    streamedOutput = new StreamedOutput(_ -> followers.announce());
     // Output is not streamed if a guardrail must check it first.
     boolean streams =
         received.agent().abilities().stream()
@@ -223,6 +224,7 @@ final class SessionModelCaller {
   }
 
   void stop() {
+    followers.announce();
     pending.ifPresent(it -> it.answer().cancel(false));
     pending = Optional.empty();
   }

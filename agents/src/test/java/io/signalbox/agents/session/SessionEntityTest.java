@@ -26,6 +26,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
+import org.apache.pekko.Done;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding.Passivate;
 import org.junit.jupiter.api.AfterEach;
@@ -60,6 +61,40 @@ class SessionEntityTest {
     SessionView view = session.<SessionView>runCommand(SessionCommand.Get::new).reply();
     assertThat(view.status()).isEqualTo("idle");
     assertThat(view.transcript()).hasSize(4);
+  }
+
+  @Test
+  void aReaderIsToldOfANewRowAndOfNothingElse() {
+    var session = stand.session();
+    TestProbe<Done> reader = stand.kit.createTestProbe();
+    String seen =
+        session.<SessionCommand.Live>runCommand(SessionCommand.Listen::new).reply().version();
+    var request = new SessionCommand.AwaitNews(seen, Duration.ofHours(1), reader.getRef());
+
+    session.runCommand(request);
+    session.<SessionView>runCommand(SessionCommand.Get::new);
+    reader.expectNoMessage(Duration.ZERO);
+    session.runCommand(converse("k1", scripted("[{'reply':'hi'}]")));
+    reader.receiveMessage();
+    stand.outcome();
+    reader.expectNoMessage(Duration.ZERO);
+
+    // A reader that has missed the news does not wait.
+    session.runCommand(request);
+    reader.receiveMessage();
+  }
+
+  @Test
+  void aReadersWaitEndsAtItsLimitAndWhenTheSessionStops() {
+    var session = stand.session();
+    TestProbe<Done> reader = stand.kit.createTestProbe();
+    String seen = new SessionCommand.Live(0, "", "").version();
+
+    session.runCommand(new SessionCommand.AwaitNews(seen, Duration.ofMillis(1), reader.getRef()));
+    reader.receiveMessage();
+    session.runCommand(new SessionCommand.AwaitNews(seen, Duration.ofHours(1), reader.getRef()));
+    session.restart();
+    reader.receiveMessage();
   }
 
   @Test

@@ -59,6 +59,8 @@ final class PromiseSimulationTest {
           "The guardrails of histories inspect calls, and no messages.",
           SessionCommand.Erase.class,
           "An erasure destroys keys and rows in the database.",
+          SessionCommand.AwaitNews.class,
+          "It only delays a read.",
           SessionCommand.Get.class,
           "It only reads.",
           SessionCommand.GetMailbox.class,

@@ -48,8 +48,8 @@ public record ChatExtension() implements Extension {
     private static final Map<String, String> AI_SDK_HEADERS =
         Map.of("x-vercel-ai-ui-message-stream", "v1");
 
-    /** How long a request for the history waits for a change. Proxies often allow 30 seconds. */
-    private static final Duration MAX_WAIT = Duration.ofSeconds(20);
+    /** A request for the history begins no wait after this time, so it ends within 20 seconds. */
+    private static final Duration MAX_WAIT = Duration.ofSeconds(14);
 
     List<HttpEndpoint> endpoints() {
       return ChatTarget.forAgentsAndCrews(
@@ -129,7 +129,7 @@ public record ChatExtension() implements Extension {
 
     private boolean awaitChange(ApiCall call, ChatSession session, String after) {
       Duration interval = follower.timeouts().maxPollInterval();
-      BooleanSupplier hasChanged = () -> !session.read(after).cursor().equals(after);
+      BooleanSupplier hasChanged = () -> !session.follow(after).cursor().equals(after);
       return Blocking.join(
           follower
               .streamLimiter()

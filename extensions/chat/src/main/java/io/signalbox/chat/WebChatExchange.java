@@ -135,7 +135,7 @@ final class WebChatExchange {
 
   /** Reads the session's new events and returns the frames for them. */
   FeedFollower.Frames poll(FrameEncoder encoder) {
-    FeedPage page = session.read(cursor);
+    FeedPage page = hasPolled ? session.follow(cursor) : session.read(cursor);
     cursor = page.cursor();
     if (hasPolled && page.events().isEmpty()) {
       return new FeedFollower.Frames("", false);

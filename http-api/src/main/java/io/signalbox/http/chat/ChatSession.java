@@ -125,6 +125,11 @@ public final class ChatSession {
     return feed.read(cursor);
   }
 
+  /** Waits for the next events, as {@link SessionFeed#follow} does. */
+  public FeedPage follow(String cursor) {
+    return feed.follow(cursor);
+  }
+
   /**
    * Returns the conversation as it stands, with rewinds, forks and erasures applied. It has every
    * open turn and every turn with an event in the journal's last {@code rows} rows, each complete.

@@ -38,6 +38,9 @@ public final class SessionFeed {
   /** How often the name of a session without messages is looked up again. */
   private static final Duration LOOKUP_INTERVAL = Duration.ofSeconds(3);
 
+  /** A reader asks again after this time, because a node that fails announces nothing. */
+  private static final Duration MAX_WAIT = Duration.ofSeconds(5);
+
   private final Sources sources;
   private final ApiCall call;
   private final Supplier<SessionId> locate;
@@ -49,6 +52,7 @@ public final class SessionFeed {
   private Optional<AgentSessionEventCursor> position = Optional.empty();
   private long locatedRows;
   private boolean isAtEnd;
+  private String seen = "";
 
   /** The parts of the gateway from which feeds are read. */
   public record Sources(
@@ -72,6 +76,18 @@ public final class SessionFeed {
     this.id = locate.get();
   }
 
+  /**
+   * Continues at the cursor of the last page. If that page reached the end, this first waits a few
+   * seconds for the session to announce news. It may return early, so pause between calls.
+   */
+  public FeedPage follow(String from) {
+    if (isAtEnd
+        && !(CrewAgent.isCrew(id.agent()) && position.filter(progress::mayChange).isPresent())) {
+      sources.sessions().awaitNews(id, seen, owner.isPresent() ? MAX_WAIT : LOOKUP_INTERVAL);
+    }
+    return read(from);
+  }
+
   /** Returns the next events after the cursor, without waiting for any. */
   public FeedPage read(String from) {
     FeedPage page = readEvents(from);
@@ -84,7 +100,9 @@ public final class SessionFeed {
   }
 
   private FeedPage readEvents(String from) {
+    isAtEnd = false;
     SessionCommand.Live live = listen();
+    seen = live.version();
     String start = from.equals(NOW) ? AgentSessionEventCursor.after(live.rows()) : from;
     var current = position.filter(it -> it.cursor().equals(start));
     AgentSessionEventCursor cursor =
@@ -206,7 +224,6 @@ public final class SessionFeed {
     boolean hasChanged = !id.equals(before);
     owner = hasChanged ? Optional.empty() : found;
     locatedRows = 0;
-    isAtEnd = false;
     return hasChanged;
   }
 
@@ -285,6 +302,14 @@ public final class SessionFeed {
     CrewProgressFeed(SessionFeed.Sources sources, ApiCall call) {
       this.sources = sources;
       this.call = call;
+    }
+
+    /**
+     * The members of a crew work in other sessions, so this one does not announce their progress.
+     */
+    boolean mayChange(AgentSessionEventCursor cursor) {
+      FeedTurn turn = cursor.latestTurn();
+      return turn.openMessage().isPresent() && !(turn.hasWaits() && sent.isEmpty());
     }
 
     /** Returns an event if the speakers of the session's latest turn have changed. It blocks. */

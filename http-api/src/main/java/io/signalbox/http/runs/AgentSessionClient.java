@@ -5,10 +5,12 @@ import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.agent.SessionCommand;
 import io.signalbox.protocol.agent.SessionView;
+import io.signalbox.protocol.cluster.FormatLevel;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
@@ -31,6 +33,19 @@ public record AgentSessionClient(ActorSystem<?> system, Duration timeout) {
   /** Stops the turn that is working, if there is one, and blocks until that is journalled. */
   public void interrupt(SessionId session, String by) {
     Blocking.await(command(session, to -> new SessionCommand.Interrupt(by, to)));
+  }
+
+  /**
+   * Blocks until a reader that has seen this version should read again. It does not wait while a
+   * node of release 0.5 may have the session. The next read reports any failure.
+   */
+  public void awaitNews(SessionId session, String seen, Duration maxWait) {
+    if (FormatLevel.of(system).atLeast(9)) {
+      var patient = new AgentSessionClient(system, timeout.plus(maxWait));
+      CompletionStage<Done> news =
+          patient.ask(session, to -> new SessionCommand.AwaitNews(seen, maxWait, to));
+      var _ = Blocking.awaitDone(news.toCompletableFuture(), maxWait);
+    }
   }
 
   /** Sends a command, and fails if the session refuses it. */

@@ -11,9 +11,11 @@ import io.signalbox.protocol.Sent;
 import io.signalbox.protocol.guardrail.AppliedGuardrails;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.tool.ToolDefinition;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
 
@@ -32,6 +34,7 @@ import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
   @JsonSubTypes.Type(name = "steer", value = SessionCommand.Steer.class),
   @JsonSubTypes.Type(name = "continue", value = SessionCommand.Continue.class),
   @JsonSubTypes.Type(name = "listen", value = SessionCommand.Listen.class),
+  @JsonSubTypes.Type(name = "awaitNews", value = SessionCommand.AwaitNews.class),
   @JsonSubTypes.Type(name = "wake", value = SessionCommand.Wake.class),
   @JsonSubTypes.Type(name = "erase", value = SessionCommand.Erase.class),
 })
@@ -186,5 +189,17 @@ public interface SessionCommand extends Sent {
   record Listen(ActorRef<Live> replyTo) implements SessionCommand {}
 
   /** The streamed output that is not yet in the journal, and the journal's current row count. */
-  record Live(long rows, String words, String thoughts) implements Sent {}
+  record Live(long rows, String words, String thoughts) implements Sent {
+    /** Returns a short text that changes with each row and each word. */
+    public String version() {
+      return rows + "-" + words.hashCode() + "-" + thoughts.hashCode();
+    }
+  }
+
+  /**
+   * Requests a reply when a reader that has seen this {@link Live#version} should read again, at
+   * the latest after {@code maxWait}. It needs format level 9.
+   */
+  record AwaitNews(String seen, Duration maxWait, ActorRef<Done> replyTo)
+      implements SessionCommand {}
 }

@@ -23,8 +23,8 @@ public final class StreamedOutput {
   }
 
   /**
-   * Creates an instance that passes all text to the listener as it arrives. The listener must not
-   * block.
+   * Creates an instance that reports each change to the listener, with the new text, which may be
+   * empty. The listener must not block.
    */
   public StreamedOutput(Consumer<String> listener) {
     this.listener = listener;
@@ -34,12 +34,11 @@ public final class StreamedOutput {
   public synchronized void clear() {
     textSoFar.setLength(0);
     reasoningSoFar.setLength(0);
+    listener.accept("");
   }
 
   synchronized void add(String textDelta, String reasoningDelta) {
-    if (!textDelta.isEmpty()) {
-      listener.accept(textDelta);
-    }
+    listener.accept(textDelta);
     if (textSoFar.length() < MAX_LENGTH) {
       textSoFar.append(textDelta);
     }

@@ -313,7 +313,15 @@ class StreamForwardingTest {
   @Test
   void anAgentsStreamIsTheAnswerThatWouldHaveComeWhole() throws Exception {
     BlockingQueue<String> heard = new LinkedBlockingQueue<>();
-    Future<ModelAnswer> answer = askAgent("ollama", new StreamedOutput(heard::add));
+    Future<ModelAnswer> answer =
+        askAgent(
+            "ollama",
+            new StreamedOutput(
+                it -> {
+                  if (!it.isEmpty()) {
+                    heard.add(it);
+                  }
+                }));
     server.send("{\"message\":{\"content\":\"Good \",\"thinking\":\"hm\"},\"done\":false}\n");
     assertThat(heard.take()).isEqualTo("Good ");
     server

@@ -80,7 +80,7 @@ final class AgentReplyStream {
       try {
         feed = feed.or(() -> findFeed(run));
         if (feed.isPresent()) {
-          FeedPage page = feed.get().read(cursor);
+          FeedPage page = feed.get().follow(cursor);
           cursor = page.cursor();
           delay = page.events().isEmpty() ? delay : MIN_DELAY;
           send(page);

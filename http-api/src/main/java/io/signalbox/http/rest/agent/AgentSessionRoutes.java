@@ -111,7 +111,7 @@ public record AgentSessionRoutes(
     var sources = new SessionFeed.Sources(modules, sessions, journals);
     requireTarget(call);
     var feed = new SessionFeed(sources, call, () -> sessionId(call, AccessLevel.READ), isChat);
-    return join(follower.live().respond(call, cursor -> FeedEventJson.of(feed.read(cursor))));
+    return join(follower.live().respond(call, cursor -> FeedEventJson.of(feed.follow(cursor))));
   }
 
   private List<SessionEventBatch> read(SessionId id, long afterRows) {
