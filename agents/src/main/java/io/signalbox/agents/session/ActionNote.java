@@ -89,8 +89,7 @@ record ActionNote(String id, String turn, Stage stage, String text, boolean own,
     boolean isSensitive =
         event instanceof SessionEvent.WaitSettled it
             && it.action().filter(SessionEvent.ActionCall::sensitive).isPresent();
-    return state.withHistory(
-        new SessionHistory(state.memory(), state.history().withActions(kept, isSensitive)));
+    return state.withEarlier(state.history().withActions(kept, isSensitive));
   }
 
   /**

@@ -60,8 +60,11 @@ record AgentExchange(
 
   /** Returns the exchange with its message text filled in from the loaded blob. */
   AgentExchange withResolvedMessage() {
-    return new AgentExchange(
-        received.withResolvedMessage(), asked, steps, setAsideAt, number, resumedOn);
+    return withMessage(received.withResolvedMessage());
+  }
+
+  AgentExchange withMessage(MessageReceived other) {
+    return new AgentExchange(other, asked, steps, setAsideAt, number, resumedOn);
   }
 
   AgentExchange withModelCall(int call) {
@@ -76,15 +79,10 @@ record AgentExchange(
 
   /** A replay keeps the day of its recording. */
   AgentExchange resumedAt(Instant at) {
+    var day = Optional.of(LocalDate.ofInstant(at, ZoneOffset.UTC));
     return received.origin().flatMap(MessageOrigin::replay).isPresent()
         ? this
-        : new AgentExchange(
-            received,
-            asked,
-            steps,
-            setAsideAt,
-            number,
-            Optional.of(LocalDate.ofInstant(at, ZoneOffset.UTC)));
+        : new AgentExchange(received, asked, steps, setAsideAt, number, day);
   }
 
   AgentExchange setAside(int position) {
@@ -318,9 +316,7 @@ record AgentExchange(
   }
 
   long repeatedCalls() {
-    return steps.stream()
-        .filter(it -> it instanceof SessionEvent.ModelAsked ask && ask.again())
-        .count();
+    return modelRequests().filter(SessionEvent.ModelAsked::again).count();
   }
 
   Stream<ModelReplied> modelReplies() {
@@ -366,10 +362,7 @@ record AgentExchange(
    * the final reply.
    */
   long textReplyCount() {
-    return repliesSinceResume().stream()
-        .filter(
-            reply -> reply.answer() instanceof ModelAnswer.Text && purpose(reply.call()).isEmpty())
-        .count();
+    return countedReplies().filter(it -> it.answer() instanceof ModelAnswer.Text).count();
   }
 
   Usage usage() {
@@ -384,16 +377,12 @@ record AgentExchange(
     List<ModelAnswer.Call> others =
         pending().stream().filter(it -> !it.tool().equals(InternalTools.HANDOFF)).toList();
     List<ModelAnswer.Call> all = others.isEmpty() ? pending() : others;
-    return all.stream()
-        .filter(
-            call ->
-                all.stream()
-                    .takeWhile(it -> !it.equals(call))
-                    .noneMatch(
-                        it ->
-                            mayShareRecipient(it, call)
-                                && !(isIndependent(it) && isIndependent(call))))
-        .toList();
+    return all.stream().filter(it -> !waitsForAny(it, all.subList(0, all.indexOf(it)))).toList();
+  }
+
+  private boolean waitsForAny(ModelAnswer.Call call, List<ModelAnswer.Call> earlier) {
+    return earlier.stream()
+        .anyMatch(it -> mayShareRecipient(it, call) && !(isIndependent(it) && isIndependent(call)));
   }
 
   /** The run gives parallel questions their own sessions, unless the sender has named one. */

@@ -39,15 +39,6 @@ record PromptBuilder(
     Optional<JsonNode> remoteReply) {
   private static final int MAX_EARLIER_CALLS_LENGTH = 30_000;
 
-  static ModelRequest build(
-      SessionState state,
-      AgentExchange exchange,
-      ConversationContext context,
-      Optional<StreamedOutput> live) {
-    return new PromptBuilder(state, exchange, context, RemoteReplyFinder.lastIn(state))
-        .request(live);
-  }
-
   ModelRequest request(Optional<StreamedOutput> live) {
     var received = exchange.received();
     Optional<String> purpose = exchange.purpose(exchange.asked());

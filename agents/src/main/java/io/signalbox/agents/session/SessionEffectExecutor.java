@@ -10,8 +10,9 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
-import org.slf4j.Logger;
 
 /**
  * Starts the effects of a session's decisions. It runs on the actor's thread, and leaves everything
@@ -55,23 +56,29 @@ record SessionEffectExecutor(
   }
 
   private void storeReply(SessionState state, String key) {
-    ReplyRecorder recorder = dependencies.replyRecorder();
-    context.pipeToSelf(
-        Blocking.runOnVirtualThread(
-            () ->
-                recorder.store(
-                    state.id(), state.open(key).orElseThrow(), state.shownHistory().sensitive())),
-        (outcome, failure) -> {
-          if (failure != null) {
-            log().warn("Could not store the reply to {}. It will be retried.", key, failure);
-          }
-          return new ReplyStored(key, Optional.ofNullable(outcome));
-        });
+    Supplier<SessionCommand> work =
+        () -> {
+          boolean isSensitive = state.shownHistory().sensitive();
+          AgentExchange turn = state.open(key).orElseThrow();
+          return new ReplyStored(
+              key, Optional.of(dependencies.replyRecorder().store(state.id(), turn, isSensitive)));
+        };
+    offload("store the reply to " + key, work, new ReplyStored(key, Optional.empty()));
   }
 
-  /** Unlike the actor's own logger, this one may be used on any thread. */
-  private Logger log() {
-    return context.getSystem().log();
+  /** Runs blocking work, and sends the session its result, or the fallback if it fails. */
+  void offload(String purpose, Supplier<SessionCommand> work, SessionCommand fallback) {
+    var result = logFailure(purpose, Blocking.runOnVirtualThread(work));
+    context.pipeToSelf(result, (command, failure) -> failure == null ? command : fallback);
+  }
+
+  private <T> CompletionStage<T> logFailure(String purpose, CompletionStage<T> work) {
+    return work.exceptionallyCompose(
+        failure -> {
+          // Unlike the actor's own logger, this one may be used on any thread.
+          context.getSystem().log().warn("A session could not {}.", purpose, failure);
+          return work;
+        });
   }
 
   private void requestTool(SessionState state, SessionEffect.RequestTool request) {
@@ -80,18 +87,11 @@ record SessionEffectExecutor(
       dependencies.runs().tell(request.run(), builder.build());
       return;
     }
+    // A request that fails is repeated at the next wake-up.
     var _ =
-        Blocking.runOnVirtualThread(builder::build)
-            .thenAccept(it -> dependencies.runs().tell(request.run(), it))
-            .exceptionally(
-                failure -> {
-                  log()
-                      .warn(
-                          "Could not request a tool for {}. It will be retried.",
-                          request.key(),
-                          failure);
-                  return null;
-                });
+        logFailure(
+                "request a tool for " + request.key(), Blocking.runOnVirtualThread(builder::build))
+            .thenAccept(it -> dependencies.runs().tell(request.run(), it));
   }
 
   /**

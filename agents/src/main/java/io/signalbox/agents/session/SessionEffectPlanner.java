@@ -3,6 +3,7 @@ package io.signalbox.agents.session;
 import io.signalbox.protocol.agent.SessionEvent;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Derives the effects of session events, and the effects that must be repeated after a restart. */
@@ -10,7 +11,16 @@ final class SessionEffectPlanner {
   static List<SessionEffect> of(SessionState state, List<SessionEvent> events) {
     List<SessionEffect> effects = new ArrayList<>();
     List<AgentExchange> turns = state.inProgress().toList();
-    events.forEach(it -> immediateEffects(state, it).forEach(effects::add));
+    for (SessionEvent event : events) {
+      if (event instanceof SessionEvent.Replied) {
+        state
+            .answered(event.key())
+            .map(it -> new SessionEffect.SendReply(it.run(), it.key(), it.attempt(), it.outcome()))
+            .ifPresent(effects::add);
+      } else if (event instanceof SessionEvent.Abandoned) {
+        effects.add(new SessionEffect.CancelModelCall(event.key()));
+      }
+    }
     turns.forEach(it -> startedBy(events, state, it).forEach(effects::add));
     turns.forEach(it -> stops(state, it).forEach(effects::add));
     return effects;
@@ -35,34 +45,6 @@ final class SessionEffectPlanner {
                     || (toolSettled
                         && it instanceof SessionEffect.RequestTool next
                         && AgentExchange.sendsMessage(next.call())));
-  }
-
-  private static Stream<SessionEffect> immediateEffects(SessionState state, SessionEvent event) {
-    return switch (event) {
-      case SessionEvent.Replied replied ->
-          state
-              .answered(replied.key())
-              .map(
-                  it -> new SessionEffect.SendReply(it.run(), it.key(), it.attempt(), it.outcome()))
-              .<SessionEffect>map(answer -> answer)
-              .stream();
-      case SessionEvent.Abandoned abandoned ->
-          Stream.of(new SessionEffect.CancelModelCall(abandoned.key()));
-      case SessionEvent.MessageReceived _,
-          SessionEvent.ModelAsked _,
-          SessionEvent.ModelReplied _,
-          SessionEvent.ToolSettled _,
-          SessionEvent.Concluded _,
-          SessionEvent.Undelivered _,
-          SessionEvent.WaitStarted _,
-          SessionEvent.WaitSettled _,
-          SessionEvent.WaitEnded _,
-          SessionEvent.Interrupted _,
-          SessionEvent.Steered _,
-          SessionEvent.Continued _,
-          SessionEvent.SessionErased _ ->
-          Stream.empty();
-    };
   }
 
   /** Returns everything for which the session is waiting. */
@@ -106,15 +88,13 @@ final class SessionEffectPlanner {
 
   /** An interrupted turn stops its model and withdraws its waiting calls. Other calls finish. */
   private static Stream<SessionEffect> stops(SessionState state, AgentExchange turn) {
-    return new TurnScheduler(state)
-        .interruptedBy(turn).stream()
-            .flatMap(
-                by ->
-                    turn.phase() instanceof TurnPhase.Asking(int call)
-                        ? Stream.of(new SessionEffect.StopModelCall(turn.key(), call))
-                        : turn.waits().open().stream()
-                            .flatMap(
-                                it ->
-                                    new WaitWithdrawals(state).request(it.waitId(), by).stream()));
+    Optional<String> by = new TurnScheduler(state).interruptedBy(turn);
+    if (by.isEmpty()) {
+      return Stream.empty();
+    }
+    return turn.phase() instanceof TurnPhase.Asking(int call)
+        ? Stream.of(new SessionEffect.StopModelCall(turn.key(), call))
+        : turn.waits().open().stream()
+            .flatMap(it -> new WaitWithdrawals(state).request(it.waitId(), by.get()).stream());
   }
 }

@@ -19,7 +19,6 @@ import io.signalbox.protocol.outage.NodeClock;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.protocol.support.cluster.RecoveryGuard;
-import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.protocol.support.crypto.EntityEncryption;
 import java.time.Duration;
 import java.time.Instant;
@@ -29,7 +28,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
-import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.PostStop;
@@ -180,7 +178,6 @@ public final class SessionEntity
     Outcome failure =
         new Outcome.Failed("runtime", 422, reason, Optional.empty())
             .withCode(ErrorCode.LIMIT_EXCEEDED);
-    Instant now = NodeClock.now();
     return switch (command) {
       case SessionCommand.Converse it -> {
         runs.tell(it.run(), new RunCommand.Performed(it.key(), it.attempt(), failure));
@@ -196,28 +193,18 @@ public final class SessionEntity
               state, new SessionCommand.ModelReplied(it.key(), it.call(), it.answer()), error);
       case SessionCommand.ModelReplied it -> {
         var failed = new ModelAnswer.Failed(422, reason).withCode(ErrorCode.LIMIT_EXCEEDED);
-        yield persistFailure(
-            state,
-            () ->
-                decider.modelReplied(
-                    state, new SessionCommand.ModelReplied(it.key(), it.call(), failed), now),
-            now);
+        yield persistFailure(state, new SessionCommand.ModelReplied(it.key(), it.call(), failed));
       }
       case SessionCommand.ToolSettled it ->
-          persistFailure(
-              state,
-              () ->
-                  decider.toolSettled(
-                      state, new SessionCommand.ToolSettled(it.key(), it.callId(), failure), now),
-              now);
+          persistFailure(state, new SessionCommand.ToolSettled(it.key(), it.callId(), failure));
       default -> throw new IllegalStateException(reason, error);
     };
   }
 
   private ReplyEffect<JournalRow<SessionEventBatch>, SessionState> persistFailure(
-      SessionState state, Supplier<SessionDecider.Decision> decision, Instant now) {
+      SessionState state, SessionCommand failure) {
     try {
-      return writer.persistDecision(state, decision.get(), now);
+      return dispatch(state, failure, NodeClock.now());
     } catch (StackOverflowError e) {
       throw new IllegalStateException("The session's state is nested too deeply.", e);
     }
@@ -285,19 +272,11 @@ public final class SessionEntity
   }
 
   private void load(SessionState state, SessionCommand command) {
-    context.pipeToSelf(
-        Blocking.runOnVirtualThread(() -> new ChatActionLoader(state).load(actions, command)),
-        (events, failure) -> {
-          if (failure == null) {
-            return new ActionsLoaded(events, command);
-          }
-          context
-              .getSystem()
-              .log()
-              .warn("Could not load the actions of session {}.", id.text(), failure);
-          // An edit must not drop turns whose actions are not known. Its run sends it again.
-          return new ActionsLoaded(List.of(), ChatActionLoader.isEdit(command) ? WAKE : command);
-        });
+    // An edit must not drop turns whose actions are not known. Its run sends it again.
+    writer.executor.offload(
+        "load the actions of " + id.text(),
+        () -> new ActionsLoaded(new ChatActionLoader(state).load(actions, command), command),
+        new ActionsLoaded(List.of(), ChatActionLoader.isEdit(command) ? WAKE : command));
   }
 
   private ReplyEffect<JournalRow<SessionEventBatch>, SessionState> dispatch(

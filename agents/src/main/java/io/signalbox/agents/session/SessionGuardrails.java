@@ -55,12 +55,8 @@ record SessionGuardrails(GuardrailEnforcer guardrails, BlobStore blobs) {
     return message.guards().map(it -> it.inspects(GuardrailStage.INPUT)).orElse(false);
   }
 
-  /** Checks the message, its data and its schemas together. */
-  CompletableFuture<CheckedMessage> checkInputAsync(Converse message) {
-    return CompletableFuture.supplyAsync(() -> checkInput(message), THREADS);
-  }
-
-  private CheckedMessage checkInput(Converse message) {
+  /** Checks the message, its data and its schemas together. It blocks. */
+  CheckedMessage checkInput(Converse message) {
     AppliedGuardrails guards = message.guards().orElseThrow();
     String tenant = message.run().tenant();
     // Large values arrive as blob references and are checked like all others.
@@ -124,14 +120,9 @@ record SessionGuardrails(GuardrailEnforcer guardrails, BlobStore blobs) {
 
   /**
    * Checks an edit with the guardrails of its message. An edit cannot wait for an approval, so held
-   * text is refused.
+   * text is refused. It blocks.
    */
-  CompletableFuture<CheckedEdit> checkEditAsync(
-      RunId run, AppliedGuardrails guards, SessionEvent.Steered edit) {
-    return CompletableFuture.supplyAsync(() -> checkEdit(run, guards, edit), THREADS);
-  }
-
-  private CheckedEdit checkEdit(RunId run, AppliedGuardrails guards, SessionEvent.Steered edit) {
+  CheckedEdit checkEdit(RunId run, AppliedGuardrails guards, SessionEvent.Steered edit) {
     // An approval of the original text does not cover the new one.
     var uncleared = new AppliedGuardrails(guards.where(), guards.rules(), false);
     ObjectNode content = Json.object().put("message", edit.message().orElse(""));

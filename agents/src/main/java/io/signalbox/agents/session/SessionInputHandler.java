@@ -1,6 +1,7 @@
 package io.signalbox.agents.session;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.agents.session.SessionGuardrails.CheckedEdit;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.RefusalException;
@@ -13,7 +14,6 @@ import io.signalbox.protocol.agent.SessionOwners;
 import io.signalbox.protocol.journal.JournalRow;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunCommand;
-import io.signalbox.protocol.support.concurrent.Blocking;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -40,7 +40,7 @@ record SessionInputHandler(
 
   /** The input guardrails have checked an operator's edit of a message from this run. */
   private record EditChecked(
-      RunId run, SessionGuardrails.CheckedEdit checked, ActorRef<SessionCommand.Heeded> replyTo)
+      RunId run, CheckedEdit checked, ActorRef<SessionCommand.Heeded> replyTo)
       implements SessionCommand {}
 
   /** The checkpoint from which a session in a forked run starts has been looked up. */
@@ -77,6 +77,10 @@ record SessionInputHandler(
     };
   }
 
+  private void answer(SessionCommand.Converse it, Outcome outcome) {
+    dependencies.runs().tell(it.run(), new RunCommand.Performed(it.key(), it.attempt(), outcome));
+  }
+
   /** A message that the session already knows was checked when it first arrived. */
   private static boolean needsInputCheck(SessionState state, SessionCommand.Converse message) {
     return SessionGuardrails.hasInputGuardrails(message)
@@ -86,17 +90,10 @@ record SessionInputHandler(
 
   private ReplyEffect<JournalRow<SessionEventBatch>, SessionState> checkInput(
       SessionCommand.Converse it) {
-    context.pipeToSelf(
-        dependencies.sessionGuardrails().checkInputAsync(it),
-        (checked, failure) -> {
-          if (failure != null) {
-            context
-                .getSystem()
-                .log()
-                .error("The guardrails failed while checking message {}.", it.key(), failure);
-          }
-          return new InputChecked(it, Optional.ofNullable(checked));
-        });
+    writer.executor.offload(
+        "check the message " + it.key() + " with its guardrails",
+        () -> new InputChecked(it, Optional.of(dependencies.sessionGuardrails().checkInput(it))),
+        new InputChecked(it, Optional.empty()));
     return writer.effects.noReply();
   }
 
@@ -109,9 +106,7 @@ record SessionInputHandler(
               "runtime",
               500,
               "The guardrails could not check the message. See the gateway's log for the cause.");
-      dependencies
-          .runs()
-          .tell(request.run(), new RunCommand.Performed(request.key(), request.attempt(), failure));
+      answer(request, failure);
       return writer.effects.noReply();
     }
     SessionGuardrails.CheckedMessage checked = input.checked().get();
@@ -124,27 +119,18 @@ record SessionInputHandler(
 
   private ReplyEffect<JournalRow<SessionEventBatch>, SessionState> checkEdit(
       SessionEvent.MessageReceived target, SessionCommand.Steer command) {
-    context.pipeToSelf(
-        dependencies
-            .sessionGuardrails()
-            .checkEditAsync(target.run(), target.guards().orElseThrow(), command.act()),
-        (checked, failure) -> {
-          if (failure == null) {
-            return new EditChecked(target.run(), checked, command.replyTo());
-          }
-          context
-              .getSystem()
-              .log()
-              .error("The guardrails failed while checking an edit of {}.", target.key(), failure);
-          var refusal =
-              new Refusal.TooBusy(
-                  "The guardrails could not check the edit. See the gateway's log for the cause.",
-                  Duration.ofSeconds(5));
-          return new EditChecked(
-              target.run(),
-              SessionGuardrails.CheckedEdit.refused(command.act(), refusal),
-              command.replyTo());
-        });
+    RunId run = target.run();
+    SessionGuardrails guardrails = dependencies.sessionGuardrails();
+    var guards = target.guards().orElseThrow();
+    String reason = "The guardrails could not check the edit. See the gateway's log for the cause.";
+    var refused =
+        CheckedEdit.refused(command.act(), new Refusal.TooBusy(reason, Duration.ofSeconds(5)));
+    writer.executor.offload(
+        "check an edit of " + target.key() + " with its guardrails",
+        () ->
+            new EditChecked(
+                run, guardrails.checkEdit(run, guards, command.act()), command.replyTo()),
+        new EditChecked(run, refused, command.replyTo()));
     return writer.effects.noReply();
   }
 
@@ -179,10 +165,9 @@ record SessionInputHandler(
    */
   private ReplyEffect<JournalRow<SessionEventBatch>, SessionState> loadCheckpoint(
       MessageContext.MessageRef point, Function<Optional<JsonNode>, SessionCommand> toCommand) {
-    context.pipeToSelf(
-        Blocking.runOnVirtualThread(
-            () -> SessionCheckpoint.at(dependencies.services().journals(), point)),
-        (checkpoint, failure) -> failure == null ? toCommand.apply(checkpoint) : WAKE);
+    var journals = dependencies.services().journals();
+    writer.executor.offload(
+        "load a checkpoint", () -> toCommand.apply(SessionCheckpoint.at(journals, point)), WAKE);
     return writer.effects.noReply();
   }
 
@@ -196,9 +181,8 @@ record SessionInputHandler(
           message.brief().flatMap(MessageContext::seed).orElseThrow(),
           checkpoint -> new SeedLoaded(message, checkpoint));
     }
-    context.pipeToSelf(
-        Blocking.runOnVirtualThread(() -> loadRecordedSeed(message, replay.get())),
-        (command, failure) -> failure == null ? command : WAKE);
+    writer.executor.offload(
+        "load a recording", () -> loadRecordedSeed(message, replay.get()), WAKE);
     return writer.effects.noReply();
   }
 
@@ -208,11 +192,7 @@ record SessionInputHandler(
       return new SeedLoaded(message, Optional.of(PortableCheckpoints.load(dependencies, replay)));
     } catch (RefusalException e) {
       if (e.refusal() instanceof Refusal.Invalid invalid) {
-        Outcome failure = SessionStepPlanner.failed("validation", 422, invalid.detail());
-        dependencies
-            .runs()
-            .tell(
-                message.run(), new RunCommand.Performed(message.key(), message.attempt(), failure));
+        answer(message, SessionStepPlanner.failed("validation", 422, invalid.detail()));
       }
       return WAKE;
     }

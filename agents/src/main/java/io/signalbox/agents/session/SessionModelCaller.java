@@ -123,8 +123,7 @@ final class SessionModelCaller {
             dependencies, state, exchange, Optional.of(streamedOutput).filter(_ -> streams));
     SpanContentGate spans = new SpanContentGate();
     CompletableFuture<Done> stop = new CompletableFuture<>();
-    String billKey =
-        "%s/%d/%d/%s".formatted(exchange.key(), exchange.asked(), attempt, incarnationId);
+    String billKey = exchange.key() + "/" + exchange.asked() + "/" + attempt + "/" + incarnationId;
     var unchecked =
         modelService.callAsync(billKey, received, spans, stop, prompt::load, prompt::complete);
     CompletableFuture<ModelAnswer> answer = guardrails.checkOutputAsync(exchange, spans, unchecked);

@@ -62,7 +62,17 @@ record SessionModelService(
         () -> {
           try (var _ =
               Traces.enter(message.run(), message.origin().flatMap(MessageOrigin::trace))) {
-            call(key, message, spans, stop, prompt, finish, result);
+            ModelRequest request = prompt.get();
+            var call =
+                new HostedModelCall(modelCalls, model, key, message, request).stoppedBy(stop);
+            result.complete(finish.apply(request, spans.apply(call::execute)));
+          } catch (CancellationException e) {
+            result.cancel(false);
+          } catch (RefusalException e) {
+            result.completeExceptionally(e);
+          } catch (RuntimeException | Error e) {
+            LOG.error("The call of model {} failed unexpectedly.", message.agent().model(), e);
+            result.completeExceptionally(e);
           }
         };
     Thread thread = Thread.ofVirtual().name("model").start(work);
@@ -71,41 +81,15 @@ record SessionModelService(
     return result;
   }
 
-  private void call(
-      String key,
-      MessageReceived message,
-      SpanContentGate spans,
-      CompletionStage<Done> stop,
-      Supplier<ModelRequest> prompt,
-      BiFunction<ModelRequest, ModelAnswer, ModelAnswer> finish,
-      CompletableFuture<ModelAnswer> result) {
-    try {
-      ModelRequest request = prompt.get();
-      HostedModelCall call =
-          new HostedModelCall(modelCalls, model, key, message, request).stoppedBy(stop);
-      ModelAnswer answer = spans.apply(call::execute);
-      result.complete(finish.apply(request, answer));
-    } catch (CancellationException e) {
-      result.cancel(false);
-    } catch (RefusalException e) {
-      result.completeExceptionally(e);
-    } catch (RuntimeException | Error e) {
-      LOG.error("The call of model {} failed unexpectedly.", message.agent().model(), e);
-      result.completeExceptionally(e);
-    }
-  }
-
   /** Converts the exception of a call that ended without an answer to a failure. */
   ModelAnswer.Failed toFailure(Throwable failure) {
     Throwable cause = StageFailures.unwrap(failure);
     if (cause instanceof RefusalException refusal) {
-      return new ModelAnswer.Failed(
-              refusal.refusal() instanceof Refusal.NotAllowed
-                  ? 403
-                  : refusal.refusal() instanceof Refusal.Invalid ? 422 : 503,
-              refusal.refusal().detail())
-          .withCode(
-              refusal.refusal().code().flatMap(ErrorCode::parse).orElse(ErrorCode.MODEL_FAILED));
+      Refusal it = refusal.refusal();
+      int status =
+          it instanceof Refusal.NotAllowed ? 403 : it instanceof Refusal.Invalid ? 422 : 503;
+      ErrorCode code = it.code().flatMap(ErrorCode::parse).orElse(ErrorCode.MODEL_FAILED);
+      return new ModelAnswer.Failed(status, it.detail()).withCode(code);
     }
     // The provider may bill a call that timed out, so it counts as a call and is not retried.
     return cause instanceof TimeoutException

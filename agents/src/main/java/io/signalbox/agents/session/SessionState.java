@@ -1,6 +1,7 @@
 package io.signalbox.agents.session;
 
 import com.google.common.collect.Iterables;
+import com.google.common.collect.Lists;
 import io.signalbox.agents.session.ContextWindow.LearnedLimit;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.RunId;
@@ -25,6 +26,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
@@ -164,9 +166,7 @@ record SessionState(
   }
 
   SessionState withDigest(String ofLastRow) {
-    var copy = new Draft();
-    copy.digest = ofLastRow;
-    return copy.build();
+    return with(it -> it.digest = ofLastRow);
   }
 
   /** Applies one event. An event about a message that is not open changes nothing. */
@@ -219,9 +219,7 @@ record SessionState(
   }
 
   SessionState withPaused(boolean isPaused) {
-    var copy = new Draft();
-    copy.paused = isPaused;
-    return copy.build();
+    return with(it -> it.paused = isPaused);
   }
 
   SessionState withHistory(SessionHistory history) {
@@ -231,22 +229,22 @@ record SessionState(
     return copy.build();
   }
 
+  SessionState withEarlier(CompactedHistory history) {
+    return with(it -> it.earlier = Optional.of(history));
+  }
+
   SessionState withExchange(String key, UnaryOperator<AgentExchange> change) {
-    return withOpen(
-        open.stream()
-            .map(exchange -> exchange.key().equals(key) ? change.apply(exchange) : exchange));
+    return with(
+        copy ->
+            copy.open = Lists.transform(open, it -> it.key().equals(key) ? change.apply(it) : it));
   }
 
   SessionState withOpen(Stream<AgentExchange> changed) {
-    var copy = new Draft();
-    copy.open = changed.toList();
-    return copy.build();
+    return with(it -> it.open = changed.toList());
   }
 
   SessionState withTranscript(List<SessionView.Entry> updated) {
-    var copy = new Draft();
-    copy.transcript = updated;
-    return copy.build();
+    return with(it -> it.transcript = updated);
   }
 
   /** Returns whether a run of this origin may read the session. */
@@ -299,9 +297,7 @@ record SessionState(
   }
 
   SessionState plusUsage(Usage additional) {
-    var copy = new Draft();
-    copy.usage = usage.plus(additional);
-    return copy.build();
+    return with(it -> it.usage = usage.plus(additional));
   }
 
   static <T> List<T> appendBounded(List<T> list, T item, int maxSize) {
@@ -309,6 +305,12 @@ record SessionState(
         new ArrayList<>(list.subList(Math.max(0, list.size() + 1 - maxSize), list.size()));
     kept.add(item);
     return List.copyOf(kept);
+  }
+
+  private SessionState with(Consumer<Draft> change) {
+    var copy = new Draft();
+    change.accept(copy);
+    return copy.build();
   }
 
   /** The changeable parts of a copy. */
@@ -358,15 +360,13 @@ record SessionState(
     }
 
     private static SessionState applyToTurn(SessionState before, SessionEvent event, Instant at) {
-      SessionState state =
-          (event instanceof SessionEvent.MessageReceived it
-                  ? Optional.of(AgentExchange.of(it))
-                  : before.open(event.key()))
-              .map(
-                  it ->
-                      before.withTranscript(
-                          SessionTranscript.after(before.transcript(), it, event, at)))
-              .orElse(before);
+      Optional<AgentExchange> subject =
+          event instanceof SessionEvent.MessageReceived it
+              ? Optional.of(AgentExchange.of(it))
+              : before.open(event.key());
+      var transcript =
+          subject.map(it -> SessionTranscript.after(before.transcript(), it, event, at));
+      SessionState state = transcript.map(before::withTranscript).orElse(before);
       return switch (event) {
         case SessionEvent.MessageReceived it ->
             withoutExpiredLimit(withoutReplacedTurns(state, it), it.agent(), at)
@@ -412,8 +412,7 @@ record SessionState(
       SessionState next = state.withExchange(step.key(), it -> it.with(step));
       for (String answer :
           state.open(step.key()).stream().flatMap(it -> it.waits().answersIn(step)).toList()) {
-        next =
-            next.withHistory(new SessionHistory(next.memory(), next.history().withAnswer(answer)));
+        next = next.withEarlier(next.history().withAnswer(answer));
       }
       return next;
     }
@@ -454,8 +453,7 @@ record SessionState(
     }
 
     private static SessionState withLimit(SessionState state, Optional<LearnedLimit> limit) {
-      return state.withHistory(
-          new SessionHistory(state.memory(), state.history().withModelLimit(limit)));
+      return state.withEarlier(state.history().withModelLimit(limit));
     }
 
     private static SessionState withSummary(SessionState state, SessionEvent.ModelReplied replied) {
@@ -479,7 +477,7 @@ record SessionState(
           .map(it -> it.settled().getLast().call())
           .filter(it -> it.tool().equals(InternalTools.PIN))
           .map(it -> state.history().withPinned(it.arguments().path("fact").asText()))
-          .map(it -> state.withHistory(new SessionHistory(state.memory(), it)))
+          .map(state::withEarlier)
           .orElse(state);
     }
 
@@ -522,14 +520,7 @@ record SessionState(
         case EDIT ->
             state.withExchange(
                 action.key(),
-                it ->
-                    new AgentExchange(
-                        it.received().withMessage(action.message().orElse("")),
-                        it.asked(),
-                        it.steps(),
-                        it.setAsideAt(),
-                        it.number(),
-                        it.resumedOn()));
+                it -> it.withMessage(it.received().withMessage(action.message().orElse(""))));
         case DROP -> state; // The reply event that follows ends the exchange.
       };
     }

@@ -76,14 +76,9 @@ record TurnRecord(
                 .filter(it -> it.tool().equals(InternalTools.HANDOFF))
                 .map(it -> MessageArguments.read(it.arguments()).recipient())
                 .reduce((_, last) -> last),
-            exchange
-                .modelReplies()
-                .reduce((_, last) -> last)
-                .flatMap(
-                    it ->
-                        it.answer() instanceof ModelAnswer.Text text
-                            ? text.attachments()
-                            : Optional.empty()));
+            exchange.lastAnswer().orElse(null) instanceof ModelAnswer.Text reply
+                ? reply.attachments()
+                : Optional.empty());
     for (SessionEvent step : exchange.steps()) {
       if (step instanceof SessionEvent.ModelAsked it && it.compaction().isPresent()) {
         turn = turn.after(it.compaction().get().current());
@@ -106,15 +101,10 @@ record TurnRecord(
     String model = exchange.modelOf(reply.call()).orElse("");
     if (reply.answer() instanceof ModelAnswer.ToolCalls it) {
       List<RecordedCall> calls = it.calls().stream().map(call -> recorded(call, settled)).toList();
+      String text = ThinkBlock.restore(it.content(), it.metadata());
       return Stream.of(
           new ModelRound(
-              reply.call(),
-              ModelRound.Kind.CALLS,
-              model,
-              ThinkBlock.restore(it.content(), it.metadata()),
-              it.attached(),
-              calls,
-              maxTokens));
+              reply.call(), ModelRound.Kind.CALLS, model, text, it.attached(), calls, maxTokens));
     }
     if (reply.answer() instanceof ModelAnswer.Text it && (plans || purpose.isEmpty())) {
       ModelRound.Kind kind = plans ? ModelRound.Kind.PLAN : ModelRound.Kind.REJECTED_REPLY;

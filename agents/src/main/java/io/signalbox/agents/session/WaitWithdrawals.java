@@ -77,19 +77,14 @@ record WaitWithdrawals(SessionState state) {
 
   /** Returns the result of the model's request, or empty while the call waits. */
   Optional<Outcome> result(ModelAnswer.Call call) {
+    Outcome withdrawn = new Outcome.Succeeded(Json.object().put("withdrawn", true), Usage.NONE);
     return answer(waitId(call))
-        .map(
-            heeded ->
-                heeded
-                    .refused()
-                    .<Outcome>map(
-                        it ->
-                            SessionStepPlanner.failed("runtime", 409, it.detail())
-                                .withCode(it.code().flatMap(ErrorCode::parse).orElseThrow()))
-                    .orElseGet(
-                        () ->
-                            new Outcome.Succeeded(
-                                Json.object().put("withdrawn", true), Usage.NONE)));
+        .map(it -> it.refused().map(WaitWithdrawals::toFailure).orElse(withdrawn));
+  }
+
+  private static Outcome toFailure(Refusal it) {
+    ErrorCode code = it.code().flatMap(ErrorCode::parse).orElseThrow();
+    return SessionStepPlanner.conflict(code, it.detail());
   }
 
   boolean isRequestedByModel(SessionWait held) {

@@ -53,7 +53,7 @@ class CompactionPlannerTest {
   }
 
   private ModelRequest prompt() {
-    return PromptBuilder.build(
+    return SessionFixtures.prompt(
         session.state(), exchange(), ConversationContext.EMPTY, Optional.empty());
   }
 
@@ -198,7 +198,7 @@ class CompactionPlannerTest {
     }
 
     assertThat(
-            PromptBuilder.build(
+            SessionFixtures.prompt(
                     state,
                     state.active().orElseThrow(),
                     ConversationContext.EMPTY,

@@ -31,7 +31,7 @@ class FailedTurnMemoryTest {
   }
 
   private static List<PromptMessage> prompt(SessionState state) {
-    return PromptBuilder.build(
+    return SessionFixtures.prompt(
             state, state.active().orElseThrow(), ConversationContext.EMPTY, Optional.empty())
         .messages();
   }

@@ -25,7 +25,7 @@ class PromptBuilderTest {
   private final SessionSimulator play = new SessionSimulator();
 
   private ModelRequest prompt() {
-    return PromptBuilder.build(
+    return SessionFixtures.prompt(
         play.state(),
         play.state().active().orElseThrow(),
         ConversationContext.EMPTY,

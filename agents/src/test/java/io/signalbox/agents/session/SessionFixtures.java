@@ -3,6 +3,8 @@ package io.signalbox.agents.session;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.agents.model.provider.ModelRequest;
+import io.signalbox.agents.model.provider.StreamedOutput;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
@@ -27,6 +29,15 @@ import java.util.Optional;
 
 /** Sample values for the session tests. */
 final class SessionFixtures {
+  static ModelRequest prompt(
+      SessionState state,
+      AgentExchange exchange,
+      ConversationContext context,
+      Optional<StreamedOutput> live) {
+    return new PromptBuilder(state, exchange, context, RemoteReplyFinder.lastIn(state))
+        .request(live);
+  }
+
   static final SessionId SESSION = new SessionId("default", "reviewer", "s1");
   static final RunId RUN = new RunId("default", "r1");
   static final Instant NOW = Instant.parse("2026-01-02T03:04:05Z");

@@ -67,12 +67,12 @@ class SessionGuardrailsTest {
 
   @Test
   void largeDataIsBlockedLikeSmall() {
-    assertThat(talk.checkInputAsync(large(GuardrailAction.BLOCK)).join().message()).isEmpty();
+    assertThat(talk.checkInput(large(GuardrailAction.BLOCK)).message()).isEmpty();
   }
 
   @Test
   void largeDataIsRedactedAndStaysExternalized() {
-    var heard = talk.checkInputAsync(large(GuardrailAction.REDACT)).join().message().orElseThrow();
+    var heard = talk.checkInput(large(GuardrailAction.REDACT)).message().orElseThrow();
     assertThat(BlobExternalizer.findReferences(heard)).isNotEmpty();
     JsonNode data = blobs.resolve("default", heard).toCompletableFuture().join().data();
     assertThat(data.path("note").asText()).endsWith("]").contains("[CARD_").doesNotContain("4111");
@@ -102,14 +102,12 @@ class SessionGuardrailsTest {
   @Test
   void dataThatAWorkflowPutsIntoTheSchemasOfACallIsInspected() {
     String card = "4111 1111 1111 1111";
-    assertThat(talk.checkInputAsync(withSchemas(GuardrailAction.BLOCK, card, "b")).join().message())
-        .isEmpty();
-    assertThat(talk.checkInputAsync(withSchemas(GuardrailAction.BLOCK, "a", card)).join().message())
-        .isEmpty();
+    assertThat(talk.checkInput(withSchemas(GuardrailAction.BLOCK, card, "b")).message()).isEmpty();
+    assertThat(talk.checkInput(withSchemas(GuardrailAction.BLOCK, "a", card)).message()).isEmpty();
     var clean = withSchemas(GuardrailAction.BLOCK, "a", "b");
-    assertThat(talk.checkInputAsync(clean).join().message()).containsSame(clean);
+    assertThat(talk.checkInput(clean).message()).containsSame(clean);
 
-    var checked = talk.checkInputAsync(withSchemas(GuardrailAction.REDACT, card, card)).join();
+    var checked = talk.checkInput(withSchemas(GuardrailAction.REDACT, card, card));
     var heard = checked.message().orElseThrow();
     assertThat(heard.agent().outputSchema().orElseThrow().path("const").asText())
         .startsWith("[CARD_");

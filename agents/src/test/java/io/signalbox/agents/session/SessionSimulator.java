@@ -117,7 +117,7 @@ final class SessionSimulator {
   }
 
   ModelRequest prompt() {
-    return PromptBuilder.build(
+    return SessionFixtures.prompt(
         state, state.active().orElseThrow(), ConversationContext.EMPTY, Optional.empty());
   }
 

@@ -112,6 +112,15 @@ public record Database(
     }
   }
 
+  /** Like {@link #callOrRefuse}, for queries that need no transaction. */
+  public <T> T readOrRefuse(Work<T> query) {
+    try (Connection connection = pool.getConnection()) {
+      return query.execute(connection);
+    } catch (SQLException e) {
+      throw refusalFor(e);
+    }
+  }
+
   /** Logs a database failure, and returns the refusal that asks the caller to retry. */
   public static RefusalException refusalFor(Throwable failure) {
     LoggerFactory.getLogger(Database.class)

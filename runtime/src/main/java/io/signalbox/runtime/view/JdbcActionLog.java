@@ -43,16 +43,17 @@ public record JdbcActionLog(Database database, ContentKeyStore keys, McpRequestL
 
   @Override
   public List<Action> ofConversation(String tenant, ActionScope conversation, int limit) {
-    return database.callOrRefuse(
-        connection -> {
-          ActionTable table = table(connection);
-          String newest =
-              "where tenant = ? and conversation = ? and call > 0 order by at desc, call desc limit ?";
-          return current(table, table.select(newest, tenant, conversation.text(), limit))
-              .map(ActionRow::toAction)
-              .toList()
-              .reversed();
-        });
+    // With a range, only the index of conversations has this order, so a cached plan stays good.
+    String newest =
+        "where tenant = ? and conversation between ? and ? and call > 0 order by conversation desc, at desc, call desc limit ?";
+    String name = conversation.text();
+    List<Stored> rows =
+        database.readOrRefuse(
+            it -> new ActionTable(it, keys).select(newest, tenant, name, name, limit));
+    return rows.isEmpty()
+        ? List.of()
+        : database.callOrRefuse(
+            it -> current(table(it), rows).map(ActionRow::toAction).toList().reversed());
   }
 
   @Override

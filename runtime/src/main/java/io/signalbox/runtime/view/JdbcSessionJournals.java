@@ -64,7 +64,7 @@ public record JdbcSessionJournals(
   @Override
   public List<SessionEventBatch> readAfter(SessionId session, long rows) {
     String id = "session|" + session.text();
-    return database.callOrRefuse(
+    return database.readOrRefuse(
         connection -> {
           DecryptingRowReader reader = new DecryptingRowReader(keys, connection);
           // Callers count rows, so each deleted row is returned as an empty batch.
