@@ -7,7 +7,10 @@ import static io.signalbox.agents.session.SessionFixtures.done;
 import static io.signalbox.agents.session.SessionFixtures.scripted;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.agents.model.provider.PromptMessage;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.agent.AgentDefinition;
 import io.signalbox.protocol.agent.ModelAnswer;
 import io.signalbox.protocol.agent.SessionCommand;
 import io.signalbox.protocol.agent.SessionEvent;
@@ -20,6 +23,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
@@ -82,6 +86,24 @@ class SessionEntityTest {
     // A reader that has missed the news does not wait.
     session.runCommand(request);
     reader.receiveMessage();
+  }
+
+  @Test
+  void aReaderIsToldWhenTheStreamedOutputChanges() throws InterruptedException {
+    var answer = new CompletableFuture<ModelAnswer>();
+    var session = stand.session(_ -> answer.join(), SessionEntityHarness.SETTINGS);
+    TestProbe<Done> reader = stand.kit.createTestProbe();
+    ObjectNode agent = Json.MAPPER.valueToTree(scripted("[]"));
+    session.runCommand(
+        converse("k1", Json.fromTree(agent.put("stream", true), AgentDefinition.class)));
+    var output = stand.asked.take().live().orElseThrow();
+    String seen = new SessionCommand.Live(1, "", "").version();
+
+    session.runCommand(new SessionCommand.AwaitNews(seen, Duration.ofHours(1), reader.getRef()));
+    reader.expectNoMessage(Duration.ZERO);
+    output.clear();
+    reader.receiveMessage();
+    answer.complete(SessionFixtures.text("hi"));
   }
 
   @Test

@@ -187,7 +187,7 @@ class LostModelCallsTest {
     }
   }
 
-  private static void writeSession(Connection connection) throws SQLException {
+  static void writeSession(Connection connection) throws SQLException {
     AgentDefinition agent =
         new AgentDefinition(
             "ada",
