@@ -48,14 +48,13 @@ final class PromptTokens {
       return value.valueStream().mapToInt(PromptTokens::of).sum();
     }
     String type = value.path("mediaType").asText(value.path("mimeType").asText());
-    return value
-        .propertyStream()
-        .mapToInt(
-            it ->
-                !type.isEmpty() && Set.of("data", "blob", "raw").contains(it.getKey())
-                    ? ofFile(type, (long) of(it.getValue()) * QUARTERS)
-                    : of(it.getKey()) + of(it.getValue()))
-        .sum();
+    int tokens = 0;
+    for (var it : value.properties()) {
+      int size = of(it.getValue());
+      boolean isFile = !type.isEmpty() && Set.of("data", "blob", "raw").contains(it.getKey());
+      tokens += isFile ? ofFile(type, (long) size * QUARTERS) : of(it.getKey()) + size;
+    }
+    return tokens;
   }
 
   static int of(Attachment file) {

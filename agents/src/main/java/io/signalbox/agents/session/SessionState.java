@@ -126,7 +126,7 @@ record SessionState(
   }
 
   List<AgentExchange> started() {
-    return open.stream().filter(it -> it.phase().isStarted()).toList();
+    return Lists.newArrayList(Iterables.filter(open, it -> it.phase().isStarted()));
   }
 
   /** Returns the started turns, and the one that is about to start. */

@@ -36,15 +36,14 @@ record SessionStepPlanner(SessionState state, AgentExchange exchange) {
 
   /** Returns the next event, or empty while the session waits for the model, a tool or storage. */
   static Optional<SessionEvent> next(SessionState state) {
-    return state.started().stream()
-        .flatMap(it -> new SessionToolResponder(state, it).stopCall().stream())
-        .findFirst()
-        .or(
-            () ->
-                state
-                    .active()
-                    .filter(SessionStepPlanner::canStep)
-                    .flatMap(it -> new SessionStepPlanner(state, it).next()));
+    for (AgentExchange turn : state.started()) {
+      Optional<SessionEvent> stopped = new SessionToolResponder(state, turn).stopCall();
+      if (stopped.isPresent()) {
+        return stopped;
+      }
+    }
+    Optional<AgentExchange> ready = state.active().filter(SessionStepPlanner::canStep);
+    return ready.flatMap(it -> new SessionStepPlanner(state, it).next());
   }
 
   private static boolean canStep(AgentExchange turn) {

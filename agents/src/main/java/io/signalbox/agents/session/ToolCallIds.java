@@ -1,8 +1,9 @@
 package io.signalbox.agents.session;
 
+import com.google.common.base.Strings;
 import io.signalbox.protocol.agent.ModelAnswer;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.IntStream;
 
 /**
  * Assigns the gateway's own ids to tool calls, because models repeat ids or omit them. The ids are
@@ -21,16 +22,20 @@ final class ToolCallIds {
   }
 
   private static List<ModelAnswer.Call> renamed(List<ModelAnswer.Call> calls, int modelCall) {
-    return IntStream.range(0, calls.size())
-        .mapToObj(
-            i ->
-                new ModelAnswer.Call(
-                    of(modelCall, i + 1), calls.get(i).tool(), calls.get(i).arguments()))
-        .toList();
+    List<ModelAnswer.Call> renamed = new ArrayList<>();
+    for (ModelAnswer.Call it : calls) {
+      renamed.add(
+          new ModelAnswer.Call(of(modelCall, renamed.size() + 1), it.tool(), it.arguments()));
+    }
+    return renamed;
   }
 
   static String of(int modelCall, int index) {
-    return "m%04dt%03d".formatted(modelCall, index);
+    return "m" + pad(modelCall, 4) + "t" + pad(index, 3);
+  }
+
+  private static String pad(int number, int digits) {
+    return Strings.padStart(Integer.toString(number), digits, '0');
   }
 
   /** Returns the position of the call within its model response, starting at 1. */

@@ -23,13 +23,13 @@ record TurnScheduler(SessionState state) {
           .findFirst()
           .or(() -> startable().findFirst());
     }
-    return started.reversed().stream()
-        .filter(
-            it ->
-                !(it.phase() instanceof TurnPhase.Waiting
-                    || it.phase() instanceof TurnPhase.SetAside))
-        .findFirst()
-        .or(() -> startable().findFirst().filter(it -> mayOvertake(it, started)));
+    for (AgentExchange turn : started.reversed()) {
+      TurnPhase phase = turn.phase();
+      if (!(phase instanceof TurnPhase.Waiting || phase instanceof TurnPhase.SetAside)) {
+        return Optional.of(turn);
+      }
+    }
+    return startable().findFirst().filter(it -> mayOvertake(it, started));
   }
 
   /**
@@ -57,15 +57,14 @@ record TurnScheduler(SessionState state) {
 
   /** Returns the principal that has stopped the turn, or whose newer message interrupts it. */
   Optional<String> interruptedBy(AgentExchange turn) {
-    return turn.steps(SessionEvent.Interrupted.class)
-        .map(SessionEvent.Interrupted::by)
-        .findFirst()
-        .or(
-            () ->
-                startable()
-                    .filter(it -> turn.asked() > 0 && interrupts(it))
-                    .map(AgentExchange::caller)
-                    .findFirst());
+    for (SessionEvent step : turn.steps()) {
+      if (step instanceof SessionEvent.Interrupted it) {
+        return Optional.of(it.by());
+      }
+    }
+    return turn.asked() == 0 || state.open().size() == 1
+        ? Optional.empty()
+        : startable().filter(TurnScheduler::interrupts).map(AgentExchange::caller).findFirst();
   }
 
   private static boolean interrupts(AgentExchange message) {
