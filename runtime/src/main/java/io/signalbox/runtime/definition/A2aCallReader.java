@@ -1,5 +1,6 @@
 package io.signalbox.runtime.definition;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.definition.CallKind;
@@ -18,40 +19,31 @@ final class A2aCallReader {
 
   static Optional<WorkflowTask> read(
       DefinitionCompilation compilation, DefinitionNode task, VariableScope names) {
+    DefinitionValidator validator = compilation.validator;
     DefinitionNode with = task.at("with");
     if (!with.at("server").isPresent() && !with.at("agentCard").isPresent()) {
-      compilation.validator.addError(
-          task, SUBJECT + " needs 'with' containing 'agentCard' or 'server'");
-      return Optional.empty();
+      return validator.reject(task, SUBJECT + " needs 'with' containing 'agentCard' or 'server'");
     }
-    compilation.validator.allowOnly(
-        with, SUBJECT, Set.of("method", "agentCard", "server", "parameters"));
-    String method = compilation.validator.requiredText(with, "method", SUBJECT);
+    validator.allowOnly(with, SUBJECT, Set.of("method", "agentCard", "server", "parameters"));
+    String method = validator.requiredText(with, "method", SUBJECT);
     if (!method.isEmpty() && !A2aMethods.METHODS.containsKey(method)) {
-      compilation.validator.addError(
+      validator.addError(
           with.at("method"), "must be one of " + new TreeSet<>(A2aMethods.METHODS.keySet()));
     }
-    compilation.validator.readTemplate(with.at("parameters"), names);
+    validator.readTemplate(with.at("parameters"), names);
     compilation.http.checkUnknownOutcome(task);
     boolean usesAgentCard = !with.at("server").isPresent();
-    ObjectNode arguments =
-        with.node()
-            .<ObjectNode>deepCopy()
-            .retain("method", "parameters")
-            .put("card", usesAgentCard);
-    return (usesAgentCard
+    ObjectNode arguments = with.node().deepCopy();
+    arguments.retain("method", "parameters").put("card", usesAgentCard);
+    String pattern = HttpCallReader.URL_PATTERN;
+    String expected = HttpCallReader.URL_EXPECTED;
+    var endpoint =
+        usesAgentCard
             ? compilation.endpoints.read(
-                with.at("agentCard"),
-                "an agent's card",
-                names,
-                HttpCallReader.URL_PATTERN,
-                HttpCallReader.URL_EXPECTED)
-            : compilation.endpoints.readEndpoint(
-                with.at("server"), names, HttpCallReader.URL_PATTERN, HttpCallReader.URL_EXPECTED))
-        .map(
-            it ->
-                new WorkflowTask.Call(
-                    CallKind.A2A,
-                    arguments.set("endpoint", it.isObject() ? it : Json.object().set("uri", it))));
+                with.at("agentCard"), "an agent's card", names, pattern, expected)
+            : compilation.endpoints.readEndpoint(with.at("server"), names, pattern, expected);
+    return endpoint
+        .<JsonNode>map(it -> it.isObject() ? it : Json.object().set("uri", it))
+        .map(it -> new WorkflowTask.Call(CallKind.A2A, arguments.set("endpoint", it)));
   }
 }

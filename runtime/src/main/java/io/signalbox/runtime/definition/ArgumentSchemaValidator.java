@@ -42,9 +42,7 @@ public final class ArgumentSchemaValidator {
     try {
       return BoundedSchemaValidator.validate(() -> compileCached(schema), value).stream()
           .limit(MAX_ERRORS)
-          .map(
-              error ->
-                  new ValidationError(pointer + error.getInstanceLocation(), error.getMessage()))
+          .map(it -> new ValidationError(pointer + it.getInstanceLocation(), it.getMessage()))
           .toList();
     } catch (SchemaException | IllegalArgumentException e) {
       return List.of(new ValidationError(pointer, "cannot be checked: " + e.getMessage()));
@@ -94,13 +92,10 @@ public final class ArgumentSchemaValidator {
     var objectSchema = Json.object().put("type", "object").put("additionalProperties", false);
     var properties = objectSchema.putObject("properties");
     var required = objectSchema.putArray("required");
-    schemas.keySet().stream()
-        .sorted()
-        .forEach(
-            name -> {
-              properties.set(name, schemas.get(name));
-              required.add(name);
-            });
+    for (String name : schemas.keySet().stream().sorted().toList()) {
+      properties.set(name, schemas.get(name));
+      required.add(name);
+    }
     return objectSchema;
   }
 

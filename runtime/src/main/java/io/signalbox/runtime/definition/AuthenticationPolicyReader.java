@@ -69,8 +69,7 @@ record AuthenticationPolicyReader(
    */
   Optional<JsonNode> readPolicy(DefinitionNode policy, VariableScope names) {
     if (!policy.node().isObject() || policy.node().size() != 1) {
-      validator.addError(policy, SCHEME_REQUIRED);
-      return Optional.empty();
+      return validator.reject(policy, SCHEME_REQUIRED);
     }
     String scheme = policy.node().fieldNames().next();
     DefinitionNode options = policy.at(scheme);

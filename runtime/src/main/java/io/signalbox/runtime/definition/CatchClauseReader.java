@@ -33,18 +33,12 @@ final class CatchClauseReader {
     String as = compilation.flowTasks.readVariableName(location.at("as"), "error");
     VariableScope names = context.names().plus(as);
     Optional<StepList> handler =
-        location.at("do").isPresent()
-            ? Optional.of(
-                compilation.stepLists.readSequence(location.at("do"), names, context.depth() + 1))
-            : Optional.empty();
-    return Optional.of(
-        new CatchClause(
-            readErrorFilter(location.at("errors")),
-            as,
-            validator.readExpression(location.at("when"), names),
-            validator.readExpression(location.at("exceptWhen"), names),
-            readRetry(location.at("retry"), names),
-            handler));
+        compilation.stepLists.readIfPresent(location.at("do"), names, context.depth() + 1);
+    JsonNode filter = readErrorFilter(location.at("errors"));
+    Optional<String> when = validator.readExpression(location.at("when"), names);
+    Optional<String> exceptWhen = validator.readExpression(location.at("exceptWhen"), names);
+    var retry = readRetry(location.at("retry"), names);
+    return Optional.of(new CatchClause(filter, as, when, exceptWhen, retry, handler));
   }
 
   private JsonNode readErrorFilter(DefinitionNode errors) {
@@ -55,10 +49,8 @@ final class CatchClauseReader {
     if (!with.isPresent() || !validator.requireObject(with, "'with'")) {
       return Json.object();
     }
-    validator.allowOnly(
-        with,
-        "an error filter",
-        Set.of("type", "status", "instance", "title", "detail", "details"));
+    Set<String> fields = Set.of("type", "status", "instance", "title", "detail", "details");
+    validator.allowOnly(with, "an error filter", fields);
     return with.node();
   }
 
@@ -72,10 +64,8 @@ final class CatchClauseReader {
 
   /** Reads a retry policy that is inline or declared under {@code use.retries}. */
   Optional<WorkflowRetryPolicy> readRetryPolicy(DefinitionNode retry, VariableScope names) {
-    if (!validator.requireObject(
-        retry,
-        "a retry policy",
-        Set.of("when", "exceptWhen", "delay", "backoff", "limit", "jitter"))) {
+    Set<String> fields = Set.of("when", "exceptWhen", "delay", "backoff", "limit", "jitter");
+    if (!validator.requireObject(retry, "a retry policy", fields)) {
       return Optional.empty();
     }
     DefinitionNode limit = retry.at("limit");
@@ -102,22 +92,11 @@ final class CatchClauseReader {
             validator.readDuration(retry.at("delay"), names),
             backoffs.readKind(retry.at("backoff")),
             backoffs.readParameters(retry.at("backoff"), names),
-            readCount(attempt.at("count")),
+            validator.optionalInteger(attempt.at("count"), 0),
             validator.readDuration(limit.at("duration"), names),
             validator.readDuration(attempt.at("duration"), names),
             validator.readDuration(jitter.at("from"), names),
             validator.readDuration(jitter.at("to"), names)));
-  }
-
-  private Optional<Integer> readCount(DefinitionNode location) {
-    if (!location.isPresent()) {
-      return Optional.empty();
-    }
-    if (!location.node().isInt() || location.node().intValue() < 0) {
-      validator.addError(location, "must be a whole number, 0 or more");
-      return Optional.empty();
-    }
-    return Optional.of(location.node().intValue());
   }
 
   /**
@@ -162,11 +141,9 @@ final class CatchClauseReader {
     }
 
     private static Optional<String> backoffName(DefinitionNode location) {
-      return location.node().isObject()
-              && location.node().size() == 1
-              && OPTIONS.containsKey(location.node().fieldNames().next())
-          ? Optional.of(location.node().fieldNames().next())
-          : Optional.empty();
+      List<String> names = location.fieldNames();
+      boolean isKnown = names.size() == 1 && OPTIONS.containsKey(names.getFirst());
+      return isKnown ? Optional.of(names.getFirst()) : Optional.empty();
     }
 
     private Optional<Double> readFactor(DefinitionNode location) {
@@ -175,24 +152,18 @@ final class CatchClauseReader {
       }
       double factor = location.node().isNumber() ? location.node().doubleValue() : 0;
       if (factor < 1 || factor > 100) {
-        validator.addError(location, "must be a number from 1 to 100");
-        return Optional.empty();
+        return validator.reject(location, "must be a number from 1 to 100");
       }
       return Optional.of(factor);
     }
 
     /** Rejects a jitter range whose start exceeds its end, because it would produce no jitter. */
     void checkJitterRange(DefinitionNode jitter) {
-      List<Optional<Duration>> bounds =
-          List.of(parseLiteral(jitter.at("from").node()), parseLiteral(jitter.at("to").node()));
-      if (bounds.stream().allMatch(Optional::isPresent)
-          && bounds.getFirst().get().compareTo(bounds.getLast().get()) > 0) {
+      Optional<Duration> from = DslDurations.parse(jitter.at("from").node());
+      Optional<Duration> to = DslDurations.parse(jitter.at("to").node());
+      if (from.isPresent() && to.isPresent() && from.get().compareTo(to.get()) > 0) {
         validator.addError(jitter.at("to"), "must not be shorter than 'from'");
       }
-    }
-
-    private static Optional<Duration> parseLiteral(JsonNode duration) {
-      return DslDurations.parse(duration);
     }
   }
 }

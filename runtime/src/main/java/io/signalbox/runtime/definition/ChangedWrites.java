@@ -52,12 +52,11 @@ public record ChangedWrites(WorkflowDefinition was, WorkflowDefinition now) {
   }
 
   private Stream<WorkflowStep> affectedBy(WorkflowStep step) {
-    List<WorkflowStep> later =
-        Stream.concat(
-                DecisionFlow.of(now, step, Places.ROOT).later().stream(),
-                now.steps().values().stream()
-                    .filter(it -> it.pointer().contains("/metadata/signalbox/compensate/")))
-            .toList();
+    Stream<WorkflowStep> following = DecisionFlow.of(now, step, Places.ROOT).later().stream();
+    Stream<WorkflowStep> compensations =
+        now.steps().values().stream()
+            .filter(it -> it.pointer().contains("/metadata/signalbox/compensate/"));
+    List<WorkflowStep> later = Stream.concat(following, compensations).toList();
     boolean changesFlow = differs(step, ChangedWrites::flow);
     boolean changesWork = changesFlow || differs(step, ChangedWrites::work);
     boolean changesPath =
@@ -71,12 +70,8 @@ public record ChangedWrites(WorkflowDefinition was, WorkflowDefinition now) {
   }
 
   private static List<String> writesAmong(Stream<WorkflowStep> steps) {
-    return steps
-        .filter(it -> RejectionRule.mayWrite(it, _ -> Optional.empty()))
-        .map(WorkflowStep::pointer)
-        .distinct()
-        .sorted()
-        .toList();
+    var writes = steps.filter(it -> RejectionRule.mayWrite(it, _ -> Optional.empty()));
+    return writes.map(WorkflowStep::pointer).distinct().sorted().toList();
   }
 
   private boolean differs(WorkflowStep step, Function<WorkflowStep, List<?>> part) {
@@ -114,21 +109,14 @@ public record ChangedWrites(WorkflowDefinition was, WorkflowDefinition now) {
         step.task() instanceof WorkflowTask.Try(var _, CatchClause it)
             ? List.of(it.with(), it.when(), it.exceptWhen(), it.retry())
             : step.source().path("raise");
-    return List.of(
-        step.task().getClass(),
-        RejectionRule.isApproval(step),
-        step.when(),
-        step.then(),
-        step.source().path("switch"),
-        errors);
+    boolean isApproval = RejectionRule.isApproval(step);
+    JsonNode cases = step.source().path("switch");
+    return List.of(step.task().getClass(), isApproval, step.when(), step.then(), cases, errors);
   }
 
   private static List<?> output(WorkflowStep step) {
-    return List.of(
-        step.outputAs(),
-        step.exportAs(),
-        step.source().path("output"),
-        step.source().path("export"));
+    JsonNode source = step.source();
+    return List.of(step.outputAs(), step.exportAs(), source.path("output"), source.path("export"));
   }
 
   private static boolean branches(WorkflowStep step) {

@@ -1,6 +1,5 @@
 package io.signalbox.runtime.definition;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.definition.FlowDirective;
 import io.signalbox.protocol.definition.WorkflowTask;
 import io.signalbox.runtime.definition.StepListReader.TaskContext;
@@ -32,16 +31,10 @@ record ControlFlowTaskReader(DefinitionCompilation compilation, DefinitionValida
     VariableScope variables = context.names().plus(each).plus(at);
     Optional<String> whileCondition = validator.readExpression(task.at("while"), variables);
     if (!task.at("do").isPresent()) {
-      validator.addError(task, "a 'for' task needs 'do'");
-      return Optional.empty();
+      return validator.reject(task, "a 'for' task needs 'do'");
     }
-    return Optional.of(
-        new WorkflowTask.For(
-            each,
-            at,
-            items,
-            whileCondition,
-            compilation.stepLists.readSequence(task.at("do"), variables, context.depth() + 1)));
+    var body = compilation.stepLists.readSequence(task.at("do"), variables, context.depth() + 1);
+    return Optional.of(new WorkflowTask.For(each, at, items, whileCondition, body));
   }
 
   Optional<WorkflowTask> readFork(DefinitionNode task, TaskContext context) {
@@ -49,40 +42,32 @@ record ControlFlowTaskReader(DefinitionCompilation compilation, DefinitionValida
     if (!validator.requireObject(fork, "'fork'", Set.of("branches", "compete"))) {
       return Optional.empty();
     }
-    JsonNode compete = fork.at("compete").node();
-    if (!compete.isMissingNode() && !compete.isBoolean()) {
-      validator.addError(fork.at("compete"), "must be true or false");
-    }
+    DefinitionNode compete = fork.at("compete");
+    validator.checkBoolean(compete);
     if (!fork.at("branches").isPresent()) {
-      validator.addError(fork, "'fork' needs 'branches'");
-      return Optional.empty();
+      return validator.reject(fork, "'fork' needs 'branches'");
     }
-    return Optional.of(
-        new WorkflowTask.Fork(
-            compete.asBoolean(false),
-            compilation.stepLists.readBranches(
-                fork.at("branches"), context.names(), context.depth() + 1)));
+    var branches =
+        compilation.stepLists.readBranches(
+            fork.at("branches"), context.names(), context.depth() + 1);
+    return Optional.of(new WorkflowTask.Fork(compete.node().asBoolean(false), branches));
   }
 
   Optional<WorkflowTask> readTry(DefinitionNode task, TaskContext context) {
     var body =
         compilation.stepLists.readSequence(task.at("try"), context.names(), context.depth() + 1);
     if (!task.at("catch").isPresent()) {
-      validator.addError(task, "a 'try' task needs 'catch'");
-      return Optional.empty();
+      return validator.reject(task, "a 'try' task needs 'catch'");
     }
-    return compilation
-        .catches
-        .read(task.at("catch"), context)
-        .map(catchClause -> new WorkflowTask.Try(body, catchClause));
+    var clause = compilation.catches.read(task.at("catch"), context);
+    return clause.map(catchClause -> new WorkflowTask.Try(body, catchClause));
   }
 
   Optional<WorkflowTask> readSwitch(DefinitionNode task, TaskContext context) {
     DefinitionNode switchNode = task.at("switch");
     if (!switchNode.node().isArray() || switchNode.node().isEmpty()) {
-      validator.addError(
+      return validator.reject(
           switchNode, "must be a list of named cases, such as [{red: {when: ..., then: ...}}]");
-      return Optional.empty();
     }
     List<WorkflowTask.Case> cases = new ArrayList<>();
     for (int i = 0; i < switchNode.node().size(); i++) {

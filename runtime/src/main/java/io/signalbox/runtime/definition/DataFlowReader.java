@@ -31,11 +31,8 @@ record DataFlowReader(DefinitionValidator validator) {
     if (!validator.requireObject(schema, "'schema'", Set.of("format", "document", "resource"))) {
       return;
     }
-    DefinitionNode format = schema.at("format");
-    if (format.isPresent() && !Set.of("json", "json:2020-12").contains(format.text())) {
-      validator.addError(
-          format, "must be json (JSON Schema 2020-12); no other format is supported");
-    }
+    String onlyJson = "must be json (JSON Schema 2020-12); no other format is supported";
+    validator.checkChoice(schema.at("format"), Set.of("json", "json:2020-12"), onlyJson);
     DefinitionNode document = schema.at("document");
     if (schema.at("resource").isPresent()) {
       validator.addError(

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 
 /**
  * Validates data against the JSON Schemas (2020-12) of a definition: {@code input.schema}, {@code
@@ -47,10 +48,9 @@ public final class DataSchemaValidator {
     }
     Map<String, Schema> compiled = new HashMap<>();
     addSchemas(compiled, "", definition.source());
-    definition
-        .steps()
-        .values()
-        .forEach(step -> addSchemas(compiled, step.pointer(), step.source()));
+    for (var step : definition.steps().values()) {
+      addSchemas(compiled, step.pointer(), step.source());
+    }
     DataSchemaValidator schemas = new DataSchemaValidator(compiled);
     if (BY_DIGEST.size() >= MAX_CACHED_DEFINITIONS) {
       BY_DIGEST.clear(); // The schemas that are in use are quick to compile again.
@@ -80,19 +80,16 @@ public final class DataSchemaValidator {
       return Optional.empty();
     }
     Schema schema = schemas.get(pointer + " " + section);
-    return schema == null
-        ? Optional.empty()
-        : validateAgainst(schema, value)
-            .map(
-                description ->
-                    // Nodes that predate error codes diagnose by the words "the output does not
-                    // fit".
-                    "Validation failed because the %s does not fit %s/%s/schema: %s"
-                        .formatted(
-                            section.equals("export") ? "context" : section,
-                            pointer,
-                            section,
-                            description));
+    if (schema == null) {
+      return Optional.empty();
+    }
+    String subject = section.equals("export") ? "context" : section;
+    // Nodes that predate error codes diagnose by the words "the output does not fit".
+    return validateAgainst(schema, value)
+        .map(
+            it ->
+                "Validation failed because the %s does not fit %s/%s/schema: %s"
+                    .formatted(subject, pointer, section, it));
   }
 
   /** Returns the reason why the document cannot be used as a schema, if there is one. */
@@ -126,13 +123,10 @@ public final class DataSchemaValidator {
 
   private static String describe(List<Error> errors) {
     String first =
-        String.join(
-            "; ",
-            errors.stream()
-                .limit(MAX_REPORTED_ERRORS)
-                .map(
-                    e -> displayPointer(e.getInstanceLocation().toString()) + ": " + e.getMessage())
-                .toList());
+        errors.stream()
+            .limit(MAX_REPORTED_ERRORS)
+            .map(e -> displayPointer(e.getInstanceLocation().toString()) + ": " + e.getMessage())
+            .collect(Collectors.joining("; "));
     if (errors.size() >= BoundedSchemaValidator.MAX_ERRORS) {
       return first + "; and many more";
     }
@@ -159,16 +153,14 @@ public final class DataSchemaValidator {
 
   /** Creates a registry that loads only the dialect's meta-schema, which the library bundles. */
   private static SchemaRegistry newRegistry() {
+    SchemaRegistryConfig.Builder config =
+        SchemaRegistryConfig.builder().regularExpressionFactory(it -> EcmaPattern.of(it)::find);
     return SchemaRegistry.withDefaultDialect(
         SpecificationVersion.DRAFT_2020_12,
         builder ->
             builder
-                .schemaRegistryConfig(
-                    SchemaRegistryConfig.builder()
-                        .regularExpressionFactory(it -> EcmaPattern.of(it)::find)
-                        .build())
-                .schemaLoader(
-                    loader -> loader.allow(iri -> iri.toString().startsWith(DIALECT_HOST))));
+                .schemaRegistryConfig(config.build())
+                .schemaLoader(it -> it.allow(iri -> iri.toString().startsWith(DIALECT_HOST))));
   }
 
   /**

@@ -42,23 +42,15 @@ public record DecisionFlow(boolean isRead, boolean isReturned, List<WorkflowStep
     Data end;
     do {
       walker.hasChanged = false;
-      end =
-          walker
-              .list(definition.root(), Data.BEFORE, new Scope("", Map.of()))
-              .plus(walker.known("end"));
+      var rootScope = new Scope("", Map.of());
+      end = walker.list(definition.root(), Data.BEFORE, rootScope).plus(walker.known("end"));
     } while (walker.hasChanged && walker.visits < MAX_VISITS);
-    Places output =
-        walker.transform(
-            definition.outputAs(),
-            end.value(),
-            Map.of("context", end.context(), "output", end.value()));
+    Map<String, Places> variables = Map.of("context", end.context(), "output", end.value());
+    Places output = walker.transform(definition.outputAs(), end.value(), variables);
     // An unfinished analysis must assume that any step follows.
-    return new DecisionFlow(
-        walker.tracker.isRead(),
-        !output.isEmpty(),
-        List.copyOf(
-            (walker.visits < MAX_VISITS ? walker.later : new TreeMap<>(definition.steps()))
-                .values()));
+    var laterSteps =
+        (walker.visits < MAX_VISITS ? walker.later : new TreeMap<>(definition.steps())).values();
+    return new DecisionFlow(walker.tracker.isRead(), !output.isEmpty(), List.copyOf(laterSteps));
   }
 
   /** Where the decision may be at one point of the workflow, if that can follow the decision. */
@@ -84,10 +76,8 @@ public record DecisionFlow(boolean isRead, boolean isReturned, List<WorkflowStep
     }
 
     Scope withTask(String field, Places value) {
-      Places kept =
-          extended.isEmpty() && field.equals("input")
-              ? Places.NOWHERE
-              : variables.getOrDefault("task", Places.NOWHERE);
+      boolean isOwnInput = extended.isEmpty() && field.equals("input");
+      Places kept = isOwnInput ? Places.NOWHERE : variables.getOrDefault("task", Places.NOWHERE);
       return with(field, value).with("task", kept.plus(value.under(field)));
     }
   }
@@ -156,10 +146,8 @@ public record DecisionFlow(boolean isRead, boolean isReturned, List<WorkflowStep
       List<WorkflowTask.Case> cases =
           step.task() instanceof WorkflowTask.Switch it ? it.cases() : List.of();
       boolean hasDefault = cases.stream().anyMatch(it -> it.when().isEmpty());
-      return Stream.concat(
-              cases.stream().map(WorkflowTask.Case::then),
-              Stream.of(step.then()).filter(_ -> !hasDefault))
-          .toList();
+      Stream<FlowDirective> caseFlows = cases.stream().map(WorkflowTask.Case::then);
+      return Stream.concat(caseFlows, Stream.of(step.then()).filter(_ -> !hasDefault)).toList();
     }
 
     private Data step(WorkflowStep step, Data raw, Scope outer) {
@@ -218,16 +206,11 @@ public record DecisionFlow(boolean isRead, boolean isReturned, List<WorkflowStep
         }
         case WorkflowTask.Mapping it -> {
           Places item = item(it.in(), value, scope);
-          Places each =
-              list(
-                      it.body(),
-                      input.with(value.plus(item)).plus(known(again)),
-                      scope.with(it.each(), item))
-                  .value();
-          yield reach(again, passed)
-              .with(
-                  (it.onFailure() == WorkflowTask.OnFailure.COLLECT ? each.under("output") : each)
-                      .inArray());
+          Data itemInput = input.with(value.plus(item)).plus(known(again));
+          Places each = list(it.body(), itemInput, scope.with(it.each(), item)).value();
+          Places collected =
+              it.onFailure() == WorkflowTask.OnFailure.COLLECT ? each.under("output") : each;
+          yield reach(again, passed).with(collected.inArray());
         }
         case WorkflowTask.Fork it -> {
           Places all = Places.NOWHERE;
@@ -300,10 +283,8 @@ public record DecisionFlow(boolean isRead, boolean isReturned, List<WorkflowStep
             && steps.isPresent()
             && extension.extendsKind(TaskKinds.of(step.source()))) {
           test(extension.when(), scope.variables().getOrDefault("input", Places.NOWHERE), scope);
-          result =
-              result.plus(
-                  list(steps.get(), result, new Scope(step.pointer(), scope.variables()))
-                      .with(Places.NOWHERE));
+          Data extended = list(steps.get(), result, new Scope(step.pointer(), scope.variables()));
+          result = result.plus(extended.with(Places.NOWHERE));
         }
       }
       return result;

@@ -1,6 +1,9 @@
 package io.signalbox.runtime.definition;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.jq.Expressions;
+import java.util.List;
+import java.util.Map;
 
 /** A node of the definition and its JSON pointer (RFC 6901). */
 record DefinitionNode(String pointer, JsonNode node) {
@@ -19,5 +22,13 @@ record DefinitionNode(String pointer, JsonNode node) {
 
   String text() {
     return node.asText();
+  }
+
+  List<String> fieldNames() {
+    return node.propertyStream().map(Map.Entry::getKey).toList();
+  }
+
+  boolean isExpression() {
+    return node.isTextual() && Expressions.isExpression(text());
   }
 }

@@ -58,11 +58,9 @@ public final class DefinitionReader {
   public DefinitionReadResult read(String text) {
     try {
       JsonNode source = DefinitionSourceParser.parse(text, limits.bytes(), limits.nodes());
-      return read(
-          DefinitionSourceParser.requireExpandedSize(resources.inlineInto(source), limits.bytes()),
-          limits,
-          Optional.of(DslSchemaHolder.CHECK),
-          permissions);
+      JsonNode inlined =
+          DefinitionSourceParser.requireExpandedSize(resources.inlineInto(source), limits.bytes());
+      return read(inlined, limits, Optional.of(DslSchemaHolder.CHECK), permissions);
     } catch (UnreadableSourceException e) {
       return new DefinitionReadResult.Invalid(
           List.of(new ValidationError(e.pointer(), e.reason())));
@@ -74,11 +72,8 @@ public final class DefinitionReader {
    * DSL schema again.
    */
   public DefinitionReadResult readStored(JsonNode source) {
-    return read(
-        source,
-        DefinitionLimits.DEPLOYED,
-        Optional.empty(),
-        DefinitionPermissions.ALREADY_VALIDATED);
+    var validated = DefinitionPermissions.ALREADY_VALIDATED;
+    return read(source, DefinitionLimits.DEPLOYED, Optional.empty(), validated);
   }
 
   /** Loads everything that would otherwise delay the first read. */
@@ -148,12 +143,9 @@ public final class DefinitionReader {
   /** Returns the events that start a run of this workflow, if it has an event schedule. */
   public static Optional<EventConsumption> scheduledOn(WorkflowDefinition definition) {
     DefinitionNode root = new DefinitionNode("", definition.source());
+    var validated = DefinitionPermissions.ALREADY_VALIDATED;
     DefinitionCompilation compilation =
-        new DefinitionCompilation(
-            root,
-            DefinitionLimits.DEPLOYED,
-            Optional.empty(),
-            DefinitionPermissions.ALREADY_VALIDATED);
+        new DefinitionCompilation(root, DefinitionLimits.DEPLOYED, Optional.empty(), validated);
     return new DefinitionHeaderReader(compilation, compilation.validator, root).readSchedule();
   }
 
@@ -172,29 +164,24 @@ public final class DefinitionReader {
         validator.addError(root, "a definition needs 'document' (dsl, namespace, name, version)");
         return new WorkflowRef("", "", "");
       }
-      if (!validator.requireObject(
-          document,
-          "'document'",
-          Set.of("dsl", "namespace", "name", "version", "title", "summary", "tags", "metadata"))) {
+      Set<String> fields =
+          Set.of("dsl", "namespace", "name", "version", "title", "summary", "tags", "metadata");
+      if (!validator.requireObject(document, "'document'", fields)) {
         return new WorkflowRef("", "", "");
       }
-      requireMatch(
-          document,
-          "dsl",
-          "1\\.0\\.\\d+",
+      String dslExpected =
           document.at("dsl").text().matches("1\\.0\\.\\d+-.*")
               ? "is a pre-release of the DSL, which differs from the released version: write '1.0.3'"
-              : "must be a 1.0 version of the DSL, such as '1.0.3'");
+              : "must be a 1.0 version of the DSL, such as '1.0.3'";
+      requireMatch(document, "dsl", "1\\.0\\.\\d+", dslExpected);
       validator.optionalText(document.at("title"));
       validator.optionalText(document.at("summary"));
-      return new WorkflowRef(
-          requireMatch(document, "namespace", LABEL, LABEL_EXPECTED),
-          requireMatch(document, "name", LABEL, LABEL_EXPECTED),
+      String namespace = requireMatch(document, "namespace", LABEL, LABEL_EXPECTED);
+      String name = requireMatch(document, "name", LABEL, LABEL_EXPECTED);
+      String version =
           requireMatch(
-              document,
-              "version",
-              SEMVER,
-              "must be a semantic version in quotes, such as '1.0.0'"));
+              document, "version", SEMVER, "must be a semantic version in quotes, such as '1.0.0'");
+      return new WorkflowRef(namespace, name, version);
     }
 
     private static final String LABEL_EXPECTED =
@@ -235,20 +222,14 @@ public final class DefinitionReader {
             on.at("until"), "collecting events with 'until' before a run starts is");
         return Optional.empty();
       }
-      return compilation
-          .listenTasks
-          .readConsumption(on, new VariableScope(Set.of()))
-          .filter(
-              to -> {
-                boolean sameCorrelations =
-                    to.filters().stream().map(it -> it.correlations().keySet()).distinct().count()
-                        <= 1;
-                if (to.mode() == EventConsumption.Mode.ALL && !sameCorrelations) {
-                  validator.addError(
-                      on.at("all"), "every filter needs the same correlations, by name");
-                }
-                return true;
-              });
+      var trigger = compilation.listenTasks.readConsumption(on, new VariableScope(Set.of()));
+      if (trigger.isPresent() && trigger.get().mode() == EventConsumption.Mode.ALL) {
+        var correlations = trigger.get().filters().stream().map(it -> it.correlations().keySet());
+        if (correlations.distinct().count() > 1) {
+          validator.addError(on.at("all"), "every filter needs the same correlations, by name");
+        }
+      }
+      return trigger;
     }
 
     private void checkTimeSchedule(DefinitionNode schedule) {
@@ -259,31 +240,25 @@ public final class DefinitionReader {
       }
       DefinitionNode zone = root.at("document").at("metadata").at("signalbox").at("timeZone");
       if (zone.isPresent()) {
+        String expected = "must be a zone such as Europe/Zurich: ";
         validator
             .optionalText(zone)
             .flatMap(text -> TimeSchedule.validateCron("TZ=" + text + " 0 0 * * *", Instant.EPOCH))
-            .ifPresent(
-                reason ->
-                    validator.addError(zone, "must be a zone such as Europe/Zurich: " + reason));
+            .ifPresent(reason -> validator.addError(zone, expected + reason));
       }
       for (String kind : kinds) {
         DefinitionNode location = schedule.at(kind);
         if (kind.equals("cron")) {
           // Any start time will do to check that the expression ever fires.
-          validator
-              .optionalText(location)
-              .flatMap(text -> TimeSchedule.validateCron(text, Instant.EPOCH))
-              .ifPresent(
-                  reason ->
-                      validator.addError(
-                          location, "is not a valid Unix cron expression: " + reason));
+          Optional<String> cron = validator.optionalText(location);
+          cron.flatMap(text -> TimeSchedule.validateCron(text, Instant.EPOCH))
+              .map(reason -> "is not a valid Unix cron expression: " + reason)
+              .ifPresent(message -> validator.addError(location, message));
         } else {
           Duration minimum = kind.equals("every") ? TimeSchedule.MIN_INTERVAL : Duration.ZERO;
-          boolean valid =
-              DslDurations.parse(location.node())
-                      .map(it -> it.compareTo(minimum) >= 0)
-                      .orElse(false)
-                  && DslDurations.hasFixedLength(location.node());
+          var longEnough =
+              DslDurations.parse(location.node()).filter(it -> it.compareTo(minimum) >= 0);
+          boolean valid = longEnough.isPresent() && DslDurations.hasFixedLength(location.node());
           if (!valid) {
             validator.addError(
                 location,
@@ -310,9 +285,7 @@ public final class DefinitionReader {
                 + " their step and size limits could not be enforced identically on every machine");
       }
       DefinitionNode mode = evaluate.at("mode");
-      if (mode.isPresent() && !Set.of("strict", "loose").contains(mode.text())) {
-        validator.addError(mode, "must be strict or loose");
-      }
+      validator.checkChoice(mode, Set.of("strict", "loose"), "must be strict or loose");
       validator.loose = mode.text().equals("loose");
     }
 
@@ -321,23 +294,18 @@ public final class DefinitionReader {
       compilation.functions.validateDeclared();
       VariableScope variables = VariableScope.EVERYWHERE.plus("error");
       for (String section : List.of("errors", "retries", "timeouts", "authentications")) {
-        compilation
-            .components
-            .section(section)
-            .fieldNames()
-            .forEachRemaining(
-                name -> {
-                  DefinitionNode location = compilation.components.declaration(section, name);
-                  if (validator.hasErrorNear(location.pointer())) {
-                    return;
-                  }
-                  switch (section) {
-                    case "errors" -> compilation.simpleTasks.readError(location, variables);
-                    case "retries" -> compilation.catches.readRetryPolicy(location, variables);
-                    case "timeouts" -> compilation.readTimeout(location, variables);
-                    default -> compilation.authentications.readPolicy(location, variables);
-                  }
-                });
+        for (String name : compilation.components.namesIn(section)) {
+          DefinitionNode location = compilation.components.declaration(section, name);
+          if (validator.hasErrorNear(location.pointer())) {
+            continue;
+          }
+          switch (section) {
+            case "errors" -> compilation.simpleTasks.readError(location, variables);
+            case "retries" -> compilation.catches.readRetryPolicy(location, variables);
+            case "timeouts" -> compilation.readTimeout(location, variables);
+            default -> compilation.authentications.readPolicy(location, variables);
+          }
+        }
       }
     }
   }

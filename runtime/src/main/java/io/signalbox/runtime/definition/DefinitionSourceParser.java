@@ -82,11 +82,9 @@ final class DefinitionSourceParser {
       throws UnreadableSourceException {
     long limit = (long) MAX_EXPANSION * maxBytes;
     if (JsonSizeEstimator.estimate(tree, limit) > limit) {
-      throw new UnreadableSourceException(
-          "",
-          "the definition is larger than "
-              + limit
-              + " bytes once aliases and schemas are expanded");
+      String message =
+          "the definition is larger than " + limit + " bytes once aliases and schemas are expanded";
+      throw new UnreadableSourceException("", message);
     }
     return tree;
   }
@@ -98,13 +96,11 @@ final class DefinitionSourceParser {
       throw new UnreadableSourceException("", "has a number whose exponent is too large");
     } catch (JsonProcessingException e) {
       var location = e.getLocation();
+      String reason = oneLine(e.getOriginalMessage());
+      int line = location == null ? 1 : location.getLineNr();
+      int column = location == null ? 1 : location.getColumnNr();
       throw new UnreadableSourceException(
-          "",
-          "is not valid JSON: %s (line %d, column %d)"
-              .formatted(
-                  oneLine(e.getOriginalMessage()),
-                  location == null ? 1 : location.getLineNr(),
-                  location == null ? 1 : location.getColumnNr()));
+          "", "is not valid JSON: %s (line %d, column %d)".formatted(reason, line, column));
     }
   }
 

@@ -76,6 +76,35 @@ final class DefinitionValidator {
     addError(location, subject + " not supported yet");
   }
 
+  /** Adds an error, and returns the empty result of a part that cannot be read. */
+  <T> Optional<T> reject(DefinitionNode location, String message) {
+    addError(location, message);
+    return Optional.empty();
+  }
+
+  void checkBoolean(DefinitionNode location) {
+    if (location.isPresent() && !location.node().isBoolean()) {
+      addError(location, "must be true or false");
+    }
+  }
+
+  /** Adds the error if the value is present and is none of the choices. */
+  void checkChoice(DefinitionNode location, Set<String> choices, String message) {
+    if (location.isPresent() && !choices.contains(location.text())) {
+      addError(location, message);
+    }
+  }
+
+  Optional<Integer> optionalInteger(DefinitionNode location, int min) {
+    if (!location.isPresent()) {
+      return Optional.empty();
+    }
+    if (!location.node().isInt() || location.node().intValue() < min) {
+      return reject(location, "must be a whole number, " + min + " or more");
+    }
+    return Optional.of(location.node().intValue());
+  }
+
   /** Returns whether there is an error at, above or below the pointer. */
   boolean hasErrorNear(String pointer) {
     return hasErrorNear(pointer, List.of());
@@ -125,19 +154,13 @@ final class DefinitionValidator {
   }
 
   void allowOnly(DefinitionNode location, String subject, Set<String> allowed) {
-    location
-        .node()
-        .fieldNames()
-        .forEachRemaining(
-            name -> {
-              if (!allowed.contains(name)) {
-                addError(
-                    location.at(name),
-                    "%s has no property '%s'; it may have %s"
-                        .formatted(
-                            subject, name, String.join(", ", allowed.stream().sorted().toList())));
-              }
-            });
+    for (String name : location.fieldNames()) {
+      if (!allowed.contains(name)) {
+        String known = String.join(", ", allowed.stream().sorted().toList());
+        String message = "%s has no property '%s'; it may have %s".formatted(subject, name, known);
+        addError(location.at(name), message);
+      }
+    }
   }
 
   /** Returns the string at the location if one is present. Records an error for any other value. */
@@ -146,8 +169,7 @@ final class DefinitionValidator {
       return Optional.empty();
     }
     if (!location.node().isTextual() || location.node().textValue().isBlank()) {
-      addError(location, "must be a string that is not empty");
-      return Optional.empty();
+      return reject(location, "must be a string that is not empty");
     }
     return Optional.of(location.node().textValue());
   }
@@ -210,9 +232,8 @@ final class DefinitionValidator {
                 reason ->
                     addError(
                         location,
-                        "the embedded expression %s is invalid: %s; to keep it as literal text, write"
-                                .formatted(segment.toSource(), reason)
-                            + " ${ \"...\" } around the whole string"));
+                        "the embedded expression %s is invalid: %s; to keep it as literal text, write ${ \"...\" } around the whole string"
+                            .formatted(segment.toSource(), reason)));
       }
     }
   }
@@ -221,17 +242,14 @@ final class DefinitionValidator {
     if (depth > MAX_TEMPLATE_DEPTH) {
       addError(location, "is nested deeper than " + MAX_TEMPLATE_DEPTH);
     } else if (location.node().isObject()) {
-      location
-          .node()
-          .fieldNames()
-          .forEachRemaining(n -> readTemplate(location.at(n), variables, depth + 1));
+      location.fieldNames().forEach(it -> readTemplate(location.at(it), variables, depth + 1));
     } else if (location.node().isArray()) {
       for (int i = 0; i < location.node().size(); i++) {
         readTemplate(location.at(i), variables, depth + 1);
       }
     } else if (location.node().isTextual() && StringInterpolation.isInterpolated(location.text())) {
       checkEmbedded(location, variables);
-    } else if (location.node().isTextual() && Expressions.isExpression(location.text())) {
+    } else if (location.isExpression()) {
       readExpression(location, variables);
     } else if (!loose && location.node().isTextual() && location.text().strip().startsWith("${")) {
       addError(location, "begins with ${ but does not end with }");
@@ -240,13 +258,10 @@ final class DefinitionValidator {
 
   /** Checks for an absolute URI or an expression. */
   void checkUri(DefinitionNode location) {
-    optionalText(location)
-        .filter(it -> !Expressions.isExpression(it) && !it.matches("[A-Za-z][A-Za-z0-9+.-]*://.*"))
-        .ifPresent(
-            _ ->
-                addError(
-                    location,
-                    "must be a URI such as https://example.com/x, or an expression ${ }"));
+    Optional<String> literal = optionalText(location).filter(it -> !Expressions.isExpression(it));
+    if (literal.isPresent() && !literal.get().matches("[A-Za-z][A-Za-z0-9+.-]*://.*")) {
+      addError(location, "must be a URI such as https://example.com/x, or an expression ${ }");
+    }
   }
 
   /**
@@ -280,7 +295,7 @@ final class DefinitionValidator {
     if (!location.isPresent()) {
       return Optional.empty();
     }
-    if (location.node().isTextual() && Expressions.isExpression(location.text())) {
+    if (location.isExpression()) {
       readExpression(location, variables);
     } else if (location.node().isObject()) {
       allowOnly(location, "a duration", DslDurations.UNITS);

@@ -58,14 +58,11 @@ final class DslAdditionsReader {
   private Optional<WorkflowTask> readMap(DefinitionNode task, TaskContext context) {
     DefinitionNode with = task.at("with");
     if (!with.isPresent() || !validator.requireObject(with, "'with'")) {
-      validator.addError(
+      return validator.reject(
           task, "a call of map needs 'with' containing the items ('in') and the tasks ('do')");
-      return Optional.empty();
     }
-    validator.allowOnly(
-        with,
-        "a call of map",
-        Set.of("in", "each", "at", "concurrency", "onFailure", "tolerate", "do"));
+    Set<String> fields = Set.of("in", "each", "at", "concurrency", "onFailure", "tolerate", "do");
+    validator.allowOnly(with, "a call of map", fields);
     String each = compilation.flowTasks.readVariableName(with.at("each"), "item");
     String at = compilation.flowTasks.readVariableName(with.at("at"), "index");
     if (each.equals(at)) {
@@ -73,28 +70,16 @@ final class DslAdditionsReader {
     }
     validator.requiredText(with, "in", "a call of map");
     String items = validator.readExpression(with.at("in"), context.names()).orElse("");
-    Optional<Integer> concurrency = readConcurrency(with.at("concurrency"));
+    Optional<Integer> concurrency = validator.optionalInteger(with.at("concurrency"), 1);
     OnFailure policy = readOnFailure(with.at("onFailure"));
     Optional<Double> tolerate = readTolerate(with.at("tolerate"), policy);
     if (!with.at("do").isPresent()) {
-      validator.addError(with, "a call of map needs 'do', the tasks for each item");
-      return Optional.empty();
+      return validator.reject(with, "a call of map needs 'do', the tasks for each item");
     }
     VariableScope names = context.names().plus(each).plus(at);
     StepList body = compilation.stepLists.readSequence(with.at("do"), names, context.depth() + 1);
     return Optional.of(
         new WorkflowTask.Mapping(each, at, items, concurrency, policy, tolerate, body));
-  }
-
-  private Optional<Integer> readConcurrency(DefinitionNode location) {
-    if (!location.isPresent()) {
-      return Optional.empty();
-    }
-    if (!location.node().isInt() || location.node().intValue() < 1) {
-      validator.addError(location, "must be a whole number, 1 or more");
-      return Optional.empty();
-    }
-    return Optional.of(location.node().intValue());
   }
 
   private OnFailure readOnFailure(DefinitionNode location) {
@@ -127,14 +112,12 @@ final class DslAdditionsReader {
 
   TaskMetadata readMetadata(DefinitionNode task, TaskContext context) {
     DefinitionNode signalbox = task.at("metadata").at("signalbox");
-    if (!signalbox.isPresent()
-        || !validator.requireObject(
-            signalbox, "'signalbox'", Set.of("compensate", "labels", "onUnknownOutcome"))) {
+    Set<String> fields = Set.of("compensate", "labels", "onUnknownOutcome");
+    if (!signalbox.isPresent() || !validator.requireObject(signalbox, "'signalbox'", fields)) {
       return TaskMetadata.EMPTY;
     }
-    return new TaskMetadata(
-        readCompensation(signalbox.at("compensate"), context),
-        readLabels(signalbox.at("labels"), context.names()));
+    Optional<StepList> compensation = readCompensation(signalbox.at("compensate"), context);
+    return new TaskMetadata(compensation, readLabels(signalbox.at("labels"), context.names()));
   }
 
   private Optional<StepList> readCompensation(DefinitionNode location, TaskContext context) {
@@ -142,13 +125,11 @@ final class DslAdditionsReader {
       return Optional.empty();
     }
     if (compensating) {
-      validator.addError(location, "a compensation cannot have a compensation of its own");
-      return Optional.empty();
+      return validator.reject(location, "a compensation cannot have a compensation of its own");
     }
     compensating = true;
-    StepList steps =
-        compilation.stepLists.readSequence(
-            location, context.names().plus(COMPENSATED), context.depth() + 1);
+    VariableScope variables = context.names().plus(COMPENSATED);
+    StepList steps = compilation.stepLists.readSequence(location, variables, context.depth() + 1);
     compensating = false;
     return Optional.of(steps);
   }
@@ -156,22 +137,17 @@ final class DslAdditionsReader {
   private Map<String, JsonNode> readLabels(DefinitionNode location, VariableScope names) {
     Map<String, JsonNode> labels = new LinkedHashMap<>();
     if (location.isPresent() && validator.requireObject(location, "'labels'")) {
-      validator
-          .readTemplate(location, names.plus("output"))
-          .orElseThrow()
-          .properties()
-          .forEach(
-              label -> {
-                if (label.getKey().isBlank()) {
-                  validator.addError(location, "a label needs a name");
-                }
-                if (label.getValue().isContainerNode()) {
-                  validator.addError(
-                      location.at(label.getKey()),
-                      "must be a string, a number or an expression ${ }");
-                }
-                labels.put(label.getKey(), label.getValue());
-              });
+      JsonNode template = validator.readTemplate(location, names.plus("output")).orElseThrow();
+      for (var label : template.properties()) {
+        String name = label.getKey();
+        if (name.isBlank()) {
+          validator.addError(location, "a label needs a name");
+        }
+        if (label.getValue().isContainerNode()) {
+          validator.addError(location.at(name), "must be a string, a number or an expression ${ }");
+        }
+        labels.put(name, label.getValue());
+      }
     }
     return labels;
   }

@@ -24,8 +24,7 @@ record EndpointReader(DefinitionCompilation compilation, DefinitionValidator val
       String errorMessage) {
     DefinitionNode endpoint = parent.at("endpoint");
     if (!endpoint.isPresent()) {
-      validator.addError(parent, subject + " needs 'endpoint'");
-      return Optional.empty();
+      return validator.reject(parent, subject + " needs 'endpoint'");
     }
     return readEndpoint(endpoint, variables, addressPattern, errorMessage);
   }

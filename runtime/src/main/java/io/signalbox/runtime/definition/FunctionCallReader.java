@@ -51,17 +51,12 @@ final class FunctionCallReader {
    * Validates every declared function, so that its errors are reported even if it is never called.
    */
   void validateDeclared() {
-    compilation
-        .components
-        .section("functions")
-        .fieldNames()
-        .forEachRemaining(name -> isValid(name, declaration(name)));
-    compilation
-        .components
-        .section("catalogs")
-        .fieldNames()
-        .forEachRemaining(
-            name -> readCatalogEndpoint(compilation.components.declaration("catalogs", name)));
+    for (String name : compilation.components.namesIn("functions")) {
+      isValid(name, declaration(name));
+    }
+    for (String name : compilation.components.namesIn("catalogs")) {
+      readCatalogEndpoint(compilation.components.declaration("catalogs", name));
+    }
   }
 
   Optional<WorkflowTask> readCall(DefinitionNode task, TaskContext context) {
@@ -76,13 +71,11 @@ final class FunctionCallReader {
       return Optional.empty();
     }
     if (callStack.contains(name)) {
-      validator.addError(task.at("call"), "function '" + name + "' calls itself");
-      return Optional.empty();
+      return validator.reject(task.at("call"), "function '" + name + "' calls itself");
     }
     callStack.push(name);
-    Optional<WorkflowStep> body =
-        readBody(
-            new DefinitionNode(task.pointer() + "/call", function.get().node()), name, context);
+    var bodyNode = new DefinitionNode(task.pointer() + "/call", function.get().node());
+    Optional<WorkflowStep> body = readBody(bodyNode, name, context);
     callStack.pop();
     return body.map(it -> arguments.map(values -> withArguments(task, it, values)).orElse(it))
         .map(it -> new WorkflowTask.Do(new StepList(task.pointer() + "/call", List.of(it))));
@@ -122,8 +115,7 @@ final class FunctionCallReader {
     // A declaration is validated at depth 1, so only the call stack limits a chain of functions.
     if (context.depth() >= compilation.limits.nesting()
         || callStack.size() > compilation.limits.nesting()) {
-      validator.addError(body, "tasks are nested deeper than " + compilation.limits.nesting());
-      return Optional.empty();
+      return validator.reject(body, "tasks are nested deeper than " + compilation.limits.nesting());
     }
     if (!validator.admitExpansion(body)) {
       return Optional.empty();
@@ -152,10 +144,7 @@ final class FunctionCallReader {
     readBody(function, name, new TaskContext(VariableScope.EVERYWHERE, 1, Set.of()));
     callStack.pop();
     compilation.taskCount = tasks;
-    compilation
-        .steps
-        .keySet()
-        .removeIf(pointer -> DefinitionValidator.isWithin(pointer, function.pointer()));
+    compilation.steps.keySet().removeIf(it -> DefinitionValidator.isWithin(it, function.pointer()));
     boolean valid = validator.errors().size() == errorsBefore;
     validity.put(name, valid);
     return valid;
@@ -175,12 +164,11 @@ final class FunctionCallReader {
       return loadFromCatalog(call, name, reference);
     }
     Set<String> known = new TreeSet<>(Set.of("http", "agent", "tool", "approval"));
-    compilation.components.section("functions").fieldNames().forEachRemaining(known::add);
-    validator.addError(
+    known.addAll(compilation.components.namesIn("functions"));
+    return validator.reject(
         call,
         "there is no function '%s'; use one of %s, or a catalog function as name:version@catalog"
             .formatted(name, String.join(", ", known)));
-    return Optional.empty();
   }
 
   private Optional<DefinitionNode> loadFromCatalog(
@@ -191,8 +179,7 @@ final class FunctionCallReader {
     }
     DefinitionNode catalog = compilation.components.declaration("catalogs", parts.group(3));
     if (!catalog.isPresent() && !parts.group(3).equals("default")) {
-      validator.addError(call, "there is no catalog '" + parts.group(3) + "' in use.catalogs");
-      return Optional.empty();
+      return validator.reject(call, "there is no catalog '" + parts.group(3) + "' in use.catalogs");
     }
     Optional<String> endpoint =
         catalog.isPresent() ? readCatalogEndpoint(catalog) : catalogs.defaultEndpoint();
@@ -208,8 +195,8 @@ final class FunctionCallReader {
       pinned.put(name, function);
       return Optional.of(new DefinitionNode(call.pointer(), function));
     } catch (FunctionCatalogs.FunctionUnavailableException e) {
-      validator.addError(call, "function '" + name + "' could not be loaded: " + e.getMessage());
-      return Optional.empty();
+      return validator.reject(
+          call, "function '" + name + "' could not be loaded: " + e.getMessage());
     }
   }
 
@@ -224,8 +211,7 @@ final class FunctionCallReader {
       endpoint = endpoint.at("uri");
     }
     if (!endpoint.isPresent()) {
-      validator.addError(catalog, "a catalog needs 'endpoint', a URI");
-      return Optional.empty();
+      return validator.reject(catalog, "a catalog needs 'endpoint', a URI");
     }
     return validator.optionalText(endpoint);
   }

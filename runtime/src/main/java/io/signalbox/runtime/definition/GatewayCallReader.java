@@ -23,10 +23,7 @@ import java.util.stream.Stream;
 record GatewayCallReader(DefinitionValidator validator) {
 
   Optional<WorkflowTask> readAgent(DefinitionNode task, VariableScope variables) {
-    return readCall(
-        task,
-        variables,
-        CallKind.AGENT,
+    Set<String> fields =
         Set.of(
             "agent",
             "message",
@@ -40,54 +37,43 @@ record GatewayCallReader(DefinitionValidator validator) {
             "members",
             "conversation",
             "hears",
-            "mentions"),
-        with -> {
-          checkName(with, "agent", "a call of agent");
-          validator.requiredText(with, "message", "a call of agent");
-          validator.optionalText(with.at("session"));
-          validator.optionalText(with.at("conversation"));
-          Stream.of("reply", "finish")
-              .forEach(it -> checkType(with.at(it), JsonNode::isObject, "a JSON Schema"));
-          Stream.of("handoffs", "members", "hears", "mentions", "attachments")
-              .forEach(it -> checkType(with.at(it), JsonNode::isArray, "a list"));
-          checkType(
-              with.at("whenBusy"),
-              it -> AgentCapabilities.WHEN_BUSY.contains(it.asText()),
-              "one of " + AgentCapabilities.WHEN_BUSY);
-        });
+            "mentions");
+    return readCall(task, variables, CallKind.AGENT, fields, this::checkAgent);
+  }
+
+  private void checkAgent(DefinitionNode with) {
+    checkName(with, "agent", "a call of agent");
+    validator.requiredText(with, "message", "a call of agent");
+    validator.optionalText(with.at("session"));
+    validator.optionalText(with.at("conversation"));
+    Stream.of("reply", "finish")
+        .forEach(it -> checkType(with.at(it), JsonNode::isObject, "a JSON Schema"));
+    Stream.of("handoffs", "members", "hears", "mentions", "attachments")
+        .forEach(it -> checkType(with.at(it), JsonNode::isArray, "a list"));
+    var choices = AgentCapabilities.WHEN_BUSY;
+    checkType(with.at("whenBusy"), it -> choices.contains(it.asText()), "one of " + choices);
   }
 
   Optional<WorkflowTask> readTool(DefinitionNode task, VariableScope variables) {
-    return readCall(
-        task,
-        variables,
-        CallKind.TOOL,
-        Set.of("tool", "arguments"),
-        with -> {
-          checkName(with, "tool", "a call of tool");
-          DefinitionNode arguments = with.at("arguments");
-          if (arguments.isPresent() && !arguments.node().isObject() && !isExpression(arguments)) {
-            validator.addError(arguments, "must be an object or an expression ${ }");
-          }
-        });
+    return readCall(task, variables, CallKind.TOOL, Set.of("tool", "arguments"), this::checkTool);
+  }
+
+  private void checkTool(DefinitionNode with) {
+    checkName(with, "tool", "a call of tool");
+    checkType(with.at("arguments"), JsonNode::isObject, "an object");
   }
 
   Optional<WorkflowTask> readModel(DefinitionNode task, VariableScope variables) {
-    return readCall(
-        task,
-        variables,
-        CallKind.MODEL,
-        Set.of("model", "request"),
-        with -> {
-          validator.requiredText(with, "model", "a call of model");
-          if (!with.at("request").isPresent()) {
-            validator.addError(with, "a call of model needs 'request'");
-          }
-          checkType(
-              with.at("request"),
-              JsonNode::isObject,
-              "a request for a chat completion or for embeddings");
-        });
+    return readCall(task, variables, CallKind.MODEL, Set.of("model", "request"), this::checkModel);
+  }
+
+  private void checkModel(DefinitionNode with) {
+    validator.requiredText(with, "model", "a call of model");
+    if (!with.at("request").isPresent()) {
+      validator.addError(with, "a call of model needs 'request'");
+    }
+    String expected = "a request for a chat completion or for embeddings";
+    checkType(with.at("request"), JsonNode::isObject, expected);
   }
 
   Optional<WorkflowTask> readJob(DefinitionNode task, VariableScope variables) {
@@ -95,10 +81,7 @@ record GatewayCallReader(DefinitionValidator validator) {
   }
 
   Optional<WorkflowTask> readApproval(DefinitionNode task, VariableScope variables) {
-    return readCall(
-        task,
-        variables,
-        CallKind.APPROVAL,
+    Set<String> fields =
         Set.of(
             "title",
             "details",
@@ -113,40 +96,38 @@ record GatewayCallReader(DefinitionValidator validator) {
             "neverBy",
             "delegable",
             "question",
-            RejectionRule.FIELD),
-        with -> {
-          validator.requiredText(with, "title", "a call of approval");
-          if (!with.at("approvers").isPresent()) {
-            validator.addError(with, "a call of approval needs 'approvers'");
-          } else {
-            checkPrincipals(with.at("approvers"));
-          }
-          checkType(with.at("data"), JsonNode::isObject, "an object");
-          DefinitionNode schema = with.at("schema");
-          if (schema.isPresent() && !schema.node().toString().contains("${")) {
-            EditableData.findSchemaError(schema.node())
-                .ifPresent(it -> validator.addError(schema, it));
-          }
-          JsonNode quorum = with.at("quorum").node();
-          if (!quorum.isMissingNode()
-              && !(quorum.isInt() && quorum.intValue() >= 1 && quorum.intValue() <= 100)) {
-            validator.addError(with.at("quorum"), "must be a whole number from 1 to 100");
-          }
-          validator.readDuration(with.at("expires"), variables);
-          checkEscalations(with.at("escalate"), variables);
-          checkChannels(with.at("notify"));
-          if (with.at("neverBy").isPresent()) {
-            checkPrincipals(with.at("neverBy"));
-          }
-          checkBoolean(with.at("reasonRequired"));
-          checkBoolean(with.at("delegable"));
-          checkBoolean(with.at("question"));
-          DefinitionNode onReject = with.at(RejectionRule.FIELD);
-          if (onReject.isPresent()
-              && !Set.of("fail", "continue").contains(onReject.node().asText())) {
-            validator.addError(onReject, "must be fail or continue");
-          }
-        });
+            RejectionRule.FIELD);
+    return readCall(task, variables, CallKind.APPROVAL, fields, it -> checkApproval(it, variables));
+  }
+
+  private void checkApproval(DefinitionNode with, VariableScope variables) {
+    validator.requiredText(with, "title", "a call of approval");
+    if (!with.at("approvers").isPresent()) {
+      validator.addError(with, "a call of approval needs 'approvers'");
+    } else {
+      checkPrincipals(with.at("approvers"));
+    }
+    checkType(with.at("data"), JsonNode::isObject, "an object");
+    DefinitionNode schema = with.at("schema");
+    if (schema.isPresent() && !schema.node().toString().contains("${")) {
+      EditableData.findSchemaError(schema.node()).ifPresent(it -> validator.addError(schema, it));
+    }
+    JsonNode quorum = with.at("quorum").node();
+    if (!quorum.isMissingNode()
+        && !(quorum.isInt() && quorum.intValue() >= 1 && quorum.intValue() <= 100)) {
+      validator.addError(with.at("quorum"), "must be a whole number from 1 to 100");
+    }
+    validator.readDuration(with.at("expires"), variables);
+    checkEscalations(with.at("escalate"), variables);
+    checkChannels(with.at("notify"));
+    if (with.at("neverBy").isPresent()) {
+      checkPrincipals(with.at("neverBy"));
+    }
+    validator.checkBoolean(with.at("reasonRequired"));
+    validator.checkBoolean(with.at("delegable"));
+    validator.checkBoolean(with.at("question"));
+    DefinitionNode onReject = with.at(RejectionRule.FIELD);
+    validator.checkChoice(onReject, Set.of("fail", "continue"), "must be fail or continue");
   }
 
   /** Reads the shorthand forms for the gateway's built-in tools. */
@@ -154,8 +135,7 @@ record GatewayCallReader(DefinitionValidator validator) {
     String function = task.at("call").text();
     DefinitionNode with = task.at("with");
     if (!with.node().isObject()) {
-      validator.addError(task, "a call of " + function + " needs 'with'");
-      return Optional.empty();
+      return validator.reject(task, "a call of " + function + " needs 'with'");
     }
     String subject = "a call of " + function;
     validator.readTemplate(with, variables);
@@ -164,37 +144,25 @@ record GatewayCallReader(DefinitionValidator validator) {
       checkName(with, "crew", subject);
       validator.requiredText(with, "topic", subject);
       ObjectNode input = with.node().deepCopy();
-      ObjectNode child =
-          Json.object()
-              .put("namespace", InternalTools.CREWS)
-              .put("version", "latest")
-              .set("name", input.remove("crew"));
+      var child = Json.object().put("namespace", InternalTools.CREWS).put("version", "latest");
+      child.set("name", input.remove("crew"));
       return Optional.of(new WorkflowTask.Call(CallKind.WORKFLOW, child.set("input", input)));
     }
-    String tool =
-        function.equals("say")
-            ? InternalTools.SAY
-            : with.at("text").isPresent() ? InternalTools.ADD : InternalTools.SEARCH;
+    String memoryTool = with.at("text").isPresent() ? InternalTools.ADD : InternalTools.SEARCH;
+    String tool = function.equals("say") ? InternalTools.SAY : memoryTool;
     JsonNode schema = InternalTools.find(tool).orElseThrow().parameters();
-    validator.allowOnly(
-        with,
-        subject,
-        schema
-            .path("properties")
-            .propertyStream()
-            .map(Map.Entry::getKey)
-            .collect(Collectors.toSet()));
+    Stream<String> fields = schema.path("properties").propertyStream().map(Map.Entry::getKey);
+    validator.allowOnly(with, subject, fields.collect(Collectors.toSet()));
     schema.path("required").forEach(it -> validator.requiredText(with, it.asText(), subject));
     if (function.equals("memory")) {
       validator.requiredText(with, "scope", subject);
     }
-    return Optional.of(
-        new WorkflowTask.Call(
-            CallKind.TOOL, Json.object().put("tool", tool).set("arguments", with.node())));
+    ObjectNode arguments = Json.object().put("tool", tool).set("arguments", with.node());
+    return Optional.of(new WorkflowTask.Call(CallKind.TOOL, arguments));
   }
 
   private void checkType(DefinitionNode location, Predicate<JsonNode> isValid, String subject) {
-    if (location.isPresent() && !isExpression(location) && !isValid.test(location.node())) {
+    if (location.isPresent() && !location.isExpression() && !isValid.test(location.node())) {
       validator.addError(location, "must be " + subject + " or an expression ${ }");
     }
   }
@@ -226,7 +194,7 @@ record GatewayCallReader(DefinitionValidator validator) {
   }
 
   private void checkPrincipals(DefinitionNode location) {
-    if (isExpression(location)) {
+    if (location.isExpression()) {
       return;
     }
     if (!location.node().isArray() || location.node().isEmpty()) {
@@ -235,7 +203,7 @@ record GatewayCallReader(DefinitionValidator validator) {
     }
     for (int i = 0; i < location.node().size(); i++) {
       DefinitionNode entry = location.at(i);
-      if (!isExpression(entry)
+      if (!entry.isExpression()
           && !(entry.node().isTextual() && entry.text().matches("(role|user):.+"))) {
         validator.addError(entry, "must be role:NAME, user:ID or an expression ${ }");
       }
@@ -265,22 +233,12 @@ record GatewayCallReader(DefinitionValidator validator) {
     }
   }
 
-  private void checkBoolean(DefinitionNode location) {
-    if (location.isPresent() && !location.node().isBoolean()) {
-      validator.addError(location, "must be true or false");
-    }
-  }
-
   private void checkChannels(DefinitionNode location) {
     if (location.isPresent()
-        && !isExpression(location)
+        && !location.isExpression()
         && !(location.node().isArray()
             && location.node().valueStream().allMatch(JsonNode::isTextual))) {
       validator.addError(location, "must be a list of channel names");
     }
-  }
-
-  private static boolean isExpression(DefinitionNode location) {
-    return location.node().isTextual() && Expressions.isExpression(location.text());
   }
 }

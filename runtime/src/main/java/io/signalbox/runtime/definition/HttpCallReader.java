@@ -30,10 +30,8 @@ record HttpCallReader(DefinitionCompilation compilation, DefinitionValidator val
 
   Optional<WorkflowTask> read(DefinitionNode task, VariableScope variables) {
     DefinitionNode with = task.at("with");
-    if (!validator.requireWith(
-        task,
-        "a call of http",
-        Set.of("method", "endpoint", "headers", "query", "body", "output", "redirect"))) {
+    var fields = Set.of("method", "endpoint", "headers", "query", "body", "output", "redirect");
+    if (!validator.requireWith(task, "a call of http", fields)) {
       return Optional.empty();
     }
     checkMethod(with, variables);
@@ -52,13 +50,9 @@ record HttpCallReader(DefinitionCompilation compilation, DefinitionValidator val
 
   /** Checks {@code output} and {@code redirect}, which are the same for http and openapi. */
   void checkOutput(DefinitionNode with) {
-    DefinitionNode output = with.at("output");
-    if (output.isPresent() && !Set.of("raw", "content", "response").contains(output.text())) {
-      validator.addError(output, "must be raw, content or response");
-    }
-    if (with.at("redirect").isPresent() && !with.at("redirect").node().isBoolean()) {
-      validator.addError(with.at("redirect"), "must be true or false");
-    }
+    Set<String> outputs = Set.of("raw", "content", "response");
+    validator.checkChoice(with.at("output"), outputs, "must be raw, content or response");
+    validator.checkBoolean(with.at("redirect"));
   }
 
   /**
@@ -67,10 +61,9 @@ record HttpCallReader(DefinitionCompilation compilation, DefinitionValidator val
    */
   void checkUnknownOutcome(DefinitionNode task) {
     DefinitionNode policy = task.at("metadata").at("signalbox").at("onUnknownOutcome");
-    if (policy.isPresent() && !UNKNOWN_OUTCOME_POLICIES.contains(policy.text())) {
-      validator.addError(
-          policy, "must be idempotent (resend with the same key), ask (refer to a person) or fail");
-    }
+    String message =
+        "must be idempotent (resend with the same key), ask (refer to a person) or fail";
+    validator.checkChoice(policy, UNKNOWN_OUTCOME_POLICIES, message);
   }
 
   private void checkMethod(DefinitionNode with, VariableScope variables) {
@@ -89,15 +82,11 @@ record HttpCallReader(DefinitionCompilation compilation, DefinitionValidator val
     if (location.node().isTextual()) {
       validator.readExpression(location, variables);
     } else if (validator.requireObject(location, "it")) {
-      location
-          .node()
-          .fieldNames()
-          .forEachRemaining(
-              name -> {
-                if (!location.at(name).node().isTextual()) {
-                  validator.addError(location.at(name), "must be a string; put it in quotes");
-                }
-              });
+      for (String name : location.fieldNames()) {
+        if (!location.at(name).node().isTextual()) {
+          validator.addError(location.at(name), "must be a string; put it in quotes");
+        }
+      }
       validator.readTemplate(location, variables);
     }
   }

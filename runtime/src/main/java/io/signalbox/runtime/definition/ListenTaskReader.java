@@ -32,25 +32,20 @@ record ListenTaskReader(DefinitionCompilation compilation, DefinitionValidator v
     }
     DefinitionNode read = listen.at("read");
     if (read.isPresent() && !READ_MODES.contains(read.text())) {
-      validator.addError(read, "must be data, envelope or raw");
-      return Optional.empty();
+      return validator.reject(read, "must be data, envelope or raw");
     }
     if (!listen.at("to").isPresent()) {
-      validator.addError(listen, "'listen' needs 'to'");
-      return Optional.empty();
+      return validator.reject(listen, "'listen' needs 'to'");
     }
-    EventReadMode as =
-        read.isPresent()
-            ? EventReadMode.valueOf(read.text().toUpperCase(Locale.ROOT))
-            : EventReadMode.DATA;
+    String mode = read.isPresent() ? read.text() : "data";
+    EventReadMode as = EventReadMode.valueOf(mode.toUpperCase(Locale.ROOT));
     return readConsumption(listen.at("to"), context.names())
         .map(to -> new WorkflowTask.Listen(to, as, foreach));
   }
 
   private Optional<SubscriptionIterator> readForEach(DefinitionNode foreach, TaskContext context) {
-    if (!foreach.isPresent()
-        || !validator.requireObject(
-            foreach, "'foreach'", Set.of("item", "at", "do", "output", "export"))) {
+    Set<String> fields = Set.of("item", "at", "do", "output", "export");
+    if (!foreach.isPresent() || !validator.requireObject(foreach, "'foreach'", fields)) {
       return Optional.empty();
     }
     String item = compilation.flowTasks.readVariableName(foreach.at("item"), "item");
@@ -60,18 +55,10 @@ record ListenTaskReader(DefinitionCompilation compilation, DefinitionValidator v
     }
     VariableScope variables = context.names().plus(item, at);
     Optional<StepList> body =
-        foreach.at("do").isPresent()
-            ? Optional.of(
-                compilation.stepLists.readSequence(
-                    foreach.at("do"), variables, context.depth() + 1))
-            : Optional.empty();
-    return Optional.of(
-        new SubscriptionIterator(
-            item,
-            at,
-            body,
-            compilation.data.read(foreach, "output", "as", variables.plus("output")),
-            compilation.data.read(foreach, "export", "as", variables.plus("output"))));
+        compilation.stepLists.readIfPresent(foreach.at("do"), variables, context.depth() + 1);
+    var outputAs = compilation.data.read(foreach, "output", "as", variables.plus("output"));
+    var exportAs = compilation.data.read(foreach, "export", "as", variables.plus("output"));
+    return Optional.of(new SubscriptionIterator(item, at, body, outputAs, exportAs));
   }
 
   /** Reads the {@code one}, {@code any} or {@code all} of a listen task or a schedule. */
@@ -81,13 +68,11 @@ record ListenTaskReader(DefinitionCompilation compilation, DefinitionValidator v
     }
     List<String> modes = List.of("one", "any", "all").stream().filter(to.node()::has).toList();
     if (modes.size() != 1) {
-      validator.addError(to, "needs one of 'one', 'any' and 'all'");
-      return Optional.empty();
+      return validator.reject(to, "needs one of 'one', 'any' and 'all'");
     }
     DefinitionNode until = to.at("until");
     if (until.isPresent() && !to.node().has("any")) {
-      validator.addError(until, "'until' can only be used with 'any'");
-      return Optional.empty();
+      return validator.reject(until, "'until' can only be used with 'any'");
     }
     Mode mode = Mode.valueOf(modes.getFirst().toUpperCase(Locale.ROOT));
     List<EventFilter> filters = readFilters(to.at(modes.getFirst()), mode, variables);
@@ -102,8 +87,7 @@ record ListenTaskReader(DefinitionCompilation compilation, DefinitionValidator v
 
   private Optional<EventConsumption> readUntil(DefinitionNode until, VariableScope variables) {
     if (until.node().has("until")) {
-      validator.addError(until.at("until"), "an 'until' cannot contain another 'until'");
-      return Optional.empty();
+      return validator.reject(until.at("until"), "an 'until' cannot contain another 'until'");
     }
     return readConsumption(until, variables);
   }
@@ -141,27 +125,20 @@ record ListenTaskReader(DefinitionCompilation compilation, DefinitionValidator v
     }
     DefinitionNode with = filter.at("with");
     if (!with.node().isObject() || with.node().isEmpty()) {
-      validator.addError(
+      return validator.reject(
           with.isPresent() ? with : filter, "needs 'with' and at least one attribute");
-      return Optional.empty();
     }
     Map<String, JsonNode> attributes = new HashMap<>();
-    for (Map.Entry<String, JsonNode> it : with.node().properties()) {
-      validator
-          .readTemplate(with.at(it.getKey()), variables)
-          .ifPresent(value -> attributes.put(it.getKey(), value));
+    for (String name : with.fieldNames()) {
+      validator.readTemplate(with.at(name), variables).ifPresent(it -> attributes.put(name, it));
     }
     validator.checkUri(with.at("source"));
     Map<String, EventCorrelation> correlate = new HashMap<>();
     DefinitionNode correlations = filter.at("correlate");
     if (correlations.isPresent() && validator.requireObject(correlations, "'correlate'")) {
-      correlations
-          .node()
-          .fieldNames()
-          .forEachRemaining(
-              name ->
-                  readCorrelation(correlations.at(name), variables)
-                      .ifPresent(it -> correlate.put(name, it)));
+      for (String name : correlations.fieldNames()) {
+        readCorrelation(correlations.at(name), variables).ifPresent(it -> correlate.put(name, it));
+      }
     }
     return Optional.of(new EventFilter(attributes, Optional.of(correlate)));
   }
@@ -175,8 +152,7 @@ record ListenTaskReader(DefinitionCompilation compilation, DefinitionValidator v
     // This is evaluated when an event is published, where the run's variables are not available.
     Optional<String> from =
         validator.readExpression(correlation.at("from"), new VariableScope(Set.of()));
-    return from.map(
-        it ->
-            new EventCorrelation(it, validator.readTemplate(correlation.at("expect"), variables)));
+    DefinitionNode expect = correlation.at("expect");
+    return from.map(it -> new EventCorrelation(it, validator.readTemplate(expect, variables)));
   }
 }

@@ -44,10 +44,8 @@ final class McpCallReader {
     validator.allowOnly(transport, "a transport", Set.of("http", "stdio"));
     DefinitionNode http = transport.at("http");
     if (http.isPresent() && validator.requireObject(http, "'http'")) {
-      validator.allowOnly(
-          http,
-          "http, whose headers come from the federated server's registration,",
-          Set.of("endpoint"));
+      String subject = "http, whose headers come from the federated server's registration,";
+      validator.allowOnly(http, subject, Set.of("endpoint"));
       DefinitionNode endpoint = http.at("endpoint");
       if (endpoint.node().isObject()) {
         validator.allowOnly(
@@ -61,10 +59,8 @@ final class McpCallReader {
     }
     DefinitionNode stdio = transport.at("stdio");
     if (stdio.isPresent() && validator.requireObject(stdio, "'stdio'")) {
-      validator.allowOnly(
-          stdio,
-          "stdio, whose environment comes from the federated server's registration,",
-          Set.of("command", "arguments"));
+      String subject = "stdio, whose environment comes from the federated server's registration,";
+      validator.allowOnly(stdio, subject, Set.of("command", "arguments"));
       validator.requiredText(stdio, "command", "a transport over stdio");
     }
   }

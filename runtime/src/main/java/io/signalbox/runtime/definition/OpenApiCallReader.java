@@ -1,5 +1,6 @@
 package io.signalbox.runtime.definition;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.jq.Expressions;
 import io.signalbox.protocol.definition.CallKind;
@@ -30,28 +31,22 @@ record OpenApiCallReader(DefinitionCompilation compilation, DefinitionValidator 
     compilation.http.checkUnknownOutcome(task);
     DefinitionNode document = with.at("document");
     if (!document.isPresent() || !validator.requireObject(document, "'document'")) {
-      validator.addError(with, "a call of openapi needs 'document' with its 'endpoint'");
-      return Optional.empty();
+      return validator.reject(with, "a call of openapi needs 'document' with its 'endpoint'");
     }
     validator.allowOnly(document, "a document", Set.of("name", "endpoint"));
     ObjectNode arguments = with.node().deepCopy();
     compilation.authentications.readInto(arguments, with, variables);
-    return compilation
-        .endpoints
-        .read(document, "a document", variables, URL_PATTERN, URL_EXPECTED)
-        .map(
-            endpoint -> {
-              ((ObjectNode) arguments.get("document")).set("endpoint", endpoint);
-              return new WorkflowTask.Call(CallKind.OPENAPI, arguments);
-            });
+    Optional<JsonNode> endpoint =
+        compilation.endpoints.read(document, "a document", variables, URL_PATTERN, URL_EXPECTED);
+    endpoint.ifPresent(it -> arguments.withObjectProperty("document").set("endpoint", it));
+    return endpoint.map(_ -> new WorkflowTask.Call(CallKind.OPENAPI, arguments));
   }
 
   private void checkParameters(DefinitionNode location, VariableScope variables) {
     if (!location.isPresent()) {
       return;
     }
-    boolean expression = location.node().isTextual() && Expressions.isExpression(location.text());
-    if (!location.node().isObject() && !expression) {
+    if (!location.node().isObject() && !location.isExpression()) {
       validator.addError(location, "must be an object of names and values, or an expression ${ }");
     } else {
       validator.readTemplate(location, variables);

@@ -2,7 +2,6 @@ package io.signalbox.runtime.definition;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.signalbox.jq.Expressions;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.definition.WorkflowTask;
 import java.util.Locale;
@@ -55,13 +54,11 @@ record ProcessTaskReader(DefinitionCompilation compilation, DefinitionValidator 
     if (!allowed && !validator.hasErrorNear(process.pointer())) {
       validator.addError(
           process,
-          "processes of kind '"
-              + processKind
-              + "' are not allowed here; the operator may allow them"
-              + " (signalbox.agents.tools.processes)");
+          "processes of kind '%s' are not allowed here; the operator may allow them (signalbox.agents.tools.processes)"
+              .formatted(processKind));
     }
     for (String property : Set.of("environment", "volumes", "ports")) {
-      if (process.at(property).isPresent() && !isExpression(process.at(property))) {
+      if (process.at(property).isPresent() && !process.at(property).isExpression()) {
         validator.requireObject(process.at(property), "'" + property + "'");
       }
     }
@@ -76,7 +73,7 @@ record ProcessTaskReader(DefinitionCompilation compilation, DefinitionValidator 
    * would allow code injection.
    */
   private void checkTemplates(DefinitionNode process, VariableScope variables) {
-    for (String name : process.node().propertyStream().map(Map.Entry::getKey).toList()) {
+    for (String name : process.fieldNames()) {
       DefinitionNode part = process.at(name);
       boolean program = PROGRAM_PROPERTIES.contains(name) && part.node().isTextual();
       if (!program || !StringInterpolation.isInterpolated(part.text())) {
@@ -122,9 +119,5 @@ record ProcessTaskReader(DefinitionCompilation compilation, DefinitionValidator 
   private static String language(DefinitionNode script) {
     String language = script.at("language").text().toLowerCase(Locale.ROOT);
     return language.equals("javascript") ? "js" : language;
-  }
-
-  private static boolean isExpression(DefinitionNode location) {
-    return location.node().isTextual() && Expressions.isExpression(location.text());
   }
 }

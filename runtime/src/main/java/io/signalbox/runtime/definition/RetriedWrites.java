@@ -34,28 +34,23 @@ public final class RetriedWrites {
   public static List<ValidationError> findWarnings(
       WorkflowDefinition definition, Function<String, Optional<ToolDefinition>> tools) {
     Map<String, WorkflowStep> inOrder = new TreeMap<>();
-    definition
-        .steps()
-        .forEach(
-            (pointer, step) ->
-                inOrder.put(
-                    LIST_INDEX
-                        .matcher(pointer)
-                        .replaceAll(it -> "0".repeat(6 - it.group().length()) + it.group()),
-                    step));
+    for (var step : definition.steps().entrySet()) {
+      var indexes = LIST_INDEX.matcher(step.getKey());
+      String padded = indexes.replaceAll(it -> "0".repeat(6 - it.group().length()) + it.group());
+      inOrder.put(padded, step.getValue());
+    }
     List<ValidationError> warnings = new ArrayList<>();
     for (WorkflowStep step : inOrder.values()) {
       if (step.task() instanceof WorkflowTask.Try(StepList list, CatchClause caught)
           && caught.retry().filter(it -> !it.when().equals(NEVER)).isPresent()
           && !definition.ref().namespace().equals(InternalTools.CREWS)) {
+        String prefix = list.pointer();
         List<WorkflowStep> body =
             inOrder.values().stream()
+                .filter(it -> it.pointer().startsWith(prefix + "/"))
                 .filter(
                     it ->
-                        it.pointer().startsWith(list.pointer() + "/")
-                            && !it.pointer()
-                                .substring(list.pointer().length())
-                                .contains("/signalbox/compensate/"))
+                        !it.pointer().substring(prefix.length()).contains("/signalbox/compensate/"))
                 .toList();
         IntStream.range(0, body.size())
             .filter(i -> hasSecondEffect(body.get(i), tools) && canFailAfter(body, i, caught))
@@ -91,13 +86,10 @@ public final class RetriedWrites {
 
   private static boolean canFailAfter(List<WorkflowStep> body, int index, CatchClause caught) {
     WorkflowStep write = body.get(index);
+    JsonNode filter = caught.with();
     boolean catchesMistakes =
-        caught.with().path("status").asInt(400) == 400
-            && caught
-                .with()
-                .path("type")
-                .asText("/expression")
-                .matches(".*/(expression|validation)");
+        filter.path("status").asInt(400) == 400
+            && filter.path("type").asText("/expression").matches(".*/(expression|validation)");
     Predicate<WorkflowStep> continuesAfterIt =
         it ->
             it.task() instanceof WorkflowTask.For

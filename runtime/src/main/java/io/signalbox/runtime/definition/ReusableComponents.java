@@ -1,7 +1,7 @@
 package io.signalbox.runtime.definition;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
+import java.util.List;
 import java.util.Set;
 
 /** Resolves references to the components that a definition declares under {@code use}. */
@@ -29,14 +29,11 @@ final class ReusableComponents {
     if (!use.isPresent() || !validator.requireObject(use, "'use'")) {
       return;
     }
-    use.node()
-        .fieldNames()
-        .forEachRemaining(
-            name -> {
-              if (SECTIONS.contains(name) && !LIST_SECTIONS.contains(name)) {
-                validator.requireObject(use.at(name), "'" + name + "'");
-              }
-            });
+    for (String name : use.fieldNames()) {
+      if (SECTIONS.contains(name) && !LIST_SECTIONS.contains(name)) {
+        validator.requireObject(use.at(name), "'" + name + "'");
+      }
+    }
     validator.secrets.declare(use.at("secrets"), validator);
     validator.allowOnly(use, "'use'", SECTIONS);
   }
@@ -63,8 +60,8 @@ final class ReusableComponents {
   }
 
   /** Returns the entries of a section, so that unused ones can be validated too. */
-  JsonNode section(String name) {
-    return use.node().path(name);
+  List<String> namesIn(String section) {
+    return use.at(section).fieldNames();
   }
 
   DefinitionNode declaration(String section, String name) {

@@ -34,13 +34,10 @@ final class RunTaskReader {
     validator.allowOnly(run, "'run'", allowed);
     List<String> kinds = KINDS.stream().filter(run.node()::has).toList();
     if (kinds.size() != 1) {
-      validator.addError(run, "'run' needs exactly one of " + String.join(", ", KINDS));
-      return Optional.empty();
+      return validator.reject(run, "'run' needs exactly one of " + String.join(", ", KINDS));
     }
     DefinitionNode await = run.at("await");
-    if (await.isPresent() && !await.node().isBoolean()) {
-      validator.addError(await, "must be true or false");
-    }
+    validator.checkBoolean(await);
     DefinitionNode returns = run.at("return");
     if (returns.isPresent() && !RETURNS.contains(returns.text())) {
       validator.addError(returns, "must be one of " + String.join(", ", RETURNS));

@@ -39,10 +39,9 @@ public record SchemaDirectories(List<Location> locations, int maxFiles, int maxF
 
   /** Reads {@code signalbox.runtime.definitions.schemas}. */
   public static SchemaDirectories from(Config config) {
+    var locations = config.getConfigList("locations");
     return new SchemaDirectories(
-        config.getConfigList("locations").stream()
-            .map(it -> SettingsBinder.bind(it, Location.class))
-            .toList(),
+        locations.stream().map(it -> SettingsBinder.bind(it, Location.class)).toList(),
         config.getInt("files"),
         Math.toIntExact(config.getBytes("size")));
   }
@@ -69,12 +68,8 @@ public record SchemaDirectories(List<Location> locations, int maxFiles, int maxF
           "There are more than %d schemas in %s. Remove some or raise signalbox.runtime.definitions.schemas.files."
               .formatted(maxFiles, location.folder()));
     }
-    String name =
-        location
-            .folder()
-            .relativize(file)
-            .toString()
-            .replace(file.getFileSystem().getSeparator(), "/");
+    String relativePath = location.folder().relativize(file).toString();
+    String name = relativePath.replace(file.getFileSystem().getSeparator(), "/");
     try {
       schemas.put(
           location.uri() + name,

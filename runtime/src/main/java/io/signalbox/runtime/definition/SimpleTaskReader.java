@@ -16,11 +16,9 @@ record SimpleTaskReader(DefinitionCompilation compilation, DefinitionValidator v
   Optional<WorkflowTask> readSet(DefinitionNode task, VariableScope variables) {
     DefinitionNode set = task.at("set");
     boolean template = set.node().isObject() && !set.node().isEmpty();
-    boolean expression = set.node().isTextual() && Expressions.isExpression(set.text());
-    if (!template && !expression) {
-      validator.addError(
+    if (!template && !set.isExpression()) {
+      return validator.reject(
           set, "must be an object with at least one property, or an expression ${ }");
-      return Optional.empty();
     }
     return validator.readTemplate(set, variables).map(WorkflowTask.Set::new);
   }
@@ -31,8 +29,7 @@ record SimpleTaskReader(DefinitionCompilation compilation, DefinitionValidator v
       return Optional.empty();
     }
     if (!raise.at("error").isPresent()) {
-      validator.addError(raise, "'raise' needs 'error'");
-      return Optional.empty();
+      return validator.reject(raise, "'raise' needs 'error'");
     }
     DefinitionNode error = compilation.components.resolve(raise.at("error"), "errors");
     return error.isPresent() ? readError(error, variables) : Optional.empty();
@@ -53,10 +50,8 @@ record SimpleTaskReader(DefinitionCompilation compilation, DefinitionValidator v
       validator.optionalText(error.at(text));
     }
     DefinitionNode status = error.at("status");
-    if (status.isPresent()
-        && (!status.node().isInt()
-            || status.node().intValue() < 100
-            || status.node().intValue() > 599)) {
+    int code = status.node().intValue();
+    if (status.isPresent() && (!status.node().isInt() || code < 100 || code > 599)) {
       validator.addError(status, "must be a status from 100 to 599");
     }
     return validator.readTemplate(error, variables).map(WorkflowTask.Raise::new);
@@ -73,16 +68,14 @@ record SimpleTaskReader(DefinitionCompilation compilation, DefinitionValidator v
     }
     DefinitionNode event = emit.at("event");
     if (!event.isPresent()) {
-      validator.addError(emit, "'emit' needs 'event'");
-      return Optional.empty();
+      return validator.reject(emit, "'emit' needs 'event'");
     }
     if (!validator.requireObject(event, "'event'", Set.of("with"))) {
       return Optional.empty();
     }
     DefinitionNode with = event.at("with");
     if (!with.isPresent()) {
-      validator.addError(event, "'event' needs 'with'");
-      return Optional.empty();
+      return validator.reject(event, "'event' needs 'with'");
     }
     if (!validator.requireObject(with, "'with'")) {
       return Optional.empty();
@@ -91,14 +84,12 @@ record SimpleTaskReader(DefinitionCompilation compilation, DefinitionValidator v
     validator.requiredText(with, "type", "an event");
     validator.checkUri(with.at("source"));
     validator.checkUri(with.at("dataschema"));
-    validator
-        .optionalText(with.at("time"))
-        .filter(it -> !Expressions.isExpression(it) && !isTimestamp(it))
-        .ifPresent(
-            _ ->
-                validator.addError(
-                    with.at("time"),
-                    "must be a time such as 2026-01-31T12:00:00Z, or an expression ${ }"));
+    DefinitionNode time = with.at("time");
+    var literalTime = validator.optionalText(time).filter(it -> !Expressions.isExpression(it));
+    if (literalTime.isPresent() && !isTimestamp(literalTime.get())) {
+      validator.addError(
+          time, "must be a time such as 2026-01-31T12:00:00Z, or an expression ${ }");
+    }
     return validator.readTemplate(with, variables).map(WorkflowTask.Emit::new);
   }
 

@@ -5,6 +5,7 @@ import io.signalbox.protocol.definition.WorkflowStep;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /** Reads lists of named tasks, and enforces the limits on their size and nesting. */
@@ -23,6 +24,10 @@ record StepListReader(DefinitionCompilation compilation, DefinitionValidator val
 
   StepList readSequence(DefinitionNode location, VariableScope names, int depth) {
     return new StepList(location.pointer(), readSteps(location, names, depth, true));
+  }
+
+  Optional<StepList> readIfPresent(DefinitionNode list, VariableScope names, int depth) {
+    return list.isPresent() ? Optional.of(readSequence(list, names, depth)) : Optional.empty();
   }
 
   /** Reads the branches of a fork, which cannot jump to each other. */

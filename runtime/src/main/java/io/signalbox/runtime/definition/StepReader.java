@@ -46,19 +46,16 @@ record StepReader(DefinitionCompilation compilation, DefinitionValidator validat
     }
     List<String> kinds = KINDS.keySet().stream().filter(task.node()::has).toList();
     if (kinds.isEmpty()) {
-      validator.addError(
-          task,
-          "is not a task: it needs one of " + String.join(", ", new TreeSet<>(KINDS.keySet())));
-      return Optional.empty();
+      String knownKinds = String.join(", ", new TreeSet<>(KINDS.keySet()));
+      return validator.reject(task, "is not a task: it needs one of " + knownKinds);
     }
     String kind = kinds.getFirst();
     Set<String> properties = new TreeSet<>(COMMON_PROPERTIES);
     properties.addAll(KINDS.getOrDefault(kind, Set.of()));
     for (String other : kinds) {
       if (!properties.contains(other)) {
-        validator.addError(
-            task.at(other),
-            "a task can have only one kind, and this one already has '" + kind + "'");
+        String message = "a task can have only one kind, and this one already has '" + kind + "'";
+        validator.addError(task.at(other), message);
       }
     }
     Set<String> accepted = new TreeSet<>(properties);
@@ -74,9 +71,8 @@ record StepReader(DefinitionCompilation compilation, DefinitionValidator validat
   private WorkflowStep buildStep(
       DefinitionNode task, String name, WorkflowTask parsed, TaskContext context) {
     VariableScope variables = context.names();
-    VariableScope outputVariables =
-        (HttpCallReader.authenticates(parsed) ? variables.withAuthorization() : variables)
-            .plus("output");
+    var visible = HttpCallReader.authenticates(parsed) ? variables.withAuthorization() : variables;
+    VariableScope outputVariables = visible.plus("output");
     return new WorkflowStep(
         task.pointer(),
         name,
@@ -92,27 +88,24 @@ record StepReader(DefinitionCompilation compilation, DefinitionValidator validat
   }
 
   private Optional<WorkflowTask> readTask(String kind, DefinitionNode task, TaskContext context) {
+    VariableScope names = context.names();
     return switch (kind) {
       case "do" -> Optional.of(compilation.flowTasks.readDo(task, context));
       case "for" -> compilation.flowTasks.readFor(task, context);
       case "fork" -> compilation.flowTasks.readFork(task, context);
       case "try" -> compilation.flowTasks.readTry(task, context);
       case "switch" -> compilation.flowTasks.readSwitch(task, context);
-      case "set" -> compilation.simpleTasks.readSet(task, context.names());
-      case "raise" -> compilation.simpleTasks.readRaise(task, context.names());
-      case "wait" -> compilation.simpleTasks.readWait(task, context.names());
-      case "emit" -> compilation.simpleTasks.readEmit(task, context.names());
+      case "set" -> compilation.simpleTasks.readSet(task, names);
+      case "raise" -> compilation.simpleTasks.readRaise(task, names);
+      case "wait" -> compilation.simpleTasks.readWait(task, names);
+      case "emit" -> compilation.simpleTasks.readEmit(task, names);
       case "listen" -> compilation.listenTasks.readListen(task, context);
       case "call" ->
           (compilation.additions.supports(task)
                   ? compilation.additions.readCall(task, context)
                   : readCall(task, context))
-              .map(it -> toStrictCall(it, context.names()));
-      case "run" ->
-          compilation
-              .runTasks
-              .read(task, context.names())
-              .map(it -> toStrictCall(it, context.names()));
+              .map(it -> toStrictCall(it, names));
+      case "run" -> compilation.runTasks.read(task, names).map(it -> toStrictCall(it, names));
       default -> {
         validator.addUnsupported(task.at(kind), "'" + kind + "' tasks are");
         yield Optional.empty();
@@ -135,8 +128,7 @@ record StepReader(DefinitionCompilation compilation, DefinitionValidator validat
     VariableScope variables = context.names();
     JsonNode function = task.at("call").node();
     if (!function.isTextual()) {
-      validator.addError(task.at("call"), "must be the name of the function to call");
-      return Optional.empty();
+      return validator.reject(task.at("call"), "must be the name of the function to call");
     }
     return switch (function.textValue()) {
       case "http" -> compilation.http.read(task, variables.withAuthorization());
@@ -169,23 +161,16 @@ record StepReader(DefinitionCompilation compilation, DefinitionValidator validat
 
   /** Reads a flow directive. A jump must name a task in the same list. */
   FlowDirective readFlowDirective(DefinitionNode location, Set<String> siblings) {
-    return validator
-        .optionalText(location)
-        .map(FlowDirective::parse)
-        .map(
-            flow -> {
-              if (flow instanceof FlowDirective.Goto(String name) && !siblings.contains(name)) {
-                validator.addError(
-                    location,
-                    "there is no task '%s' in this list; 'then' may be continue, exit, end%s"
-                        .formatted(
-                            name,
-                            siblings.isEmpty()
-                                ? ""
-                                : " or one of " + String.join(", ", new TreeSet<>(siblings))));
-              }
-              return flow;
-            })
-        .orElseGet(FlowDirective.Continue::new);
+    Optional<FlowDirective> written = validator.optionalText(location).map(FlowDirective::parse);
+    FlowDirective flow = written.orElseGet(FlowDirective.Continue::new);
+    if (flow instanceof FlowDirective.Goto(String name) && !siblings.contains(name)) {
+      String names = String.join(", ", new TreeSet<>(siblings));
+      String alternatives = siblings.isEmpty() ? "" : " or one of " + names;
+      validator.addError(
+          location,
+          "there is no task '%s' in this list; 'then' may be continue, exit, end%s"
+              .formatted(name, alternatives));
+    }
+    return flow;
   }
 }

@@ -35,13 +35,11 @@ public sealed interface TimeSchedule {
     if (schedule.has("after")) {
       return DslDurations.parse(schedule.get("after")).map(After::new);
     }
-    return schedule.has("cron")
-        ? Optional.of(
-            new ByCron(
-                withZone(
-                    schedule.get("cron").asText(),
-                    definition.at("/document/metadata/signalbox/timeZone").asText())))
-        : Optional.empty();
+    if (!schedule.has("cron")) {
+      return Optional.empty();
+    }
+    String zone = definition.at("/document/metadata/signalbox/timeZone").asText();
+    return Optional.of(new ByCron(withZone(schedule.get("cron").asText(), zone)));
   }
 
   /** Adds the zone, unless the expression names its own. */

@@ -21,10 +21,8 @@ public final class ToolDigests {
       // These say only how clients are shown the tool.
       fields.remove(List.of(McpToolMetadata.APP_ONLY, McpToolMetadata.VARIANTS));
     }
-    return JsonHashes.of(
-        Json.object()
-            .put("kind", tool.kind())
-            .put("connector", tool.connector().orElse(""))
-            .set("config", config));
+    ObjectNode identity = Json.object().put("kind", tool.kind());
+    identity.put("connector", tool.connector().orElse("")).set("config", config);
+    return JsonHashes.of(identity);
   }
 }

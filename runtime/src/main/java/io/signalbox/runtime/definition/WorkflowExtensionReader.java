@@ -1,6 +1,5 @@
 package io.signalbox.runtime.definition;
 
-import io.signalbox.protocol.definition.StepList;
 import io.signalbox.protocol.definition.WorkflowExtension;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -66,18 +65,10 @@ record WorkflowExtensionReader(DefinitionCompilation compilation, DefinitionVali
     if (!location.at("before").isPresent() && !location.at("after").isPresent()) {
       validator.addError(location, "an extension needs 'before' or 'after'");
     }
-    return Optional.of(
-        new WorkflowExtension(
-            location.pointer(),
-            extend,
-            validator.readExpression(location.at("when"), VariableScope.EVERYWHERE),
-            readSteps(location.at("before"), VariableScope.EVERYWHERE),
-            readSteps(location.at("after"), VariableScope.EVERYWHERE.plus("output"))));
-  }
-
-  private Optional<StepList> readSteps(DefinitionNode location, VariableScope variables) {
-    return location.isPresent()
-        ? Optional.of(compilation.stepLists.readSequence(location, variables, 1))
-        : Optional.empty();
+    VariableScope names = VariableScope.EVERYWHERE;
+    var when = validator.readExpression(location.at("when"), names);
+    var before = compilation.stepLists.readIfPresent(location.at("before"), names, 1);
+    var after = compilation.stepLists.readIfPresent(location.at("after"), names.plus("output"), 1);
+    return Optional.of(new WorkflowExtension(location.pointer(), extend, when, before, after));
   }
 }

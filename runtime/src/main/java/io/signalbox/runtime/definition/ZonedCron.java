@@ -71,10 +71,8 @@ record ZonedCron(ExecutionTime times, ZoneId zone, boolean hourly) {
   /** Finds the next time within an hour of elapsed time, ignoring clock changes. */
   private Optional<Instant> nextWithinHour(Instant after) {
     ZoneOffset offset = zone.getRules().getOffset(after);
-    return times
-        .nextExecution(after.atZone(offset))
-        .map(ZonedDateTime::toInstant)
-        .filter(it -> Duration.between(after, it).compareTo(Duration.ofHours(1)) <= 0)
+    var next = times.nextExecution(after.atZone(offset)).map(ZonedDateTime::toInstant);
+    return next.filter(it -> Duration.between(after, it).compareTo(Duration.ofHours(1)) <= 0)
         .filter(it -> it.atZone(zone).toLocalDate().equals(it.atZone(offset).toLocalDate()));
   }
 }
