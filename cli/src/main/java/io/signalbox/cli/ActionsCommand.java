@@ -27,10 +27,8 @@ final class ActionsCommand extends PageCommand {
   protected int execute(GatewayClient client) throws CliException {
     QueryString query =
         QueryString.empty().with("tool", tool).with("state", state).with("endUser", endUser);
-    return showPage(
-        getPage(client, "/v1/actions", query),
-        "No actions were found.",
-        it -> table(it).print(out));
+    JsonNode page = getPage(client, "/v1/actions", query);
+    return showPage(page, "No actions were found.", it -> table(it).print(out));
   }
 
   static TextTable table(JsonNode actions) {
@@ -74,10 +72,9 @@ final class ActionsCommand extends PageCommand {
 
     @Override
     protected int execute(GatewayClient client) throws CliException {
+      String path = "/v1/actions/" + CliPathEncoder.encode(id) + "/corrections";
       JsonNode action =
-          client.post(
-              "/v1/actions/" + CliPathEncoder.encode(id) + "/corrections",
-              CliJson.object().put("outcome", outcome).put("reason", reason));
+          client.post(path, CliJson.object().put("outcome", outcome).put("reason", reason));
       return show(action, () -> table(CliJson.object().arrayNode().add(action)).print(out));
     }
   }

@@ -22,12 +22,10 @@ final class AffectedRunsCommand extends PageCommand {
   }
 
   private void print(JsonNode run) {
-    out.println(
-        AnsiStyle.BOLD.apply(run.path("run").asText()),
-        JsonText.fill(
-            run,
-            "  lost {lostRows:number} row(s) and kept {storedRows:number}, found {foundAt:time}"),
-        run.hasNonNull("closedAt") ? ", closed" : "");
+    String loss =
+        "  lost {lostRows:number} row(s) and kept {storedRows:number}, found {foundAt:time}";
+    String closed = run.hasNonNull("closedAt") ? ", closed" : "";
+    out.println(AnsiStyle.BOLD.apply(run.path("run").asText()), JsonText.fill(run, loss), closed);
     for (JsonNode call : run.path("calls")) {
       out.printFields(call, "  may be repeated: {kind} {target} at {task}, key {key}");
     }

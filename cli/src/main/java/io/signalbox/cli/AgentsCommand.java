@@ -90,9 +90,8 @@ final class AgentsCommand {
         printJson(diff);
         return 0;
       }
-      out.println(
-          (diff.path("changes").isEmpty() ? "Nothing differs" : "Changes"),
-          JsonText.fill(diff, " from version {from} to version {to} of %s.", agent));
+      String versions = JsonText.fill(diff, " from version {from} to version {to} of %s.", agent);
+      out.println((diff.path("changes").isEmpty() ? "Nothing differs" : "Changes"), versions);
       for (JsonNode change : diff.path("changes")) {
         out.println(AnsiStyle.BOLD.apply(change.path("pointer").asText()));
         printChange(lines(change.path("from")), lines(change.path("to")));
@@ -110,12 +109,10 @@ final class AgentsCommand {
       int shorter = Math.min(before.size(), after.size());
       int head = commonLength(before, after, shorter);
       int tail = commonLength(before.reversed(), after.reversed(), shorter - head);
-      before
-          .subList(head, before.size() - tail)
-          .forEach(it -> out.println(AnsiStyle.RED.apply("- " + it)));
-      after
-          .subList(head, after.size() - tail)
-          .forEach(it -> out.println(AnsiStyle.GREEN.apply("+ " + it)));
+      List<String> removed = before.subList(head, before.size() - tail);
+      removed.forEach(it -> out.println(AnsiStyle.RED.apply("- " + it)));
+      List<String> added = after.subList(head, after.size() - tail);
+      added.forEach(it -> out.println(AnsiStyle.GREEN.apply("+ " + it)));
     }
 
     private static int commonLength(List<String> first, List<String> second, int max) {

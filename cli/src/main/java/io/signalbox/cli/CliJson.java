@@ -46,9 +46,8 @@ public final class CliJson {
           location == null
               ? ""
               : " at line " + location.getLineNr() + ", column " + location.getColumnNr();
-      throw CliException.local(
-          source + " is not JSON" + position + ": " + e.getOriginalMessage(),
-          "Fix the JSON and try again.");
+      String message = source + " is not JSON" + position + ": " + e.getOriginalMessage();
+      throw CliException.local(message, "Fix the JSON and try again.");
     }
   }
 

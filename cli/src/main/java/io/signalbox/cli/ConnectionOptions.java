@@ -43,9 +43,8 @@ public final class ConnectionOptions {
       installNetwork(uri);
       return new GatewayClient(uri, apiKey(address));
     } catch (IllegalArgumentException e) {
-      throw CliException.local(
-          "\"" + address + "\" is not a valid server URL: " + e.getMessage(),
-          "Use a URL such as " + DEFAULT_URL + ".");
+      String message = "\"" + address + "\" is not a valid server URL: " + e.getMessage();
+      throw CliException.local(message, "Use a URL such as " + DEFAULT_URL + ".");
     }
   }
 
@@ -53,9 +52,8 @@ public final class ConnectionOptions {
     try {
       network(gateway, System.getenv()).install(Optional.empty());
     } catch (IOException | IllegalArgumentException e) {
-      throw CliException.local(
-          "The proxy or the authorities cannot be set up: " + e.getMessage(),
-          "Correct or unset the variable.");
+      String message = "The proxy or the authorities cannot be set up: " + e.getMessage();
+      throw CliException.local(message, "Correct or unset the variable.");
     }
   }
 

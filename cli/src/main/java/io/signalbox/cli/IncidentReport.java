@@ -93,13 +93,12 @@ public final class IncidentReport {
 
   private static StyledText describeGap(String kind, String reason, List<String> ids) {
     String listed = ids.stream().limit(MAX_LISTED_IDS).collect(Collectors.joining(", "));
+    String subject = ids.isEmpty() ? kind + "s" : count(ids.size(), kind);
+    String cause = GAPS.getOrDefault(reason, reason);
+    String examples = ids.isEmpty() ? "" : ": " + listed;
+    String more = ids.size() > MAX_LISTED_IDS ? ", and more, which --json lists" : "";
     return AnsiStyle.YELLOW.apply(
-        "Not searched in full: %s (%s)%s%s"
-            .formatted(
-                ids.isEmpty() ? kind + "s" : count(ids.size(), kind),
-                GAPS.getOrDefault(reason, reason),
-                ids.isEmpty() ? "" : ": " + listed,
-                ids.size() > MAX_LISTED_IDS ? ", and more, which --json lists" : ""));
+        "Not searched in full: %s (%s)%s%s".formatted(subject, cause, examples, more));
   }
 
   /** Formats one thread or run with its actions. */

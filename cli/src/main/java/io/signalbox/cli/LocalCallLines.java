@@ -42,12 +42,11 @@ final class LocalCallLines {
   static List<StyledText> userRequest(JsonNode details) {
     List<StyledText> lines = new ArrayList<>();
     if (details.path("userRequest").isTextual()) {
-      add(
+      String label =
           details.path("userRequestUntrusted").asBoolean()
               ? "The request to the agent, which has text from other sources"
-              : "The user's request",
-          details.path("userRequest").textValue(),
-          lines);
+              : "The user's request";
+      add(label, details.path("userRequest").textValue(), lines);
     }
     return lines;
   }

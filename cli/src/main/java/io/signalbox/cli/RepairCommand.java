@@ -80,9 +80,8 @@ final class RepairCommand extends ServerCommand {
 
   private void printPreview(JsonNode preview) {
     for (JsonNode run : preview.path("runs")) {
-      out.printFields(
-          run,
-          "{run}  {action}  " + (run.has("reason") ? "{reason}" : "writes kept: {keptWrites}"));
+      String detail = run.has("reason") ? "{reason}" : "writes kept: {keptWrites}";
+      out.printFields(run, "{run}  {action}  " + detail);
       for (JsonNode it : run.path("sends")) {
         out.printFields(
             it, "  sends {target} at {task}%s", it.path("writes").asBoolean() ? " (write)" : "");

@@ -34,12 +34,9 @@ final class RunsCommand extends PageCommand {
       JsonNode details = client.get(new ShortIdResolver(client).runPath(run.get()));
       return show(details, () -> print(details, out));
     }
-    QueryString query =
-        QueryString.empty()
-            .with("status", status)
-            .with("workflow", workflow)
-            .with("label", label)
-            .with("hidden", Optional.of("true").filter(_ -> all));
+    Optional<String> hidden = Optional.of("true").filter(_ -> all);
+    QueryString filters = QueryString.empty().with("status", status).with("workflow", workflow);
+    QueryString query = filters.with("label", label).with("hidden", hidden);
     JsonNode page = getPage(client, "/v1/runs", query);
     showPage(page, "No runs were found.", this::printTable);
     if (!isJsonOutput() && page.path("items").isEmpty()) {

@@ -79,9 +79,8 @@ public final class TerminalWriter {
   public static void warnAll(Iterable<JsonNode> warnings) {
     for (JsonNode warning : warnings) {
       String pointer = warning.path("pointer").asText();
-      warn(
-          (pointer.isEmpty() ? "" : pointer + ": ")
-              + (warning.isObject() ? warning.path("message") : warning).asText());
+      String message = (warning.isObject() ? warning.path("message") : warning).asText();
+      warn((pointer.isEmpty() ? "" : pointer + ": ") + message);
     }
   }
 }

@@ -37,9 +37,8 @@ public final class TextTable {
         widths[i] = Math.max(widths[i], width(row.get(i).text()));
       }
     }
-    out.println(
-        formatRow(
-            header.stream().map(title -> new StyledText(title, AnsiStyle.BOLD)).toList(), widths));
+    var titles = header.stream().map(title -> new StyledText(title, AnsiStyle.BOLD)).toList();
+    out.println(formatRow(titles, widths));
     rows.forEach(row -> out.println(formatRow(row, widths)));
   }
 

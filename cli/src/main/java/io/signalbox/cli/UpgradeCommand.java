@@ -29,11 +29,10 @@ final class UpgradeCommand extends ServerCommand {
       return "The cluster is at format level " + level + ". There is nothing left to finalize.";
     }
     List<String> older = DisplayFormat.texts(upgrade.path("olderNodes"));
+    String nextStep =
+        older.isEmpty() ? "Run" : "Upgrade " + String.join(", ", older) + ", and then run";
     return "The upgrade is not finalized, so the cluster still writes format level %d and can be rolled back. %s `signalbox upgrade finalize` to move to level %d."
-        .formatted(
-            level,
-            older.isEmpty() ? "Run" : "Upgrade " + String.join(", ", older) + ", and then run",
-            upgrade.path("newestLevel").asInt());
+        .formatted(level, nextStep, upgrade.path("newestLevel").asInt());
   }
 
   @CommandLine.Command(

@@ -153,9 +153,8 @@ final class AddProviderCommand extends ServerCommand {
   }
 
   private ObjectNode newProvider(GatewayClient client) throws CliException {
-    boolean isKind =
-        client.getAll("/v1/provider-kinds").stream()
-            .anyMatch(it -> it.path("kind").asText().equals(name));
+    List<JsonNode> kinds = client.getAll("/v1/provider-kinds");
+    boolean isKind = kinds.stream().anyMatch(it -> it.path("kind").asText().equals(name));
     // Without this check, a misspelled name would send its key to OpenAI.
     if (!isKind && kind.isEmpty() && baseUrl.isEmpty()) {
       throw CliException.local(
@@ -172,10 +171,8 @@ final class AddProviderCommand extends ServerCommand {
           "\"" + text + "\" is not a price.",
           "Write MODEL=INPUT/OUTPUT in dollars per million tokens, such as llama3=0.2/0.6.");
     }
-    provider
-        .withObjectProperty("prices")
-        .withObjectProperty(price.group(1))
-        .put("input", new BigDecimal(price.group(2)))
-        .put("output", new BigDecimal(price.group(3)));
+    ObjectNode rates = provider.withObjectProperty("prices").withObjectProperty(price.group(1));
+    rates.put("input", new BigDecimal(price.group(2)));
+    rates.put("output", new BigDecimal(price.group(3)));
   }
 }

@@ -34,9 +34,8 @@ public final class CallToolCommand extends ServerCommand {
       return 0;
     }
     if (response.hasNonNull("approvalId")) {
-      out.println(
-          "The call waits for an approval: signalbox approve ",
-          response.path("approvalId").asText());
+      String approval = response.path("approvalId").asText();
+      out.println("The call waits for an approval: signalbox approve ", approval);
     }
     for (JsonNode wait : response.path("waitingFor")) {
       String kind = wait.path("kind").asText();

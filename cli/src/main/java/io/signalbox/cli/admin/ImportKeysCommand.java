@@ -59,14 +59,12 @@ public final class ImportKeysCommand extends ServerCommand {
     for (ObjectNode key : keys) {
       result.withArrayProperty(create(client, key)).add(key.path("principal").asText());
     }
+    int imported = result.path("imported").size();
+    int existing = result.path("existing").size();
     return showLine(
         result,
         "Keys: %d imported, %d already known, %d expired. Budgets with earlier spending: %d."
-            .formatted(
-                result.path("imported").size(),
-                result.path("existing").size(),
-                result.path("expired").size(),
-                corrected));
+            .formatted(imported, existing, result.path("expired").size(), corrected));
   }
 
   private static ObjectNode withHash(ObjectNode key) throws CliException {

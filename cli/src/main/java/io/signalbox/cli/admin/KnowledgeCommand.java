@@ -31,13 +31,8 @@ public final class KnowledgeCommand extends ServerCommand {
       return 0;
     }
     var documents = base.path("documents").valueStream().toList();
-    printItems(
-        documents,
-        "The knowledge base has no documents.",
-        "name",
-        "passages",
-        "format",
-        "encoding");
+    String whenEmpty = "The knowledge base has no documents.";
+    printItems(documents, whenEmpty, "name", "passages", "format", "encoding");
     for (JsonNode document : base.path("documents")) {
       if (document.has("trouble")) {
         note("failed", document, "{name}: {trouble}");

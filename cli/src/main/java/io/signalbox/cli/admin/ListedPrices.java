@@ -106,9 +106,8 @@ record ListedPrices(Map<String, ObjectNode> prices, Map<String, List<String>> sk
 
   /** Returns the gateway's name for a list's provider. */
   static String kindOf(String provider) {
-    return provider.startsWith("vertex_ai") || provider.startsWith("google-vertex")
-        ? "vertex"
-        : KINDS.getOrDefault(provider, provider);
+    boolean isVertex = provider.startsWith("vertex_ai") || provider.startsWith("google-vertex");
+    return isVertex ? "vertex" : KINDS.getOrDefault(provider, provider);
   }
 
   /**
@@ -366,14 +365,13 @@ record ListedPrices(Map<String, ObjectNode> prices, Map<String, List<String>> sk
   private static Optional<BigDecimal> ratio(JsonNode rates, JsonNode standard) {
     return Stream.of("input", "output")
         .filter(it -> rates.has(it) && standard.has(it))
-        .map(
-            it ->
-                rates
-                    .get(it)
-                    .decimalValue()
-                    .divide(standard.get(it).decimalValue(), 2, RoundingMode.HALF_UP))
+        .map(it -> divide(rates.get(it), standard.get(it)))
         .max(Comparator.naturalOrder())
         .filter(it -> it.signum() > 0 && it.compareTo(MAX_FACTOR) <= 0);
+  }
+
+  private static BigDecimal divide(JsonNode rate, JsonNode standard) {
+    return rate.decimalValue().divide(standard.decimalValue(), 2, RoundingMode.HALF_UP);
   }
 
   private static void addMultiplier(ObjectNode price, String option, Optional<BigDecimal> factor) {

@@ -170,13 +170,9 @@ public final class PeopleCommand extends ServerCommand {
 
     @Override
     protected int execute(GatewayClient client) throws CliException {
-      JsonNode result =
-          client.post(
-              "/v1/audit/erasures",
-              CliJson.object()
-                  .put("person", person)
-                  .put("reason", reason)
-                  .put("dryRun", !confirmed));
+      var request =
+          CliJson.object().put("person", person).put("reason", reason).put("dryRun", !confirmed);
+      JsonNode result = client.post("/v1/audit/erasures", request);
       show(result, () -> print(result));
       return confirmed && (result.path("more").asBoolean() || !result.path("refused").isEmpty())
           ? 1

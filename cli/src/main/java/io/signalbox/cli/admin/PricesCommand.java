@@ -122,9 +122,8 @@ public final class PricesCommand extends ServerCommand {
       for (var it : renamed.entrySet()) {
         String source = ListedPrices.kindOf(it.getValue());
         if (!names.contains(it.getKey())) {
-          throw CliException.local(
-              "The gateway has no provider \"" + it.getKey() + "\".",
-              "`signalbox providers` lists them.");
+          String message = "The gateway has no provider \"" + it.getKey() + "\".";
+          throw CliException.local(message, "`signalbox providers` lists them.");
         }
         if (!listed.prices().containsKey(source)) {
           throw CliException.local(

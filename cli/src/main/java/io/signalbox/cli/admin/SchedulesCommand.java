@@ -24,11 +24,10 @@ public final class SchedulesCommand extends ServerCommand {
     TextTable table = new TextTable("WORKFLOW", "SCHEDULE", "RUNS FOR", "NEXT");
     for (JsonNode it : schedules) {
       String next = it.has("nextAt") ? JsonText.fill(it, "{nextAt:time}") : "after the current run";
+      String workflow = JsonText.fill(it, "{workflow/namespace}/{workflow/name}");
+      String schedule = JsonText.fill(it, "{kind} {expression}");
       table.row(
-          JsonText.fill(it, "{workflow/namespace}/{workflow/name}"),
-          JsonText.fill(it, "{kind} {expression}"),
-          it.path("runsFor").asText(),
-          it.has("pausedAt") ? "paused" : next);
+          workflow, schedule, it.path("runsFor").asText(), it.has("pausedAt") ? "paused" : next);
     }
     return printItems(schedules, "No workflow has a schedule.", table);
   }

@@ -32,12 +32,9 @@ public final class SeparationCommand extends ServerCommand {
       throw CliException.local(
           "--dry-run needs a setting to try.", "Run `signalbox separation teams --dry-run`.");
     }
-    JsonNode answer =
-        setting.isEmpty()
-            ? client.get(PATH)
-            : client.put(
-                PATH + (dryRun ? "?dryRun=true" : ""),
-                CliJson.object().put("separation", setting.get()));
+    String path = PATH + (dryRun ? "?dryRun=true" : "");
+    Optional<ObjectNode> change = setting.map(it -> CliJson.object().put("separation", it));
+    JsonNode answer = change.isEmpty() ? client.get(PATH) : client.put(path, change.get());
     if (isJsonOutput()) {
       printJson(answer);
     } else if (dryRun) {

@@ -142,8 +142,7 @@ final class TranscriptFormatter {
     }
     var fields = Stream.of("text", "content", "parts", "output", "refusal", "tool_calls");
     List<String> texts = fields.flatMap(it -> texts(part.path(it)).stream()).toList();
-    return texts.isEmpty() && !part.has("role")
-        ? List.of("[" + part.path("type").asText("attachment") + "]")
-        : texts;
+    boolean isAttachment = texts.isEmpty() && !part.has("role");
+    return isAttachment ? List.of("[" + part.path("type").asText("attachment") + "]") : texts;
   }
 }

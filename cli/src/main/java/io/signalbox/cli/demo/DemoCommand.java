@@ -120,9 +120,8 @@ public final class DemoCommand implements Callable<Integer> {
         && !System.getenv().getOrDefault("OPENAI_API_KEY", "").isBlank()) {
       model = Optional.of("openai/" + System.getenv().getOrDefault("OPENAI_MODEL", "gpt-5-mini"));
     }
-    var console =
-        new DemoConsole(
-            json ? TerminalWriter.standardError() : TerminalWriter.standardOutput(), journal);
+    TerminalWriter writer = json ? TerminalWriter.standardError() : TerminalWriter.standardOutput();
+    var console = new DemoConsole(writer, journal);
     String title = change.map(LocalChange::title).orElse("a fictional pull request");
     console.out().println("Reviewing ", AnsiStyle.BOLD.apply(title));
     console
@@ -144,10 +143,9 @@ public final class DemoCommand implements Callable<Integer> {
         DemoScenario.deploy(admin, model, team);
         var scenario = new DemoScenario(console, server, sandbox);
         if (change.isPresent()) {
-          return printResult(
-              console,
-              scenario.reviewChange(admin, change.get(), sarif, decisionOptions.decision()),
-              cleanup);
+          ObjectNode review =
+              scenario.reviewChange(admin, change.get(), sarif, decisionOptions.decision());
+          return printResult(console, review, cleanup);
         }
         String keyFile = workspace.dataDirectory().resolve("admin.key").toString();
         console.out().println("Console: ", server.url(), ", with the key in ", keyFile);
@@ -183,9 +181,8 @@ public final class DemoCommand implements Callable<Integer> {
     for (String file : sarifFiles) {
       logs.add(CliJson.parse(InputReader.readFile(file), file));
       if (!logs.getLast().path("runs").isArray()) {
-        throw CliException.local(
-            file + " is not SARIF, because it has no list \"runs\".",
-            "Choose SARIF 2.1 as your scanner's output format.");
+        String message = file + " is not SARIF, because it has no list \"runs\".";
+        throw CliException.local(message, "Choose SARIF 2.1 as your scanner's output format.");
       }
     }
     return logs;
@@ -264,16 +261,14 @@ public final class DemoCommand implements Callable<Integer> {
       out.println();
       for (JsonNode finding : report.path("findings")) {
         int line = finding.path("line").asInt();
-        out.println(
-            label(finding.path("severity").asText()),
-            AnsiStyle.BOLD.apply(finding.path("file").asText() + (line > 0 ? ":" + line : "")));
+        String place = finding.path("file").asText() + (line > 0 ? ":" + line : "");
+        out.println(label(finding.path("severity").asText()), AnsiStyle.BOLD.apply(place));
         var policy = AnsiStyle.CYAN.apply(finding.path("policy").asText());
         out.println(INDENT, policy, ": ", finding.path("message").asText());
         String excerpt = finding.path("excerpt").asText().replace('\t', ' ');
         if (!excerpt.isEmpty()) {
-          out.println(
-              INDENT,
-              AnsiStyle.DIM.apply((finding.path("removed").asBoolean() ? "- " : "+ ") + excerpt));
+          String diffLine = (finding.path("removed").asBoolean() ? "- " : "+ ") + excerpt;
+          out.println(INDENT, AnsiStyle.DIM.apply(diffLine));
         }
         out.println();
       }

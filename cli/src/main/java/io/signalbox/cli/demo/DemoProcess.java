@@ -29,9 +29,8 @@ record DemoProcess(String name, Process process, Path output) {
       builder.redirectInput(ProcessBuilder.Redirect.from(Path.of("/dev/null").toFile()));
       return new DemoProcess(name, builder.start(), output);
     } catch (IOException e) {
-      throw CliException.local(
-          "Cannot start the " + name + ": " + e.getMessage(),
-          "Fix the error above and run the demo again.");
+      String message = "Cannot start the " + name + ": " + e.getMessage();
+      throw CliException.local(message, "Fix the error above and run the demo again.");
     }
   }
 

@@ -53,9 +53,8 @@ record DemoSandbox(DemoProcess process, URI url, GatewayClient controlClient) {
       Files.writeString(seed.resolve("change.diff"), change.history().orElse(change.diff()));
       return seed;
     } catch (IOException e) {
-      throw CliException.local(
-          "Cannot copy the change: " + e.getMessage(),
-          "Check the free space in " + workspace.directory() + ".");
+      String hint = "Check the free space in " + workspace.directory() + ".";
+      throw CliException.local("Cannot copy the change: " + e.getMessage(), hint);
     }
   }
 

@@ -59,9 +59,8 @@ record LocalChange(String title, String diff, Optional<String> history) {
             ? Optional.of(git.diff(commits, "--root", "--stdin"))
             : Optional.<String>empty();
     if (diff.isEmpty() && history.isEmpty()) {
-      throw CliException.local(
-          "\"%s\" has no changes in %s.".formatted(range, path),
-          "In --range A..B, A is the base and B has the changes.");
+      String message = "\"%s\" has no changes in %s.".formatted(range, path);
+      throw CliException.local(message, "In --range A..B, A is the base and B has the changes.");
     }
     return new LocalChange(title, diff, history);
   }

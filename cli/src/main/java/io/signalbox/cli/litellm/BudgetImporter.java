@@ -92,9 +92,8 @@ record BudgetImporter(ImportLedger ledger, Setting timeZone) {
     spec.put("period", (isCalendar ? "P" : "PT") + parts.group(1) + unit);
     used.add(duration);
     if (isCalendar && timeZone.isSet()) {
-      timeZone.require(
-          ZoneId.getAvailableZoneIds().contains(timeZone.requiredText()),
-          "must be a zone such as Europe/Berlin");
+      boolean isKnown = ZoneId.getAvailableZoneIds().contains(timeZone.requiredText());
+      timeZone.require(isKnown, "must be a zone such as Europe/Berlin");
       spec.put("timeZone", timeZone.requiredText());
       used.add(timeZone);
     }

@@ -107,11 +107,10 @@ final class DeploymentImporter {
     addHeaders(deployment, route);
     Setting inFlight = deployment.parameter("max_parallel_requests");
     Optional<Long> limit = inFlight.count().filter(it -> it > 0 && it <= Integer.MAX_VALUE);
-    limit.ifPresent(
-        it -> {
-          deployment.target().put("maxInFlight", it);
-          inFlight.carry(route);
-        });
+    if (limit.isPresent()) {
+      deployment.target().put("maxInFlight", limit.get());
+      inFlight.carry(route);
+    }
     Runnable describeModel = PriceImporter.read(deployment, model, called);
     addLimits(deployment, called);
     // The provider is shared, so it is changed only when the deployment can no longer fail.

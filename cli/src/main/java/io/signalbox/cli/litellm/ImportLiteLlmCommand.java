@@ -141,9 +141,8 @@ public final class ImportLiteLlmCommand implements Callable<Integer> {
     try {
       try (Stream<Path> entries = Files.list(Files.createDirectories(folder))) {
         if (entries.findAny().isPresent()) {
-          throw CliException.local(
-              folder + " is not empty, so nothing was written.",
-              "Name a new folder, or delete this one.");
+          String message = folder + " is not empty, so nothing was written.";
+          throw CliException.local(message, "Name a new folder, or delete this one.");
         }
       }
       for (Map.Entry<String, String> file : files.entrySet()) {
@@ -151,9 +150,8 @@ public final class ImportLiteLlmCommand implements Callable<Integer> {
             folder.resolve(file.getKey()), file.getValue(), StandardOpenOption.CREATE_NEW);
       }
     } catch (IOException e) {
-      throw CliException.local(
-          "Cannot write to " + folder + ": " + e,
-          "Check that it is a folder that you may write to.");
+      String message = "Cannot write to " + folder + ": " + e;
+      throw CliException.local(message, "Check that it is a folder that you may write to.");
     }
   }
 

@@ -121,9 +121,8 @@ final class KeyImporter {
 
   /** Returns a table's rows, oldest first, so that the first holder of an alias keeps it. */
   private List<Setting> rows(Setting export, String table) {
-    return export.get(table).itemsOrSkip().stream()
-        .sorted(Comparator.comparing(it -> it.cell("created_at")))
-        .toList();
+    List<Setting> rows = export.get(table).itemsOrSkip();
+    return rows.stream().sorted(Comparator.comparing(it -> it.cell("created_at"))).toList();
   }
 
   /** The keys of a user outside any team share the user's limits, as those of a team do. */

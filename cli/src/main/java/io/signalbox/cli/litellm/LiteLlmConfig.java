@@ -47,9 +47,8 @@ record LiteLlmConfig(List<Setting> files) {
     try {
       return Path.of(name.source().file()).resolveSibling(name.value().asText()).normalize();
     } catch (InvalidPathException _) {
-      throw CliException.local(
-          "%s: %s is not a usable path.".formatted(name.source().file(), name.path()),
-          "Use a path of ASCII characters.");
+      String message = "%s: %s is not a usable path.".formatted(name.source().file(), name.path());
+      throw CliException.local(message, "Use a path of ASCII characters.");
     }
   }
 

@@ -89,11 +89,8 @@ record LiteLlmImport(
 
   /** Returns the limits in the database that do not bind the imported keys as they did. */
   List<SettingOutcome> lostLimits() {
-    return settings.stream()
-        .filter(
-            it ->
-                it.status() == SettingOutcome.Status.SKIPPED && LIMIT.matcher(it.path()).matches())
-        .toList();
+    var skipped = settings.stream().filter(it -> it.status() == SettingOutcome.Status.SKIPPED);
+    return skipped.filter(it -> LIMIT.matcher(it.path()).matches()).toList();
   }
 
   /** Returns the self-hosted models without a price, which an imported budget counts as free. */

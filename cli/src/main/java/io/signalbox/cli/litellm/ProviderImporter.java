@@ -123,9 +123,8 @@ final class ProviderImporter {
     String url = given.get().strip().replaceFirst(endpointSuffix, "");
     setting.require(
         isPlainAddress(url), "must be an http or https address without a login, a key or a query");
-    setting.require(
-        !vendor.kind().equals("azure") || !url.contains("/deployments/"),
-        "must be the address of the resource, without the deployment");
+    boolean isResourceUrl = !vendor.kind().equals("azure") || !url.contains("/deployments/");
+    setting.require(isResourceUrl, "must be the address of the resource, without the deployment");
     if (isRerank) {
       return Optional.of(url.matches(".*/v[12]") ? url : url + "/v2");
     }
@@ -209,12 +208,10 @@ final class ProviderImporter {
     if (!id.isSet() && has(parameters.apply("api_key"), vendor.keyVariable())) {
       addKey(vendor);
     } else if (has(id, "AWS_ACCESS_KEY_ID")) {
-      ObjectNode key =
-          spec.putObject("accessKey")
-              .put("idSecret", secrets.of(id, "AWS_ACCESS_KEY_ID"))
-              .put(
-                  "keySecret",
-                  secrets.of(parameters.apply("aws_secret_access_key"), "AWS_SECRET_ACCESS_KEY"));
+      ObjectNode key = spec.putObject("accessKey");
+      key.put("idSecret", secrets.of(id, "AWS_ACCESS_KEY_ID"));
+      Setting secretKey = parameters.apply("aws_secret_access_key");
+      key.put("keySecret", secrets.of(secretKey, "AWS_SECRET_ACCESS_KEY"));
       if (session.isSet() || (!id.isSet() && has(session, "AWS_SESSION_TOKEN"))) {
         key.put("sessionTokenSecret", secrets.of(session, "AWS_SESSION_TOKEN"));
       }
@@ -241,9 +238,8 @@ final class ProviderImporter {
             .filter(
                 it -> it.matches("[ -z]{1,1000}") && (it.startsWith("/") || it.endsWith(".json")));
     if (file.isPresent()) {
-      spec.put(
-          "serviceAccountSecret",
-          secrets.ofFile("vertex_credentials", Path.of(file.get()).toAbsolutePath().toString()));
+      String absolutePath = Path.of(file.get()).toAbsolutePath().toString();
+      spec.put("serviceAccountSecret", secrets.ofFile("vertex_credentials", absolutePath));
       used.add(credentials);
     } else if (credentials.isSet()) {
       spec.put("serviceAccountSecret", secrets.of(credentials, "VERTEX_CREDENTIALS"));

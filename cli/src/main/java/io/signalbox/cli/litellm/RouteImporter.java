@@ -53,9 +53,8 @@ final class RouteImporter {
     String unaccented =
         Normalizer.normalize(modelName, Normalizer.Form.NFD).replaceAll("\\p{M}", "");
     String name = unaccented.replaceAll("[^A-Za-z0-9._/:*@+-]+", "-");
-    return unaccented.matches("\\p{ASCII}*")
-        ? name
-        : name.replaceFirst("^-$", "model") + "-" + KeyNames.digest(unaccented);
+    boolean isAscii = unaccented.matches("\\p{ASCII}*");
+    return isAscii ? name : name.replaceFirst("^-$", "model") + "-" + KeyNames.digest(unaccented);
   }
 
   /** Like {@link #nameOf(String)}, but refuses or reports a name that cannot stay. */
@@ -79,15 +78,14 @@ final class RouteImporter {
   }
 
   void importRoutes() {
-    groups.forEach(
-        (group, own) -> {
-          if (ledger
-              .attempt(own.getFirst().entry(), () -> addRoute(nameOf(group), group, group))
-              .isEmpty()) {
-            own.forEach(
-                it -> it.entry().skip("The route of this deployment could not be imported."));
-          }
-        });
+    for (var group : groups.keySet()) {
+      var own = groups.get(group);
+      Optional<String> route =
+          ledger.attempt(own.getFirst().entry(), () -> addRoute(nameOf(group), group, group));
+      if (route.isEmpty()) {
+        own.forEach(it -> it.entry().skip("The route of this deployment could not be imported."));
+      }
+    }
     Setting aliases = config.router("model_group_alias");
     ledger.fieldsOf(aliases).forEach((alias, it) -> ledger.run(it, () -> addAlias(alias, it)));
   }
@@ -184,9 +182,8 @@ final class RouteImporter {
     Function<Deployment, Setting> streamTimeout =
         it -> inherited("stream_timeout").apply(it).or(timeout.apply(it));
     common(models, timeout, 1, 5400, route).ifPresent(it -> spec.put("timeout", seconds(it)));
-    common(models, streamTimeout, 1, 5400, route)
-        .map(RouteImporter::seconds)
-        .ifPresent(it -> spec.put("firstToken", it).put("betweenTokens", it));
+    var tokenTimeout = common(models, streamTimeout, 1, 5400, route).map(RouteImporter::seconds);
+    tokenTimeout.ifPresent(it -> spec.put("firstToken", it).put("betweenTokens", it));
     Setting disabled = config.router("disable_cooldowns");
     if (isOn(disabled)) {
       spec.putObject("circuit").put("failures", 0);

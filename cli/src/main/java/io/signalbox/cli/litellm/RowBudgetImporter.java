@@ -95,10 +95,9 @@ final class RowBudgetImporter {
     Optional<Instant> resetsAt = limits.apply("budget_reset_at").time();
     Setting spend = row.get("spend");
     ObjectNode amount = CliJson.object();
-    spend
-        .number()
-        .filter(it -> it.signum() > 0)
-        .ifPresent(it -> amount.put("money", it.setScale(6, RoundingMode.UP).stripTrailingZeros()));
+    var positiveSpend = spend.number().filter(it -> it.signum() > 0);
+    positiveSpend.ifPresent(
+        it -> amount.put("money", it.setScale(6, RoundingMode.UP).stripTrailingZeros()));
     List.of(reference, shared.get("budget_id")).forEach(it -> carry(it, name));
     Optional<String> budget = budgets.add(name, scope, limits);
     if (budget.isPresent() && amount.has("money") && limits.apply("max_budget").isSet()) {

@@ -73,9 +73,8 @@ record Setting(ImportLedger ledger, SourceDocument source, String path, JsonNode
   Optional<String> variable() {
     var reference = Optional.ofNullable(value.textValue()).filter(it -> it.startsWith(ENVIRONMENT));
     Optional<String> name = reference.map(it -> it.substring(ENVIRONMENT.length()));
-    require(
-        name.stream().allMatch(it -> it.matches("[A-Za-z_]\\w{0,99}")),
-        "does not name an environment variable after " + ENVIRONMENT);
+    boolean isVariable = name.stream().allMatch(it -> it.matches("[A-Za-z_]\\w{0,99}"));
+    require(isVariable, "does not name an environment variable after " + ENVIRONMENT);
     return name;
   }
 
@@ -100,9 +99,8 @@ record Setting(ImportLedger ledger, SourceDocument source, String path, JsonNode
   Optional<BigDecimal> number() {
     Optional<String> text = text();
     String decimal = "(\\d{1,18}(\\.\\d{0,40})?|\\.\\d{1,40})([eE][-+]?\\d{1,2})?";
-    require(
-        text.stream().allMatch(it -> it.matches(decimal)),
-        "must be a number that is not negative, without a unit or a separator");
+    boolean isDecimal = text.stream().allMatch(it -> it.matches(decimal));
+    require(isDecimal, "must be a number that is not negative, without a unit or a separator");
     return text.map(BigDecimal::new);
   }
 

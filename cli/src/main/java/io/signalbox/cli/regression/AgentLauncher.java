@@ -88,9 +88,8 @@ final class AgentLauncher {
       String cause =
           String.valueOf(e.getMessage())
               .replaceFirst("(?s).*error[=:] ?\\d+,? \\(?([^)]*).*", "$1");
-      throw CliException.local(
-          "Cannot run \"" + command.getFirst() + "\": " + cause + ".",
-          "Check the command after --. It is run without a shell.");
+      String message = "Cannot run \"" + command.getFirst() + "\": " + cause + ".";
+      throw CliException.local(message, "Check the command after --. It is run without a shell.");
     }
   }
 

@@ -104,9 +104,8 @@ public final class CompareModelsCommand extends ServerCommand {
       if (outcome.matches("different|reworded")
           || (outcome.matches("error|skipped")
               && causes.add(turn.path("detail").asText().replaceAll("[\\d.]+", "")))) {
-        out.println(
-            AnsiStyle.BOLD.apply("Turn " + turn.path("turn").asInt() + ": " + outcome),
-            turn.hasNonNull("detail") ? ". " + turn.path("detail").asText() : "");
+        var heading = AnsiStyle.BOLD.apply("Turn " + turn.path("turn").asInt() + ": " + outcome);
+        out.println(heading, turn.hasNonNull("detail") ? ". " + turn.path("detail").asText() : "");
       }
       if (outcome.matches("different|reworded")) {
         out.println(AnsiStyle.RED.apply("  - " + describe(turn.path("recorded"))));
@@ -125,9 +124,8 @@ public final class CompareModelsCommand extends ServerCommand {
             .filter(it -> !it.at("/recorded/text").equals(it.at("/candidate/text")))
             .toList();
     for (JsonNode turn : differing.stream().limit(MAX_TEXTS).toList()) {
-      out.println(
-          AnsiStyle.BOLD.apply("Turn " + turn.path("turn").asInt() + ": another text"),
-          ". It has no tool call, so it counts as the same.");
+      var heading = AnsiStyle.BOLD.apply("Turn " + turn.path("turn").asInt() + ": another text");
+      out.println(heading, ". It has no tool call, so it counts as the same.");
       out.println(AnsiStyle.RED.apply("  - " + text(turn.path("recorded"))));
       out.println(AnsiStyle.GREEN.apply("  + " + text(turn.path("candidate"))));
     }

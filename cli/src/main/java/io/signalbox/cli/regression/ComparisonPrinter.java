@@ -50,10 +50,9 @@ record ComparisonPrinter(TerminalWriter out) {
     List<JsonNode> texts = comparison.path("texts").valueStream().toList();
     for (JsonNode text : texts.subList(0, Math.min(texts.size(), MAX_ROWS))) {
       String path = text.path("path").asText();
-      out.println(
-          AnsiStyle.BOLD.apply(usesVerdict ? "Text " : "Not checked: "),
-          JsonText.fill(text, "{tool}%s ({id})", path.isEmpty() ? "" : ":" + path),
-          usesVerdict ? JsonText.fill(text, " is {verdict}.") : "");
+      var heading = AnsiStyle.BOLD.apply(usesVerdict ? "Text " : "Not checked: ");
+      String place = JsonText.fill(text, "{tool}%s ({id})", path.isEmpty() ? "" : ":" + path);
+      out.println(heading, place, usesVerdict ? JsonText.fill(text, " is {verdict}.") : "");
       // The list of effects has already shown the texts of a call that is not marked as the same.
       JsonNode row = comparison.path("steps").path(text.path("step").asInt(-1));
       if (usesVerdict || row.path("status").asText("same").equals("same")) {
@@ -139,9 +138,8 @@ record ComparisonPrinter(TerminalWriter out) {
   }
 
   private void printDifference(String label, JsonNode difference) {
-    out.println(
-        AnsiStyle.BOLD.apply(label + (difference.path("step").asInt() + 1) + ": "),
-        difference.path("summary").asText());
+    var heading = AnsiStyle.BOLD.apply(label + (difference.path("step").asInt() + 1) + ": ");
+    out.println(heading, difference.path("summary").asText());
     for (JsonNode change : difference.path("changes")) {
       String place = change.path("path").asText("");
       printChange((place.isEmpty() ? change.path("kind").asText() : place) + ": ", change);

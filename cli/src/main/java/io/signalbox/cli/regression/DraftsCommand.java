@@ -51,9 +51,8 @@ public final class DraftsCommand {
     protected int execute(GatewayClient client) throws CliException {
       List<JsonNode> items = new ArrayList<>();
       for (String kind : List.of("agent", "crew")) {
-        client
-            .getAll("/v1/drafts/" + kind + "s")
-            .forEach(it -> items.add(((ObjectNode) it).put("kind", kind)));
+        String path = "/v1/drafts/" + kind + "s";
+        client.getAll(path).forEach(it -> items.add(((ObjectNode) it).put("kind", kind)));
       }
 
       TextTable table = new TextTable("KIND", "NAME", "SAVED", "BY");
@@ -85,9 +84,8 @@ public final class DraftsCommand {
     }
 
     final int printDraft(JsonNode draft) throws CliException {
-      print(
-          draft,
-          "The draft of %s has the digest %s.".formatted(name, draft.path("digest").asText()));
+      String digest = draft.path("digest").asText();
+      print(draft, "The draft of %s has the digest %s.".formatted(name, digest));
       if (isJsonOutput()) {
         return 0;
       }
@@ -129,9 +127,8 @@ public final class DraftsCommand {
       boolean isExported = document.has("kind") && document.has("spec");
       if (!document.path("name").asText(name).equals(name)
           || (isExported && !document.path("kind").asText().equals(kind))) {
-        throw CliException.local(
-            file + " does not define the " + kind + " " + name + ".",
-            "Check the kind and the name in the file.");
+        String message = file + " does not define the " + kind + " " + name + ".";
+        throw CliException.local(message, "Check the kind and the name in the file.");
       }
       return printDraft(client.put(path + "/draft", isExported ? document.get("spec") : document));
     }
@@ -159,9 +156,8 @@ public final class DraftsCommand {
       digest.ifPresent(it -> body.put("digest", it));
       JsonNode published = client.post(path() + "/publish", body);
       String version = published.path("version").asText("");
-      return print(
-          published,
-          "Published " + name + (version.isEmpty() ? "." : " as version " + version + "."));
+      String ending = version.isEmpty() ? "." : " as version " + version + ".";
+      return print(published, "Published " + name + ending);
     }
   }
 

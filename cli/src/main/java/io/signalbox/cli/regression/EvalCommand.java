@@ -164,11 +164,10 @@ public final class EvalCommand extends ServerCommand {
     }
     Optional<String> hosted = agent.or(() -> crew);
     if (hosted.isPresent()) {
+      String kind = agent.isPresent() ? "agent" : "crew";
+      String version = isPublished || member.isPresent() ? "live" : "draft";
       ObjectNode subject =
-          CliJson.object()
-              .put("kind", agent.isPresent() ? "agent" : "crew")
-              .put("name", hosted.get())
-              .put("version", isPublished || member.isPresent() ? "live" : "draft");
+          CliJson.object().put("kind", kind).put("name", hosted.get()).put("version", version);
       member.ifPresent(it -> subject.put("member", it));
       return subject;
     }
@@ -253,9 +252,8 @@ public final class EvalCommand extends ServerCommand {
    */
   private void clearJunit() throws CliException {
     writeJunit("");
-    junit
-        .filter(it -> Files.isRegularFile(it, LinkOption.NOFOLLOW_LINKS))
-        .ifPresent(it -> it.toFile().delete());
+    var oldReport = junit.filter(it -> Files.isRegularFile(it, LinkOption.NOFOLLOW_LINKS));
+    oldReport.ifPresent(it -> it.toFile().delete());
   }
 
   private void writeJunit(String xml) throws CliException {

@@ -41,10 +41,9 @@ record EvaluationPrinter(TerminalWriter out) {
     if (hasRepeats) {
       TextTable table = new TextTable("CASE", "PASSED", "PASS RATE");
       for (JsonNode it : evaluation.path("cases")) {
-        table.row(
-            it.path("name").asText(),
-            it.path("passed").asInt() + " of " + it.path("trials").asInt(),
-            it.path("trials").asInt() == 0 ? "not run" : rate(it.path("passRate")));
+        String passed = it.path("passed").asInt() + " of " + it.path("trials").asInt();
+        String passRate = it.path("trials").asInt() == 0 ? "not run" : rate(it.path("passRate"));
+        table.row(it.path("name").asText(), passed, passRate);
       }
       table.print(out);
     }

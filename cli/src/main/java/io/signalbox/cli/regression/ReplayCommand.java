@@ -193,10 +193,7 @@ public final class ReplayCommand extends ServerCommand {
   }
 
   private static long count(JsonNode comparison, String side, String kind) {
-    return comparison
-        .path("steps")
-        .valueStream()
-        .filter(it -> it.hasNonNull(side) && it.path("kind").asText().equals(kind))
-        .count();
+    var steps = comparison.path("steps").valueStream().filter(it -> it.hasNonNull(side));
+    return steps.filter(it -> it.path("kind").asText().equals(kind)).count();
   }
 }

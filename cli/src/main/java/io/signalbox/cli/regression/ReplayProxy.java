@@ -242,9 +242,8 @@ final class ReplayProxy implements AutoCloseable {
         return new Forward(method, replay.path() + endpoint);
       }
       boolean isOwnRun = (path + "/").startsWith("/v1/runs/" + replay.run() + "/");
-      return method.equals("GET") && (isOwnRun || path.startsWith("/health/"))
-          ? new Forward(method, path)
-          : new Refuse();
+      boolean isAllowed = method.equals("GET") && (isOwnRun || path.startsWith("/health/"));
+      return isAllowed ? new Forward(method, path) : new Refuse();
     }
   }
 }

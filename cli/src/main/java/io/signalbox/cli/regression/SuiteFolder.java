@@ -131,9 +131,8 @@ record SuiteFolder(Path root) {
         imported.path("warnings").forEach(warnings::add);
       } catch (CliException failure) {
         String hint = "Restore the file, or export the suite again.";
-        throw failure.problem().path("code").asText().matches("suite.file.*")
-            ? failure.inFile(root.toString()).withHint(hint)
-            : failure;
+        boolean isAboutFile = failure.problem().path("code").asText().matches("suite.file.*");
+        throw isAboutFile ? failure.inFile(root.toString()).withHint(hint) : failure;
       }
     }
     if (!warnings.isEmpty()) {
@@ -147,10 +146,8 @@ record SuiteFolder(Path root) {
     boolean isOwn = exists(root) ? name().equals(Optional.of(suite)) : caseFiles().isEmpty();
     if (!isOwn) {
       throw CliException.local(
-          root
-              + " has files that are not an export of the suite "
-              + suite
-              + ". Nothing was written.",
+          "%s has files that are not an export of the suite %s. Nothing was written."
+              .formatted(root, suite),
           "Export to a new folder, or remove suite.json and the folder cases.");
     }
   }
@@ -191,9 +188,8 @@ record SuiteFolder(Path root) {
   /** The gateway cannot name a file elsewhere. */
   private static String requireOwnPath(String file) throws CliException {
     if (!file.equals(MANIFEST) && !CASE_FILE.matcher(file).matches()) {
-      throw CliException.local(
-          "The export has the unexpected file \"" + file + "\".",
-          "Use a CLI of the same version as the gateway.");
+      String message = "The export has the unexpected file \"" + file + "\".";
+      throw CliException.local(message, "Use a CLI of the same version as the gateway.");
     }
     return file;
   }
@@ -201,10 +197,8 @@ record SuiteFolder(Path root) {
   private List<String> files() throws CliException {
     if (!exists(root)) {
       throw CliException.local(
-          root
-              + " is not the folder of an exported suite, because it has no file "
-              + MANIFEST
-              + ".",
+          "%s is not the folder of an exported suite, because it has no file %s."
+              .formatted(root, MANIFEST),
           "Check the path, or create the folder with `signalbox suites export SUITE FOLDER`.");
     }
     return Stream.concat(Stream.of(MANIFEST), caseFiles().stream()).toList();
@@ -230,9 +224,8 @@ record SuiteFolder(Path root) {
     Path path = root.resolve(file);
     try {
       if (!Files.isRegularFile(path) || Files.size(path) > MAX_FILE_BYTES) {
-        throw CliException.local(
-            path + " is not a regular file of at most 24 MiB.",
-            "Remove it, or export the suite again.");
+        String message = path + " is not a regular file of at most 24 MiB.";
+        throw CliException.local(message, "Remove it, or export the suite again.");
       }
       return Files.readAllBytes(path);
     } catch (IOException e) {

@@ -252,10 +252,9 @@ public final class SuitesCommand extends ServerCommand {
       if (showsReplaced && !replaced.isEmpty()) {
         TextTable table = new TextTable("KIND", "VALUE", "PSEUDONYM");
         for (JsonNode it : replaced) {
-          table.row(
-              it.path("kind").asText(),
-              DisplayFormat.truncate(it.path("value").asText(), VALUE_WIDTH),
-              DisplayFormat.truncate(it.path("pseudonym").asText(), VALUE_WIDTH));
+          String value = DisplayFormat.truncate(it.path("value").asText(), VALUE_WIDTH);
+          String pseudonym = DisplayFormat.truncate(it.path("pseudonym").asText(), VALUE_WIDTH);
+          table.row(it.path("kind").asText(), value, pseudonym);
         }
         table.print(out);
       }

@@ -60,9 +60,8 @@ public final class ApplyCommand extends ResourceFilesCommand {
     Predicate<PlannedChange> isKept =
         it -> it.keptFor().isPresent() || (it.is("delete") && keptKinds.contains(it.id().kind()));
     List<PlannedChange> kept = checked.changes().stream().filter(isKept).toList();
-    ChangePlan plan =
-        new ChangePlan(
-            checked.files(), checked.changes().stream().filter(isKept.negate()).toList());
+    List<PlannedChange> changes = checked.changes().stream().filter(isKept.negate()).toList();
+    ChangePlan plan = new ChangePlan(checked.files(), changes);
     checkPrune(plan, kinds, folders());
     PlanExecutor executor = new PlanExecutor(client, plan, System.getenv());
     if (!executor.errors().isEmpty()) {
@@ -136,12 +135,11 @@ public final class ApplyCommand extends ResourceFilesCommand {
                     outcome.done().stream().filter(it -> it.is(action)).count()
                         + (dryRun ? " to " + action : " " + action + "d"))
             .collect(Collectors.joining(", "));
-    out.println(
-        counts + ", " + (plan.changes().size() - plan.differences().size()) + " unchanged.",
-        dryRun ? " This was a dry run, so nothing was changed." : "",
-        notDone.isEmpty()
-            ? ""
-            : " " + notDone.size() + " remain; run the command again to finish.");
+    String summary =
+        counts + ", " + (plan.changes().size() - plan.differences().size()) + " unchanged.";
+    String remainder =
+        notDone.isEmpty() ? "" : " " + notDone.size() + " remain; run the command again to finish.";
+    out.println(summary, dryRun ? " This was a dry run, so nothing was changed." : "", remainder);
   }
 
   /** Without a response, or after a server error, the write may have been stored. */

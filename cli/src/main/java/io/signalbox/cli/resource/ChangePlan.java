@@ -55,9 +55,8 @@ public record ChangePlan(ResourceFiles files, List<PlannedChange> changes) {
 
   private static ObjectNode toRequest(Collection<LocalResource> resources) {
     ObjectNode request = CliJson.object();
-    request
-        .putArray("resources")
-        .addAll(resources.stream().map(it -> it.id().toDocument(it.spec())).toList());
+    var documents = resources.stream().map(it -> it.id().toDocument(it.spec())).toList();
+    request.putArray("resources").addAll(documents);
     return request;
   }
 
@@ -122,9 +121,8 @@ public record ChangePlan(ResourceFiles files, List<PlannedChange> changes) {
 
   /** Returns the exception that reports all errors at once. */
   public static CliException refusal(List<String> errors) {
-    String summary =
-        (errors.size() == 1 ? "One error was" : errors.size() + " errors were")
-            + " found. Nothing was changed.";
+    String subject = errors.size() == 1 ? "One error was" : errors.size() + " errors were";
+    String summary = subject + " found. Nothing was changed.";
     return CliException.atLocations(summary, errors, "Fix the errors and run the command again.");
   }
 }

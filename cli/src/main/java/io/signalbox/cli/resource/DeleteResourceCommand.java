@@ -46,9 +46,8 @@ public final class DeleteResourceCommand extends ServerCommand {
       requireUnused(id, all);
     }
     for (JsonNode request : requests) {
-      String path =
-          request.path("path").asText()
-              + (force ? "?confirm=true&ifUnused=false" : "?ifUnused=true");
+      String query = force ? "?confirm=true&ifUnused=false" : "?ifUnused=true";
+      String path = request.path("path").asText() + query;
       try {
         users.addAll(names(client.delete(path), "usedBy"));
       } catch (CliException failure) {

@@ -74,10 +74,9 @@ public final class DeployCommand extends ServerCommand {
     ObjectNode definition = (ObjectNode) deployed;
     String namespace = definition.path("namespace").asText("");
     String name = (namespace.isEmpty() ? "" : namespace + "/") + definition.path("name").asText();
-    return List.of(
-        StyledText.plain(name + " " + definition.path("version").asText() + "  "),
-        AnsiStyle.DIM.apply(definition.path("digest").asText()),
-        StyledText.plain(latestVersionNote(definition)));
+    StyledText title = StyledText.plain(name + " " + definition.path("version").asText() + "  ");
+    StyledText digest = AnsiStyle.DIM.apply(definition.path("digest").asText());
+    return List.of(title, digest, StyledText.plain(latestVersionNote(definition)));
   }
 
   /**

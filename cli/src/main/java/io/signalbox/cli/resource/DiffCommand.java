@@ -88,9 +88,8 @@ public final class DiffCommand extends ResourceFilesCommand {
       out.println(pruneHint(change, isProtected));
     }
     if (change.isBlocked()) {
-      out.println(
-          AnsiStyle.YELLOW.apply(refusalLabel(change, isProtected)),
-          change.problem().path("detail").asText());
+      var label = AnsiStyle.YELLOW.apply(refusalLabel(change, isProtected));
+      out.println(label, change.problem().path("detail").asText());
     }
     out.println();
   }

@@ -85,9 +85,8 @@ public final class DocumentParser {
         Map<String, Integer> lines = new HashMap<>();
         do {
           positions.nextToken();
-          lines.putIfAbsent(
-              positions.getParsingContext().pathAsPointer().toString(),
-              positions.currentTokenLocation().getLineNr());
+          String pointer = positions.getParsingContext().pathAsPointer().toString();
+          lines.putIfAbsent(pointer, positions.currentTokenLocation().getLineNr());
         } while (!positions.getParsingContext().inRoot());
         documents.add(new SourceDocument(file, value, lines));
       }
@@ -108,9 +107,8 @@ public final class DocumentParser {
     options.setMaxAliasesForCollections(Integer.MAX_VALUE); // The converter limits the expansion.
     List<SourceDocument> documents = new ArrayList<>();
     try {
-      Composer composer =
-          new Composer(
-              new ParserImpl(new StreamReader(text), options), YamlConverter.UNTYPED, options);
+      var parser = new ParserImpl(new StreamReader(text), options);
+      Composer composer = new Composer(parser, YamlConverter.UNTYPED, options);
       YamlConverter converter = new YamlConverter(file, isYaml11);
       while (composer.checkNode()) {
         documents.add(converter.convert(composer.getNode()));

@@ -113,9 +113,8 @@ public record ExportFolder(Path root, GatewayKinds kinds) {
       }
     }
     replace(SCHEMA, schema.toPrettyString().replace("\r\n", "\n") + "\n");
-    replace(
-        MANIFEST,
-        MANIFEST_HEADER + current.stream().map(it -> it + "\n").collect(Collectors.joining()));
+    String listing = current.stream().map(it -> it + "\n").collect(Collectors.joining());
+    replace(MANIFEST, MANIFEST_HEADER + listing);
     current.removeAll(changed.keySet());
     return new ExportResult(
         List.copyOf(changed.keySet()), List.copyOf(current), removed, elsewhere);
@@ -138,12 +137,11 @@ public record ExportFolder(Path root, GatewayKinds kinds) {
   }
 
   private Set<String> readManifest() throws CliException {
-    return hasManifest(root)
-        ? InputReader.readFile(root.resolve(MANIFEST))
-            .lines()
-            .filter(OWN_FILE.asMatchPredicate())
-            .collect(Collectors.toCollection(TreeSet::new))
-        : Set.of();
+    if (!hasManifest(root)) {
+      return Set.of();
+    }
+    Stream<String> lines = InputReader.readFile(root.resolve(MANIFEST)).lines();
+    return lines.filter(OWN_FILE.asMatchPredicate()).collect(Collectors.toCollection(TreeSet::new));
   }
 
   /** Replaces the file in one step, so that an interrupted export leaves no half of a file. */

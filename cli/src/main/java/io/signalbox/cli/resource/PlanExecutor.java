@@ -45,11 +45,10 @@ public final class PlanExecutor {
     this.errors = new ArrayList<>(plan.errors(_ -> true));
     this.secrets = SecretValues.read(plan, environment, errors);
     Map<KindAndName, JsonNode> withValues = new HashMap<>();
-    secrets.forEach(
-        (id, body) ->
-            withValues.put(
-                id,
-                plan.resource(id).spec().<ObjectNode>deepCopy().set("value", body.get("value"))));
+    for (var secret : secrets.entrySet()) {
+      ObjectNode spec = plan.resource(secret.getKey()).spec().deepCopy();
+      withValues.put(secret.getKey(), spec.set("value", secret.getValue().get("value")));
+    }
     if (!withValues.isEmpty()) {
       errors.addAll(plan.checkSpecs(client, withValues));
     }
@@ -104,8 +103,7 @@ public final class PlanExecutor {
       return client.delete(path);
     }
     JsonNode body = secrets.getOrDefault(change.id(), plan.resource(change.id()).spec());
-    return request.path("method").asText().equals("POST")
-        ? client.post(path, body)
-        : client.put(path, body);
+    boolean isPost = request.path("method").asText().equals("POST");
+    return isPost ? client.post(path, body) : client.put(path, body);
   }
 }

@@ -41,9 +41,8 @@ final class SecretValues {
       String variable = secret.spec().path("fromEnv").asText();
       String value = environment.getOrDefault(variable, "");
       if (value.isBlank()) {
-        throw CliException.local(
-            "The environment variable " + variable + " is not set or is empty.",
-            "Set it to the secret's value.");
+        String message = "The environment variable " + variable + " is not set or is empty.";
+        throw CliException.local(message, "Set it to the secret's value.");
       }
       InputReader.requireDecoded(value, "The environment variable " + variable);
       return value;

@@ -68,9 +68,8 @@ record ApiKeyClient(ModuleClients modules) {
   /** Finds the key in the request's path, or fails with 404 if it is missing or not visible. */
   ApiKey find(ApiCall call, Visibility visibility) {
     String id = ResourceNames.validOrNotFound("key", call.path("id"));
-    return list(call, KeyFilter.byId(visibility, id)).items().stream()
-        .findFirst()
-        .orElseThrow(() -> ProblemException.notFound("There is no key '" + id + "'."));
+    var found = list(call, KeyFilter.byId(visibility, id)).items().stream().findFirst();
+    return found.orElseThrow(() -> ProblemException.notFound("There is no key '" + id + "'."));
   }
 
   private ApiKey.Page list(ApiCall call, KeyFilter filter) {
@@ -88,9 +87,8 @@ record ApiKeyClient(ModuleClients modules) {
     TenantRoles roles = roles(call);
     ApiKey.Issued created = Blocking.await(request.apply(modules.access().credentials()));
     ObjectNode key = toJson(created.key(), roles);
-    return ApiResponse.created(
-            "/v1/keys/" + created.key().id(), key.deepCopy().put("secret", created.secret()))
-        .withReplayBody(key);
+    ObjectNode withSecret = key.deepCopy().put("secret", created.secret());
+    return ApiResponse.created("/v1/keys/" + created.key().id(), withSecret).withReplayBody(key);
   }
 
   /** Answers with the key for an existing secret. */

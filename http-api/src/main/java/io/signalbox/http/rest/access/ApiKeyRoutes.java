@@ -79,9 +79,8 @@ public final class ApiKeyRoutes {
     boolean isScoped = fields.any("scopes").isPresent();
     Optional<Set<Grant>> scopes =
         isScoped ? Optional.of(PermissionParser.parse(fields, "scopes", kinds)) : Optional.empty();
-    ApiKey.Label label =
-        new ApiKey.Label(
-            ApiKeyClient.parseName(fields), parseTeam(fields, principal), issuer(call));
+    Optional<String> name = ApiKeyClient.parseName(fields);
+    ApiKey.Label label = new ApiKey.Label(name, parseTeam(fields, principal), issuer(call));
     String hashRule = "must be the SHA-256 hash of the secret, as 64 lowercase hex digits";
     Optional<String> secretHash = fields.matching("secretHash", SHA_256, hashRule);
     fields.validate();
@@ -143,9 +142,8 @@ public final class ApiKeyRoutes {
           "A lead may issue keys only for service:TEAM or service:TEAM/NAME of a team that it leads, and not for %s."
               .formatted(principal));
     }
-    Set<String> otherTeams =
-        Sets.difference(
-            tenantRoles.teams().of(principal, Set.of()), call.caller().membership().led());
+    Set<String> teams = tenantRoles.teams().of(principal, Set.of());
+    Set<String> otherTeams = Sets.difference(teams, call.caller().membership().led());
     Stream<String> own = tenantRoles.rolesOf(principal, roles, Set.of()).stream();
     Stream<String> all = Stream.concat(own, otherTeams.stream().map(Teams::roleOf));
     var granting = all.filter(it -> !it.equals(Role.EXTERNAL) && !it.equals(Role.RESTRICTED));

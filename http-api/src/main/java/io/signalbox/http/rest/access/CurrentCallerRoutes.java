@@ -36,9 +36,8 @@ public record CurrentCallerRoutes(ModuleClients modules, AuditArchive archive) {
   private ApiResponse me(ApiCall call) {
     Principal principal = call.caller();
     ObjectNode body = Json.object();
-    body.put("principal", principal.id())
-        .put("name", principal.id().substring(principal.id().indexOf(':') + 1))
-        .put("tenant", principal.tenant());
+    String name = principal.id().substring(principal.id().indexOf(':') + 1);
+    body.put("principal", principal.id()).put("name", name).put("tenant", principal.tenant());
     ArrayNode roles = body.putArray("roles");
     var shown = principal.roles().stream().filter(it -> !it.equals(Role.RESTRICTED));
     shown.sorted().forEach(roles::add);

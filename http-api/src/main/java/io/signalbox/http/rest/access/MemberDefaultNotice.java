@@ -62,11 +62,7 @@ final class MemberDefaultNotice {
   private static String describeUndefined(String role) {
     return role.equals(Role.APPROVER)
         ? "The role 'approver' makes its holder an approver wherever role:approver is named."
-        : "The role '"
-            + role
-            + "' is not defined, so it grants no permissions."
-            + " It only makes its holder an approver wherever role:"
-            + role
-            + " is named.";
+        : "The role '%1$s' is not defined, so it grants no permissions. It only makes its holder an approver wherever role:%1$s is named."
+            .formatted(role);
   }
 }

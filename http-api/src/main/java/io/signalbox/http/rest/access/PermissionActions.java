@@ -62,9 +62,8 @@ public final class PermissionActions {
     String kind = PermissionKinds.kindOf(permission);
     String[] words = permission.replaceFirst("^admin:", "").split(":", -1);
     String action = words[words.length - 1];
-    if (!PermissionKinds.BUILT_IN.names().contains(kind)
-        || kind.equals("act-for")
-        || action.contains("*")) {
+    boolean isBuiltIn = PermissionKinds.BUILT_IN.names().contains(kind);
+    if (!isBuiltIn || kind.equals("act-for") || action.contains("*")) {
       return Optional.empty();
     }
     if (permission.startsWith("secret:")) {

@@ -141,11 +141,8 @@ public record RoleKind(PermissionKinds kinds) implements ResourceKind<Role> {
           new CatalogSearch(modules, call.tenant()).names("policy", it -> testsRole(it, role));
       if (!policies.isEmpty()) {
         throw ProblemException.conflict(
-            "The members of the role '"
-                + role
-                + "' lose it, and these policies would then decide their calls differently: "
-                + String.join(", ", policies)
-                + ". Change those policies first"
+            "The members of the role '%s' lose it, and these policies would then decide their calls differently: %s. Change those policies first"
+                    .formatted(role, String.join(", ", policies))
                 + CONFIRM);
       }
     }

@@ -178,9 +178,8 @@ public record TeamKind() implements ResourceKind<Team> {
           .toList();
     }
     if (fixed.stream().anyMatch(isChanged)) {
-      throw LeadAccess.refuse(
-          context.call(),
-          "A lead cannot change the caps that an administrator set: " + fixed + ".");
+      String message = "A lead cannot change the caps that an administrator set: " + fixed + ".";
+      throw LeadAccess.refuse(context.call(), message);
     }
     return fixed;
   }
@@ -197,11 +196,11 @@ public record TeamKind() implements ResourceKind<Team> {
         Blocking.await(MemberDefaultNotice.loadRoles(context.modules(), context.call())).teams();
     return team -> {
       ObjectNode json = toJson(team);
-      team.body()
-          .path("leads")
-          .valueStream()
-          .filter(it -> teams.hasLeft(it.asText(), team.name()))
-          .forEach(it -> json.withArrayProperty(FORMER_LEADS).add(it));
+      for (JsonNode lead : team.body().path("leads")) {
+        if (teams.hasLeft(lead.asText(), team.name())) {
+          json.withArrayProperty(FORMER_LEADS).add(lead);
+        }
+      }
       return json;
     };
   }

@@ -85,13 +85,10 @@ public final class TerminalLoginRoutes {
     Login login = new Login(normalize(letters.toString()), name, team, address, expiry);
     String detail = "Too many logins are waiting for confirmation.";
     String secret = store.begin(login).orElseThrow(() -> limited(detail));
-    return new ApiResponse.JsonResponse(
-        201,
-        Json.object()
-            .put("code", login.code())
-            .put("url", publicUrl.apply(call.request()) + "/login")
-            .put("secret", secret)
-            .put("expires", login.expires().toString()));
+    String url = publicUrl.apply(call.request()) + "/login";
+    ObjectNode body = Json.object().put("code", login.code()).put("url", url);
+    body.put("secret", secret).put("expires", login.expires().toString());
+    return new ApiResponse.JsonResponse(201, body);
   }
 
   private ApiResponse redeem(ApiCall call) {

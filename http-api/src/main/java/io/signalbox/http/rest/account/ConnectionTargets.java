@@ -19,9 +19,8 @@ import java.util.function.Predicate;
 public record ConnectionTargets(McpServerCatalog.Listing listing, Principal caller) {
   /** Reads the node's cached listing. It blocks. */
   public static ConnectionTargets read(ModuleClients modules, ApiCall call) {
-    return new ConnectionTargets(
-        Blocking.await(modules.catalogFor(call).mcpServers().listing(call.tenant())),
-        call.caller());
+    var listing = Blocking.await(modules.catalogFor(call).mcpServers().listing(call.tenant()));
+    return new ConnectionTargets(listing, call.caller());
   }
 
   /** Lists the targets that teams do not hide, including servers that have no tools yet. */

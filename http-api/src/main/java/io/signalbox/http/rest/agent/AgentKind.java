@@ -64,14 +64,13 @@ public record AgentKind() implements ResourceKind<AgentDefinition> {
   @Override
   public Catalog.Saved store(ResourceContext context, String name, AgentDefinition agent) {
     Principal author = context.call().caller();
-    AgentDelegationCheck.findMissing(agent, author.rights())
-        .ifPresent(
-            it -> {
-              throw ProblemException.notPermitted(
-                  it.permission(),
-                  "An agent can use only what its author may use: /%s needs the permission %s. Ask an administrator for the permission, or change the definition."
-                      .formatted(it.field(), it.permission()));
-            });
+    var missing = AgentDelegationCheck.findMissing(agent, author.rights());
+    if (missing.isPresent()) {
+      throw ProblemException.notPermitted(
+          missing.get().permission(),
+          "An agent can use only what its author may use: /%s needs the permission %s. Ask an administrator for the permission, or change the definition."
+              .formatted(missing.get().field(), missing.get().permission()));
+    }
     if (!agent.abilities().messageSessions().isEmpty()) {
       context.formatLevel().require(9, "The field messageSessions");
     }
@@ -114,18 +113,19 @@ public record AgentKind() implements ResourceKind<AgentDefinition> {
   private static AgentCapabilities parseAbilities(JsonFieldReader fields) {
     Predicate<String> name = ResourceNames.PATTERN.asMatchPredicate();
     Predicate<String> pattern = it -> name.test(it.replace('*', 'x'));
+    Predicate<String> isReserved =
+        it -> it.startsWith(MemoryScope.KNOWLEDGE) || it.startsWith("person:");
+    Predicate<String> isScope =
+        it ->
+            MemoryScope.RELATIVE_KINDS.contains(it)
+                || (MemoryScope.isValidName(it) && !isReserved.test(it));
     List<String> memory =
         validatedList(
             fields,
             "memory",
-            it ->
-                MemoryScope.RELATIVE_KINDS.contains(it)
-                    || (MemoryScope.isValidName(it)
-                        && !it.startsWith(MemoryScope.KNOWLEDGE)
-                        && !it.startsWith("person:")),
-            "scopes, each one of "
-                + MemoryScope.RELATIVE_KINDS
-                + " or KIND:NAME, excluding scopes of a person");
+            isScope,
+            "scopes, each one of %s or KIND:NAME, excluding scopes of a person"
+                .formatted(MemoryScope.RELATIVE_KINDS));
     Optional<String> record = fields.text("record");
     record
         .filter(it -> !memory.contains(it))
@@ -169,9 +169,8 @@ public record AgentKind() implements ResourceKind<AgentDefinition> {
     for (var it : sessions.entrySet()) {
       if (it.getKey().contains("*")
           || patterns.stream().noneMatch(pattern -> GlobPattern.matches(pattern, it.getKey()))) {
-        fields.addError(
-            "messageSessions",
-            "has " + it.getKey() + ", which is not an agent that messages allows");
+        String message = "has " + it.getKey() + ", which is not an agent that messages allows";
+        fields.addError("messageSessions", message);
       } else if (!it.getValue().matches("[A-Za-z0-9][A-Za-z0-9._-]{0,63}")) {
         fields.addError(
             "messageSessions",
@@ -292,13 +291,10 @@ public record AgentKind() implements ResourceKind<AgentDefinition> {
       }
       List<AgentVersion> found =
           load(call, cursor.map(Long::valueOf).orElse(Long.MAX_VALUE), limit + 1);
+      List<AgentVersion> items = found.stream().limit(limit).toList();
+      var next = found.stream().skip(limit).findFirst().map(it -> it.resource().version());
       return ListResponses.page(
-          call,
-          found.stream().limit(limit).toList(),
-          it -> it.resource().version(),
-          AgentVersionRoutes::toJson,
-          found.stream().skip(limit).findFirst().map(it -> it.resource().version()),
-          List.of());
+          call, items, it -> it.resource().version(), AgentVersionRoutes::toJson, next, List.of());
     }
 
     private ApiResponse get(ApiCall call) {

@@ -125,9 +125,8 @@ public record McpServerKind(SecretUseCheck secrets) implements ResourceKind<McpS
 
   private List<CatalogResource> load(ResourceContext context, Optional<String> name) {
     boolean mayReview = mayReview(context);
-    return join(servers(context).list(context.tenant(), name)).stream()
-        .map(it -> toResource(it, mayReview))
-        .toList();
+    var listed = servers(context).list(context.tenant(), name);
+    return join(listed).stream().map(it -> toResource(it, mayReview)).toList();
   }
 
   private static McpServerCatalog servers(ResourceContext context) {
@@ -249,9 +248,8 @@ public record McpServerKind(SecretUseCheck secrets) implements ResourceKind<McpS
         json.remove("offered");
       }
     }
-    it.leftOut()
-        .filter(out -> !out.isEmpty())
-        .ifPresent(omitted -> json.set("leftOut", Json.tree(omitted)));
+    var leftOut = it.leftOut().filter(out -> !out.isEmpty());
+    leftOut.ifPresent(omitted -> json.set("leftOut", Json.tree(omitted)));
     it.server().tools().keySet().stream().sorted().forEach(tool -> addWarnings(json, it, tool));
     return new CatalogResource(
         name(), "", it.server().name(), "", it.digest(), json, "", Instant.EPOCH);

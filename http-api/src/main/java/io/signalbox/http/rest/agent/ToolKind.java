@@ -103,9 +103,8 @@ public record ToolKind(
   @Override
   public ObjectNode toSpec(ObjectNode response) {
     if (response.path("taint") instanceof ObjectNode taint) {
-      taint
-          .put("results", taint.path("trusted").asBoolean() ? "trusted" : "untrusted")
-          .remove("trusted");
+      String results = taint.path("trusted").asBoolean() ? "trusted" : "untrusted";
+      taint.put("results", results).remove("trusted");
     }
     return response.remove(List.of("health", "approvalNeed"));
   }
@@ -323,11 +322,10 @@ public record ToolKind(
     if (reset.filter(it -> !it.isPositive()).isPresent()) {
       fields.addError("resetAfter", "must be a positive duration");
     }
+    var failures = fields.any("failures").map(_ -> fields.integer("failures", 5, 0, 10_000));
+    Optional<Integer> calls = fields.any("calls").map(_ -> fields.integer("calls", 64, 1, 100_000));
     return new ToolCircuitBreakerConfig(
-        fields.any("failures").map(_ -> fields.integer("failures", 5, 0, 10_000)),
-        reset,
-        fields.any("calls").map(_ -> fields.integer("calls", 64, 1, 100_000)),
-        boundedDuration(fields, "patience"));
+        failures, reset, calls, boundedDuration(fields, "patience"));
   }
 
   private static Optional<Duration> boundedDuration(JsonFieldReader fields, String name) {

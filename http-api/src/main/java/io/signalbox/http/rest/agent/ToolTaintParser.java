@@ -39,12 +39,11 @@ public final class ToolTaintParser {
     boolean sensitive = taint.flag("sensitive", false);
     boolean outside = taint.flag("outside", false);
     Map<String, String> arguments = taint.textMap("arguments");
-    arguments.forEach(
-        (name, role) -> {
-          if (!ROLES.contains(role)) {
-            taint.addError("arguments", name + " must be one of " + ROLES);
-          }
-        });
+    for (var argument : arguments.entrySet()) {
+      if (!ROLES.contains(argument.getValue())) {
+        taint.addError("arguments", argument.getKey() + " must be one of " + ROLES);
+      }
+    }
     Optional<String> action = taint.text("onTainted");
     taint.choice("onTainted", ACTIONS);
     return Optional.of(

@@ -55,9 +55,8 @@ record InternalApi(ApiCall call, List<HttpEndpoint> endpoints, NamespaceScopeGua
     }
 
     ObjectNode toJson() {
-      return Json.object()
-          .put("method", method)
-          .put("path", uri().getPathString() + (query.isEmpty() ? "" : "?" + Query.create(query)));
+      String fullPath = uri().getPathString() + (query.isEmpty() ? "" : "?" + Query.create(query));
+      return Json.object().put("method", method).put("path", fullPath);
     }
   }
 

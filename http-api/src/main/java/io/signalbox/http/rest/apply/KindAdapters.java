@@ -180,10 +180,9 @@ record KindAdapters(List<KindAdapter> all) {
       }
 
       static Reference of(JsonNode fields) {
+        Optional<String> version = Optional.of(fields.path("version").asText());
         return new Reference(
-            fields.path("namespace").asText(),
-            fields.path("name").asText(),
-            Optional.of(fields.path("version").asText()));
+            fields.path("namespace").asText(), fields.path("name").asText(), version);
       }
 
       Reference withoutVersion() {
@@ -299,10 +298,8 @@ record KindAdapters(List<KindAdapter> all) {
       return api.find(target("GET", version), Map.of())
           .map(
               it -> {
-                ObjectNode spec =
-                    it.path("definition") instanceof ObjectNode given
-                        ? given.deepCopy()
-                        : Json.object();
+                JsonNode definition = it.path("definition");
+                ObjectNode spec = definition.isObject() ? definition.deepCopy() : Json.object();
                 var owned = OwnershipJson.addToSpec(spec, it);
                 var leftOut = leftOut(version, spec).or(() -> OwnershipJson.leftOut(it));
                 return new ResourceDocument(KIND, name, owned, leftOut);

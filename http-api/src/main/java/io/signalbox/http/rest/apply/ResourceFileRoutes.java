@@ -243,9 +243,8 @@ public final class ResourceFileRoutes {
         item.addError("name", "is the name of an earlier resource of the same kind");
       }
       item.openObject("spec");
-      documents.add(
-          new ResourceDocument(
-              kind, name, (ObjectNode) item.object("spec").orElseGet(Json::object)));
+      JsonNode spec = item.object("spec").orElseGet(Json::object);
+      documents.add(new ResourceDocument(kind, name, (ObjectNode) spec));
     }
     return documents;
   }
@@ -326,9 +325,8 @@ public final class ResourceFileRoutes {
           new KindAdapter.TrialResult(kind.visibleSpec(document), MissingNode.getInstance());
       Optional<JsonNode> problem = Optional.empty();
       try {
-        before =
-            kind.find(stored, document.name())
-                .map(it -> OwnershipJson.comparableTo(it.spec(), document.spec()));
+        Optional<ResourceDocument> existing = kind.find(stored, document.name());
+        before = existing.map(it -> OwnershipJson.comparableTo(it.spec(), document.spec()));
         // A document that equals the stored one is not written, so it needs no write permission.
         if (!isSame(before, document.spec())) {
           result = kind.tryWrite(trial, document);
@@ -489,9 +487,8 @@ public final class ResourceFileRoutes {
 
     private JsonNode findUses(ResourceId target) {
       try {
-        return stored
-            .find(REFERENCES, Map.of("kind", target.kind(), "name", target.name()))
-            .orElseGet(Json::object);
+        Map<String, String> query = Map.of("kind", target.kind(), "name", target.name());
+        return stored.find(REFERENCES, query).orElseGet(Json::object);
       } catch (ProblemException problem) {
         if (problem.status() == 422) {
           return Json.object(); // Nothing can refer to this kind.

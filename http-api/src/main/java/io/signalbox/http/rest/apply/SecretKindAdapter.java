@@ -63,9 +63,8 @@ record SecretKindAdapter(NamedKindAdapter routes) implements KindAdapter {
           writeRequest(document.name()), Map.of(), Optional.of(Json.object().put("value", value)));
     }
     // The gateway does not store the source, so another source is not a difference.
-    return new TrialResult(
-        existing.map(ResourceDocument::spec).orElse(visibleSpec(document)),
-        MissingNode.getInstance());
+    ObjectNode spec = existing.map(ResourceDocument::spec).orElse(visibleSpec(document));
+    return new TrialResult(spec, MissingNode.getInstance());
   }
 
   private static ResourceDocument withSource(ResourceDocument secret) {

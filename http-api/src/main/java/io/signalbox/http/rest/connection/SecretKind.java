@@ -59,9 +59,8 @@ public record SecretKind(ConnectionDirectory directory) implements ResourceKind<
                 it -> !it.equals(name) && StoredSecret.teamOf(it).equals(StoredSecret.teamOf(name)))
             .count();
     if (others >= MAX_PER_TEAM) {
-      throw LeadAccess.refuse(
-          context.call(),
-          "A lead may store at most %d secrets for a team.".formatted(MAX_PER_TEAM));
+      String message = "A lead may store at most %d secrets for a team.".formatted(MAX_PER_TEAM);
+      throw LeadAccess.refuse(context.call(), message);
     }
   }
 
@@ -78,9 +77,8 @@ public record SecretKind(ConnectionDirectory directory) implements ResourceKind<
           "name", "must be 1 to 63 letters, digits, '_' and '-', and not 'authorization'");
     }
     boolean isResponse = fields.any("value").isEmpty() && fields.any("version").isPresent();
-    return new Spec(
-        isResponse ? Optional.empty() : Optional.of(parseValue(fields)),
-        fields.any("origins").map(_ -> parseOrigins(fields)));
+    Optional<SecretValue> value = isResponse ? Optional.empty() : Optional.of(parseValue(fields));
+    return new Spec(value, fields.any("origins").map(_ -> parseOrigins(fields)));
   }
 
   private static SecretValue parseValue(JsonFieldReader fields) {

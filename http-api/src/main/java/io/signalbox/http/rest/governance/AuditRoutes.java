@@ -184,9 +184,8 @@ public record AuditRoutes(
 
   /** An operator sees the entities of all tenants. */
   private ApiResponse listUnreadable(ApiCall call) {
-    return ok(
-        archive.unreadableEntities(
-            Optional.of(call.tenant()).filter(_ -> !call.caller().operator())));
+    Optional<String> tenant = Optional.of(call.tenant()).filter(_ -> !call.caller().operator());
+    return ok(archive.unreadableEntities(tenant));
   }
 
   /** Erases the selected data. The request fails as a whole only if none of it could be erased. */
@@ -229,19 +228,13 @@ public record AuditRoutes(
       fields.addError("cursor", "needs a value");
     }
     fields.validate();
+    List<SessionId> sessions = session.stream().toList();
+    List<String> threads = thread.stream().toList();
+    String tenant = call.tenant();
+    String by = call.caller().id();
     ErasureRequest request =
         new ErasureRequest(
-            call.tenant(),
-            runs,
-            labels,
-            value,
-            endUser,
-            person,
-            session.stream().toList(),
-            thread.stream().toList(),
-            reason,
-            call.caller().id(),
-            dryRun);
+            tenant, runs, labels, value, endUser, person, sessions, threads, reason, by, dryRun);
     // Each step of an erasure has its own timeout, and all of them together may take minutes.
     JsonNode result =
         value.isPresent()

@@ -77,9 +77,8 @@ public record BudgetKind(BudgetScopeValidator scopes, ModelDirectory models, Ins
           .listAll(ProviderDefinition.KIND)
           .forEach(it -> providers.add(it.name()));
       JsonFieldReader errors = JsonFieldReader.of(Json.object());
-      new BudgetScopeValidator(providers)
-          .findErrors(budget.scope())
-          .forEach(it -> errors.addError("scope", it));
+      List<String> scopeErrors = new BudgetScopeValidator(providers).findErrors(budget.scope());
+      scopeErrors.forEach(it -> errors.addError("scope", it));
       errors.validate();
     }
     return ResourceKind.super.store(context, name, budget);

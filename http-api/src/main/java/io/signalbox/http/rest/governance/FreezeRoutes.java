@@ -151,21 +151,19 @@ public record FreezeRoutes(ModuleClients modules, InstantSource clock) {
   }
 
   private static String[] parseGlobalScope(JsonFieldReader fields, String text) {
-    return text.equals(Freeze.EVERYTHING) || text.equals("all") || text.equals("*")
-        ? new String[] {Freeze.EVERYTHING, ""}
-        : invalidScope(fields);
+    boolean isEverything = text.equals(Freeze.EVERYTHING) || text.equals("all") || text.equals("*");
+    return isEverything ? new String[] {Freeze.EVERYTHING, ""} : invalidScope(fields);
   }
 
   private static String[] validateScope(JsonFieldReader fields, String kind, String name) {
     if (kind.equals(Freeze.PERSON) || kind.equals("person")) {
       String person = name.replaceFirst("^" + Owner.PERSON_PREFIX, "");
-      return ApiKeyRoutes.PRINCIPAL.matcher(Owner.PERSON_PREFIX + person).matches()
-          ? new String[] {Freeze.PERSON, person}
-          : invalidScope(fields);
+      boolean isValid = ApiKeyRoutes.PRINCIPAL.matcher(Owner.PERSON_PREFIX + person).matches();
+      return isValid ? new String[] {Freeze.PERSON, person} : invalidScope(fields);
     }
-    return NAMED_SCOPES.contains(kind) && ResourceNames.PATTERN.matcher(name).matches()
-        ? new String[] {kind, name}
-        : invalidScope(fields);
+    boolean isValidScope =
+        NAMED_SCOPES.contains(kind) && ResourceNames.PATTERN.matcher(name).matches();
+    return isValidScope ? new String[] {kind, name} : invalidScope(fields);
   }
 
   private static String[] invalidScope(JsonFieldReader fields) {

@@ -65,9 +65,8 @@ public record JournalDeletionRoutes(
     var id = new ConversationId(runId, name);
     RunView run = join(modules.runs().get(id.run()));
     if (!run.status().ended()) {
-      throw ProblemException.conflict(
-              "Run " + run.id() + " has not ended. Cancel it or wait for its end first.")
-          .withCode(ErrorCode.RUN_STATE_CONFLICT);
+      String message = "Run " + run.id() + " has not ended. Cancel it or wait for its end first.";
+      throw ProblemException.conflict(message).withCode(ErrorCode.RUN_STATE_CONFLICT);
     }
     join(archive.delete(new DeletionRequest.OfConversation(id, call.caller().id(), reason(call))));
     return ApiResponse.noContent();

@@ -78,9 +78,8 @@ public record PolicyRoutes(ModuleClients modules, InstantSource clock) {
     var namespace = workflow.text("namespace");
     var name = workflow.text("name");
     int maxRuns = fields.integer("runs", 100, 1, 1000);
-    var replay =
-        new PolicyReplayRequest(
-            candidates, from, to, namespace, name, maxRuns, parseStandingPlans(fields));
+    List<TaintRule> plans = parseStandingPlans(fields);
+    var replay = new PolicyReplayRequest(candidates, from, to, namespace, name, maxRuns, plans);
     fields.validate();
     JsonNode result = join(modules.access().policies().replay(call.tenant(), replay));
     Stream<String> runs = result.path("changed").valueStream().map(it -> it.path("run").asText());
@@ -138,15 +137,13 @@ public record PolicyRoutes(ModuleClients modules, InstantSource clock) {
     var labels = context.textMap("labels");
     var at = context.time("time");
     List<Policy> candidates = parseCandidates(fields);
-    List<PolicySimulation.EarlierAction> history =
-        fields.objects("history").stream()
-            .map(
-                it ->
-                    new PolicySimulation.EarlierAction(
-                        it.text("tool").orElse(tool),
-                        it.object("arguments").orElseGet(Json::object),
-                        it.duration("age").orElse(Duration.ZERO)))
-            .toList();
+    List<PolicySimulation.EarlierAction> history = new ArrayList<>();
+    for (JsonFieldReader earlier : fields.objects("history")) {
+      String earlierTool = earlier.text("tool").orElse(tool);
+      var earlierArguments = earlier.object("arguments").orElseGet(Json::object);
+      Duration age = earlier.duration("age").orElse(Duration.ZERO);
+      history.add(new PolicySimulation.EarlierAction(earlierTool, earlierArguments, age));
+    }
     fields.validate();
     return new PolicySimulation(
         principal,

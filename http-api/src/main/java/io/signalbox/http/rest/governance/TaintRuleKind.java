@@ -123,9 +123,8 @@ public record TaintRuleKind() implements ResourceKind<TaintRule> {
         stated.addError("model", "must name a model or a route, such as openai/gpt-5-mini");
       }
     } else {
-      EffectPlanParser.parse(plan.get())
-          .errors()
-          .forEach(it -> fields.addErrorAt("/plan" + it.pointer(), it.message()));
+      var planErrors = EffectPlanParser.parse(plan.get()).errors();
+      planErrors.forEach(it -> fields.addErrorAt("/plan" + it.pointer(), it.message()));
     }
     return plan;
   }

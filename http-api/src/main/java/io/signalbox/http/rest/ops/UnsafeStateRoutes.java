@@ -77,9 +77,8 @@ public record UnsafeStateRoutes(
   }
 
   private List<String> findSchedulesOfLeavers(ApiCall call) {
-    var visible =
-        Blocking.await(modules.owners(call))
-            .namesWith(AccessLevel.FULL, call.visibility(), ResourceId.WORKFLOW);
+    var owners = Blocking.await(modules.owners(call));
+    var visible = owners.namesWith(AccessLevel.FULL, call.visibility(), ResourceId.WORKFLOW);
     Map<String, Optional<Person>> known = new HashMap<>();
     Views views = modules.views();
     return Paging.pages(

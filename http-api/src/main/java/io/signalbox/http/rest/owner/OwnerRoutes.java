@@ -74,9 +74,8 @@ public record OwnerRoutes(ModuleClients modules) {
   private ApiResponse respond(ApiCall call, ResourceId id) {
     DefinitionOwners owners = Blocking.await(modules.owners(call));
     AccessLevel level = owners.accessOf(call.visibility(), id);
-    return owners
-        .find(id)
-        .filter(_ -> level != AccessLevel.NONE)
+    Optional<Ownership> visible = owners.find(id).filter(_ -> level != AccessLevel.NONE);
+    return visible
         .map(it -> ApiResponse.ok(OwnershipJson.toJson(it, level)))
         .orElseThrow(() -> DefinitionGuard.notFound(id));
   }

@@ -100,9 +100,8 @@ public record ReferenceChecker(
   List<ValidationError> checkSaved(ApiCall call, ResourceId id) {
     ReferenceGraph catalog = loadVisible(call);
     ReferenceGraph graph = id.kind().equals(ResourceId.KEY) ? withKeys(call, catalog) : catalog;
-    return graph.resources().getOrDefault(id, List.of()).isEmpty()
-        ? List.of()
-        : finder(call, graph, Set.of(id), List.of()).find(id);
+    boolean hasNoReferences = graph.resources().getOrDefault(id, List.of()).isEmpty();
+    return hasNoReferences ? List.of() : finder(call, graph, Set.of(id), List.of()).find(id);
   }
 
   /** Returns whether the tenant has the resource itself, so that it can be deleted. */
@@ -223,9 +222,8 @@ public record ReferenceChecker(
     Map<ResourceId, List<ResourceReference>> references = new HashMap<>();
     for (ApiKey key : keys) {
       if (key.expires().map(clock.instant()::isBefore).orElse(true)) {
-        references.put(
-            new ResourceId(ResourceId.KEY, key.id()),
-            ReferenceExtractor.extract(ResourceId.KEY, Json.tree(key)));
+        var keyId = new ResourceId(ResourceId.KEY, key.id());
+        references.put(keyId, ReferenceExtractor.extract(ResourceId.KEY, Json.tree(key)));
       }
     }
     return graph.with(references);

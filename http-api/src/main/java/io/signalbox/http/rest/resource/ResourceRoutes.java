@@ -93,12 +93,10 @@ public record ResourceRoutes<T>(ResourceKind<T> kind, ModuleClients modules) {
     int limit = QueryParameters.limit(call);
     var remaining = kind.ownNames(context(call)).stream().filter(it -> it.compareTo(after) > 0);
     List<String> names = remaining.sorted().toList();
-    return new Catalog.Page(
-        names.stream()
-            .limit(limit)
-            .flatMap(it -> kind.findIfExists(context(call), it).stream())
-            .toList(),
-        names.size() > limit ? Optional.of(names.get(limit - 1)) : Optional.empty());
+    var found = names.stream().limit(limit).map(it -> kind.findIfExists(context(call), it));
+    Optional<String> next =
+        names.size() > limit ? Optional.of(names.get(limit - 1)) : Optional.empty();
+    return new Catalog.Page(found.flatMap(Optional::stream).toList(), next);
   }
 
   private ApiResponse get(ApiCall call) {

@@ -21,6 +21,7 @@ import io.signalbox.protocol.run.RunView;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * Corrects actions for a person. No correction is stored without its audit entry. Methods block.
@@ -36,14 +37,12 @@ record ActionCorrectionService(ModuleClients modules, ActionLog actions) {
       Optional<String> id,
       ActionCorrection.Verdict verdict,
       String reason) {
+    Predicate<Action> isUnknownInRun =
+        it -> it.run().equals(run.id()) && it.state() == CallState.UNKNOWN;
     List<Action> unknown =
         id.isEmpty()
             ? actions.findUnknown(run)
-            : actions
-                .find(run.tenant(), id.get())
-                .filter(it -> it.run().equals(run.id()) && it.state() == CallState.UNKNOWN)
-                .stream()
-                .toList();
+            : actions.find(run.tenant(), id.get()).filter(isUnknownInRun).stream().toList();
     if (unknown.size() != 1 || isFollowedByRun(run.tenant(), unknown.getFirst())) {
       return false;
     }

@@ -20,6 +20,7 @@ import io.signalbox.protocol.action.ActionLog;
 import io.signalbox.protocol.run.CallState;
 import io.signalbox.protocol.support.json.JsonFieldReader;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Lists and corrects actions. A caller sees an action if it may list its run. */
@@ -51,33 +52,20 @@ public record ActionRoutes(ModuleClients modules, ActionLog actions) {
     Action corrected =
         new ActionCorrectionService(modules, actions)
             .correct(call, action, ActionCorrection.Verdict.parse(outcome), reason);
-    return ApiResponse.ok(
-        toJson(
-            call.visibility().listsContentOf(action.owner())
-                ? corrected
-                : corrected.withoutContent()));
+    boolean mayReadContent = call.visibility().listsContentOf(action.owner());
+    return ApiResponse.ok(toJson(mayReadContent ? corrected : corrected.withoutContent()));
   }
 
   private ApiResponse list(ApiCall call) {
-    var filter =
-        new ActionLog.Filter(
-            call.query("tool"),
-            QueryParameters.choice(call, "state", STATES),
-            call.query("endUser"));
-    ActionLog.Page page =
-        actions.list(
-            call.tenant(),
-            call.visibility(),
-            filter,
-            QueryParameters.limit(call),
-            QueryParameters.cursor(call));
+    Optional<String> tool = call.query("tool");
+    Optional<String> state = QueryParameters.choice(call, "state", STATES);
+    var filter = new ActionLog.Filter(tool, state, call.query("endUser"));
+    int limit = QueryParameters.limit(call);
+    Optional<String> cursor = QueryParameters.cursor(call);
+    ActionLog.Page page = actions.list(call.tenant(), call.visibility(), filter, limit, cursor);
+    var visible = join(NamespaceScopeGuard.filterByRun(modules, call, page.items(), Action::run));
     return ListResponses.page(
-        call,
-        join(NamespaceScopeGuard.filterByRun(modules, call, page.items(), Action::run)),
-        Action::id,
-        ActionRoutes::toJson,
-        page.nextCursor(),
-        List.of());
+        call, visible, Action::id, ActionRoutes::toJson, page.nextCursor(), List.of());
   }
 
   /** Returns an action as the API shows it. */

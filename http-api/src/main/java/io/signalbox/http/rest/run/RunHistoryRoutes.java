@@ -68,14 +68,13 @@ public record RunHistoryRoutes(
             : QueryParameters.number(call, "after", cursor(call), 0, Long.MAX_VALUE);
     int limit = QueryParameters.limit(call);
     // The run's entity is the authority on whether the run exists.
-    return streamed
-        ? streamLimiter.withStream(
-            call.tenant(),
-            () -> loadMask(call, run).thenApply(mask -> stream(call, run, after, mask)))
-        : modules
-            .runs()
-            .get(run)
-            .thenApplyAsync(_ -> page(run, after, limit), Thread::startVirtualThread);
+    if (streamed) {
+      return streamLimiter.withStream(
+          call.tenant(),
+          () -> loadMask(call, run).thenApply(mask -> stream(call, run, after, mask)));
+    }
+    CompletionStage<RunView> found = modules.runs().get(run);
+    return found.thenApplyAsync(_ -> page(run, after, limit), Thread::startVirtualThread);
   }
 
   private CompletionStage<RunCredentialMask> loadMask(ApiCall call, RunId run) {
@@ -150,9 +149,8 @@ public record RunHistoryRoutes(
         throw e;
       }
       Blocking.pause(longest);
-      return Optional.of(
-          Pair.create(
-              new StreamPosition(at.after(), longest, false, at.failures() + 1), List.of()));
+      var retry = new StreamPosition(at.after(), longest, false, at.failures() + 1);
+      return Optional.of(Pair.create(retry, List.of()));
     }
     List<HistoryEvent> items = events.items();
     Duration delay = timeouts.pollInterval();

@@ -124,9 +124,8 @@ public record RunRoutes(
     Optional<String> status = QueryParameters.choice(call, "status", STATUSES);
     boolean hidden = QueryParameters.flag(call, "hidden");
     Optional<String> trials = QueryParameters.choice(call, "trials", List.of("true", "false"));
-    Optional<String> waitingFor =
-        QueryParameters.choice(
-            call, "waitingFor", List.of("approval", "outcome", ConsentWait.KIND));
+    List<String> waitKinds = List.of("approval", "outcome", ConsentWait.KIND);
+    Optional<String> waitingFor = QueryParameters.choice(call, "waitingFor", waitKinds);
     Optional<Instant> from = QueryParameters.time(call, "from");
     Optional<Instant> to = QueryParameters.time(call, "to");
     Optional<String> label =

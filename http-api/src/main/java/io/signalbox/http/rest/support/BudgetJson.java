@@ -71,9 +71,9 @@ public final class BudgetJson {
           "limits",
           "must set calls, tokens, money or time, unless the budget has rate or concurrency");
     }
-    if ((scope.containsValue(Budget.EACH) || scope.containsValue(Budget.EACH_PERSON))
-        && period.neverResets()
-        && hasLimits) {
+    boolean isPerValue =
+        scope.containsValue(Budget.EACH) || scope.containsValue(Budget.EACH_PERSON);
+    if (isPerValue && period.neverResets() && hasLimits) {
       fields.addError("period", "is required if each value of the scope has its own budget");
     }
     scopes.findErrors(scope).forEach(it -> fields.addError("scope", it));
@@ -147,12 +147,10 @@ public final class BudgetJson {
         .allMatch(JsonNode::isNull)) {
       fields.addError("used", "must set calls, tokens, money or time");
     }
-    return new BudgetCorrection(
-        fields.text("value").orElse(""),
-        wholeNumber(used, "calls"),
-        wholeNumber(used, "tokens"),
-        parseMoneyMicros(used),
-        time);
+    String value = fields.text("value").orElse("");
+    Optional<Long> calls = wholeNumber(used, "calls");
+    Optional<Long> tokens = wholeNumber(used, "tokens");
+    return new BudgetCorrection(value, calls, tokens, parseMoneyMicros(used), time);
   }
 
   /** Reads a warning that must name at least this many channels. */
@@ -254,9 +252,8 @@ public final class BudgetJson {
       money.ifPresentOrElse(it -> limits.put("money", dollars(it)), () -> limits.remove("money"));
       item.set(
           "remaining", remainingToJson(definition, money, gauge.used().plus(gauge.reserved())));
-      money
-          .flatMap(it -> stateOf(definition, it, gauge.used().costMicros()))
-          .ifPresent(it -> item.put("state", it));
+      var state = money.flatMap(it -> stateOf(definition, it, gauge.used().costMicros()));
+      state.ifPresent(it -> item.put("state", it));
     }
     Optional<List<String>> unpriced = gauges.unpricedModels().filter(it -> !it.isEmpty());
     unpriced.ifPresent(it -> budget.set("unpricedModels", Json.tree(it)));

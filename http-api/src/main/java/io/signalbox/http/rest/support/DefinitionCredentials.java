@@ -101,9 +101,8 @@ public final class DefinitionCredentials {
               restored.add(pointer);
               return original.get();
             }
-            errors.add(
-                new ValidationError(
-                    pointer, "is masked, but is not the stored value; " + remedy(kind)));
+            String message = "is masked, but is not the stored value; " + remedy(kind);
+            errors.add(new ValidationError(pointer, message));
           } else if (!masked.at(pointer).equals(value)) {
             errors.add(
                 new ValidationError(pointer, "holds a credential in plain text; " + remedy(kind)));

@@ -134,10 +134,8 @@ public record FeedFollower(
 
   private PollState after(PollState state, Frames frames) {
     Duration longer = state.delay().plus(state.delay().dividedBy(4));
-    return new PollState(
-        frames.ended(),
-        frames.text().isEmpty()
-            ? Collections.min(List.of(longer, timeouts.maxPollInterval()))
-            : timeouts.pollInterval());
+    Duration idleDelay = Collections.min(List.of(longer, timeouts.maxPollInterval()));
+    Duration delay = frames.text().isEmpty() ? idleDelay : timeouts.pollInterval();
+    return new PollState(frames.ended(), delay);
   }
 }

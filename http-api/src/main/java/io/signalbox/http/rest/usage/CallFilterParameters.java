@@ -53,9 +53,8 @@ record CallFilterParameters(ApiCall call) {
    */
   Map<String, String> values(String... others) {
     List<String> dimensions = new ArrayList<>(UsageQuery.FILTERS);
-    call.request().getUri().query().toMap().keySet().stream()
-        .filter(UsageQuery::isTag)
-        .forEach(dimensions::add);
+    var parameters = call.request().getUri().query().toMap().keySet();
+    parameters.stream().filter(UsageQuery::isTag).forEach(dimensions::add);
     List<String> known = new ArrayList<>(dimensions);
     known.addAll(List.of("caller", "from", "to", "month", "limit", "cursor"));
     known.addAll(List.of(others));

@@ -130,10 +130,9 @@ public record ThreadRoutes(CallLog log, ThreadActivity activity) {
     }
 
     private static Owner ownerOf(ObjectNode item) {
-      return new Owner(
-          item.path("caller").asText(),
-          Optional.ofNullable(item.path("team").textValue()),
-          Optional.ofNullable(item.path("endUser").textValue()));
+      String caller = item.path("caller").asText();
+      Optional<String> team = Optional.ofNullable(item.path("team").textValue());
+      return new Owner(caller, team, Optional.ofNullable(item.path("endUser").textValue()));
     }
 
     private static List<String> ids(List<ObjectNode> items, String field) {

@@ -52,9 +52,8 @@ public record UsageRoutes(CallLog log, InstantSource clock) {
         by.contains("month")
             ? lastDay.withDayOfMonth(1).minusMonths(DEFAULT_MONTHS)
             : lastDay.minusDays(DEFAULT_DAYS - 1);
-    UsageQuery query =
-        new UsageQuery(
-            by, values, filters.from().map(UsageRoutes::day).orElse(defaultFirstDay), lastDay);
+    LocalDate firstDay = filters.from().map(UsageRoutes::day).orElse(defaultFirstDay);
+    UsageQuery query = new UsageQuery(by, values, firstDay, lastDay);
     var asksForCsv =
         QueryParameters.choice(call, "format", List.of("json", "csv")).map("csv"::equals);
     boolean csv = asksForCsv.orElseGet(() -> call.prefersToJson("text/csv"));

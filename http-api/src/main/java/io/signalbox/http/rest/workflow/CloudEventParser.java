@@ -186,17 +186,14 @@ final class CloudEventParser {
 
   private static Instant parseTime(
       JsonNode json, String pointer, Instant now, List<ValidationError> errors) {
-    return optionalText(json, "time", pointer, errors)
-        .map(
-            text -> {
-              try {
-                return OffsetDateTime.parse(text.toUpperCase(Locale.ROOT)).toInstant();
-              } catch (DateTimeException _) {
-                errors.add(new ValidationError(pointer + "/time", "must be an RFC 3339 time"));
-                return now;
-              }
-            })
-        .orElse(now);
+    Optional<String> time = optionalText(json, "time", pointer, errors);
+    try {
+      return time.map(it -> OffsetDateTime.parse(it.toUpperCase(Locale.ROOT)).toInstant())
+          .orElse(now);
+    } catch (DateTimeException _) {
+      errors.add(new ValidationError(pointer + "/time", "must be an RFC 3339 time"));
+      return now;
+    }
   }
 
   private static JsonNode parsePayload(

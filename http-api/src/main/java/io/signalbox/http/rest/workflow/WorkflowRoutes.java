@@ -111,9 +111,8 @@ public record WorkflowRoutes(ModuleClients modules) {
   }
 
   private static ApiResponse deployedResponse(Catalog.Saved stored, WorkflowWarnings warnings) {
-    ObjectNode body =
-        WorkflowCredentials.addWarnings(
-            stored.resource().body(), warnings.addTo(toSummary(stored.resource())));
+    ObjectNode summary = warnings.addTo(toSummary(stored.resource()));
+    ObjectNode body = WorkflowCredentials.addWarnings(stored.resource().body(), summary);
     body.remove("createdAt");
     stored.latest().ifPresent(version -> body.put("latest", version));
     CatalogResource it = stored.resource();
@@ -192,9 +191,8 @@ public record WorkflowRoutes(ModuleClients modules) {
     String namespace = ResourceNames.requireValid("workflow", call.path("namespace"));
     String name = ResourceNames.requireValid("workflow", call.path("name"));
     var workflows = modules.catalogFor(call).workflows();
-    return workflows
-        .delete(call.tenant(), namespace, name, call.path("version"))
-        .thenApply(_ -> ApiResponse.noContent());
+    var deleted = workflows.delete(call.tenant(), namespace, name, call.path("version"));
+    return deleted.thenApply(_ -> ApiResponse.noContent());
   }
 
   private ApiResponse deleteAll(ApiCall call) {
@@ -212,12 +210,10 @@ public record WorkflowRoutes(ModuleClients modules) {
 
   private ApiResponse listSchedules(ApiCall call) {
     int limit = QueryParameters.limit(call);
-    var own =
-        join(modules.owners(call))
-            .namesWith(AccessLevel.FULL, call.visibility(), ResourceId.WORKFLOW);
-    var page =
-        join(
-            modules.views().listSchedules(call.tenant(), own, limit, QueryParameters.cursor(call)));
+    var owners = join(modules.owners(call));
+    var own = owners.namesWith(AccessLevel.FULL, call.visibility(), ResourceId.WORKFLOW);
+    Optional<String> cursor = QueryParameters.cursor(call);
+    var page = join(modules.views().listSchedules(call.tenant(), own, limit, cursor));
     var items = NamespaceScopeGuard.filter(call, page.items(), it -> it.workflow().namespace());
     return QueryParameters.pageOf(items, page.nextCursor());
   }
