@@ -60,16 +60,12 @@ final class AgUiProtocol implements WebChatProtocol {
       }
     }
     JsonNode replaces = body.path("forwardedProps").path(WebChatRequest.REPLACES);
+    var tools = parseTools(body);
+    var replaced = Optional.ofNullable(replaces.textValue());
+    var kept = WebChatRequest.keptIds(body, replaces);
+    var ignored = WebChatRequest.findIgnored(body);
     return new WebChatRequest(
-        session,
-        newest,
-        results,
-        confirmations,
-        cancellations,
-        parseTools(body),
-        Optional.ofNullable(replaces.textValue()),
-        WebChatRequest.keptIds(body, replaces),
-        WebChatRequest.findIgnored(body));
+        session, newest, results, confirmations, cancellations, tools, replaced, kept, ignored);
   }
 
   private static JsonNode parseTools(JsonNode body) {
@@ -295,9 +291,8 @@ final class AgUiProtocol implements WebChatProtocol {
         message.path("toolCalls").forEach(it -> encodeCall(id, it, before.path("toolCalls")));
       } else if (!message.equals(before)) {
         boolean isResult = message.has("toolCallId");
-        add(isResult ? "TOOL_CALL_RESULT" : "ACTIVITY_SNAPSHOT")
-            .put("messageId", id)
-            .setAll(message.deepCopy().remove(List.of("id", "role")));
+        String type = isResult ? "TOOL_CALL_RESULT" : "ACTIVITY_SNAPSHOT";
+        add(type).put("messageId", id).setAll(message.deepCopy().remove(List.of("id", "role")));
       }
     }
 
@@ -306,9 +301,8 @@ final class AgUiProtocol implements WebChatProtocol {
         if (openTexts.add(id)) {
           add("TEXT_MESSAGE_START").put("messageId", id).put("role", "assistant");
         }
-        add("TEXT_MESSAGE_CONTENT")
-            .put("messageId", id)
-            .put("delta", text.substring(shown.length()));
+        String delta = text.substring(shown.length());
+        add("TEXT_MESSAGE_CONTENT").put("messageId", id).put("delta", delta);
       }
       if (isComplete && openTexts.remove(id)) {
         add("TEXT_MESSAGE_END").put("messageId", id);

@@ -71,12 +71,10 @@ final class UiMessageProtocol implements WebChatProtocol {
       return body.path(ClientTool.FIELD);
     }
     ArrayNode tools = Json.MAPPER.createArrayNode();
-    body.path("tools")
-        .forEachEntry(
-            (name, tool) -> {
-              ObjectNode copy = tool instanceof ObjectNode it ? it.deepCopy() : Json.object();
-              tools.add(copy.retain("description", "parameters").put("name", name));
-            });
+    for (var tool : body.path("tools").properties()) {
+      ObjectNode copy = tool.getValue() instanceof ObjectNode it ? it.deepCopy() : Json.object();
+      tools.add(copy.retain("description", "parameters").put("name", tool.getKey()));
+    }
     return tools;
   }
 

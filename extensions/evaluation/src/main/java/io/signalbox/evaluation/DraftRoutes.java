@@ -84,14 +84,12 @@ record DraftRoutes(String kind, DraftService drafts, SuiteStore suites, InstantS
   private ApiResponse put(ApiCall call) {
     DefinitionKey key = key(call);
     CatalogResource staged = drafts.stage(call, key, call.json(), false);
-    DefinitionDraft draft =
-        new DefinitionDraft(
-            key.name(),
-            DraftService.definitionOf(key, staged),
-            CandidateDefinition.digestOf(staged.body()),
-            call.caller().id(),
-            drafts.findLive(key).map(CatalogResource::version),
-            clock.instant().truncatedTo(ChronoUnit.MILLIS));
+    JsonNode stagedDefinition = DraftService.definitionOf(key, staged);
+    String digest = CandidateDefinition.digestOf(staged.body());
+    String author = call.caller().id();
+    Optional<String> baseVersion = drafts.findLive(key).map(CatalogResource::version);
+    var now = clock.instant().truncatedTo(ChronoUnit.MILLIS);
+    var draft = new DefinitionDraft(key.name(), stagedDefinition, digest, author, baseVersion, now);
     drafts.guard().claim(call, new ResourceId(kind, key.name()));
     drafts.store().put(key, draft);
     return describe(call, draft);
@@ -128,16 +126,13 @@ record DraftRoutes(String kind, DraftService drafts, SuiteStore suites, InstantS
     if (kind.equals(ResourceId.AGENT) && definition instanceof ObjectNode agent) {
       return DefinitionCredentials.mask(kind, agent);
     }
-    return call.caller().rights().allowsIn(InternalTools.CREWS, "workflow:write")
-        ? definition
-        : PlainCredentials.maskSettings(definition);
+    boolean mayWrite = call.caller().rights().allowsIn(InternalTools.CREWS, "workflow:write");
+    return mayWrite ? definition : PlainCredentials.maskSettings(definition);
   }
 
   private Optional<String> findLostChange(DefinitionDraft draft, Optional<CatalogResource> live) {
-    return live.filter(
-            it ->
-                !draft.baseVersion().equals(Optional.of(it.version()))
-                    && !CandidateDefinition.digestOf(it.body()).equals(draft.digest()))
+    return live.filter(it -> !draft.baseVersion().equals(Optional.of(it.version())))
+        .filter(it -> !CandidateDefinition.digestOf(it.body()).equals(draft.digest()))
         .map(
             it ->
                 "Version %s of the %s became live after the draft was saved, and publishing would undo it. Review the changes and save the draft again."

@@ -69,12 +69,10 @@ record EvaluationReport(Evaluation evaluation, List<EvaluationStore.Tally> talli
   private String skipReasons(List<EvaluationStore.Tally> counted) {
     Evaluation.Limits limits = evaluation.settings().limits();
     String owner = limits.isPerTrial() ? "Each trial" : "The evaluation";
+    Optional<String> budget = limits.budgetMicros().map(TrialWork::dollars);
     String overBudget =
         "A budget did not cover the highest possible cost of a model call."
-            + limits
-                .budgetMicros()
-                .map(it -> " " + owner + "'s budget is $" + TrialWork.dollars(it) + ".")
-                .orElse("");
+            + budget.map(it -> " " + owner + "'s budget is $" + it + ".").orElse("");
     var reasons = counted.stream().flatMap(it -> it.skipReason().stream()).distinct().limit(3);
     return reasons
         .map(it -> " " + (it.equals(TrialGrader.OVER_BUDGET) ? overBudget : it))

@@ -51,17 +51,15 @@ record EvaluationRequest(Evaluation.Settings settings, Set<String> cases) {
     if (isPerTrial && budget.isEmpty()) {
       fields.addError("budgetPerTrial", "needs a budget");
     }
-    return new EvaluationRequest(
+    String model = isRecording ? ReplayOptions.RECORDED : options.model();
+    int repeats = fields.integer("repeats", 1, 1, MAX_REPEATS);
+    int parallelism = fields.integer("parallelism", 4, 1, 32);
+    double minPassRate = readPassRate(fields);
+    var limits = new Evaluation.Limits(budget, Optional.of(true).filter(_ -> isPerTrial), timeout);
+    var settings =
         new Evaluation.Settings(
-            subject,
-            isRecording ? ReplayOptions.RECORDED : options.model(),
-            options.liveReads(),
-            false,
-            fields.integer("repeats", 1, 1, MAX_REPEATS),
-            fields.integer("parallelism", 4, 1, 32),
-            readPassRate(fields),
-            new Evaluation.Limits(budget, Optional.of(true).filter(_ -> isPerTrial), timeout)),
-        Set.copyOf(fields.texts("cases")));
+            subject, model, options.liveReads(), false, repeats, parallelism, minPassRate, limits);
+    return new EvaluationRequest(settings, Set.copyOf(fields.texts("cases")));
   }
 
   private static Evaluation.Subject readSubject(JsonFieldReader fields) {

@@ -240,17 +240,17 @@ record ModelComparisonRoutes(
             step.api(), logged.path("thread").asText(), logged.path("id").asText());
     JsonNode written =
         callLog.loadResponseOf(run, reference).map(CallLog.PastResponse::body).orElse(response);
-    TurnReply candidate =
-        new TurnReply(
-            logged.path("model").asText(comparison.settings().model()),
-            TurnReply.callsOf(step.api(), written),
-            TurnReply.textOf(step.api(), response),
-            logged.path("costMicros").asOptional().filter(JsonNode::isNumber).map(JsonNode::asLong),
-            logged.path("latencyMs").asLong(),
-            false);
+    String answeredBy = logged.path("model").asText(comparison.settings().model());
+    var calls = TurnReply.callsOf(step.api(), written);
+    Optional<String> text = TurnReply.textOf(step.api(), response);
+    var cost =
+        logged.path("costMicros").asOptional().filter(JsonNode::isNumber).map(JsonNode::asLong);
+    long latencyMs = logged.path("latencyMs").asLong();
+    TurnReply candidate = new TurnReply(answeredBy, calls, text, cost, latencyMs, false);
     String outcome = recorded.compareWith(candidate);
+    var status = outcome.equals(TurnReply.DIFFERENT) ? Trial.Status.FAILED : Trial.Status.PASSED;
     return new Trial.Result(
-        outcome.equals(TurnReply.DIFFERENT) ? Trial.Status.FAILED : Trial.Status.PASSED,
+        status,
         Optional.empty(),
         candidate.costMicros().orElse(0L),
         Optional.of(content.put("outcome", outcome).set("candidate", Json.tree(candidate))));
@@ -389,9 +389,8 @@ record ModelComparisonRoutes(
     }
 
     static List<Call> callsOf(ModelApi api, JsonNode response) {
-      return ClientResponses.decode(api, response).toolCalls().stream()
-          .map(it -> new Call(it.name(), parse(it.arguments())))
-          .toList();
+      var calls = ClientResponses.decode(api, response).toolCalls();
+      return calls.stream().map(it -> new Call(it.name(), parse(it.arguments()))).toList();
     }
 
     private static JsonNode parse(String arguments) {

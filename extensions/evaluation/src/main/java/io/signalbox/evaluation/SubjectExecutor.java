@@ -179,9 +179,8 @@ record SubjectExecutor(
     var code = error.map(WorkflowError::errorCode).filter(isOwnBudget.negate());
     boolean failedAsRecorded =
         code.isPresent() && RecordedFailure.isRepeated(recording, code.get());
-    return view.status() == RunStatus.COMPLETED || failedAsRecorded
-        ? Ending.NORMAL
-        : Ending.failed(TrialRuns.describeFailure(view));
+    boolean isNormal = view.status() == RunStatus.COMPLETED || failedAsRecorded;
+    return isNormal ? Ending.NORMAL : Ending.failed(TrialRuns.describeFailure(view));
   }
 
   /**

@@ -97,9 +97,8 @@ record TrialRoutes(
   }
 
   private Trial require(ApiCall call, Evaluation evaluation) {
-    return trials.require(
-        evaluation,
-        NUMBER.matcher(call.path("trial")).matches() ? Integer.parseInt(call.path("trial")) : 0);
+    boolean isNumber = NUMBER.matcher(call.path("trial")).matches();
+    return trials.require(evaluation, isNumber ? Integer.parseInt(call.path("trial")) : 0);
   }
 
   private SuiteCase requireReadableCase(ApiCall call, Trial trial) {

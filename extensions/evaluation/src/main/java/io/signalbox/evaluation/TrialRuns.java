@@ -48,12 +48,11 @@ record TrialRuns(RunEntityClient runs) {
    */
   static String name(Evaluation evaluation, Trial trial) {
     boolean isShared = evaluation.suite().isEmpty();
+    Evaluation.Limits limits = evaluation.settings().limits();
+    int number = isShared ? 1 : trial.number();
+    int attempt = isShared ? 1 : trial.attempt();
     return EvaluationRuns.name(
-        evaluation.id(),
-        evaluation.settings().limits().budgetMicros(),
-        evaluation.settings().limits().isPerTrial(),
-        isShared ? 1 : trial.number(),
-        isShared ? 1 : trial.attempt());
+        evaluation.id(), limits.budgetMicros(), limits.isPerTrial(), number, attempt);
   }
 
   static String runId(Evaluation evaluation, Trial trial) {

@@ -73,9 +73,8 @@ final class TrialWarnings {
 
   private static String excerpt(int[] text, int from) {
     int length = Math.min(EXCERPT_LENGTH, text.length - from);
-    return (from > 0 ? "..." : "")
-        + new String(text, from, length)
-        + (from + length < text.length ? "..." : "");
+    String suffix = from + length < text.length ? "..." : "";
+    return (from > 0 ? "..." : "") + new String(text, from, length) + suffix;
   }
 
   /** Returns the warnings of an evaluation. They name cases, and quote none. */

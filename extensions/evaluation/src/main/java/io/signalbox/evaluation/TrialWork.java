@@ -120,16 +120,15 @@ record TrialWork(
   /** Returns a warning for each check of a tool that neither side has offered or called. */
   Stream<String> findUnknownTools(List<SuiteCheck> checks) {
     List<String> known = Stream.of(recorded, replayed).flatMap(TrialWork::toolNames).toList();
+    String warning =
+        "A check names the tool '%s', but the agent had no such tool. Check the spelling.";
     return checks.stream()
         .map(SuiteCheck::rule)
         .flatMap(
             it -> it instanceof SuiteCheck.ToolCalls rule ? Stream.of(rule.tool()) : Stream.empty())
         .distinct()
         .filter(pattern -> known.stream().noneMatch(it -> GlobPattern.matches(pattern, it)))
-        .map(
-            it ->
-                "A check names the tool '%s', but the agent had no such tool. Check the spelling."
-                    .formatted(it));
+        .map(warning::formatted);
   }
 
   private static Stream<String> toolNames(Recording recording) {

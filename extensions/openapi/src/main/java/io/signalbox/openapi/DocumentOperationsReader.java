@@ -57,14 +57,12 @@ final class DocumentOperationsReader {
       boolean isUnique = !declared.isBlank() && idCounts.getOrDefault(declared, 0L) == 1;
       var id = isUnique ? declared : location.name();
       var node = node(location);
+      var description = describe(location);
+      boolean isDeprecated = YamlScalars.flag(node, "deprecated");
+      var support = support(id, location, server);
       operations.add(
           new ImportedOperation(
-              id,
-              location.method(),
-              location.path(),
-              describe(location),
-              YamlScalars.flag(node, "deprecated"),
-              support(id, location, server)));
+              id, location.method(), location.path(), description, isDeprecated, support));
     }
     operations.addAll(unreadablePaths);
     var info = document.root().path("info");
@@ -153,13 +151,11 @@ final class DocumentOperationsReader {
       var node = node(location);
       var used = placement.isPresent() ? placement : placementFor(node);
       var builder = new ToolInterfaceBuilder(operation, reader.descriptions(), this::isCredential);
+      var parameters = builder.schema();
+      var result = ResultSchemaReader.read(document, node);
+      JsonNode layout = Json.tree(builder.layout());
       var support =
-          new ImportedOperation.Supported(
-              builder.schema(),
-              ResultSchemaReader.read(document, node),
-              Json.tree(builder.layout()),
-              used,
-              isSecured(node));
+          new ImportedOperation.Supported(parameters, result, layout, used, isSecured(node));
       if ((support.parameters().toString() + support.request() + Json.tree(id))
           .contains("\\u0000")) {
         throw CallException.invalid("Its definition contains a null character.");
@@ -208,10 +204,9 @@ final class DocumentOperationsReader {
     var detail =
         e.outcome() instanceof Outcome.Failed failed ? failed.detail() : "It is unreadable.";
     var reason = detail.replace(OpenApiDocument.UNUSABLE, "");
+    String initial = reason.substring(0, 1).toUpperCase(Locale.ROOT);
     return new ImportedOperation.Unsupported(
-        reason.substring(0, 1).toUpperCase(Locale.ROOT)
-            + reason.substring(1)
-            + (reason.endsWith(".") ? "" : "."));
+        initial + reason.substring(1) + (reason.endsWith(".") ? "" : "."));
   }
 
   /** Returns whether every security alternative of the operation needs a credential. */

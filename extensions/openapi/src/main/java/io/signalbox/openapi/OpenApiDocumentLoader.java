@@ -301,9 +301,8 @@ public final class OpenApiDocumentLoader {
       }
       extractor.copyReferenced(extractor.root);
       var accept = ResponseMediaTypeFinder.find(source, found.pointer());
-      return new Extracted(
-          new OpenApiOperationReader(document, found, accept).read(id),
-          MAX_BYTES - extractor.remainingBytes);
+      OpenApiOperation operation = new OpenApiOperationReader(document, found, accept).read(id);
+      return new Extracted(operation, MAX_BYTES - extractor.remainingBytes);
     }
 
     /**

@@ -66,9 +66,8 @@ final class OpenApiOperationReader {
   Map<String, String> descriptions() throws CallException {
     var descriptions = new HashMap<String, String>();
     for (var it : declaredParameters()) {
-      descriptions.put(
-          it.text("in") + " " + it.text("name"),
-          OpenApiSchemaReader.description(it.node().path("description")));
+      String key = it.text("in") + " " + it.text("name");
+      descriptions.put(key, OpenApiSchemaReader.description(it.node().path("description")));
     }
     return descriptions;
   }

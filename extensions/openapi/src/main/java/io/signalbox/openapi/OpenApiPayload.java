@@ -176,9 +176,8 @@ record OpenApiPayload(String type, ByteString bytes) {
       for (var part : parts) {
         output.append(ByteString.fromString("--" + boundary + "\r\n")).append(part);
       }
-      return new OpenApiPayload(
-          media.type() + "; boundary=" + boundary,
-          output.append(ByteString.fromString("--" + boundary + "--\r\n")).result());
+      ByteString body = output.append(ByteString.fromString("--" + boundary + "--\r\n")).result();
+      return new OpenApiPayload(media.type() + "; boundary=" + boundary, body);
     }
 
     /**
@@ -202,13 +201,10 @@ record OpenApiPayload(String type, ByteString bytes) {
         type =
             file ? "application/octet-stream" : value.isContainerNode() ? "application/json" : "";
       }
-      var head =
-          "Content-Disposition: form-data; name=\""
-              + escape(name)
-              + (file ? "\"; filename=\"" + escape(value.path("filename").asText(name)) : "")
-              + "\"\r\n"
-              + (type.isEmpty() ? "" : "Content-Type: " + escape(type) + "\r\n")
-              + "\r\n";
+      String filename = file ? "\"; filename=\"" + escape(value.path("filename").asText(name)) : "";
+      String disposition = "Content-Disposition: form-data; name=\"" + escape(name) + filename;
+      String contentType = type.isEmpty() ? "" : "Content-Type: " + escape(type) + "\r\n";
+      String head = disposition + "\"\r\n" + contentType + "\r\n";
       var text =
           value.isArray() && field != null && field.type().isEmpty()
               ? ByteString.fromString(ParameterSerializer.header(field, value))

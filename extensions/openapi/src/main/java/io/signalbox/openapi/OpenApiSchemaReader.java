@@ -92,9 +92,8 @@ final class OpenApiSchemaReader {
     var properties = object.putObject("properties");
     var required = object.putArray("required");
     for (var field : fields) {
-      properties
-          .putObject(field.name())
-          .put("$ref", OperationSchemas.REFERENCE_PREFIX + field.schema());
+      var reference = OperationSchemas.REFERENCE_PREFIX + field.schema();
+      properties.putObject(field.name()).put("$ref", reference);
       if (field.required()) {
         required.add(field.name());
       }

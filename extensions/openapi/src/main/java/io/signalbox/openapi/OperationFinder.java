@@ -66,12 +66,10 @@ final class OperationFinder implements OpenApiSource.Visitor {
 
   private CallException notFound() {
     current.ifPresent(it -> remember(it.name()));
+    String listed = String.join(", ", operationNames.stream().limit(MAX_LISTED).toList());
+    String more = count > MAX_LISTED ? " and " + (count - MAX_LISTED) + " more" : "";
     String detail =
-        "The OpenAPI document has no operation '%s'; it has %s%s."
-            .formatted(
-                wanted,
-                String.join(", ", operationNames.stream().limit(MAX_LISTED).toList()),
-                count > MAX_LISTED ? " and " + (count - MAX_LISTED) + " more" : "");
+        "The OpenAPI document has no operation '%s'; it has %s%s.".formatted(wanted, listed, more);
     return CallException.failed("validation", 404, detail);
   }
 

@@ -97,13 +97,11 @@ final class OperationSchemas {
   /** Returns the allowed types of a value. An empty set allows every type. */
   Set<String> types(JsonNode schema) {
     var types = new HashSet<String>();
-    subschemas(schema)
-        .forEach(
-            part -> {
-              var type = part.path("type");
-              Stream<JsonNode> names = type.isArray() ? type.valueStream() : Stream.of(type);
-              names.map(it -> it.asText("")).filter(it -> !it.isEmpty()).forEach(types::add);
-            });
+    for (JsonNode part : subschemas(schema)) {
+      var type = part.path("type");
+      Stream<JsonNode> names = type.isArray() ? type.valueStream() : Stream.of(type);
+      names.map(it -> it.asText("")).filter(it -> !it.isEmpty()).forEach(types::add);
+    }
     return types;
   }
 
@@ -196,8 +194,7 @@ final class OperationSchemas {
 
   private static JsonNode number(BigDecimal value) {
     var plain = value.stripTrailingZeros();
-    return plain.scale() <= 0 && plain.precision() - plain.scale() <= MAX_DIGITS
-        ? BigIntegerNode.valueOf(plain.toBigInteger())
-        : DecimalNode.valueOf(value);
+    boolean isWhole = plain.scale() <= 0 && plain.precision() - plain.scale() <= MAX_DIGITS;
+    return isWhole ? BigIntegerNode.valueOf(plain.toBigInteger()) : DecimalNode.valueOf(value);
   }
 }

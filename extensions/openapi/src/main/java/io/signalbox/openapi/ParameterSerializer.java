@@ -156,9 +156,8 @@ final class ParameterSerializer {
       return value.asText();
     }
     var plain = value.decimalValue().stripTrailingZeros();
-    return Math.abs(plain.scale()) + plain.precision() <= OperationSchemas.MAX_DIGITS
-        ? plain.toPlainString()
-        : plain.toString();
+    int digits = Math.abs(plain.scale()) + plain.precision();
+    return digits <= OperationSchemas.MAX_DIGITS ? plain.toPlainString() : plain.toString();
   }
 
   private static String content(OpenApiParameter parameter, JsonNode value) {

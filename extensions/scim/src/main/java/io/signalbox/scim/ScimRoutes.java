@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
@@ -156,15 +157,11 @@ record ScimRoutes(ScimStore store, Function<ApiCall, String> publicUrl) {
         Optional.of(ScimPatch.field(parameters, "filter").asText(""))
             .filter(it -> !it.isEmpty())
             .map(it -> ScimFilterParser.parseFilter(it, ScimSchemas.of(kind)));
-    return store.search(
-        call.tenant(),
-        new Query(
-            kind,
-            filter.flatMap(it -> requiredValue(it, kind.nameAttribute())),
-            filter.flatMap(it -> requiredValue(it, "externalId")),
-            filter.map(it -> resource -> it.matches(toJson(call, resource))),
-            offset,
-            limit));
+    var name = filter.flatMap(it -> requiredValue(it, kind.nameAttribute()));
+    var externalId = filter.flatMap(it -> requiredValue(it, "externalId"));
+    Optional<Predicate<ScimResource>> matches =
+        filter.map(it -> resource -> it.matches(toJson(call, resource)));
+    return store.search(call.tenant(), new Query(kind, name, externalId, matches, offset, limit));
   }
 
   private static Optional<String> requiredValue(ScimFilter filter, String attribute) {

@@ -84,9 +84,8 @@ record A2aExecutor(ToolExecutor http, Map<String, ToolCredential> credentials, I
                 ? List.of(new A2aTaskFollower(peer, clock).send(params))
                 : peer.invoke(method, params))
             .stream().map(it -> A2aLegacyTranslator.writeResult(method, it)).toList();
-    return method.equals("SendStreamingMessage") || method.equals("SubscribeToTask")
-        ? Json.tree(results)
-        : results.getFirst();
+    boolean isStreaming = method.equals("SendStreamingMessage") || method.equals("SubscribeToTask");
+    return isStreaming ? Json.tree(results) : results.getFirst();
   }
 
   private JsonNode executeToolCall(Perform request, JsonNode config) throws CallException {
@@ -97,12 +96,11 @@ record A2aExecutor(ToolExecutor http, Map<String, ToolCredential> credentials, I
     new UpstreamAccess(access.sharedPolicy(), access.tls())
         .addTo(options.putObject("endpoint").put("uri", card));
     if (config.has("credential")) {
-      ToolCredential credential =
-          Optional.ofNullable(credentials.get(config.get("credential").asText()))
-              .orElseThrow(
-                  () ->
-                      CallException.invalid("/config/credential is not configured")
-                          .withCode(ErrorCode.CONFIGURATION_INVALID));
+      ToolCredential credential = credentials.get(config.get("credential").asText());
+      if (credential == null) {
+        throw CallException.invalid("/config/credential is not configured")
+            .withCode(ErrorCode.CONFIGURATION_INVALID);
+      }
       if (credential.query().isPresent()) {
         throw CallException.invalid(
                 "/config/credential is a query parameter, but an A2A tool needs a header")
@@ -482,9 +480,7 @@ record A2aExecutor(ToolExecutor http, Map<String, ToolCredential> credentials, I
         }
         if (refused == MAX_REFUSED_POLLS) {
           throw lost(
-              "The remote agent accepted task '"
-                  + id
-                  + "' but refuses to report its state."
+              "The remote agent accepted task '%s' but refuses to report its state.".formatted(id)
                   + lastFailure);
         }
       }

@@ -102,15 +102,13 @@ public record A2aEndpoint(
             || call.header(A2a.HEADER).orElse("").startsWith(A2aLegacyTranslator.VERSION);
     ObjectNode card = card(call, isLegacy);
     String tag = "\"" + JsonDigest.of(card) + "\"";
-    return ApiResponse.rawJson(200, card)
-        .withHeaders(
-            Map.of("Cache-Control", "private, max-age=60", "Vary", A2a.HEADER, "ETag", tag));
+    var headers = Map.of("Cache-Control", "private, max-age=60", "Vary", A2a.HEADER, "ETag", tag);
+    return ApiResponse.rawJson(200, card).withHeaders(headers);
   }
 
   private ObjectNode card(ApiCall call, boolean legacy) {
-    Optional<A2aSkill> singleSkill =
-        Optional.ofNullable(call.path().get("skill"))
-            .map(it -> A2aSkill.find(api.modules(), call, it));
+    Optional<String> skillName = Optional.ofNullable(call.path().get("skill"));
+    Optional<A2aSkill> singleSkill = skillName.map(it -> A2aSkill.find(api.modules(), call, it));
     String root = api.mcpUrl().apply(call).replaceFirst("/mcp$", "");
     String address = root + "/a2a" + singleSkill.map(it -> "/" + it.id()).orElse("");
     boolean listsAll = singleSkill.isEmpty() && call.principal().isPresent();
@@ -230,9 +228,9 @@ public record A2aEndpoint(
 
   private static RunView requireActiveTask(
       A2aTasks tasks, JsonNode params, A2aException.Kind errorKind) {
-    return Optional.of(tasks.find(params.path("id")))
-        .filter(it -> !it.status().ended())
-        .orElseThrow(() -> errorKind.withMessage("The task has already ended."));
+    Optional<RunView> running =
+        Optional.of(tasks.find(params.path("id"))).filter(it -> !it.status().ended());
+    return running.orElseThrow(() -> errorKind.withMessage("The task has already ended."));
   }
 
   private static ApiResponse awaitResult(
@@ -475,9 +473,8 @@ public record A2aEndpoint(
       String text = A2a.text(message.path("parts"));
       String answerText = text.isEmpty() ? data.path("reason").asText(data.toString()) : text;
       boolean isQuestion = approval.requestedBy().startsWith("run:");
-      String decision =
-          data.path("decision")
-              .asText(isQuestion ? "approve" : text.strip().toLowerCase(Locale.ROOT));
+      String implied = isQuestion ? "approve" : text.strip().toLowerCase(Locale.ROOT);
+      String decision = data.path("decision").asText(implied);
       if (!decision.matches("approve|reject") || answerText.length() > MAX_ANSWER_LENGTH) {
         throw A2aException.invalid(
             "An approval must be answered with approve or reject, and an answer may have at most "

@@ -48,9 +48,8 @@ record A2aPushConfigs(A2aTasks tasks, A2aPushStore pushes, boolean legacy) {
   }
 
   List<JsonNode> list(JsonNode params) {
-    return pushes.list(tasks.id(tasks.find(params.path("taskId")))).stream()
-        .map(it -> withoutCredentials(it.config()))
-        .toList();
+    var run = tasks.id(tasks.find(params.path("taskId")));
+    return pushes.list(run).stream().map(it -> withoutCredentials(it.config())).toList();
   }
 
   JsonNode get(JsonNode params) {

@@ -143,9 +143,8 @@ public record A2aPushStore(ExtensionContext node) {
 
   private void update(Due due, String assignments, Object... values) {
     Stream<String> key = Stream.of(due.task().tenant(), due.task().id(), due.id());
-    update(
-        "update a2a_push set " + assignments + WHERE_ID,
-        Stream.concat(Stream.of(values), key).toArray());
+    String sql = "update a2a_push set " + assignments + WHERE_ID;
+    update(sql, Stream.concat(Stream.of(values), key).toArray());
   }
 
   private void update(String sql, Object... parameters) {

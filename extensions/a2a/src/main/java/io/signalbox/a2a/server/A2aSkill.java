@@ -118,9 +118,9 @@ record A2aSkill(CatalogResource resource) {
     ObjectNode input =
         isAgent() || isCrew() ? Json.object().set("data", A2a.data(parts)) : A2a.data(parts);
     if (isAgent() || isCrew()) {
-      Optional.of(attachments(parts))
-          .filter(it -> !it.isEmpty())
-          .ifPresent(it -> input.set(Attachment.FIELD, Attachment.toJson(it)));
+      Optional<List<Attachment>> files =
+          Optional.of(attachments(parts)).filter(it -> !it.isEmpty());
+      files.ifPresent(it -> input.set(Attachment.FIELD, Attachment.toJson(it)));
     }
     if (isAgent() || acceptsWholeMessage()) {
       input
@@ -129,18 +129,13 @@ record A2aSkill(CatalogResource resource) {
     }
     if (isAgent()) {
       // A context is private to its caller, even if another caller uses the same context ID.
-      input
-          .put("agent", resource.name())
-          .put("session", "a2a-" + RunIds.derive(call.caller().id() + "|" + context));
+      String sessionKey = call.caller().id() + "|" + context;
+      input.put("agent", resource.name()).put("session", "a2a-" + RunIds.derive(sessionKey));
+      boolean mayAsk = AgentDefinition.mayRelayQuestions(resource.body());
+      var version = Optional.of(INTERACTIVE_VERSION).filter(_ -> mayAsk);
+      String namespace = MessageOrigin.SYSTEM_NAMESPACE;
       return new RunStarter.StartRequest(
-          MessageOrigin.SYSTEM_NAMESPACE,
-          "ask-agent",
-          Optional.of(INTERACTIVE_VERSION)
-              .filter(_ -> AgentDefinition.mayRelayQuestions(resource.body())),
-          input,
-          labels,
-          Optional.empty(),
-          false);
+          namespace, "ask-agent", version, input, labels, Optional.empty(), false);
     }
     String namespace = resource.namespace();
     JsonNode given = isCrew() ? input.put("topic", A2a.text(parts)) : input;

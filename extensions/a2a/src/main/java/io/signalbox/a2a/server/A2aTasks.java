@@ -247,9 +247,8 @@ record A2aTasks(ModuleClients modules, ApiCall call, String publicUrl) {
             .put("pageSize", size)
             .put("totalSize", ids.size())
             .put("nextPageToken", from + size < ids.size() ? page.getLast() : "");
-    ObjectNode options =
-        Json.object()
-            .put("historyLength", intParameter(params, "historyLength", 0, 0, Integer.MAX_VALUE));
+    int historyLength = intParameter(params, "historyLength", 0, 0, Integer.MAX_VALUE);
+    ObjectNode options = Json.object().put("historyLength", historyLength);
     List<String> omitted =
         params.path("includeArtifacts").asBoolean() ? List.of() : List.of("artifacts");
     ArrayNode tasks = result.putArray("tasks");

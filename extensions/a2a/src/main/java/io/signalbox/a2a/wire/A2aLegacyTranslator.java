@@ -85,10 +85,9 @@ public final class A2aLegacyTranslator {
 
   private static JsonNode walk(JsonNode node, Consumer<ObjectNode> change) {
     if (node instanceof ObjectNode it) {
+      Set<String> opaque = Set.of("data", "metadata", "securitySchemes", "skills");
       it.propertyStream()
-          .filter(
-              field ->
-                  !Set.of("data", "metadata", "securitySchemes", "skills").contains(field.getKey()))
+          .filter(field -> !opaque.contains(field.getKey()))
           .forEach(field -> walk(field.getValue(), change));
       change.accept(it);
     } else {

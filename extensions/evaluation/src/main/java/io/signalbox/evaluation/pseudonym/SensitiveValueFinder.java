@@ -166,9 +166,8 @@ final class SensitiveValueFinder {
     if (USER.matcher(text).matches()) {
       add("user", text);
     }
-    if (SensitiveCues.PERSON_FIELD.matcher(label).matches()
-        && text.length() <= 100
-        && !keep.contains(text)) {
+    boolean isPersonField = SensitiveCues.PERSON_FIELD.matcher(label).matches();
+    if (isPersonField && text.length() <= 100 && !keep.contains(text)) {
       addName(text, ANY_WORD);
     }
     SensitiveCues.findKind(label, text).ifPresent(it -> add(it, text));

@@ -79,9 +79,8 @@ record AgentTurnReader(SessionJournalReader journals, BlobStore blobs) {
             order.add(event.key());
           }
         });
-    return order.stream()
-        .filter(keys::contains)
-        .findFirst()
+    Optional<String> firstKey = order.stream().filter(keys::contains).findFirst();
+    return firstKey
         .filter(it -> !it.equals(order.getFirst()))
         .map(it -> new ReplayMode.History(session, it));
   }
@@ -195,11 +194,10 @@ record AgentTurnReader(SessionJournalReader journals, BlobStore blobs) {
       ModelReply.FinishReason reason =
           calls.isEmpty() ? ModelReply.FinishReason.STOP : ModelReply.FinishReason.TOOL_CALLS;
       TokenUsage tokens = TokenUsage.of(usage.inputTokens(), usage.outputTokens());
-      ObjectNode body =
-          ChatCompletions.of(
-              new ResponseIdentity(
-                  String.valueOf(messages.size()), received.agent().model(), askedAt),
-              new ModelReply("", "", blocks, new ModelReply.Finish(reason, ""), tokens));
+      var identity =
+          new ResponseIdentity(String.valueOf(messages.size()), received.agent().model(), askedAt);
+      var modelReply = new ModelReply("", "", blocks, new ModelReply.Finish(reason, ""), tokens);
+      ObjectNode body = ChatCompletions.of(identity, modelReply);
       if (!isSummarising) {
         messages.add(body.at(ChatFormat.MESSAGE_POINTER));
       }

@@ -158,14 +158,12 @@ public record RecordingLoader(JobService jobs, RecordingReader reader) {
                   && tools.size() < MAX_UNUSED_TOOLS
                   && !body.path("kind").asText().equals("builtin"));
       if (isWanted && (names.contains(it.name()) || maySee(call, it.name()))) {
-        tools.putIfAbsent(
-            it.name(),
-            new Recording.Tool(
-                it.name(),
-                body.path("description").asText(),
-                body.has("parameters") ? body.get("parameters") : Json.object(),
-                ToolRisk.parse(body.path("risk").asText("write")),
-                body.path("kind").asText().equals("mcp")));
+        String description = body.path("description").asText();
+        JsonNode parameters = body.has("parameters") ? body.get("parameters") : Json.object();
+        ToolRisk risk = ToolRisk.parse(body.path("risk").asText("write"));
+        boolean isMcp = body.path("kind").asText().equals("mcp");
+        var tool = new Recording.Tool(it.name(), description, parameters, risk, isMcp);
+        tools.putIfAbsent(it.name(), tool);
       }
     }
     return recording.withTools(List.copyOf(tools.values()));

@@ -221,13 +221,11 @@ final class RunRecorder {
         .filter(it -> it.kind() == CallKind.TOOL)
         .forEach(it -> gatewayTools.add(it.target()));
     for (JournalledCall call : calls) {
-      call.slot()
-          .flatMap(it -> writtenName(call.run(), it))
-          .ifPresent(
-              name -> {
-                linked.add(name);
-                gatewayTools.remove(call.target());
-              });
+      Optional<String> written = call.slot().flatMap(it -> writtenName(call.run(), it));
+      if (written.isPresent()) {
+        linked.add(written.get());
+        gatewayTools.remove(call.target());
+      }
     }
     return name ->
         !linked.contains(name)
@@ -281,9 +279,8 @@ final class RunRecorder {
               .formatted(call.run().id()));
     }
     String model = stored.map(it -> it.call().model()).orElse(call.target());
-    var outcome =
-        new Outcome.Succeeded(
-            stored.map(CallLog.PastResponse::body).orElse(answered.result()), Usage.NONE);
+    JsonNode responseBody = stored.map(CallLog.PastResponse::body).orElse(answered.result());
+    var outcome = new Outcome.Succeeded(responseBody, Usage.NONE);
     var match = RecordingBuilder.matchIn(answered.result().path("signalbox"));
     var exchange =
         new RecordingBuilder.ModelCall(

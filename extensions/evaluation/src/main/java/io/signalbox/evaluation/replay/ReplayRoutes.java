@@ -171,12 +171,9 @@ public record ReplayRoutes(JobService jobs, ReplayService replays, SuiteAccess s
    * spend another's budget.
    */
   private static ApiCall forOwnerOf(RunView source, ApiCall call) {
-    return source
-        .owner()
-        .filter(
-            it ->
-                call.caller().membership().separated() || it.principal().equals(call.caller().id()))
-        .map(it -> call.withAttribute(RunStarter.INHERITED_OWNER, it))
-        .orElse(call);
+    boolean isSeparated = call.caller().membership().separated();
+    var owner =
+        source.owner().filter(it -> isSeparated || it.principal().equals(call.caller().id()));
+    return owner.map(it -> call.withAttribute(RunStarter.INHERITED_OWNER, it)).orElse(call);
   }
 }

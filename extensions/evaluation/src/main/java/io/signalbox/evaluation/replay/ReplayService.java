@@ -70,9 +70,8 @@ public record ReplayService(JobService jobs, RecordingLoader recordings) {
   private RunView openJob(
       ApiCall call, String name, Recording recording, ReplayOptions options, boolean confirmed) {
     String id = JobIds.of(call, name).id();
-    RunStarter.StartRequest request =
-        JobService.startRequest(
-            call, name, Optional.ofNullable(recording.input().path("task").textValue()));
+    Optional<String> task = Optional.ofNullable(recording.input().path("task").textValue());
+    RunStarter.StartRequest request = JobService.startRequest(call, name, task);
     ReplayMode mode = prepare(call, List.of(id), recording, options, List.of(), List.of());
     RunView job = start(call, id, request, confirmed ? mode.asConfirmed() : mode);
     if (job.status().ended()) {
@@ -84,12 +83,10 @@ public record ReplayService(JobService jobs, RecordingLoader recordings) {
   /** Opens the job to which the gateway itself sends the recorded calls. */
   public void openJobForRecordedCalls(
       ApiCall call, String name, Recording recording, ReplayOptions options) {
+    Optional<String> confirmation = Optional.of(RunEvent.CallHeld.CONFIRMATION_RULE);
     boolean couldConfirm =
         recording.input().has("messages")
-            && recording
-                .toolSteps()
-                .noneMatch(
-                    it -> it.refusedBy().equals(Optional.of(RunEvent.CallHeld.CONFIRMATION_RULE)));
+            && recording.toolSteps().noneMatch(it -> it.refusedBy().equals(confirmation));
     var _ = openJob(call, name, recording, options, couldConfirm);
   }
 
@@ -158,13 +155,11 @@ public record ReplayService(JobService jobs, RecordingLoader recordings) {
             Optional.empty(),
             recording.findDate(),
             false);
-    mode.modelTarget()
-        .otherModel()
-        .filter(it -> !ModelPermissions.allows(call.caller().rights(), it, it))
-        .ifPresent(
-            it -> {
-              throw ProblemException.notPermitted(ModelPermissions.permission(it));
-            });
+    var rights = call.caller().rights();
+    Optional<String> other = mode.modelTarget().otherModel();
+    if (other.isPresent() && !ModelPermissions.allows(rights, other.get(), other.get())) {
+      throw ProblemException.notPermitted(ModelPermissions.permission(other.get()));
+    }
     if (findRun(id).filter(it -> !isReplay(it, id.id())).isPresent()) {
       throw inUse(id);
     }
@@ -233,9 +228,8 @@ public record ReplayService(JobService jobs, RecordingLoader recordings) {
       // A session answers this call itself, so the recording has no step for it.
       gatewayTools.add(InternalTools.WITHDRAW);
     }
-    return recordings
-        .reader()
-        .readRuns(replay.runs().stream().map(it -> new RunId(tenant, it)).toList(), gatewayTools);
+    List<RunId> runIds = replay.runs().stream().map(it -> new RunId(tenant, it)).toList();
+    return recordings.reader().readRuns(runIds, gatewayTools);
   }
 
   /** Compares a replay with its recording. It checks no permissions. */

@@ -238,9 +238,8 @@ public record SuiteStore(Database database, ContentKeyStore keys) {
                 suite, new NewSuiteCase(name, source, 0, 0, Json.object(), Set.of(), Set.of()));
           }
           boolean hasChanged = storeAll(cases, suite, imported.cases());
-          return hasChanged || !removed.isEmpty() || !missing.isEmpty()
-              ? revise(connection, tenant, suite)
-              : 0;
+          boolean isRevised = hasChanged || !removed.isEmpty() || !missing.isEmpty();
+          return isRevised ? revise(connection, tenant, suite) : 0;
         });
   }
 
@@ -337,9 +336,8 @@ public record SuiteStore(Database database, ContentKeyStore keys) {
 
   private static Suite require(Connection connection, String tenant, String suite)
       throws SQLException {
-    return suites(connection, "name = ?", tenant, suite).stream()
-        .findFirst()
-        .orElseThrow(() -> notFound(suite));
+    Optional<Suite> found = suites(connection, "name = ?", tenant, suite).stream().findFirst();
+    return found.orElseThrow(() -> notFound(suite));
   }
 
   private static RefusalException notFound(String suite) {

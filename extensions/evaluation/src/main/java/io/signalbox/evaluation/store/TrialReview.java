@@ -80,11 +80,9 @@ public record TrialReview(String name, ReplayVerdict verdict, String reason, Lis
 
   /** Adds the text that causes the verdict to the comparison's reason. */
   private ReplayConclusion conclude(Map<String, TextDecision> decisions) {
-    ReplayConclusion actual =
-        new ReplayConclusion(verdict, reason)
-            .withTexts(
-                select(ReplayVerdict.DIFFERENT, decisions).stream().map(Text::place).toList(),
-                select(ReplayVerdict.UNDECIDED, decisions).size());
+    var different = select(ReplayVerdict.DIFFERENT, decisions).stream().map(Text::place).toList();
+    int undecided = select(ReplayVerdict.UNDECIDED, decisions).size();
+    var actual = new ReplayConclusion(verdict, reason).withTexts(different, undecided);
     return actual.verdict() == verdict
         ? actual
         : new ReplayConclusion(

@@ -50,11 +50,9 @@ public record CaseContent(
 
   /** Creates the content of a new case. */
   public static CaseContent of(Recording recording) {
-    return new CaseContent(
-        inputOf(recording),
-        Json.MAPPER.createArrayNode(),
-        Json.MAPPER.createArrayNode(),
-        Json.tree(recording));
+    JsonNode noChecks = Json.MAPPER.createArrayNode();
+    JsonNode noStandIns = Json.MAPPER.createArrayNode();
+    return new CaseContent(inputOf(recording), noChecks, noStandIns, Json.tree(recording));
   }
 
   public static CaseContent fromJson(JsonNode stored) {
@@ -67,12 +65,11 @@ public record CaseContent(
   }
 
   public ObjectNode toJson() {
-    ObjectNode json =
-        Json.object()
-            .<ObjectNode>set("input", input)
-            .<ObjectNode>set("checks", checks)
-            .<ObjectNode>set("standIns", standIns)
-            .set("recording", recording);
+    ObjectNode json = Json.object();
+    json.set("input", input);
+    json.set("checks", checks);
+    json.set("standIns", standIns);
+    json.set("recording", recording);
     return decisions.isEmpty() ? json : json.set(TextDecisions.FIELD, decisions);
   }
 
@@ -87,11 +84,10 @@ public record CaseContent(
         .filter(it -> fields.any(it).isPresent())
         .forEach(it -> fields.addError(it, "is an option of an evaluation, not of a case"));
     TextRules.refuse(fields);
-    return new CaseContent(
-        fields.any("input").orElse(input),
-        fields.any("checks").filter(JsonNode::isArray).orElse(checks),
-        fields.any("standIns").filter(JsonNode::isArray).orElse(standIns),
-        recording);
+    JsonNode newInput = fields.any("input").orElse(input);
+    JsonNode newChecks = fields.any("checks").filter(JsonNode::isArray).orElse(checks);
+    JsonNode newStandIns = fields.any("standIns").filter(JsonNode::isArray).orElse(standIns);
+    return new CaseContent(newInput, newChecks, newStandIns, recording);
   }
 
   /** Returns the case to store, or fails if it is too large. */
@@ -150,12 +146,11 @@ public record CaseContent(
 
   /** Returns the options of a replay with this case's stand-ins and its suite's rules. */
   public ReplayOptions options(String model, boolean liveReads, TextRules rules) {
+    var parsedStandIns =
+        ReplayOptions.read(JsonFieldReader.of(Json.object().set("standIns", standIns))).standIns();
+    var textMode = Optional.of(ReplayOptions.REVIEW).filter(_ -> rules.isReview());
     return new ReplayOptions(
-        model,
-        ReplayOptions.read(JsonFieldReader.of(Json.object().set("standIns", standIns))).standIns(),
-        liveReads,
-        Optional.of(ReplayOptions.REVIEW).filter(_ -> rules.isReview()),
-        Optional.of(rules.exclude()));
+        model, parsedStandIns, liveReads, textMode, Optional.of(rules.exclude()));
   }
 
   private static JsonNode inputOf(Recording recording) {

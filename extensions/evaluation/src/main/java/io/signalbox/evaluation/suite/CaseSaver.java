@@ -155,9 +155,8 @@ public record CaseSaver(SuiteAccess access, CaseSourceSearch search, RecordingLo
     runs.addAll(recorded.earlierRuns());
     NewSuiteCase saved = content.toCase(name, source, recording, runs, recorded.earlierSessions());
     access.claim(call, suite);
-    access
-        .store()
-        .create(call.tenant(), suite, new SuiteStore.Definition("", SuiteCheck.standard(), rules));
+    var definition = new SuiteStore.Definition("", SuiteCheck.standard(), rules);
+    access.store().create(call.tenant(), suite, definition);
     Duration age = Duration.ofNanos(System.nanoTime() - start);
     var added = access.store().saveCase(call.tenant(), Optional.of(suite), saved, age);
     var ofFailure = RecordedFailure.findWarning(recording);
@@ -214,11 +213,9 @@ public record CaseSaver(SuiteAccess access, CaseSourceSearch search, RecordingLo
           throw ProblemException.invalid(
               "A session must be named as AGENT/SESSION, not as '" + id + "'.");
         }
-        yield recordings.ofSession(
-            call,
-            owner,
-            ResourceNames.validOrNotFound("agent", id.substring(0, slash)),
-            ResourceNames.validOrNotFound("session", id.substring(slash + 1)));
+        String agent = ResourceNames.validOrNotFound("agent", id.substring(0, slash));
+        String session = ResourceNames.validOrNotFound("session", id.substring(slash + 1));
+        yield recordings.ofSession(call, owner, agent, session);
       }
     };
   }

@@ -46,12 +46,10 @@ public record CaseSourceSearch(ModuleClients modules, CallLog callLog, ReplaySto
       Map<String, String> conditions = new HashMap<>();
       Stream.of("label", "q", "status", "crew", "agent", "caller")
           .forEach(name -> fields.text(name).ifPresent(it -> conditions.put(name, it)));
-      Query query =
-          new Query(
-              conditions,
-              fields.time("from"),
-              fields.time("to"),
-              fields.integer("limit", 50, 1, CaseSaver.MAX_SOURCES));
+      var from = fields.time("from");
+      var to = fields.time("to");
+      int limit = fields.integer("limit", 50, 1, CaseSaver.MAX_SOURCES);
+      Query query = new Query(conditions, from, to, limit);
       if (query.get("label").filter(it -> it.indexOf('=') < 1).isPresent()) {
         fields.addError("label", "must be of the form key=value");
       }

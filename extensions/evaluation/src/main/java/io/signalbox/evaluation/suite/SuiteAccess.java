@@ -52,13 +52,11 @@ public record SuiteAccess(SuiteStore store, DefinitionGuard guard) {
   }
 
   SuiteCase requireCase(ApiCall call, String suite, String name) {
-    return store
-        .findCase(
-            call.tenant(), require(call, suite).name(), ResourceNames.validOrNotFound("case", name))
-        .orElseThrow(
-            () ->
-                ProblemException.notFound(
-                    "The suite '%s' has no case '%s'.".formatted(suite, name)));
+    String suiteName = require(call, suite).name();
+    String caseName = ResourceNames.validOrNotFound("case", name);
+    var found = store.findCase(call.tenant(), suiteName, caseName);
+    return found.orElseThrow(
+        () -> ProblemException.notFound("The suite '%s' has no case '%s'.".formatted(suite, name)));
   }
 
   public List<SuiteCase> allCases(ApiCall call, Suite suite) {
@@ -77,14 +75,13 @@ public record SuiteAccess(SuiteStore store, DefinitionGuard guard) {
   }
 
   public static void requireReadable(ApiCall call, SuiteCase saved) {
-    findMissingPermission(call, saved)
-        .ifPresent(
-            it -> {
-              throw ProblemException.notPermitted(
-                  it,
-                  "The case '%s' holds the content of a %s, so it needs the permission %s in every namespace."
-                      .formatted(saved.name(), saved.source().kind(), it));
-            });
+    Optional<String> missing = findMissingPermission(call, saved);
+    if (missing.isPresent()) {
+      throw ProblemException.notPermitted(
+          missing.get(),
+          "The case '%s' holds the content of a %s, so it needs the permission %s in every namespace."
+              .formatted(saved.name(), saved.source().kind(), missing.get()));
+    }
   }
 
   /** Returns the content of a case, or fails if the caller may not read it or it has none. */

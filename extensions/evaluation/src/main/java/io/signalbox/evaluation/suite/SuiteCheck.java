@@ -68,22 +68,18 @@ public record SuiteCheck(String type, String name, Rule rule) {
    */
   public static Optional<String> findEmptiness(
       List<SuiteCheck> checks, TextRules rules, Recording recording) {
+    var answer = recording.result().filter(it -> !it.isNull() && !it.equals(TextNode.valueOf("")));
     boolean comparesAnswer =
-        rules.isReview()
-            && !rules.exclude().contains(TextDifference.ANSWER)
-            && recording
-                .result()
-                .filter(it -> !it.isNull() && !it.equals(TextNode.valueOf("")))
-                .isPresent();
-    return comparesAnswer
-            || recording.toolSteps().anyMatch(it -> it.effect() || it.needsApproval())
-            || !checks.stream().allMatch(it -> it.rule() instanceof SameEffects)
-        ? Optional.empty()
-        : Optional.of(
-            "The case has no effect and no other check, so any answer passes. "
-                + (rules.isReview()
-                    ? "Add a check."
-                    : "Set text: review in the suite, or add a check."));
+        rules.isReview() && !rules.exclude().contains(TextDifference.ANSWER) && answer.isPresent();
+    if (comparesAnswer
+        || recording.toolSteps().anyMatch(it -> it.effect() || it.needsApproval())
+        || !checks.stream().allMatch(it -> it.rule() instanceof SameEffects)) {
+      return Optional.empty();
+    }
+    String remedy =
+        rules.isReview() ? "Add a check." : "Set text: review in the suite, or add a check.";
+    return Optional.of(
+        "The case has no effect and no other check, so any answer passes. " + remedy);
   }
 
   /** Reads a list that was validated when it was stored. */

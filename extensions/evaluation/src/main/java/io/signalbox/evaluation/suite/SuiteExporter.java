@@ -186,9 +186,8 @@ record SuiteExporter(Pseudonymizer pseudonymizer, Pseudonymizer.Rules rules, Sui
     // A case's name is in lower case, whatever the spelling of its source was.
     JsonNode spellings =
         Json.tree(List.of(name, name.toUpperCase(Locale.ROOT), saved.source().id()));
-    return hasDigest || !replacer.apply(spellings).equals(spellings)
-        ? "case-" + HexFormat.of().formatHex(rules.key().hmac(name), 0, 6)
-        : name;
+    boolean isSensitive = hasDigest || !replacer.apply(spellings).equals(spellings);
+    return isSensitive ? "case-" + HexFormat.of().formatHex(rules.key().hmac(name), 0, 6) : name;
   }
 
   /** The IDs of runs and threads mean nothing on another gateway. */

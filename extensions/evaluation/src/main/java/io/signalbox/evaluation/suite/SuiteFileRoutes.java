@@ -42,13 +42,11 @@ public record SuiteFileRoutes(
   private ApiResponse export(ApiCall call) {
     Suite suite = access.require(call, call.path("name"));
     JsonFieldReader fields = JsonFieldReader.of(call.jsonOrEmpty());
-    Pseudonymizer.Rules rules =
-        new Pseudonymizer.Rules(
-            call.tenant(),
-            ContentCipher.of(access.store().pseudonymKey(call.tenant(), suite.name())),
-            texts(fields, "keep"),
-            texts(fields, "replace"),
-            texts(fields, "replaceFields"));
+    var cipher = ContentCipher.of(access.store().pseudonymKey(call.tenant(), suite.name()));
+    var keep = texts(fields, "keep");
+    var replace = texts(fields, "replace");
+    var replaceFields = texts(fields, "replaceFields");
+    var rules = new Pseudonymizer.Rules(call.tenant(), cipher, keep, replace, replaceFields);
     Optional<String> cursor = fields.text("cursor");
     fields.validate();
     List<SuiteCase> all = access.allCases(call, suite);
@@ -116,9 +114,8 @@ public record SuiteFileRoutes(
   }
 
   private void validate(ApiCall call, Stream<JsonNode> checks, List<NewSuiteCase> cases) {
-    expressions.validate(
-        call.tenant(),
-        Stream.concat(checks, cases.stream().map(it -> it.content().path("checks"))));
+    var allChecks = Stream.concat(checks, cases.stream().map(it -> it.content().path("checks")));
+    expressions.validate(call.tenant(), allChecks);
   }
 
   private static SuiteFile readFile(JsonFieldReader fields) {

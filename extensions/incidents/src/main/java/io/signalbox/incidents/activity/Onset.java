@@ -49,14 +49,10 @@ public record Onset(
       if (it.failed() && evidence >= bestEvidence) {
         bestEvidence = evidence;
         boolean isSignificant = failed >= MIN_FAILURES && evidence >= FAILURE_EVIDENCE;
-        best =
-            Optional.of(
-                new Onset(
-                    it.at(),
-                    Math.round(failed),
-                    Math.round(calls),
-                    isSignificant,
-                    Optional.empty()));
+        var onset =
+            new Onset(
+                it.at(), Math.round(failed), Math.round(calls), isSignificant, Optional.empty());
+        best = Optional.of(onset);
       }
     }
     return best;

@@ -183,9 +183,8 @@ public final class DiagnosisHistory {
 
   private void begin(
       long id, long parent, String task, Instant at, JsonNode input, boolean parallel) {
-    executions.put(
-        id,
-        new TaskRecord(id, Optional.ofNullable(executions.get(parent)), task, at, input, parallel));
+    Optional<TaskRecord> parentTask = Optional.ofNullable(executions.get(parent));
+    executions.put(id, new TaskRecord(id, parentTask, task, at, input, parallel));
   }
 
   private TaskRecord execution(long id) {
@@ -203,12 +202,10 @@ public final class DiagnosisHistory {
     TaskRecord execution = execution(it.id());
     execution.output =
         it.output().or(execution::result).or(() -> Optional.of(NullNode.getInstance()));
-    it.context()
-        .ifPresent(
-            context -> {
-              exports.put(seq, execution);
-              contexts.put(seq, context);
-            });
+    if (it.context().isPresent()) {
+      exports.put(seq, execution);
+      contexts.put(seq, it.context().get());
+    }
     execution.endedAt = Optional.of(at);
   }
 

@@ -38,11 +38,9 @@ final class DiagnosisMessages {
   static String rejected(TaskRecord execution) {
     Optional<Vote> vote =
         execution.last(RunEvent.ApprovalDecided.class).map(it -> it.event().vote());
-    return vote.map(Vote::by).orElse("an approver")
-        + " rejected “"
-        + title(execution)
-        + "”"
-        + vote.flatMap(Vote::reason).map(it -> ": " + truncate(it)).orElse("");
+    String approver = vote.map(Vote::by).orElse("an approver");
+    String reason = vote.flatMap(Vote::reason).map(it -> ": " + truncate(it)).orElse("");
+    return approver + " rejected “" + title(execution) + "”" + reason;
   }
 
   static String title(TaskRecord execution) {
@@ -65,14 +63,10 @@ final class DiagnosisMessages {
       return "Check in the other system whether the call took effect before you make it again.";
     }
     if (kind == Kind.CHILD_RUN) {
-      return execution
-          .last(RunEvent.ChildPinned.class)
-          .map(
-              it ->
-                  "Run `signalbox why "
-                      + it.event().run()
-                      + "` to see why the child run failed."
-                      + (canRetry ? " Once the cause is removed, retry this run." : ""))
+      var child = execution.last(RunEvent.ChildPinned.class).map(it -> it.event().run());
+      String retry = canRetry ? " Once the cause is removed, retry this run." : "";
+      return child
+          .map(run -> "Run `signalbox why " + run + "` to see why the child run failed." + retry)
           .orElseGet(code::remedy);
     }
     if (kind != Kind.TOOL_ERROR && kind != Kind.LIMIT) {

@@ -80,8 +80,7 @@ final class ErrorClassifier {
     if (error.status() == 429) {
       return Kind.RATE_LIMIT;
     }
-    return execution.wasSent() || error.errorCode() == ErrorCode.ARGUMENTS_INVALID
-        ? Kind.TOOL_ERROR
-        : Kind.OTHER;
+    boolean isToolError = execution.wasSent() || error.errorCode() == ErrorCode.ARGUMENTS_INVALID;
+    return isToolError ? Kind.TOOL_ERROR : Kind.OTHER;
   }
 }

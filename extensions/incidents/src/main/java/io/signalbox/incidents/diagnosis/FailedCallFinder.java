@@ -23,7 +23,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 
 /**
  * Finds the calls that failed, were refused or have an unknown outcome, even if an agent, a job or
@@ -40,10 +39,10 @@ final class FailedCallFinder {
    * made again and succeeded.
    */
   static List<Finding> find(Collection<TaskRecord> tasks, boolean canRetry) {
-    Map<String, List<TaskRecord>> failed =
-        findUnrecovered(tasks).stream()
-            .collect(
-                Collectors.groupingBy(TaskRecord::name, LinkedHashMap::new, Collectors.toList()));
+    Map<String, List<TaskRecord>> failed = new LinkedHashMap<>();
+    for (TaskRecord task : findUnrecovered(tasks)) {
+      failed.computeIfAbsent(task.name(), _ -> new ArrayList<>()).add(task);
+    }
     return failed.values().stream()
         .map(it -> describe(it.getFirst(), it.size(), canRetry))
         .toList();
@@ -170,9 +169,8 @@ final class FailedCallFinder {
                 ? (hasGivenUp(task) ? detail : DiagnosisMessages.describeFailure(task, error))
                 : task.name() + " was not sent" + rule + ": " + detail;
     Kind kind = ErrorClassifier.classify(task, error);
-    return new Finding(
-        new Cause(
-            task.task, recorded.seq(), kind, count > 1 ? why + " (" + count + " calls)" : why),
-        DiagnosisMessages.remedy(kind, task, error, canRetry));
+    String summary = count > 1 ? why + " (" + count + " calls)" : why;
+    String remedy = DiagnosisMessages.remedy(kind, task, error, canRetry);
+    return new Finding(new Cause(task.task, recorded.seq(), kind, summary), remedy);
   }
 }

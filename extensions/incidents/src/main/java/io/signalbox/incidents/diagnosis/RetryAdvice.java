@@ -26,14 +26,11 @@ record RetryAdvice(String text, Optional<String> from, boolean needsMigration) {
           "The run undoes its completed tasks, so it cannot be retried. Remove the cause and start a new run. That repeats every write without a compensation, so check the history for those first.",
           Optional.empty());
     }
+    var lastFailed = history.findLast(it -> it.error.isPresent());
     Optional<TaskRecord> doubted =
-        history
-            .findLast(it -> it.error.isPresent())
-            .filter(
-                it ->
-                    it.isIn(CallState.UNKNOWN)
-                        && !it.calls(CallKind.MODEL)
-                        && it.last(RunEvent.CallUnknown.class).isPresent());
+        lastFailed
+            .filter(it -> it.isIn(CallState.UNKNOWN) && !it.calls(CallKind.MODEL))
+            .filter(it -> it.last(RunEvent.CallUnknown.class).isPresent());
     // The author of a crew has written no workflow to correct.
     String remedy =
         history.isCrew() && Set.of(Kind.RAISED, Kind.EXPRESSION).contains(finding.cause().kind())
@@ -51,11 +48,10 @@ record RetryAdvice(String text, Optional<String> from, boolean needsMigration) {
     boolean isPassed = blamed.filter(it -> it.output.isPresent() || isHandled(it)).isPresent();
     boolean needsNewResult = isPassed || finding.cause().kind() == Kind.RESULT;
     if (needsNewResult && blamed.isPresent() && !history.canRetryFrom(task)) {
-      return new RetryAdvice(
+      String advice =
           "A retry keeps the result of %s, because it cannot go back past a write. Deploy a version in which the failed task handles that result, then run `signalbox retry RUN --migrate VERSION`. Otherwise fork the run from before that task, which repeats its writes."
-              .formatted(task),
-          Optional.empty(),
-          true);
+              .formatted(task);
+      return new RetryAdvice(advice, Optional.empty(), true);
     }
     return isPassed
         ? new RetryAdvice(

@@ -121,14 +121,11 @@ public record RetryPreview(
 
     private void addCalls(DiagnosisHistory history, Optional<String> from) throws SQLException {
       Optional<String> first = from.or(() -> history.faulted.map(it -> it.event().instance()));
-      long since =
-          history
-              .findLast(
-                  it ->
-                      first.equals(Optional.of(it.task))
-                          && it.call.flatMap(CallTimeline.Call::session).isEmpty())
-              .map(it -> it.id)
-              .orElse(0L);
+      Predicate<TaskRecord> isFirstTask =
+          it ->
+              first.equals(Optional.of(it.task))
+                  && it.call.flatMap(CallTimeline.Call::session).isEmpty();
+      long since = history.findLast(isFirstTask).map(it -> it.id).orElse(0L);
       for (TaskRecord task : history.executions()) {
         // A result that an earlier retry has used again belongs to another execution.
         if (task.call.filter(it -> it.id() == task.id).isPresent()) {

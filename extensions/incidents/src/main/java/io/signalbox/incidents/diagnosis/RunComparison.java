@@ -77,11 +77,10 @@ final class RunComparison {
       for (var field : Json.tree(actual).properties()) {
         if (!field.getValue().equals(before.path(field.getKey()))) {
           // Masking comes first, because a shortened credential may no longer be recognized.
+          String oldValue = abbreviate(PlainCredentials.maskSettings(before.path(field.getKey())));
+          var newValue = abbreviate(PlainCredentials.maskSettings(field.getValue()));
           differences.add(
-              new Difference(
-                  "tool " + actual.name() + " " + field.getKey(),
-                  abbreviate(PlainCredentials.maskSettings(before.path(field.getKey()))),
-                  abbreviate(PlainCredentials.maskSettings(field.getValue()))));
+              new Difference("tool " + actual.name() + " " + field.getKey(), oldValue, newValue));
         }
       }
     }

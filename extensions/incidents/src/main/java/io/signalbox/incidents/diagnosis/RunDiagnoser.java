@@ -52,9 +52,8 @@ public final class RunDiagnoser {
       List<Finding> questions = history.status.ended() ? waiting : List.of();
       List<Cause> causes = causes(findings, questions);
       List<Link> chain = chain(causes);
-      chain.add(
-          new Link(
-              error.seq(), "", "the run failed: " + DiagnosisMessages.describe(error.event())));
+      String description = "the run failed: " + DiagnosisMessages.describe(error.event());
+      chain.add(new Link(error.seq(), "", description));
       RetryAdvice next =
           questions.isEmpty()
               ? RetryAdvice.of(history, findings.getFirst())
@@ -68,11 +67,9 @@ public final class RunDiagnoser {
           ? healthy(history).withCause(Kind.LIMIT, "the crew stalled or used all its turns")
           : healthy(history);
     }
+    Set<Kind> passiveKinds = Set.of(Kind.EVENT, Kind.TIMER, Kind.CHILD_RUN);
     boolean needsNoAction =
-        !isStuck
-            && (waits.isEmpty()
-                || Set.of(Kind.EVENT, Kind.TIMER, Kind.CHILD_RUN)
-                    .contains(waits.getFirst().cause().kind()));
+        !isStuck && (waits.isEmpty() || passiveKinds.contains(waits.getFirst().cause().kind()));
     List<Cause> causes = causes(waiting, failures);
     String remedy = (needsNoAction && !failures.isEmpty() ? failures : waiting).getFirst().remedy();
     return diagnosis(
@@ -115,17 +112,14 @@ public final class RunDiagnoser {
                 : "No action is needed. The run is in progress.";
     String recovery = " Every call that failed was made again and succeeded.";
     String recovered = FailedCallFinder.hasAny(history.executions()) ? recovery : "";
-    String refused =
-        history
-            .findLast(it -> it.hasApproval("rejected") || it.hasApproval("expired"))
-            .map(
-                it ->
-                    "The workflow went on after "
-                        + (it.hasApproval("expired")
-                            ? DiagnosisMessages.expired(it)
-                            : DiagnosisMessages.rejected(it)))
-            .map(it -> it.endsWith(".") ? it + " " : it + ". ")
-            .orElse("");
+    var refusal = history.findLast(it -> it.hasApproval("rejected") || it.hasApproval("expired"));
+    String refused = "";
+    if (refusal.isPresent()) {
+      TaskRecord task = refusal.get();
+      boolean isExpired = task.hasApproval("expired");
+      String cause = isExpired ? DiagnosisMessages.expired(task) : DiagnosisMessages.rejected(task);
+      refused = "The workflow went on after " + cause + (cause.endsWith(".") ? " " : ". ");
+    }
     return diagnosis(State.WELL, List.of(), refused + next + recovered);
   }
 
@@ -202,9 +196,8 @@ public final class RunDiagnoser {
       if (it.retry.isPresent()) {
         RunEvent.RetryScheduled retry = it.retry.get().event();
         Kind kind = ErrorClassifier.classify(it, retry.error());
-        String reason =
-            "it is tried again at %s after: %s"
-                .formatted(retry.at(), DiagnosisMessages.describe(retry.error()));
+        String lastError = DiagnosisMessages.describe(retry.error());
+        String reason = "it is tried again at %s after: %s".formatted(retry.at(), lastError);
         return Optional.of(waiting(it.task, it.retry.get(), kind, reason));
       }
       return it.waitingFor.map(event -> simpleWait(it, event));
@@ -255,9 +248,8 @@ public final class RunDiagnoser {
             it.children.isEmpty()
                 ? it.startedAt
                 : it.children.getLast().last(RunEvent.class).map(Recorded::at).orElse(it.startedAt);
-        var overdue =
-            it.last(RunEvent.CallDispatched.class)
-                .filter(_ -> lastSign.plus(OVERDUE).isBefore(now));
+        var dispatched = it.last(RunEvent.CallDispatched.class);
+        var overdue = dispatched.filter(_ -> lastSign.plus(OVERDUE).isBefore(now));
         return overdue.map(
             call -> {
               String silence = it.name() + " has not replied; its session may be busy or paused";

@@ -53,12 +53,9 @@ public record RunFacts(
 
   /** Returns those of the runs that are listed, and are neither erased nor replays. */
   public static List<RunFacts> load(Connection connection, List<RunId> runs) throws SQLException {
-    return Sql.query(
-        connection,
-        SELECT,
-        RunFacts::read,
-        Sql.column(runs, RunId::tenant),
-        Sql.column(runs, RunId::id));
+    var tenants = Sql.column(runs, RunId::tenant);
+    var ids = Sql.column(runs, RunId::id);
+    return Sql.query(connection, SELECT, RunFacts::read, tenants, ids);
   }
 
   private static RunFacts read(ResultSet row) throws SQLException {

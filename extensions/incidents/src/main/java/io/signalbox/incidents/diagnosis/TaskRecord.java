@@ -68,9 +68,8 @@ final class TaskRecord {
     if (parent.isEmpty() || parent.get().parallel) {
       return Optional.empty();
     }
-    return parent.get().children.subList(0, index).reversed().stream()
-        .filter(it -> it.output.isPresent())
-        .findFirst();
+    List<TaskRecord> earlier = parent.get().children.subList(0, index).reversed();
+    return earlier.stream().filter(it -> it.output.isPresent()).findFirst();
   }
 
   /** Returns the latest event of this type that concerns the task's call. */

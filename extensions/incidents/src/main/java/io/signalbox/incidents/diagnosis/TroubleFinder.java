@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /**
  * Lists the unrecovered trouble of one run. It leaves out mere consequences, such as the failure of
@@ -66,14 +67,8 @@ record TroubleFinder(RunFacts facts, DiagnosisHistory history) {
   }
 
   private static Trouble countAgain(Trouble it, Trouble other) {
-    return new Trouble(
-        it.run(),
-        it.series(),
-        it.reason(),
-        it.at(),
-        it.task(),
-        it.calls() + other.calls(),
-        it.used());
+    var calls = it.calls() + other.calls();
+    return new Trouble(it.run(), it.series(), it.reason(), it.at(), it.task(), calls, it.used());
   }
 
   /** A child run has its own trouble, and an agent may fail because one of its calls did. */
@@ -85,11 +80,8 @@ record TroubleFinder(RunFacts facts, DiagnosisHistory history) {
   private boolean isBeingRetried(TaskRecord task) {
     return !history.status.ended()
         && task.ancestors()
-            .anyMatch(
-                it ->
-                    it.isOpen()
-                        && it.caught.isEmpty()
-                        && (it.retry.isPresent() || it.attempts > 0));
+            .filter(it -> it.isOpen() && it.caught.isEmpty())
+            .anyMatch(it -> it.retry.isPresent() || it.attempts > 0);
   }
 
   private static Reason reasonOf(TaskRecord task, WorkflowError error) {
@@ -109,9 +101,8 @@ record TroubleFinder(RunFacts facts, DiagnosisHistory history) {
       var reason = new Reason(ProblemKind.STUCK, ErrorCode.OUTCOME_UNKNOWN.id(), Optional.empty());
       return task.last(RunEvent.CallUnknown.class).map(it -> trouble(task, reason, it.at()));
     }
-    return task.last(RunEvent.CallHeld.class)
-        .filter(_ -> task.isIn(CallState.HELD))
-        .flatMap(held -> reasonOf(held.event()).map(it -> trouble(task, it, held.at())));
+    var hold = task.last(RunEvent.CallHeld.class).filter(_ -> task.isIn(CallState.HELD));
+    return hold.flatMap(held -> reasonOf(held.event()).map(it -> trouble(task, it, held.at())));
   }
 
   private static Optional<Reason> reasonOf(RunEvent.CallHeld held) {
@@ -138,15 +129,11 @@ record TroubleFinder(RunFacts facts, DiagnosisHistory history) {
     }
     WorkflowError error = history.faulted.get().event();
     boolean isRaised = error.errorCode() == ErrorCode.ERROR_RAISED || history.isCrew();
+    Predicate<TaskRecord> isCatching = it -> it.caught.isPresent() && it.output.isEmpty();
+    Predicate<TaskRecord> explains =
+        it -> isRaised || it.task.equals(error.instance()) || it.ancestors().anyMatch(isCatching);
     boolean isExplained =
-        failed.stream()
-                .anyMatch(
-                    it ->
-                        isRaised
-                            || it.task.equals(error.instance())
-                            || it.ancestors()
-                                .anyMatch(
-                                    above -> above.caught.isPresent() && above.output.isEmpty()))
+        failed.stream().anyMatch(explains)
             || (isRaised && history.findLast(it -> it.hasApproval("rejected")).isPresent());
     if (isExplained || INTENDED.contains(error.errorCode())) {
       return Optional.empty();

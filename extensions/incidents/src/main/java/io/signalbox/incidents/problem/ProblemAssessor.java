@@ -77,14 +77,11 @@ record ProblemAssessor(Connection connection, Instant now) {
     List<Tally> tallies = new ArrayList<>(failures);
     tallies.removeIf(it -> it.at().isBefore(horizon) && !it.equals(failures.getFirst()));
     good.forEach(it -> tallies.add(new Tally(it.at(), it.weight(), false)));
+    var recentFailures = failures.stream().filter(it -> it.at().plus(DENIAL_PERIOD).isAfter(now));
     boolean isIntended =
         problem.kind() == ProblemKind.DENIAL
             && calls.isEmpty()
-            && failures.stream()
-                    .filter(it -> it.at().plus(DENIAL_PERIOD).isAfter(now))
-                    .mapToDouble(Tally::calls)
-                    .sum()
-                < MIN_DENIALS;
+            && recentFailures.mapToDouble(Tally::calls).sum() < MIN_DENIALS;
     Optional<Onset> onset = Onset.ofFailures(tallies);
     if (onset.isPresent()) {
       conclude(problem, onset.get(), onset.get().isSignificant() && !isIntended);
@@ -144,10 +141,8 @@ record ProblemAssessor(Connection connection, Instant now) {
     List<Trouble> troubles =
         calls.stream()
             .limit(onset.calls())
-            .filter(
-                it ->
-                    it.isFreeOf(kind)
-                        && measure.applyAsLong(it) >= 2 * onset.levels().orElseThrow().usual())
+            .filter(it -> it.isFreeOf(kind))
+            .filter(it -> measure.applyAsLong(it) >= 2 * onset.levels().orElseThrow().usual())
             .map(it -> new Trouble(it.run(), series, Trouble.Reason.of(kind), it.at(), "", 1, used))
             .toList();
     for (Candidate problem : ProblemTable.record(connection, troubles, List.of())) {
@@ -180,17 +175,13 @@ record ProblemAssessor(Connection connection, Instant now) {
             ? Optional.empty()
             : Optional.of(
                 finder.findClearedUntil(before.get(Math.clamp(lucky, 0, before.size() - 1))));
-    List<String> examples =
-        Stream.concat(before.stream(), all.stream())
-            .map(Success::run)
-            .limit(MAX_GOOD_RUNS)
-            .toList();
+    Stream<Success> successes = Stream.concat(before.stream(), all.stream());
+    List<String> examples = successes.map(Success::run).limit(MAX_GOOD_RUNS).toList();
     List<Instant> failures =
         Sql.query(
             connection, FIRST_FAILURES, row -> Sql.instant(row, "at"), problem.id(), onset.since());
-    Instant until =
-        onset.findLatestStart(
-            problem.kind(), failures, all.stream().map(Success::startedAt).toList());
+    List<Instant> starts = all.stream().map(Success::startedAt).toList();
+    Instant until = onset.findLatestStart(problem.kind(), failures, starts);
     Symptom symptom = new Symptom(problem.series(), problem.kind(), problem.code());
     List<String> used = finder.omitGuess(symptom, named, now);
     Savepoint start = connection.setSavepoint();

@@ -72,9 +72,9 @@ public record ProblemQuery(Connection connection, Principal caller) {
 
   /** Returns the problem, or refuses with 404 if the caller may list none of its runs. */
   public Problem require(String id) throws SQLException {
-    return query(PROBLEMS + "where id = ?", Problem::read, id).stream()
-        .findFirst()
-        .orElseThrow(() -> RefusalException.notFound("There is no problem " + id + "."));
+    Optional<Problem> found =
+        query(PROBLEMS + "where id = ?", Problem::read, id).stream().findFirst();
+    return found.orElseThrow(() -> RefusalException.notFound("There is no problem " + id + "."));
   }
 
   /** Lists problems without reading any occurrence. */
@@ -105,10 +105,9 @@ public record ProblemQuery(Connection connection, Principal caller) {
     long step = minutes <= 20 ? 60 : 300 * Math.ceilDiv(minutes, 5 * CHART_POINTS);
     String bin = "select date_bin('%d seconds', at, 'epoch') as at, ".formatted(step);
     CallSeries series = problem.series();
-    String target =
-        series.target().startsWith("step:") && !problem.reason().kind().isDoubling()
-            ? ""
-            : series.target();
+    boolean spansTargets =
+        series.target().startsWith("step:") && !problem.reason().kind().isDoubling();
+    String target = spansTargets ? "" : series.target();
     String points =
         bin
             + POINT
@@ -123,11 +122,9 @@ public record ProblemQuery(Connection connection, Principal caller) {
             .toList();
     changes.addAll(
         new SuspectFinder(connection, caller.tenant()).findChanges(used, problem.since(), now));
-    return new Chart(
-        step,
-        read(Point.class, points, series.team(), series.subject(), target, from),
-        read(Affected.class, affected, problem.id(), from),
-        changes.stream().distinct().toList());
+    var allCalls = read(Point.class, points, series.team(), series.subject(), target, from);
+    var affectedRuns = read(Affected.class, affected, problem.id(), from);
+    return new Chart(step, allCalls, affectedRuns, changes.stream().distinct().toList());
   }
 
   /** Prefers the first failures, because later ones may only report an open circuit. */
@@ -184,10 +181,8 @@ public record ProblemQuery(Connection connection, Principal caller) {
 
   /** Reads rows whose columns have the names of a record's components. */
   private <T> List<T> read(Class<T> type, String sql, Object... parameters) throws SQLException {
-    return query(
-        "select to_json(r) as body from (" + sql + ") r",
-        row -> Sql.json(row, "body", type),
-        parameters);
+    String asJson = "select to_json(r) as body from (" + sql + ") r";
+    return query(asJson, row -> Sql.json(row, "body", type), parameters);
   }
 
   private <T> List<T> query(String sql, Sql.RowMapper<T> mapper, Object... parameters)

@@ -159,10 +159,8 @@ public final class ProblemRoutes {
   }
 
   private ApiResponse customers(ApiCall call) {
-    boolean isCsv =
-        QueryParameters.choice(call, "format", List.of("json", "csv"))
-            .map("csv"::equals)
-            .orElseGet(() -> call.prefersToJson("text/csv"));
+    Optional<String> format = QueryParameters.choice(call, "format", List.of("json", "csv"));
+    boolean isCsv = format.map("csv"::equals).orElseGet(() -> call.prefersToJson("text/csv"));
     var customers = execute(call, it -> it.customers(it.require(call.path("id")), MAX_CUSTOMERS));
     if (!isCsv) {
       return ApiResponse.ok(customers);

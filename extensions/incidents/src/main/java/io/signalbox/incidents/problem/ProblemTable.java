@@ -145,13 +145,9 @@ public final class ProblemTable {
     JsonNode json =
         Json.mapTexts(
             Json.tree(troubles), it -> TextNode.valueOf(it.asText().replace('\0', '\ufffd')));
-    return Sql.query(
-        connection,
-        RECORD,
-        Candidate::read,
-        json.toString(),
-        Sql.column(checked, RunId::tenant),
-        Sql.column(checked, RunId::id));
+    var tenants = Sql.column(checked, RunId::tenant);
+    var ids = Sql.column(checked, RunId::id);
+    return Sql.query(connection, RECORD, Candidate::read, json.toString(), tenants, ids);
   }
 
   /** Queues the notices of an open problem, unless its team has been told. */

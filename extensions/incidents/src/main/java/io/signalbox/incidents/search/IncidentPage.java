@@ -70,9 +70,8 @@ final class IncidentPage {
             .put("passage", passage)
             .put("from", position.from().toString())
             .put("to", position.to().toString());
-    page.putObject("progress")
-        .put("done", position.done())
-        .put("total", complete ? position.done() : Math.max(position.total(), position.done() + 1));
+    long total = complete ? position.done() : Math.max(position.total(), position.done() + 1);
+    page.putObject("progress").put("done", position.done()).put("total", total);
     page.putObject("searched").put("threads", searchedThreads).put("runs", searchedRuns);
     page.set("items", items);
     page.set("notSearched", Json.tree(List.copyOf(gaps)));
@@ -107,12 +106,11 @@ final class IncidentPage {
     for (String id : call.newThread().stream().toList()) {
       searchedThreads++;
       Optional<Exposure> exposure = threads.findInPeriod(id, position, gaps::add);
-      exposure.ifPresent(
-          it -> {
-            searcher.readings().note(call.owner(), "thread", id);
-            ObjectNode thread = describer.describeThread(id, it);
-            items.add(thread.<ObjectNode>set("owner", Json.tree(call.owner())));
-          });
+      if (exposure.isPresent()) {
+        searcher.readings().note(call.owner(), "thread", id);
+        ObjectNode thread = describer.describeThread(id, exposure.get());
+        items.add(thread.<ObjectNode>set("owner", Json.tree(call.owner())));
+      }
     }
     position = position.after(call.startedAt(), call.id());
   }

@@ -102,9 +102,8 @@ public final class IncidentSearch implements ValueEraser {
   /** Like {@link #search}, but finds only the holders of the text, from newest to oldest. */
   ContentSearch.Page findHolders(
       Searcher searcher, Visibility threadOwners, String text, IncidentPosition position) {
-    return withPermit(
-        searcher.tenant(),
-        new ContentSearch(stores, searcher, threadOwners, text, position)::search);
+    var contentSearch = new ContentSearch(stores, searcher, threadOwners, text, position);
+    return withPermit(searcher.tenant(), contentSearch::search);
   }
 
   /** Erases the rest of the request first, and then searches for up to about 15 seconds. */
@@ -115,9 +114,8 @@ public final class IncidentSearch implements ValueEraser {
     IncidentPosition position =
         resumed.orElseGet(() -> IncidentPosition.start(Instant.EPOCH, IncidentPosition.LATEST));
     ObjectNode result = archive.apply(request).deepCopy();
-    var holders =
-        new ValueHolderSearch(
-            stores, memories, request.tenant(), request.value().orElseThrow(), position);
+    String value = request.value().orElseThrow();
+    var holders = new ValueHolderSearch(stores, memories, request.tenant(), value, position);
     if (!withPermit(request.tenant(), holders::search)) {
       result.put("nextCursor", holders.position().encode());
     }
@@ -220,9 +218,8 @@ public final class IncidentSearch implements ValueEraser {
       this.candidates = new SearchCandidates(stores.database(), searcher);
       this.threadFinder = new ThreadExposureFinder(stores, tenant, matcher);
       this.sessionFinder = new SessionExposureFinder(stores, tenant, matcher);
-      this.runFinder =
-          new RunExposureFinder(
-              new RunEventScanner(stores, searcher), threadFinder, sessionFinder, matcher);
+      var scanner = new RunEventScanner(stores, searcher);
+      this.runFinder = new RunExposureFinder(scanner, threadFinder, sessionFinder, matcher);
     }
 
     /** Returns whether the search is complete. */

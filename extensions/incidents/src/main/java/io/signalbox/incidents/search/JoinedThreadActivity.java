@@ -24,9 +24,8 @@ public record JoinedThreadActivity(ActivityStores stores) implements ThreadActiv
 
   /** The decisions belong to the thread, so its reader needs no permission for the runs. */
   private void addLocalCalls(CallLog.Visibility visibility, CallLog.Transcript transcript) {
-    LocalCallJoiner joiner =
-        new LocalCallJoiner(
-            new RunEventScanner(stores, IncidentSearch.Searcher.unlimited(visibility.tenant())));
+    IncidentSearch.Searcher searcher = IncidentSearch.Searcher.unlimited(visibility.tenant());
+    LocalCallJoiner joiner = new LocalCallJoiner(new RunEventScanner(stores, searcher));
     transcript.calls().items().forEach(joiner::add);
     Optional<String> next = transcript.calls().nextCursor();
     if (next.isPresent() && joiner.awaitsResults()) {

@@ -91,9 +91,8 @@ final class LocalCallJoiner {
 
   private static boolean answers(ReportedResult result, JsonNode call) {
     String id = call.path("id").asText();
-    return (id.isEmpty() || result.id().isEmpty())
-        ? result.name().equals(call.path("name").asText())
-        : result.id().equals(id);
+    boolean lacksId = id.isEmpty() || result.id().isEmpty();
+    return lacksId ? result.name().equals(call.path("name").asText()) : result.id().equals(id);
   }
 
   private List<ReportedResult> resultsOf(ObjectNode item) {

@@ -208,9 +208,8 @@ final class PassageMatcher {
     }
     int start = Math.max(0, fold(searched, new StringBuilder(), index) - CONTEXT_LENGTH);
     int end = fold(searched, new StringBuilder(), index + needle.length());
-    return Optional.of(
-        Excerpts.of(shown, start, Math.min(end + CONTEXT_LENGTH, start + MAX_EXCERPT_LENGTH))
-            .replaceAll("[\\n\\r\\t]", " "));
+    int excerptEnd = Math.min(end + CONTEXT_LENGTH, start + MAX_EXCERPT_LENGTH);
+    return Optional.of(Excerpts.of(shown, start, excerptEnd).replaceAll("[\\n\\r\\t]", " "));
   }
 
   /** Erasing "ann@example.com" must not erase "joann@example.com". */

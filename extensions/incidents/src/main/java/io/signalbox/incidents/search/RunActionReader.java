@@ -89,12 +89,10 @@ final class RunActionReader {
 
   /** Returns the calls whose request passes the test. Model calls are no actions. */
   List<ObjectNode> actions(Predicate<Recorded<?>> isWanted) {
+    var notActions = Set.of(CallKind.MODEL, CallKind.JOB, CallKind.APPROVAL);
     return timeline.calls().stream()
         .filter(it -> isWanted.test(it.request()))
-        .filter(
-            it ->
-                !Set.of(CallKind.MODEL, CallKind.JOB, CallKind.APPROVAL)
-                    .contains(it.request().event().kind()))
+        .filter(it -> !notActions.contains(it.request().event().kind()))
         .map(this::describe)
         .toList();
   }
@@ -144,14 +142,12 @@ final class RunActionReader {
     call.local().ifPresent(it -> action.put("id", it.callId()));
     call.last(RunEvent.ChildPinned.class).ifPresent(it -> action.put("child", it.event().run()));
     call.first(RunEvent.ToolRequested.class).ifPresent(it -> action.put("rule", it.rule()));
-    call.all(RunEvent.CallJudged.class)
-        .map(Recorded::event)
-        .filter(it -> it.tool().equals(request.target()))
-        .forEach(
-            it -> {
-              action.put("rule", it.rule());
-              it.notes().forEach(note -> action.withArrayProperty("notes").add(note));
-            });
+    for (var judged : call.all(RunEvent.CallJudged.class).map(Recorded::event).toList()) {
+      if (judged.tool().equals(request.target())) {
+        action.put("rule", judged.rule());
+        judged.notes().forEach(note -> action.withArrayProperty("notes").add(note));
+      }
+    }
     describeApprovals(call, action);
     call.first(RunEvent.ToolRefused.class)
         .ifPresent(it -> action.put("rule", it.rule()).put("reason", it.why()));
@@ -173,16 +169,11 @@ final class RunActionReader {
   private static void describeApprovals(Call call, ObjectNode action) {
     for (var asked : call.all(RunEvent.ApprovalRequested.class).map(Recorded::event).toList()) {
       action.put("approval", asked.approvalId());
-      asked
-          .terms()
-          .flatMap(it -> it.rules().stream().findFirst())
-          .ifPresent(it -> action.put("rule", it));
-      asked
-          .details()
-          .path("reasons")
-          .valueStream()
-          .flatMap(it -> it.at("/detail/steered").valueStream())
-          .forEach(it -> action.withArrayProperty("steered").add(it));
+      Optional<String> firstRule = asked.terms().flatMap(it -> it.rules().stream().findFirst());
+      firstRule.ifPresent(it -> action.put("rule", it));
+      for (JsonNode reason : asked.details().path("reasons")) {
+        reason.at("/detail/steered").forEach(it -> action.withArrayProperty("steered").add(it));
+      }
     }
     for (var decided : call.all(RunEvent.ApprovalDecided.class).map(Recorded::event).toList()) {
       decided.arguments().ifPresent(it -> action.set("editedArguments", it));

@@ -92,9 +92,9 @@ public record KnowledgeSynchronizer(
         row ->
             new IndexedDocument(
                 row.getString("name"), row.getString("source"), row.getString("reader"));
-    database
-        .callOrRefuse(it -> Sql.query(it, sql, indexed, id.tenant(), id.name()))
-        .forEach(it -> unseen.put(it.name(), it));
+    List<IndexedDocument> documents =
+        database.callOrRefuse(it -> Sql.query(it, sql, indexed, id.tenant(), id.name()));
+    documents.forEach(it -> unseen.put(it.name(), it));
     for (String url : sources.urls()) {
       String name = PlainCredentials.maskText(url);
       if (!indexIfChanged(id, url, name, unseen, () -> fetch(id.tenant(), URI.create(url)))) {
@@ -191,10 +191,8 @@ public record KnowledgeSynchronizer(
 
   private DocumentContent download(URI address) {
     try (var transport = tools.openTransport()) {
-      var scope =
-          transport
-              .scope(Duration.ofMinutes(1))
-              .withMaxBytes(KnowledgeRepository.MAX_DOCUMENT_BYTES);
+      Duration timeout = Duration.ofMinutes(1);
+      var scope = transport.scope(timeout).withMaxBytes(KnowledgeRepository.MAX_DOCUMENT_BYTES);
       var response =
           DocumentFetcher.fetch(scope, address, RequestAuthorization.NONE, "the document");
       return new DocumentContent(

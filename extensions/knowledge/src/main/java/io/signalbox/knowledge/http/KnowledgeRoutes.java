@@ -135,11 +135,10 @@ public record KnowledgeRoutes(KnowledgeRepository knowledge, DefinitionGuard gua
   private KnowledgeRepository.Sources parseSources(ApiCall call) {
     JsonFieldReader fields = JsonFieldReader.of(readSources(call));
     fields.ignore("name");
-    var sources =
-        new KnowledgeRepository.Sources(
-            fields.texts("folders"),
-            fields.texts("urls"),
-            fields.duration("every").orElse(Duration.ofMinutes(10)));
+    List<String> folders = fields.texts("folders");
+    List<String> urls = fields.texts("urls");
+    Duration every = fields.duration("every").orElse(Duration.ofMinutes(10));
+    var sources = new KnowledgeRepository.Sources(folders, urls, every);
     if (sources.folders().size() > MAX_SOURCES
         || sources.folders().stream().anyMatch(it -> it.length() > 500)) {
       fields.addError(

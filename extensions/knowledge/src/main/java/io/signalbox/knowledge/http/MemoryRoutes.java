@@ -124,9 +124,9 @@ public record MemoryRoutes(
       found = memories.list(scope, before, limit);
     }
     boolean hasMore = query.isEmpty() && found.size() == limit;
-    return QueryParameters.pageResponse(
-        found.stream().map(Json::tree).toList(),
-        hasMore ? Optional.of(Long.toString(found.getLast().id())) : Optional.empty());
+    Optional<String> nextCursor =
+        hasMore ? Optional.of(Long.toString(found.getLast().id())) : Optional.empty();
+    return QueryParameters.pageResponse(found.stream().map(Json::tree).toList(), nextCursor);
   }
 
   /** The response omits the memory's text, because responses are stored for idempotent replay. */
@@ -155,9 +155,8 @@ public record MemoryRoutes(
     if (text.length() > MemoryNote.MAX_TEXT_LENGTH) {
       it.addError(
           "text",
-          "must have at most "
-              + MemoryNote.MAX_TEXT_LENGTH
-              + " characters; store longer texts in a knowledge base");
+          "must have at most %s characters; store longer texts in a knowledge base"
+              .formatted(MemoryNote.MAX_TEXT_LENGTH));
     }
     Instant at = it.time("at").orElseGet(clock::instant);
     if (at.toString().matches("[+-].*")) {
@@ -189,9 +188,8 @@ public record MemoryRoutes(
   }
 
   private ApiResponse forget(ApiCall call) {
-    Optional<Long> id =
-        Optional.ofNullable(call.path().get("id"))
-            .map(it -> it.matches("\\d{1,18}") ? Long.parseLong(it) : 0L);
+    Optional<String> idText = Optional.ofNullable(call.path().get("id"));
+    Optional<Long> id = idText.map(it -> it.matches("\\d{1,18}") ? Long.parseLong(it) : 0L);
     int count = memories.forget(access(call).require(AccessLevel.CONTROL), id);
     if (count == 0 && id.isPresent()) {
       throw ProblemException.notFound("The memory does not exist.");
@@ -219,11 +217,10 @@ public record MemoryRoutes(
         name = MemoryScope.copyOf(name, keeper.orElse(MemoryScope.keeperOf(caller)));
       }
       MemoryScope scope = new MemoryScope(call.tenant(), name);
-      missingPermission(scope, needed == AccessLevel.READ ? "read" : "write")
-          .ifPresent(
-              it -> {
-                throw ProblemException.notPermitted(it);
-              });
+      var lacking = missingPermission(scope, needed == AccessLevel.READ ? "read" : "write");
+      if (lacking.isPresent()) {
+        throw ProblemException.notPermitted(lacking.get());
+      }
       boolean isUnowned = scope.isKnowledge() || (!isSeparated() && MemoryScope.isShared(name));
       if (!call.visibility().ignoresOwners() && !isUnowned && !isOwn(scope)) {
         Owner owner =
