@@ -26,16 +26,12 @@ public record ActionCorrector(Database database, ContentKeyStore keys) {
   /** Implements {@link ActionLog#correct}. */
   public Action correct(
       String tenant, Action seen, ActionCorrection correction, Runnable beforeCommit) {
+    String where = "where tenant = ? and run = ? and call = ? for update";
     return database.callOrRefuse(
         connection -> {
           ActionTable table = new ActionTable(connection, keys);
           List<ActionTable.Stored> rows =
-              table.catchUp(
-                  table.select(
-                      "where tenant = ? and run = ? and call = ? for update",
-                      tenant,
-                      seen.run(),
-                      seen.call()));
+              table.catchUp(table.select(where, tenant, seen.run(), seen.call()));
           ActionRow corrected =
               rows.stream()
                   .map(ActionTable.Stored::row)

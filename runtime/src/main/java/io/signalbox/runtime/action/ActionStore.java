@@ -430,30 +430,29 @@ public final class ActionStore {
    * that were lost. It blocks.
    */
   public void sweep() {
-    database.callOrRefuse(
-        connection -> {
-          ActionTable table = new ActionTable(connection, keys);
-          List<Stored> rows =
-              table.catchUp(
-                  table.select(
-                      "where (state is null or state = 'sent') and at < ? order by at desc limit 200",
-                      NodeClock.now().minus(ActionTable.CLAIM_LIFETIME)));
-          table.advance(rows);
-          Sql.batch(
-              connection,
-              "delete from action where tenant = ? and run = ? and call = ? and state is null and at = ?",
-              rows.stream()
-                  .filter(it -> it.row().progress().state().isEmpty())
-                  .map(
-                      it ->
-                          List.of(
-                              it.tenant(),
-                              it.row().call().run(),
-                              it.row().call().number(),
-                              it.row().progress().at()))
-                  .toList());
-          return true;
-        });
+    database.callOrRefuse(this::sweep);
+  }
+
+  private boolean sweep(Connection connection) throws SQLException {
+    ActionTable table = new ActionTable(connection, keys);
+    String where = "where (state is null or state = 'sent') and at < ? order by at desc limit 200";
+    Instant oldest = NodeClock.now().minus(ActionTable.CLAIM_LIFETIME);
+    List<Stored> rows = table.catchUp(table.select(where, oldest));
+    table.advance(rows);
+    Sql.batch(
+        connection,
+        "delete from action where tenant = ? and run = ? and call = ? and state is null and at = ?",
+        rows.stream()
+            .filter(it -> it.row().progress().state().isEmpty())
+            .map(
+                it ->
+                    List.of(
+                        it.tenant(),
+                        it.row().call().run(),
+                        it.row().call().number(),
+                        it.row().progress().at()))
+            .toList());
+    return true;
   }
 
   /** Returns facts with only the key of the digests, which the first call creates. It blocks. */

@@ -221,13 +221,11 @@ public final class ActionTable {
             row.getBoolean("abandoned"),
             ActionCorrector.read(row));
     Report report = Report.valueOf(row.getString("report").toUpperCase(Locale.ROOT));
+    var toldIn = Sql.optionalText(row, "told_in");
+    var delivery = new ActionRow.Delivery(report, toldIn, false, readReceipt(row));
     return new Stored(
         row.getString("tenant"),
-        new ActionRow(
-            call,
-            progress,
-            new ActionRow.Delivery(
-                report, Sql.optionalText(row, "told_in"), false, readReceipt(row))),
+        new ActionRow(call, progress, delivery),
         row.getLong("seen_row"),
         row.getLong("claimed_row"),
         Sql.optionalText(row, "claimed_state").map(CallState::parse));
@@ -389,12 +387,10 @@ public final class ActionTable {
   /** Stores the claims of the batch that is to become this journal row. */
   void claim(String tenant, List<ActionRow> rows, long journalRow) throws SQLException {
     BulkRows values = new BulkRows(WIDTH);
-    rows.forEach(
-        it ->
-            add(
-                values,
-                new Stored(tenant, it, journalRow - 1, journalRow, it.progress().state()),
-                Optional.empty()));
+    for (ActionRow row : rows) {
+      var claimed = new Stored(tenant, row, journalRow - 1, journalRow, row.progress().state());
+      add(values, claimed, Optional.empty());
+    }
     values.execute(connection, CLAIM);
   }
 

@@ -48,30 +48,25 @@ public record McpRequestRecorder(Rows rows, InstantSource clock) implements McpR
   public Optional<Earlier> begin(Request request) {
     ActionRow own = rowOf(request, request.run().id());
     var query = new ActionQuery.Owed(own.call());
+    Optional<String> invitation = Optional.of(own.call().content().arguments());
     Predicate<ActionRow> isInvited =
         it ->
             query.concerns(it)
                 && it.delivery().report() != Report.REPORTED
-                && it.delivery()
-                    .receipt()
-                    .invitation()
-                    .equals(Optional.of(own.call().content().arguments()));
+                && it.delivery().receipt().invitation().equals(invitation);
     Comparator<ActionRow> closeness =
         Comparator.comparing(isInvited::test)
             .thenComparing(query::isEqual)
             .thenComparing(query::isOwnSession)
             .thenComparing(it -> it.progress().at());
+    Predicate<ActionRow> isCandidate =
+        isInvited.or(it -> request.indirect() && it.isRequest() && query.isOwed(it));
+    ActionRow offered = own.with(own.delivery().offering(request.run().id(), ActionNews.RESULT));
     return rows.findOrClaim(
             request.run().tenant(),
             query,
-            found ->
-                found.stream()
-                    .filter(
-                        isInvited.or(
-                            it -> request.indirect() && it.isRequest() && query.isOwed(it)))
-                    .max(closeness),
-            Optional.of(own.with(own.delivery().offering(request.run().id(), ActionNews.RESULT)))
-                .filter(_ -> request.indirect()))
+            found -> found.stream().filter(isCandidate).max(closeness),
+            Optional.of(offered).filter(_ -> request.indirect()))
         .map(
             it ->
                 new Earlier(
@@ -118,14 +113,9 @@ public record McpRequestRecorder(Rows rows, InstantSource clock) implements McpR
             isOf(it, earlier)
                 && it.delivery().report() != Report.REPORTED
                 && requesterOf(it.delivery()) != Requester.POLLING;
-    rows.change(
-        new RunId(request.tenant(), earlier),
-        all ->
-            all.stream()
-                .map(
-                    it ->
-                        isTold.test(it) ? it.with(it.delivery().offering(request.id(), news)) : it)
-                .toList());
+    UnaryOperator<ActionRow> offer =
+        it -> isTold.test(it) ? it.with(it.delivery().offering(request.id(), news)) : it;
+    rows.change(new RunId(request.tenant(), earlier), all -> all.stream().map(offer).toList());
   }
 
   @Override

@@ -34,14 +34,11 @@ public final class CallExpiryJournal {
   public static void append(Connection connection, String tenant, Expiry expiry)
       throws SQLException {
     String id = persistenceId(tenant);
+    Sql.RowMapper<CallChainTable.Head> mapper =
+        it ->
+            new CallChainTable.Head(0, 0, id, it.getInt("sequence_number"), it.getString("digest"));
     CallChainTable.Head head =
-        Sql.first(
-                connection,
-                LAST,
-                it ->
-                    new CallChainTable.Head(
-                        0, 0, id, it.getInt("sequence_number"), it.getString("digest")),
-                id)
+        Sql.first(connection, LAST, mapper, id)
             .orElseGet(() -> new CallChainTable.Head(0, 0, id, 0, ""));
     ObjectNode event = Json.MAPPER.valueToTree(expiry);
     CallChainTable.appendEvent(

@@ -50,18 +50,18 @@ public final class DefinitionCache {
         builtIn
             .byDigest(digest)
             .or(() -> Optional.ofNullable(compiled.get(new Key(tenant, digest))));
-    return cached
-        .<CompletionStage<WorkflowDefinition>>map(CompletableFuture::completedStage)
-        .orElseGet(
-            () ->
-                database
-                    .call(
-                        connection ->
-                            new Stored(
-                                find(connection, tenant, digest),
-                                WorkflowAuthorTable.findLast(connection, tenant, digest)
-                                    .flatMap(WorkflowAuthorTable.Entry::author)))
-                    .thenApplyAsync(it -> compile(tenant, digest, it), database.threads()));
+    if (cached.isPresent()) {
+      return CompletableFuture.completedStage(cached.get());
+    }
+    Database.Work<Stored> read =
+        connection ->
+            new Stored(
+                find(connection, tenant, digest),
+                WorkflowAuthorTable.findLast(connection, tenant, digest)
+                    .flatMap(WorkflowAuthorTable.Entry::author));
+    return database
+        .call(read)
+        .thenApplyAsync(it -> compile(tenant, digest, it), database.threads());
   }
 
   /** One version of a workflow and the digest of its definition. */

@@ -13,6 +13,7 @@ import io.signalbox.protocol.support.crypto.EntityEncryption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
@@ -68,17 +69,15 @@ public final class ConversationEntity
     ActorSystem<?> system = context.getSystem();
     ActorRef<Append> self = context.getSelf();
     this.seal = new EntityEncryption(system.classicSystem(), persistenceId().id());
+    Predicate<ConversationEventBatch> erases =
+        batch -> batch.facts().stream().anyMatch(ConversationEventBatch.Erased.class::isInstance);
     this.recovery =
         new RecoveryGuard<>(
             system.classicSystem(),
             persistenceId().id(),
             () -> lastSequenceNumber(context),
             new RecoveryGuard.BatchRules<>(
-                batch -> batch.previous().isEmpty(),
-                batch ->
-                    batch.facts().stream()
-                        .anyMatch(ConversationEventBatch.Erased.class::isInstance),
-                _ -> false));
+                batch -> batch.previous().isEmpty(), erases, _ -> false));
     this.passivate = () -> shard.tell(new ClusterSharding.Passivate<>(self));
   }
 

@@ -20,6 +20,9 @@ import io.signalbox.runtime.storage.Database;
 import io.signalbox.runtime.storage.EntityJournalReader;
 import io.signalbox.runtime.storage.Sql;
 import java.nio.charset.StandardCharsets;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -112,16 +115,7 @@ public record ConversationService(ClusterSharding sharding, Database database, C
             Sql.query(
                 connection,
                 SELECT_LAST_ROW,
-                row -> {
-                  byte[] payload = row.getBytes("event_payload");
-                  ConversationEventBatch batch =
-                      new DecryptingRowReader(keys, connection)
-                          .readMetadata(id.persistenceId(), payload, ConversationEventBatch.class);
-                  return batch.facts().getFirst() instanceof ConversationEventBatch.Erased
-                      ? new Extent(Share.NONE, 0)
-                      : new Extent(
-                          batch.share(), batch.share().position() + row.getLong("sequence_number"));
-                },
+                row -> readExtent(connection, id, row),
                 id.persistenceId());
     var stored = database.callOrRefuse(read).stream().findFirst();
     return stored.orElseGet(
@@ -129,6 +123,17 @@ public record ConversationService(ClusterSharding sharding, Database database, C
           Share share = fetchShare(id);
           return new Extent(share, share.position());
         });
+  }
+
+  private Extent readExtent(Connection connection, ConversationId id, ResultSet row)
+      throws SQLException {
+    byte[] payload = row.getBytes("event_payload");
+    ConversationEventBatch batch =
+        new DecryptingRowReader(keys, connection)
+            .readMetadata(id.persistenceId(), payload, ConversationEventBatch.class);
+    return batch.facts().getFirst() instanceof ConversationEventBatch.Erased
+        ? new Extent(Share.NONE, 0)
+        : new Extent(batch.share(), batch.share().position() + row.getLong("sequence_number"));
   }
 
   @Override

@@ -105,35 +105,29 @@ public final class JournalRemover {
       Requester requester,
       Optional<JournalDeletion> deletion) {
     var hold = database.callOrRefuse(it -> findHold(it, use.runs(), "session"));
-    return hold.or(
-        () ->
-            Blocking.await(
-                    sharding
-                        .entityRefFor(SessionCommand.KEY, session.text())
-                        .<SessionCommand.Erased>ask(
-                            to ->
-                                new SessionCommand.Erase(
-                                    requester.by(),
-                                    requester.reason(),
-                                    deletion,
-                                    deletion.map(_ -> use.lastRow()),
-                                    to),
-                            TIMEOUT))
-                .refused()
-                .map(Refusal.Conflict::new));
+    if (hold.isPresent()) {
+      return hold;
+    }
+    var entity = sharding.entityRefFor(SessionCommand.KEY, session.text());
+    var lastRow = deletion.map(_ -> use.lastRow());
+    CompletionStage<SessionCommand.Erased> erased =
+        entity.ask(
+            to ->
+                new SessionCommand.Erase(requester.by(), requester.reason(), deletion, lastRow, to),
+            TIMEOUT);
+    return Blocking.await(erased).refused().map(Refusal.Conflict::new);
   }
 
   /** Erases the conversation, or deletes it if a kind of deletion is given. */
   Optional<Refusal> removeConversation(
       ConversationId id, Requester requester, Optional<JournalDeletion> deletion) {
+    String missing = "Run %s has no conversation %s.".formatted(id.run().id(), id.name());
     Optional<Refusal> refusal =
         database.callOrRefuse(
             it ->
                 new JournalMetadata(it).exists(id)
                     ? findHold(it, Set.of(id.run()), "conversation")
-                    : Optional.of(
-                        new Refusal.NotFound(
-                            "Run %s has no conversation %s.".formatted(id.run().id(), id.name()))));
+                    : Optional.of(new Refusal.NotFound(missing)));
     if (refusal.isEmpty()) {
       conversations.erase(
           id, new ConversationEventBatch.Erased(requester.by(), requester.reason(), deletion));

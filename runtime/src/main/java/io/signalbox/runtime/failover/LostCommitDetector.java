@@ -189,14 +189,11 @@ public final class LostCommitDetector implements Extension {
   }
 
   private void report(Set<Write> lost, int runs, boolean complete) {
+    String caveat =
+        complete ? "" : " The loss is older than this node's record, so more are affected.";
     String summary =
         "The database lacks %d journal row(s) that it had acknowledged to this node. They belong to %d run(s) and to other entities.%s"
-            .formatted(
-                lost.size(),
-                runs,
-                complete
-                    ? ""
-                    : " The loss is older than this node's record, so more are affected.");
+            .formatted(lost.size(), runs, caveat);
     log.error("{} List the runs with: signalbox affected", summary);
     queue(
         AuditNote.failed(AuditNote.NO_TENANT, ACTOR, "database.commits-lost", "database", summary));

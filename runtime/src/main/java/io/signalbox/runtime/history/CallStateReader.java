@@ -49,13 +49,11 @@ public final class CallStateReader {
    */
   public CallStateTracker trackUpTo(long row, List<RunEventBatch> batches) throws SQLException {
     long firstSeq = batches.isEmpty() ? 1 : batches.getFirst().firstSeq();
+    long earliestStart = firstSeq - MAX_COMPLETION_DISTANCE;
     long oldest =
         batches.stream()
             .flatMap(it -> it.facts().stream())
-            .filter(
-                it ->
-                    !(it instanceof RunEvent.TaskCompleted end
-                        && end.id() < firstSeq - MAX_COMPLETION_DISTANCE))
+            .filter(it -> !(it instanceof RunEvent.TaskCompleted end && end.id() < earliestStart))
             .flatMap(it -> CallTimeline.callId(it).stream())
             .reduce(firstSeq, Math::min);
     if (oldest < firstSeq) {

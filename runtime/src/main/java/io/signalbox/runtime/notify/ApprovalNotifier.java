@@ -238,17 +238,12 @@ public final class ApprovalNotifier implements ApprovalLinkService {
     if (due.notice().isPresent()) {
       NotificationChannel channel = due.channel().get();
       // A team's warning is also mailed to people whom the channel does not list.
-      Optional<Person> addressed =
-          Optional.of(new Person(due.recipient(), Owner.person(due.recipient()), List.of()))
-              .filter(it -> channel.kind() == Kind.EMAIL && !it.address().isEmpty())
-              .filter(
-                  _ ->
-                      due.notice()
-                          .get()
-                          .data()
-                          .path("budget")
-                          .asText()
-                          .startsWith(Team.KIND + ":"));
+      var addressee = new Person(due.recipient(), Owner.person(due.recipient()), List.of());
+      boolean isAddressed =
+          channel.kind() == Kind.EMAIL
+              && !addressee.address().isEmpty()
+              && due.notice().get().data().path("budget").asText().startsWith(Team.KIND + ":");
+      Optional<Person> addressed = isAddressed ? Optional.of(addressee) : Optional.empty();
       if (addressed.isEmpty() && !hasRecipient(connection, due, channel)) {
         return Optional.empty();
       }

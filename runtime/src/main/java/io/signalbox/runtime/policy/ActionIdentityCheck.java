@@ -25,17 +25,14 @@ public final class ActionIdentityCheck implements PolicyCheck {
     if (declared.get().identityOf(request.arguments()).isEmpty()) {
       return ask(request, "missing", "the call has no usable " + fields + ", so it may repeat one");
     }
-    return request
-        .history()
-        .identity()
-        .map(
-            digest ->
-                ask(
-                    request,
-                    digest.substring(0, DIGEST_LENGTH),
-                    "an earlier call of %s with the same %s has taken effect, or still may"
-                        .formatted(request.tool(), fields)))
-        .orElse(PolicyCheckResult.NONE);
+    Optional<String> digest = request.history().identity();
+    if (digest.isEmpty()) {
+      return PolicyCheckResult.NONE;
+    }
+    String reason =
+        "an earlier call of %s with the same %s has taken effect, or still may"
+            .formatted(request.tool(), fields);
+    return ask(request, digest.get().substring(0, DIGEST_LENGTH), reason);
   }
 
   private static PolicyCheckResult ask(PolicyRequest request, String identity, String reason) {

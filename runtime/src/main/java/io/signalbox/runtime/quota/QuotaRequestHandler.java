@@ -376,17 +376,12 @@ final class QuotaRequestHandler {
     /** Returns the capacity that is used, or reserved outside the shares. */
     private QuotaCapacity taken(String id, BudgetShare.Terms terms) {
       QuotaCounter counter = quota.state().counter(id);
-      long starts =
-          counter
-              .recovered()
-              .filter(_ -> terms.intervalNanos() > 0)
-              .map(it -> terms.occupiedUntil(it, quota.now()))
-              .map(
-                  it ->
-                      Math.ceilDiv(
-                          TimeUnit.NANOSECONDS.convert(Duration.between(quota.now(), it)),
-                          terms.intervalNanos()))
-              .orElse(0L);
+      long starts = 0;
+      if (counter.recovered().isPresent() && terms.intervalNanos() > 0) {
+        Instant until = terms.occupiedUntil(counter.recovered().get(), quota.now());
+        long nanos = TimeUnit.NANOSECONDS.convert(Duration.between(quota.now(), until));
+        starts = Math.ceilDiv(nanos, terms.intervalNanos());
+      }
       return new QuotaCapacity(counter.committed(), counter.inFlight(quota.now()), starts);
     }
 

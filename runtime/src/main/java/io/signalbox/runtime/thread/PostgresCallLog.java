@@ -76,22 +76,22 @@ public record PostgresCallLog(Database database, ContentKeyStore keys, CallLog.P
     }
     return readCurrent(
         connection -> {
-          Optional<ThreadRow> thread =
+          Optional<ThreadRow> found =
               ThreadRow.find(connection, visibility, idOrName, Optional.of(preferredCaller));
-          Optional<ThreadContentReader> content =
-              thread.isEmpty()
-                  ? Optional.empty()
-                  : ThreadContentReader.open(connection, keys, thread.get().id());
+          if (found.isEmpty()) {
+            return Optional.empty();
+          }
+          ThreadRow thread = found.get();
+          var content = ThreadContentReader.open(connection, keys, thread.id());
           if (content.isEmpty()) {
             return Optional.empty();
           }
-          return Optional.of(
-              new Transcript(
-                  thread.orElseThrow().owner(),
-                  thread.orElseThrow().describe(connection, visibility.owners()),
-                  new TranscriptReader(
-                          connection, content.get(), pricing.forTenant(visibility.tenant()))
-                      .read(visibility.tenant(), thread.orElseThrow().id(), page)));
+          var description = thread.describe(connection, visibility.owners());
+          var reader =
+              new TranscriptReader(
+                  connection, content.get(), pricing.forTenant(visibility.tenant()));
+          var turns = reader.read(visibility.tenant(), thread.id(), page);
+          return Optional.of(new Transcript(thread.owner(), description, turns));
         });
   }
 

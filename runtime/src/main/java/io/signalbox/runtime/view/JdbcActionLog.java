@@ -66,17 +66,13 @@ public record JdbcActionLog(Database database, ContentKeyStore keys, McpRequestL
   @Override
   public void markMentioned(String tenant, Collection<String> ids, String turn, Mention mention) {
     var delivery = ActionRow.Delivery.of(mention, turn);
+    String sql =
+        "update action set report = ?, told_in = ?"
+            + " where tenant = ? and run = any (?) and id = any (?)";
+    var report = ActionTable.text(delivery.report());
+    List<String> runs = ids.stream().map(ActionRow::runOf).toList();
     database.callOrRefuse(
-        connection ->
-            Sql.update(
-                connection,
-                "update action set report = ?, told_in = ?"
-                    + " where tenant = ? and run = any (?) and id = any (?)",
-                ActionTable.text(delivery.report()),
-                delivery.toldIn(),
-                tenant,
-                ids.stream().map(ActionRow::runOf).toList(),
-                ids));
+        connection -> Sql.update(connection, sql, report, delivery.toldIn(), tenant, runs, ids));
   }
 
   @Override
@@ -94,15 +90,11 @@ public record JdbcActionLog(Database database, ContentKeyStore keys, McpRequestL
     query.where(OwnerColumns.SQL.listed(visibility));
     query.where("state is not null and call > 0");
     filter.tool().ifPresent(it -> query.where("tool = ?", it));
-    filter
-        .state()
-        .ifPresent(
-            it ->
-                query.where(
-                    "((state = ? and correction is null) or correction in (?, ?))",
-                    it,
-                    it,
-                    it.equals("succeeded") ? "compensated" : it));
+    if (filter.state().isPresent()) {
+      String state = filter.state().get();
+      String condition = "((state = ? and correction is null) or correction in (?, ?))";
+      query.where(condition, state, state, state.equals("succeeded") ? "compensated" : state);
+    }
     filter.endUser().ifPresent(it -> query.where("end_user = ?", it));
     return database.callOrRefuse(
         connection -> {
@@ -196,17 +188,14 @@ public record JdbcActionLog(Database database, ContentKeyStore keys, McpRequestL
         (column, value) ->
             new VisibilitySql.Condition(
                 column + " = ? and tool = ? and at > ?", List.of(value, call.tool(), since));
-    return Stream.of(
-            call.content()
-                .identity()
-                .map(
-                    _ ->
-                        new VisibilitySql.Condition(
-                            "identity = any (?)", List.of(call.content().aliases()))),
-            call.conversation().map(it -> recent.apply("conversation", it.text())),
-            call.owner().endUser().map(_ -> recent.apply("subject", call.subject())))
-        .flatMap(Optional::stream)
-        .toList();
+    List<VisibilitySql.Condition> conditions = new ArrayList<>();
+    if (call.content().identity().isPresent()) {
+      conditions.add(
+          new VisibilitySql.Condition("identity = any (?)", List.of(call.content().aliases())));
+    }
+    call.conversation().ifPresent(it -> conditions.add(recent.apply("conversation", it.text())));
+    call.owner().endUser().ifPresent(_ -> conditions.add(recent.apply("subject", call.subject())));
+    return conditions;
   }
 
   /** An amount is content, which a list shows only to those who may read it without an audit. */

@@ -151,15 +151,14 @@ final class LostModelCallProjection {
   }
 
   private static Optional<Start> start(RunEventBatch batch) {
-    return Stream.concat(
-            events(batch.facts(), RunEvent.RunForked.class)
-                .map(
-                    it ->
-                        new Start(
-                            it.caller().map(Caller::owner).orElseGet(() -> Owner.of(it.by())),
-                            it.workflow().namespace())),
-            events(batch.facts(), RunEvent.RunStarted.class)
-                .map(it -> new Start(it.owner(), it.workflow().namespace())))
+    Optional<RunEvent.RunForked> fork = events(batch.facts(), RunEvent.RunForked.class).findFirst();
+    if (fork.isPresent()) {
+      Owner owner =
+          fork.get().caller().map(Caller::owner).orElseGet(() -> Owner.of(fork.get().by()));
+      return Optional.of(new Start(owner, fork.get().workflow().namespace()));
+    }
+    return events(batch.facts(), RunEvent.RunStarted.class)
+        .map(it -> new Start(it.owner(), it.workflow().namespace()))
         .findFirst();
   }
 

@@ -91,25 +91,23 @@ record RunViewTables(Connection connection) {
             "select tenant, body, id from approval_view"
                 + " where status = 'open' and tenant = wanted.tenant and run = wanted.id");
     Map<RunId, Map<String, ApprovalView>> found = new HashMap<>();
-    Sql.forEach(
-        connection,
-        sql,
+    Sql.RowHandler collect =
         row -> {
           String tenant = row.getString("tenant");
-          UnreadableRows.read(
-                  "approval_view",
-                  row.getString("id"),
-                  () ->
-                      ViewRows.fromJson(
-                          row.getString("body"), new TypeReference<ApprovalView>() {}))
-              .ifPresent(
-                  approval ->
-                      found
-                          .computeIfAbsent(new RunId(tenant, approval.run()), _ -> new HashMap<>())
-                          .put(approval.id(), approval));
-        },
-        Sql.column(ids, RunId::tenant),
-        Sql.column(ids, RunId::id));
+          String body = row.getString("body");
+          var type = new TypeReference<ApprovalView>() {};
+          var approval =
+              UnreadableRows.read(
+                  "approval_view", row.getString("id"), () -> ViewRows.fromJson(body, type));
+          if (approval.isPresent()) {
+            RunId run = new RunId(tenant, approval.get().run());
+            found
+                .computeIfAbsent(run, _ -> new HashMap<>())
+                .put(approval.get().id(), approval.get());
+          }
+        };
+    Sql.forEach(
+        connection, sql, collect, Sql.column(ids, RunId::tenant), Sql.column(ids, RunId::id));
     return found;
   }
 

@@ -86,15 +86,12 @@ final class ViewBatchProcessor {
     }
     Position last = rows.getLast().position();
     boolean full = journal.isFullBatch(rows);
+    Database.Work<List<StoredJournalRow>> readNext =
+        separate -> new ViewOffsetTable(separate, settings).withTimeouts().readAfter(last);
     Optional<Prefetch> next =
-        Optional.of(last)
-            .filter(_ -> full)
-            .map(
-                _ ->
-                    database.call(
-                        separate ->
-                            new ViewOffsetTable(separate, settings).withTimeouts().readAfter(last)))
-            .map(pending -> new Prefetch(last, server, pending.toCompletableFuture()));
+        full
+            ? Optional.of(new Prefetch(last, server, database.call(readNext).toCompletableFuture()))
+            : Optional.empty();
     ChainHeadTracker heads = project(connection, rows, offset.get(), full ? settings.readers() : 1);
     journal.saveOffset(last, heads.entities());
     return new Result(next, heads.brokenLinks());
@@ -102,15 +99,11 @@ final class ViewBatchProcessor {
 
   private static List<StoredJournalRow> nextRows(
       ViewOffsetTable journal, Position from, Optional<Prefetch> prefetch) throws SQLException {
-    List<StoredJournalRow> rows =
-        prefetch
-            .filter(it -> it.after().equals(from))
-            .map(
-                it ->
-                    it.rows()
-                        .exceptionally(_ -> List.of())
-                        .join()) // A failed prefetch is repeated below.
-            .orElse(List.of());
+    List<StoredJournalRow> rows = List.of();
+    if (prefetch.isPresent() && prefetch.get().after().equals(from)) {
+      // A failed prefetch is repeated below.
+      rows = prefetch.get().rows().exceptionally(_ -> List.of()).join();
+    }
     return rows.isEmpty() ? journal.readAfter(from) : rows;
   }
 
@@ -203,15 +196,15 @@ final class ViewBatchProcessor {
 
     static List<ViewSlice> project(
         List<List<StoredJournalRow>> partitions, ViewSlice.Context context) throws SQLException {
-      return partitions.size() == 1
-          ? List.of(new ViewSlice(partitions.getFirst(), context))
-          : joinAll(
-              partitions.stream()
-                  .map(
-                      rows ->
-                          CompletableFuture.supplyAsync(
-                              () -> new ViewSlice(rows, context), THREADS))
-                  .toList());
+      if (partitions.size() == 1) {
+        return List.of(new ViewSlice(partitions.getFirst(), context));
+      }
+      return joinAll(
+          partitions.stream()
+              .map(
+                  rows ->
+                      CompletableFuture.supplyAsync(() -> new ViewSlice(rows, context), THREADS))
+              .toList());
     }
 
     /**

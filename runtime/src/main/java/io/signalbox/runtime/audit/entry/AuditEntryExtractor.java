@@ -155,17 +155,12 @@ public final class AuditEntryExtractor {
     String rule = event.path("rule").asText();
     String tool = event.path("tool").asText();
     return switch (name) {
-      case "callSettled" ->
-          event.has("by")
-              ? Optional.of(
-                  at.entry(
-                      event.path("by").asText(),
-                      "call.withdraw",
-                      event.path("key").asText(),
-                      "done",
-                      rule))
-              : Optional.of(
-                  at.entry(actor, "call.fail", event.path("key").asText(), "failed", rule));
+      case "callSettled" -> {
+        String key = event.path("key").asText();
+        yield event.has("by")
+            ? Optional.of(at.entry(event.path("by").asText(), "call.withdraw", key, "done", rule))
+            : Optional.of(at.entry(actor, "call.fail", key, "failed", rule));
+      }
       case "toolRequested" -> Optional.of(at.entry(actor, "tool.allow", tool, "done", rule));
       case "toolRefused" -> Optional.of(at.entry(actor, "tool.call", tool, "refused", rule));
       case "approvalDecided" -> {

@@ -295,13 +295,11 @@ public record ActionRow(Call call, Progress progress, Delivery delivery) {
       return state.map(_ -> CallState.WITHDRAWN);
     }
     // After a lost batch, the number may belong to another task.
-    return state
-        .or(
-            () ->
-                CallTimeline.request(event)
-                    .filter(it -> it.target().equals(call.tool()))
-                    .map(_ -> CallState.REQUESTED))
-        .map(it -> it.after(event));
+    if (state.isEmpty()
+        && CallTimeline.request(event).filter(it -> it.target().equals(call.tool())).isPresent()) {
+      return Optional.of(CallState.REQUESTED.after(event));
+    }
+    return state.map(it -> it.after(event));
   }
 
   /**

@@ -95,24 +95,22 @@ final class ChildRunEffects {
         (retry || continues)
             ? RepairState.of(state).retriedAt() > 0
             : !ChildRunCall.repairedRuns(work.arguments()).isEmpty();
+    var childId = new RunId(run.tenant(), child.run().orElse(""));
+    StartRun order =
+        new StartRun(
+                child.workflow(),
+                child.digest(),
+                child.input(),
+                labels(run, execution, work),
+                startInfo.startedBy(),
+                false,
+                Optional.of(parent),
+                JobCallCaller.of(execution).or(startInfo::caller))
+            .withParentSpan(Optional.of(CallTracing.parent(run, state, execution.id())))
+            .replacing(replaced, isRepair);
+    int attempt = continues ? work.attempt() : 0;
     return Stream.of(
-        new RunEffect.StartChild(
-            new RunId(run.tenant(), child.run().orElse("")),
-            work.key(),
-            new StartRun(
-                    child.workflow(),
-                    child.digest(),
-                    child.input(),
-                    labels(run, execution, work),
-                    startInfo.startedBy(),
-                    false,
-                    Optional.of(parent),
-                    JobCallCaller.of(execution).or(startInfo::caller))
-                .withParentSpan(Optional.of(CallTracing.parent(run, state, execution.id())))
-                .replacing(replaced, isRepair),
-            retry,
-            continues ? work.attempt() : 0,
-            startInfo.digest()));
+        new RunEffect.StartChild(childId, work.key(), order, retry, attempt, startInfo.digest()));
   }
 
   private static Map<String, String> labels(
@@ -175,29 +173,23 @@ final class ChildRunEffects {
 
   static RunEffect cancel(RunId run, RunState state, String task, TaskState.CancellingChild child) {
     RunStartInfo startInfo = state.startInfo();
-    Optional<StartRun> unstarted =
-        child
-            .pinned()
-            .map(
-                it ->
-                    new StartRun(
-                        it.workflow(),
-                        it.digest(),
-                        Json.object(),
-                        Map.of(PARENT_LABEL, run.id()),
-                        startInfo.startedBy(),
-                        false,
-                        Optional.of(
-                            parent(
-                                run,
-                                startInfo,
-                                task,
-                                child.key(),
-                                true,
-                                Optional.empty(),
-                                Optional.empty())),
-                        startInfo.caller()))
-            .map(it -> state.replay().map(it::inReplay).orElse(it));
+    Optional<StartRun> unstarted = Optional.empty();
+    if (child.pinned().isPresent()) {
+      var pinned = child.pinned().get();
+      ParentRun parent =
+          parent(run, startInfo, task, child.key(), true, Optional.empty(), Optional.empty());
+      var order =
+          new StartRun(
+              pinned.workflow(),
+              pinned.digest(),
+              Json.object(),
+              Map.of(PARENT_LABEL, run.id()),
+              startInfo.startedBy(),
+              false,
+              Optional.of(parent),
+              startInfo.caller());
+      unstarted = Optional.of(state.replay().map(order::inReplay).orElse(order));
+    }
     return new RunEffect.CancelChild(new RunId(run.tenant(), child.run()), child.key(), unstarted);
   }
 

@@ -46,16 +46,12 @@ final class ReplayEffects {
                   it.parentDigest()));
       // The session belongs to the replay, and its tool calls come back to the run.
       case RunEffect.SendToSession _, RunEffect.LoadInput _ -> Stream.of(effect);
-      case RunEffect.FindChild it ->
-          Stream.of(
-              new RunEffect.FindChild(
-                  it.key(),
-                  it.namespace(),
-                  it.name(),
-                  it.version(),
-                  mode.crews()
-                      .filter(_ -> it.namespace().equals(InternalTools.CREWS))
-                      .map(drafts -> drafts.get(it.name()))));
+      case RunEffect.FindChild it -> {
+        boolean isCrew = it.namespace().equals(InternalTools.CREWS);
+        var draft = mode.crews().filter(_ -> isCrew).map(drafts -> drafts.get(it.name()));
+        yield Stream.of(
+            new RunEffect.FindChild(it.key(), it.namespace(), it.name(), it.version(), draft));
+      }
       case RunEffect.CancelChild _, RunEffect.ReportToParent _ -> Stream.of(effect);
       case RunEffect.AnswerFromRecording _, RunEffect.SkipPublication _ -> Stream.of(effect);
     };

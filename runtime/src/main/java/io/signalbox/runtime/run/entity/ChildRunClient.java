@@ -8,6 +8,7 @@ import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.WorkflowRef;
 import io.signalbox.protocol.cluster.FormatLevel;
 import io.signalbox.protocol.definition.CallKind;
+import io.signalbox.protocol.definition.WorkflowDefinition;
 import io.signalbox.protocol.definition.WorkflowStep;
 import io.signalbox.protocol.definition.WorkflowTask;
 import io.signalbox.protocol.run.Outcome;
@@ -16,6 +17,7 @@ import io.signalbox.protocol.run.ReservedLabels;
 import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.protocol.run.RunReply;
 import io.signalbox.protocol.run.RunView;
+import io.signalbox.protocol.run.StartRun;
 import io.signalbox.protocol.run.Usage;
 import io.signalbox.protocol.tool.InternalTools;
 import io.signalbox.runtime.catalog.DefinitionCache;
@@ -26,6 +28,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
@@ -73,6 +76,21 @@ record ChildRunClient(
   void start(RunEffect.StartChild effect, long catalog) {
     var childEffect = effect.forFormat(FormatLevel.of(context.getSystem()).atLeast(9));
     EntityRef<RunCommand> child = sharding.entityRefFor(RunCommand.KEY, childEffect.child().text());
+    Function<StartRun, CompletionStage<RunReply>> send =
+        order ->
+            child.<RunReply>ask(
+                replyTo ->
+                    childEffect.retry()
+                        ? retry(childEffect, replyTo)
+                        : new RunCommand.Start(order, replyTo),
+                TIMEOUT);
+    Function<RunReply, CompletionStage<RunReply>> readOnConflict =
+        reply ->
+            reply instanceof RunReply.Refused(Refusal.Conflict _)
+                ? child
+                    .<RunReply>ask(RunCommand.Get::new, TIMEOUT)
+                    .thenApply(it -> childEffect.retry() ? notFoundIfFailed(it) : it)
+                : CompletableFuture.completedStage(reply);
     CompletionStage<RunReply> response =
         definitions
             .byDigest(run.tenant(), childEffect.parentDigest())
@@ -82,21 +100,8 @@ record ChildRunClient(
                         .order()
                         .limitedTo(parent.delegated())
                         .withMinCatalogVersion(catalog))
-            .thenCompose(
-                order ->
-                    child.<RunReply>ask(
-                        replyTo ->
-                            childEffect.retry()
-                                ? retry(childEffect, replyTo)
-                                : new RunCommand.Start(order, replyTo),
-                        TIMEOUT))
-            .thenCompose(
-                reply ->
-                    reply instanceof RunReply.Refused(Refusal.Conflict _)
-                        ? child
-                            .<RunReply>ask(RunCommand.Get::new, TIMEOUT)
-                            .thenApply(it -> childEffect.retry() ? notFoundIfFailed(it) : it)
-                        : CompletableFuture.completedStage(reply));
+            .thenCompose(send)
+            .thenCompose(readOnConflict);
     context.pipeToSelf(response, (reply, _) -> onStartReply(run, childEffect, reply));
   }
 
@@ -141,14 +146,9 @@ record ChildRunClient(
         child.parent().map(ParentRun::key).equals(expectedParent.map(ParentRun::key))
             && child.parent().map(ParentRun::run).equals(Optional.of(run.id()));
     if (!isOwnChild) {
-      return performed(
-          childEffect,
-          new Outcome.Failed(
-                  "runtime",
-                  409,
-                  "the id " + child.id() + " belongs to another run",
-                  Optional.empty())
-              .withCode(ErrorCode.RUN_ALREADY_EXISTS));
+      String detail = "the id " + child.id() + " belongs to another run";
+      var failed = new Outcome.Failed("runtime", 409, detail, Optional.empty());
+      return performed(childEffect, failed.withCode(ErrorCode.RUN_ALREADY_EXISTS));
     }
     if (!expectedParent.map(ParentRun::awaited).orElse(false)) {
       return performed(childEffect, new Outcome.Succeeded(Json.object(), Usage.NONE));
@@ -211,24 +211,22 @@ record ChildRunClient(
       if (workflow.isEmpty() || depth > MAX_DEPTH) {
         return CompletableFuture.completedStage(true);
       }
+
       return definitions
           .byDigest(tenant, workflow.get().digest())
-          .thenCompose(
-              definition -> {
-                CompletionStage<Boolean> found = CompletableFuture.completedStage(false);
-                for (WorkflowStep step : definition.steps().values()) {
-                  if (step.task() instanceof WorkflowTask.Call call) {
-                    found =
-                        found.thenCompose(
-                            it ->
-                                it
-                                    ? CompletableFuture.completedStage(true)
-                                    : usesAgents(call, depth));
-                  }
-                }
-                return found;
-              })
+          .thenCompose(definition -> anyStepUsesAgents(definition, depth))
           .exceptionally(_ -> true);
+    }
+
+    private CompletionStage<Boolean> anyStepUsesAgents(WorkflowDefinition definition, int depth) {
+      CompletionStage<Boolean> yes = CompletableFuture.completedStage(true);
+      CompletionStage<Boolean> found = CompletableFuture.completedStage(false);
+      for (WorkflowStep step : definition.steps().values()) {
+        if (step.task() instanceof WorkflowTask.Call call) {
+          found = found.thenCompose(it -> it ? yes : usesAgents(call, depth));
+        }
+      }
+      return found;
     }
 
     private CompletionStage<Boolean> usesAgents(WorkflowTask.Call call, int depth) {

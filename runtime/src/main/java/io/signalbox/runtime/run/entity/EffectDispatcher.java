@@ -20,6 +20,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
@@ -115,16 +116,15 @@ final class EffectDispatcher {
               .tell(
                   new RunCommand.Performed(
                       skipped.key(), 1, new Outcome.Succeeded(Json.object(), Usage.NONE)));
-      case RunEffect.SendCall send ->
-          dependencies
-              .inlineExecutor()
-              .apply(send.perform())
-              .ifPresentOrElse(
-                  outcome -> deliverOutcome(performed(send.perform(), outcome)),
-                  () -> {
-                    unjournalled.markSent(send.perform().key());
-                    dependencies.callDispatcher().tell(send.perform());
-                  });
+      case RunEffect.SendCall send -> {
+        var outcome = dependencies.inlineExecutor().apply(send.perform());
+        if (outcome.isPresent()) {
+          deliverOutcome(performed(send.perform(), outcome.get()));
+        } else {
+          unjournalled.markSent(send.perform().key());
+          dependencies.callDispatcher().tell(send.perform());
+        }
+      }
       case RunEffect.SendToSession send ->
           sharding.entityRefFor(SessionCommand.KEY, send.session().text()).tell(send.command());
       case RunEffect.LoadInput _ -> throw new IllegalStateException("The input was not loaded.");
@@ -221,13 +221,9 @@ final class EffectDispatcher {
    * early.
    */
   RunView visibleView(RunView view) {
-    List<RunView.WaitingFor> confirmed =
-        view.waitingFor().stream()
-            .filter(
-                wait ->
-                    !wait.kind().equals("event")
-                        || wait.id().map(subscribed::containsKey).orElse(true))
-            .toList();
+    Predicate<RunView.WaitingFor> isConfirmed =
+        wait -> !wait.kind().equals("event") || wait.id().map(subscribed::containsKey).orElse(true);
+    List<RunView.WaitingFor> confirmed = view.waitingFor().stream().filter(isConfirmed).toList();
     return view.waitingFor(confirmed);
   }
 }

@@ -83,15 +83,11 @@ final class ModelExecutorWatcher {
   }
 
   private static List<RunCommand.Performed> unknownOutcomes(Stream<Executing> calls) {
+    Outcome lost =
+        new Outcome.Unknown("the gateway stopped while the call was in flight")
+            .withCode(ErrorCode.NODE_LOST);
     return calls
-        .map(
-            it ->
-                new RunCommand.Performed(
-                    it.key(),
-                    it.attempt(),
-                    new Outcome.Unknown("the gateway stopped while the call was in flight")
-                        .withCode(ErrorCode.NODE_LOST),
-                    Optional.empty()))
+        .map(it -> new RunCommand.Performed(it.key(), it.attempt(), lost, Optional.empty()))
         .toList();
   }
 

@@ -140,13 +140,10 @@ record ReplacedChildReader(RunId run, RunDependencies dependencies) {
           found
               .flatMap(Predecessor::calls)
               .orElseGet(() -> ReplacedChildRuns.export(id, RunState.UNSTARTED));
-      return Optional.of(
-          new Predecessor(
-              ended,
-              Optional.of(
-                  calls.keeping(
-                      writes.forSuccessor(id, order.digest()),
-                      ReceivedEvents.forSuccessor(state)))));
+      var kept =
+          calls.keeping(
+              writes.forSuccessor(id, order.digest()), ReceivedEvents.forSuccessor(state));
+      return Optional.of(new Predecessor(ended, Optional.of(kept)));
     }
 
     private Optional<Predecessor> withAgentCalls(String id, Optional<String> root) {

@@ -251,14 +251,12 @@ record RunForker(
           new Refusal.Conflict("The run's content was erased.").withCode(ErrorCode.CONTENT_ERASED));
     }
     if (prefix.size() > max) {
+      String detail =
+          "more than %d event batches come before it (signalbox.runtime.runs.max-fork-batches)"
+              .formatted(max);
+      var errors = List.of(new ValidationError("/atSeq", detail));
       return Optional.of(
-          new Refusal.Invalid(
-                  "The run has too much history to copy.",
-                  List.of(
-                      new ValidationError(
-                          "/atSeq",
-                          "more than %d event batches come before it (signalbox.runtime.runs.max-fork-batches)"
-                              .formatted(max))))
+          new Refusal.Invalid("The run has too much history to copy.", errors)
               .withCode(ErrorCode.LIMIT_EXCEEDED));
     }
     return request.order().atSeq() < 1 || request.order().atSeq() >= state.nextSeq()

@@ -212,17 +212,17 @@ record RunMigrator(
   /** Returns a refusal if a completed check found a difference. */
   static Optional<Refusal> mismatch(MigrationChecker replay, Optional<MigrationDifference> found) {
     String version = replay.definition().ref().version();
-    return found.map(
-        difference ->
-            new Refusal.Conflict(
-                    "The run's history is incompatible with version %s: at %s it was: %s; now: %s"
-                        .formatted(
-                            version, difference.pointer(), difference.was(), difference.now()),
-                    List.of(
-                        new ValidationError(
-                            difference.pointer(),
-                            "was: " + difference.was() + "; now: " + difference.now())))
-                .withCode(ErrorCode.MIGRATION_INCOMPATIBLE));
+    if (found.isEmpty()) {
+      return Optional.empty();
+    }
+    MigrationDifference difference = found.get();
+    String change = "was: " + difference.was() + "; now: " + difference.now();
+    String detail =
+        "The run's history is incompatible with version %s: at %s it %s"
+            .formatted(version, difference.pointer(), change);
+    var errors = List.of(new ValidationError(difference.pointer(), change));
+    return Optional.of(
+        new Refusal.Conflict(detail, errors).withCode(ErrorCode.MIGRATION_INCOMPATIBLE));
   }
 
   private static Refusal cannotCatchUp() {

@@ -74,13 +74,9 @@ public record RunSnapshot(
 
   public RunEntity.PersistedRun toPersistedRun() {
     TreeMap<Long, TaskExecution> byId = new TreeMap<>();
-    live.or(() -> replayLive)
-        .orElseThrow()
-        .forEach(
-            execution ->
-                byId.put(
-                    execution.id(),
-                    execution.with(CallEventApplier.upgradeSnapshot(execution.work()))));
+    for (TaskExecution execution : live.or(() -> replayLive).orElseThrow()) {
+      byId.put(execution.id(), execution.with(CallEventApplier.upgradeSnapshot(execution.work())));
+    }
     abandoned.orElse(List.of()).forEach(it -> byId.put(it.id(), it));
     var executions = HashTreePMap.from(byId);
     return new RunEntity.PersistedRun(

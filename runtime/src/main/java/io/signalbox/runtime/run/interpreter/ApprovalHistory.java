@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -130,13 +131,9 @@ public final class ApprovalHistory {
     boolean hasSameTasks =
         Stream.of("do", "use", "input")
             .allMatch(it -> was.source().path(it).equals(now.source().path(it)));
-    return granted()
-        .filter(_ -> !hasSameTasks)
-        .or(
-            () ->
-                requested.stream()
-                    .filter(it -> !source(was, it).equals(source(now, it)))
-                    .findFirst());
+    Optional<String> granted = granted().filter(_ -> !hasSameTasks);
+    Predicate<String> isChanged = it -> !source(was, it).equals(source(now, it));
+    return granted.or(() -> requested.stream().filter(isChanged).findFirst());
   }
 
   private static Optional<JsonNode> source(WorkflowDefinition definition, String task) {

@@ -49,6 +49,7 @@ import io.signalbox.runtime.run.state.TaskExecution;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /** Starts tasks that have no subtasks. */
 record LeafTaskHandler(
@@ -126,15 +127,12 @@ record LeafTaskHandler(
     JsonNode error = Expressions.evaluateTemplate(task.error(), execution.input(), variables);
     Optional<String> detail =
         error.hasNonNull("detail") ? Optional.of(error.get("detail").asText()) : Optional.empty();
-    completer.fail(
-        execution,
-        new WorkflowError(
-                error.path("type").asText("about:blank"),
-                error.path("status").asInt(500),
-                error.path("title").asText("Error"),
-                detail,
-                error.path("instance").asText(execution.task()))
-            .withCode(ErrorCode.ERROR_RAISED));
+    String type = error.path("type").asText("about:blank");
+    int status = error.path("status").asInt(500);
+    String title = error.path("title").asText("Error");
+    String instance = error.path("instance").asText(execution.task());
+    var raised = new WorkflowError(type, status, title, detail, instance);
+    completer.fail(execution, raised.withCode(ErrorCode.ERROR_RAISED));
   }
 
   private void startWait(TaskExecution execution, Duration duration) {
@@ -199,18 +197,15 @@ record LeafTaskHandler(
   }
 
   private void beginFederatedCall(TaskExecution execution, JsonNode with) {
-    FederatedCallResolver.resolve(context.rules().tools().values(), with)
-        .ifPresentOrElse(
-            resolved -> beginToolCall(execution, resolved.tool(), resolved.arguments()),
-            () ->
-                refuser.fail(
-                    execution,
-                    "validation",
-                    404,
-                    new PolicyDecision.Refused(
-                        "mcp-server",
-                        "No federated server uses this transport and offers this operation."
-                            + " See /v1/mcp-servers.")));
+    var resolved = FederatedCallResolver.resolve(context.rules().tools().values(), with);
+    if (resolved.isPresent()) {
+      beginToolCall(execution, resolved.get().tool(), resolved.get().arguments());
+    } else {
+      String reason =
+          "No federated server uses this transport and offers this operation."
+              + " See /v1/mcp-servers.";
+      refuser.fail(execution, "validation", 404, new PolicyDecision.Refused("mcp-server", reason));
+    }
   }
 
   /** Starts a process. It cannot be probed afterwards, so a person resolves an unknown outcome. */
@@ -220,15 +215,11 @@ record LeafTaskHandler(
     if (with.path("arguments") instanceof ObjectNode given) {
       // The names of arguments may be expressions too.
       ObjectNode arguments = Json.object();
-      given
-          .properties()
-          .forEach(
-              it ->
-                  arguments.set(
-                      Expressions.evaluateTemplate(
-                              TextNode.valueOf(it.getKey()), execution.input(), variables)
-                          .asText(),
-                      it.getValue()));
+      for (var property : given.properties()) {
+        JsonNode template = TextNode.valueOf(property.getKey());
+        String key = Expressions.evaluateTemplate(template, execution.input(), variables).asText();
+        arguments.set(key, property.getValue());
+      }
       with.set("arguments", arguments);
     }
     String kind = with.path("process").asText();
@@ -264,21 +255,15 @@ record LeafTaskHandler(
       return;
     }
 
-    calls.dispatch(
-        execution,
-        CallKind.AGENT,
-        name,
-        AgentMessageBuilder.withResolvedSession(
-            context,
-            PeerDescriptions.hideUnreachable(
-                PeerDescriptions.addCrewMembers(
-                    context.definition().source(),
-                    TaintSources.withTrustedPart(context, execution, with)),
-                it ->
-                    context.rules().agents().containsKey(it)
-                        && !RunCallers.reaches(
-                            context, execution, new ResourceId(ResourceId.AGENT, it)))),
-        OnUnknownOutcome.IDEMPOTENT);
+    Predicate<String> isUnreachable =
+        it ->
+            context.rules().agents().containsKey(it)
+                && !RunCallers.reaches(context, execution, new ResourceId(ResourceId.AGENT, it));
+    var vouched = TaintSources.withTrustedPart(context, execution, with);
+    var withMembers = PeerDescriptions.addCrewMembers(context.definition().source(), vouched);
+    var reachable = PeerDescriptions.hideUnreachable(withMembers, isUnreachable);
+    var message = AgentMessageBuilder.withResolvedSession(context, reachable);
+    calls.dispatch(execution, CallKind.AGENT, name, message, OnUnknownOutcome.IDEMPOTENT);
   }
 
   /**

@@ -213,13 +213,11 @@ public final class RetryPlanner {
             .toList();
     Optional<RetryPlan.Rewind> rewind =
         chosen.filter(it -> !isUnfinished(it)).flatMap(Start::toRewind);
+    boolean repeatsWork = rewind.isPresent() || !cancelled.isEmpty() || !calls.isEmpty();
     Optional<JsonNode> context =
         starts.stream()
             .findFirst()
-            .filter(
-                it ->
-                    (rewind.isPresent() || !cancelled.isEmpty() || !calls.isEmpty())
-                        && isOnlyBranch(state, it))
+            .filter(it -> repeatsWork && isOnlyBranch(state, it))
             .map(Start::context)
             .filter(it -> !it.equals(state.context()));
     boolean isMigrated = starts.stream().anyMatch(it -> writes.hasMigratedSince(it.id()));

@@ -74,18 +74,14 @@ record RunControlHandler(
               isFinished(context.state()) && !(context.state().phase() instanceof RunPhase.Erased);
         };
     if (!allowed) {
-      return Optional.of(
-          new Refusal.Conflict(
-                  "A run that is "
-                      + (context.state().phase() instanceof RunPhase.Erased
-                          ? "erased"
-                          : RunViews.status(context.state()).text())
-                      + " cannot be asked to "
-                      + control.verb().name().toLowerCase(Locale.ROOT)
-                      + (control.verb() == Verb.ERASE
-                          ? ". Cancel run " + context.run().id() + " or wait for its end first."
-                          : "."))
-              .withCode(ErrorCode.RUN_STATE_CONFLICT));
+      boolean isErased = context.state().phase() instanceof RunPhase.Erased;
+      String status = isErased ? "erased" : RunViews.status(context.state()).text();
+      String verb = control.verb().name().toLowerCase(Locale.ROOT);
+      String detail = "A run that is " + status + " cannot be asked to " + verb + ".";
+      if (control.verb() == Verb.ERASE) {
+        detail += " Cancel run " + context.run().id() + " or wait for its end first.";
+      }
+      return Optional.of(new Refusal.Conflict(detail).withCode(ErrorCode.RUN_STATE_CONFLICT));
     }
     Optional<String> conflict =
         control.verb() == Verb.RETRY && ActionScopes.isJob(context.state().startInfo())

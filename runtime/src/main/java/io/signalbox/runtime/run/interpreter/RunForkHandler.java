@@ -12,6 +12,7 @@ import io.signalbox.protocol.definition.EventFilter;
 import io.signalbox.protocol.definition.WorkflowTask;
 import io.signalbox.protocol.event.CloudEvent;
 import io.signalbox.protocol.run.ApprovalView;
+import io.signalbox.protocol.run.ApprovalView.Escalation;
 import io.signalbox.protocol.run.ListenSpec;
 import io.signalbox.protocol.run.ReplayMode;
 import io.signalbox.protocol.run.ReservedLabels;
@@ -276,10 +277,7 @@ record RunForkHandler(
             approval.quorum(),
             approval.expires().map(at -> at.plus(elapsed)),
             approval.escalate().stream()
-                .map(
-                    step ->
-                        new ApprovalView.Escalation(
-                            step.at().plus(elapsed), step.to(), step.channels()))
+                .map(it -> new Escalation(it.at().plus(elapsed), it.to(), it.channels()))
                 .toList(),
             List.of(),
             approval

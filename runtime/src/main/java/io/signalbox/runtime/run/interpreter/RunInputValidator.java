@@ -21,6 +21,7 @@ import io.signalbox.runtime.run.state.RunState;
 import io.signalbox.runtime.run.state.TaskState;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -108,16 +109,12 @@ public final class RunInputValidator {
   private static boolean mayChangeWorkflow(DecisionContext context, ForkRun command) {
     TenantRoles roles = context.rules().accessRules().roles();
     Owner author = context.rules().accessRules().owners().currentOwnerOf(context.definition());
-    boolean isOfAuthors =
-        command
-            .caller()
-            .map(Caller::owner)
-            .filter(
-                it ->
-                    author.team().isPresent()
-                        ? author.team().equals(it.team())
-                        : author.principal().equals(it.principal()))
-            .isPresent();
+    Predicate<Owner> isAuthor =
+        it ->
+            author.team().isPresent()
+                ? author.team().equals(it.team())
+                : author.principal().equals(it.principal());
+    boolean isOfAuthors = command.caller().map(Caller::owner).filter(isAuthor).isPresent();
     return command
         .caller()
         .flatMap(it -> it.rights(roles))
@@ -148,23 +145,17 @@ public final class RunInputValidator {
     Optional<Permissions> rights =
         fork.command().caller().flatMap(it -> it.rights(context.rules().accessRules().roles()));
     WorkflowSecretAccess secrets = new WorkflowSecretAccess(definition, context.rules());
-    return definition.declaredSecrets().stream()
-        .filter(it -> context.hasSecret(it) && secrets.check(it).isEmpty())
-        .map(StoredSecret::permission)
-        .filter(
-            permission ->
-                rights
-                    .filter(it -> it.allowsIn(definition.ref().namespace(), permission))
-                    .isEmpty())
-        .findFirst()
-        .map(RunInputValidator::contextRefusal)
-        .or(
-            () ->
-                fork.exportingTask()
-                    .flatMap(
-                        it ->
-                            DataSchemaValidator.of(definition).validate(it, "export", replacement))
-                    .map(it -> invalid("/context", it)));
+    for (String secret : definition.declaredSecrets()) {
+      if (context.hasSecret(secret) && secrets.check(secret).isEmpty()) {
+        String permission = StoredSecret.permission(secret);
+        if (rights.filter(it -> it.allowsIn(definition.ref().namespace(), permission)).isEmpty()) {
+          return Optional.of(contextRefusal(permission));
+        }
+      }
+    }
+    return fork.exportingTask()
+        .flatMap(it -> DataSchemaValidator.of(definition).validate(it, "export", replacement))
+        .map(it -> invalid("/context", it));
   }
 
   private static Refusal invalid(String pointer, String reason) {

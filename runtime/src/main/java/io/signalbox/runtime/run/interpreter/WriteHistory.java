@@ -33,6 +33,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BinaryOperator;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -371,16 +373,11 @@ public final class WriteHistory {
   /** Adds the calls that earlier retries have kept and that no task has taken over since. */
   List<KeptCall> withUnused(Stream<KeptCall> calls) {
     Map<String, KeptCall> all = new LinkedHashMap<>();
-    Stream.concat(
-            calls,
-            unused.all().filter(it -> find(it.key()).map(entry -> entry.isKept).orElse(true)))
-        .forEach(
-            call ->
-                all.merge(
-                    call.key(),
-                    call,
-                    (fresh, old) ->
-                        fresh.scope().startsWith(old.scope()) ? fresh.within(old.scope()) : fresh));
+    Stream<KeptCall> kept =
+        unused.all().filter(it -> find(it.key()).map(entry -> entry.isKept).orElse(true));
+    BinaryOperator<KeptCall> keepWiderScope =
+        (fresh, old) -> fresh.scope().startsWith(old.scope()) ? fresh.within(old.scope()) : fresh;
+    Stream.concat(calls, kept).forEach(call -> all.merge(call.key(), call, keepWiderScope));
     return List.copyOf(all.values());
   }
 
@@ -392,14 +389,11 @@ public final class WriteHistory {
     boolean isSameVersion = migratedAt == 0 && state.startInfo().digest().equals(digest);
     // The new child gets the correlated events again, and so reaches the calls that they caused.
     boolean getsEvents = ReceivedEvents.forSuccessor(state).isPresent();
-    return withUnused(
-            entries(0, "")
-                .filter(
-                    it ->
-                        it.listener == RunState.ROOT
-                            || (getsEvents && correlatedListeners.contains(it.listener)))
-                .map(this::usable))
-        .stream()
+    Predicate<Entry> isInherited =
+        it ->
+            it.listener == RunState.ROOT
+                || (getsEvents && correlatedListeners.contains(it.listener));
+    return withUnused(entries(0, "").filter(isInherited).map(this::usable)).stream()
         .filter(it -> isSameVersion || !it.target().equals(KeptCall.APPROVAL))
         .map(it -> it.within(""))
         .toList();

@@ -93,13 +93,11 @@ public final class JobCallMatcher {
                       .filter(i -> JobHistory.isSameRequest(requested.get(i), closest))
                       .forEach(i -> slots.add(new Slot(reply.id(), i))));
     }
-    List<Slot> unspent =
-        slots.stream()
-            .filter(
-                slot ->
-                    history.latestBinding(slot).stream()
-                        .allMatch(it -> !history.isClaimed(slot) || equalCalls.contains(it.call())))
-            .toList();
+    Predicate<Slot> isUnspent =
+        slot ->
+            history.latestBinding(slot).stream()
+                .allMatch(it -> !history.isClaimed(slot) || equalCalls.contains(it.call()));
+    List<Slot> unspent = slots.stream().filter(isUnspent).toList();
     List<Slot> open = unspent.stream().filter(it -> !hasContinued(it)).toList();
     int size =
         open.stream().mapToInt(it -> history.requestedAt(it).arguments().size()).max().orElse(0);
@@ -221,18 +219,17 @@ public final class JobCallMatcher {
    * never reached the agent, and a poll for the call of a later response then fits it.
    */
   private List<JobCall> possiblyPolled(JobRestartCheck check, JobCall reply) {
+    Predicate<JobCall> mayHaveReplaced =
+        owner ->
+            owner.lastSeq() > reply.lastSeq()
+                && !history.hasContinued(owner)
+                && (owner.name().equals(reply.name()) || mayBeFromDifferentStarts(owner, reply));
     return equalCalls.stream()
         .filter(it -> !it.hasFailed() && !it.isFirstRequestHeld(request.now()))
         .filter(
             it ->
                 !history.hasContinued(reply)
-                    && check.ownersOf(it).stream()
-                        .anyMatch(
-                            owner ->
-                                owner.lastSeq() > reply.lastSeq()
-                                    && !history.hasContinued(owner)
-                                    && (owner.name().equals(reply.name())
-                                        || mayBeFromDifferentStarts(owner, reply))))
+                    && check.ownersOf(it).stream().anyMatch(mayHaveReplaced))
         .toList();
   }
 
@@ -255,9 +252,10 @@ public final class JobCallMatcher {
 
   /** Matches a request that repeats one for a slot whose result the model has not received. */
   private Optional<JobCallMatch> poll(List<Slot> slots) {
+    var bindings = slots.stream().flatMap(it -> history.latestBinding(it).stream()).toList();
     List<JobCall> calls =
         prefer(
-                slots.stream().flatMap(it -> history.latestBinding(it).stream()).toList(),
+                bindings,
                 it -> it.claim().by().isFromSameProcess(sender) || sender.process().isEmpty())
             .stream()
             .map(JobHistory.Binding::call)

@@ -217,13 +217,12 @@ public final class JobHistory {
   /** Returns the responses that requested each tool call. */
   Map<Long, List<JobCall>> owners() {
     Map<Long, List<JobCall>> owners = new HashMap<>();
-    bindings.forEach(
-        (slot, all) ->
-            all.forEach(
-                it ->
-                    owners
-                        .computeIfAbsent(it.call().id(), _ -> new ArrayList<>())
-                        .add(get(slot.reply()))));
+    for (var entry : bindings.entrySet()) {
+      for (Binding binding : entry.getValue()) {
+        JobCall owner = get(entry.getKey().reply());
+        owners.computeIfAbsent(binding.call().id(), _ -> new ArrayList<>()).add(owner);
+      }
+    }
     return owners;
   }
 

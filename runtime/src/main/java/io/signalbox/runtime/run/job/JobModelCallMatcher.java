@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -40,31 +41,27 @@ public record JobModelCallMatcher(JobHistory history, JobRequest.Model request, 
    * that had to wait for a person, and a conversation that an approval interrupted.
    */
   public Optional<JobCall> findRecorded() {
+    String formerPrint = request.formerPrint().orElse("");
     List<JobCall> usable =
         history.replies().stream()
-            .filter(
-                it ->
-                    it.name().equals(request.print())
-                        || it.name().equals(request.formerPrint().orElse("")))
+            .filter(it -> it.name().equals(request.print()) || it.name().equals(formerPrint))
             .filter(it -> !it.hasFailed() && !it.isCutOff())
             .toList();
     if (!sender.isNamed()) {
       return usable.stream().findFirst();
     }
     boolean isRetry = request.sender().filter(JobRequest.Sender::retry).isPresent();
+    for (JobCall call : usable) {
+      if (call.received().includes(sender.process())
+          && (!call.isTracked()
+              || history.wasInterrupted(call)
+              || ((isRetry || call.hasAskedApproval()) && !isUsed(call)))) {
+        return Optional.of(call);
+      }
+    }
     return usable.stream()
-        .filter(it -> it.received().includes(sender.process()))
-        .filter(
-            it ->
-                !it.isTracked()
-                    || history.wasInterrupted(it)
-                    || ((isRetry || it.hasAskedApproval()) && !isUsed(it)))
-        .findFirst()
-        .or(
-            () ->
-                usable.stream()
-                    .filter(it -> !it.received().includes(sender.process()))
-                    .min(Comparator.comparingLong(JobCall::id)));
+        .filter(it -> !it.received().includes(sender.process()))
+        .min(Comparator.comparingLong(JobCall::id));
   }
 
   private boolean isUsed(JobCall reply) {
@@ -80,13 +77,9 @@ public record JobModelCallMatcher(JobHistory history, JobRequest.Model request, 
     List<ShownResult> results = new ArrayList<>();
     List<JobCall> found = new ArrayList<>();
     List<ModelToolCall> requested = history.requestedBy(parent.get());
+    int count = request.shown().size();
     List<TranscriptCall> round =
-        new ArrayList<>(
-            request
-                .shown()
-                .subList(
-                    Math.max(0, request.shown().size() - requested.size()),
-                    request.shown().size()));
+        new ArrayList<>(request.shown().subList(Math.max(0, count - requested.size()), count));
     for (int i = 0; i < requested.size(); i++) {
       Slot slot = new Slot(parent.get().id(), i);
       Optional<TranscriptCall> entry = takeEntry(round, requested.get(i));
@@ -131,14 +124,10 @@ public record JobModelCallMatcher(JobHistory history, JobRequest.Model request, 
         history.replies().stream()
             .filter(it -> history.requestedBy(it).stream().anyMatch(c -> c.id().equals(last.id())))
             .toList();
+    Predicate<JobCall> requestedLast =
+        it -> history.requestedBy(it).stream().anyMatch(call -> call.digest().equals(last.print()));
     List<JobCall> byPrint =
-        (byId.isEmpty() ? history.replies() : byId)
-            .stream()
-                .filter(
-                    it ->
-                        history.requestedBy(it).stream()
-                            .anyMatch(call -> call.digest().equals(last.print())))
-                .toList();
+        (byId.isEmpty() ? history.replies() : byId).stream().filter(requestedLast).toList();
     return (byPrint.isEmpty() ? byId : byPrint).stream().max(Comparator.comparingInt(this::fit));
   }
 
@@ -169,13 +158,12 @@ public record JobModelCallMatcher(JobHistory history, JobRequest.Model request, 
   private List<JobCall> candidates(Slot slot) {
     ModelToolCall wanted = history.requestedAt(slot);
     long since = history.get(slot.reply()).lastSeq();
+    Predicate<JobCall> isRecent =
+        it -> it.isOwed() || it.delivery().filter(last -> last.to().seq() > since).isPresent();
     return Stream.concat(
             history.latestBinding(slot).stream().map(JobHistory.Binding::call),
             history.toolCalls().stream()
-                .filter(
-                    it ->
-                        it.isOwed()
-                            || it.delivery().filter(last -> last.to().seq() > since).isPresent())
+                .filter(isRecent)
                 .filter(it -> JobCallNames.answers(it, wanted)))
         .toList();
   }

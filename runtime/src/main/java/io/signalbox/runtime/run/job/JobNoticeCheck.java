@@ -1,10 +1,12 @@
 package io.signalbox.runtime.run.job;
 
 import io.signalbox.protocol.job.JobRequestFacts.Slot;
+import io.signalbox.protocol.job.ModelToolCall;
 import io.signalbox.runtime.run.state.JobCallRequests;
 import io.signalbox.runtime.run.state.JobCallRequests.Request;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -64,11 +66,9 @@ public record JobNoticeCheck(JobHistory history, JobCall call) {
   }
 
   private boolean isWantedBySeveralConversations() {
+    Predicate<ModelToolCall> isAnswered = it -> JobCallNames.answers(call, it);
     return history.replies().stream()
-            .filter(
-                reply ->
-                    history.requestedBy(reply).stream()
-                        .anyMatch(it -> JobCallNames.answers(call, it)))
+            .filter(reply -> history.requestedBy(reply).stream().anyMatch(isAnswered))
             .map(it -> history.path(it).getFirst().id())
             .distinct()
             .count()

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -112,13 +113,10 @@ public final class JobRestartCheck {
 
   /** Returns whether a later request can still show that the calls are distinct. */
   public boolean canBeExplained(JobCall call, List<JobCall> earlier) {
+    Predicate<JobCall> isForeign = it -> it.lastRequest().isFromOtherProcess(sender);
     return !call.tool().repeats().confirmed()
         && earlier.stream()
-            .noneMatch(
-                it ->
-                    it.lastRequest().isFromOtherProcess(sender)
-                        && ownersOf(it).stream()
-                            .allMatch(owner -> owner.lastRequest().isFromOtherProcess(sender)));
+            .noneMatch(isForeign.and(it -> ownersOf(it).stream().allMatch(isForeign)));
   }
 
   /** Returns whether the earlier call's conversation is silent because it waits for the job. */
@@ -126,15 +124,12 @@ public final class JobRestartCheck {
     return earlier.isOpen()
         || ownersOf(earlier).stream()
             .map(history::latestBelow)
-            .anyMatch(
-                latest ->
-                    latest.isOpen()
-                        || history.toolCalls().stream()
-                            .anyMatch(
-                                it ->
-                                    it.isOpen()
-                                        && !it.tool().mayRepeat()
-                                        && ownersOf(it).contains(latest)));
+            .anyMatch(latest -> latest.isOpen() || hasOpenToolCall(latest));
+  }
+
+  private boolean hasOpenToolCall(JobCall reply) {
+    return history.toolCalls().stream()
+        .anyMatch(it -> it.isOpen() && !it.tool().mayRepeat() && ownersOf(it).contains(reply));
   }
 
   /** Returns whether a second requester has appeared, so that the request was not a poll. */

@@ -293,13 +293,8 @@ public final class CallEventApplier {
    * a remote error.
    */
   public static Outcome.Failed refusal(String reason, String task, String rule) {
-    return new Outcome.Failed(
-        "authorization",
-        403,
-        reason,
-        Optional.empty(),
-        Optional.of(
-            WorkflowError.standard("authorization", 403, "Not allowed", reason, task)
-                .withRule(rule)));
+    var error =
+        WorkflowError.standard("authorization", 403, "Not allowed", reason, task).withRule(rule);
+    return new Outcome.Failed("authorization", 403, reason, Optional.empty(), Optional.of(error));
   }
 }

@@ -46,14 +46,10 @@ public final class CallUsage {
     if (!(execution.work() instanceof TaskState.Returned(Outcome.Succeeded done))) {
       return Usage.NONE;
     }
-    return execution.asked().filter(it -> it.tool().startsWith(InternalTools.CREW)).isPresent()
-        ? done.usage()
-            .plus(
-                new Usage(
-                    0,
-                    done.result().path("tokens").asLong(),
-                    0,
-                    Math.round(done.result().path("money").asDouble() * 1e6)))
-        : done.usage();
+    if (execution.asked().filter(it -> it.tool().startsWith(InternalTools.CREW)).isEmpty()) {
+      return done.usage();
+    }
+    long costMicros = Math.round(done.result().path("money").asDouble() * 1e6);
+    return done.usage().plus(new Usage(0, done.result().path("tokens").asLong(), 0, costMicros));
   }
 }

@@ -15,7 +15,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
 
@@ -99,21 +98,17 @@ public record ConversationProgress(String key, String name, long position) {
 
   private static Optional<MessageContext.MessageRef> recordedHistory(
       RunId run, ReplayMode replay, SessionId copy) {
-    return replay.histories().orElse(List.of()).stream()
-        .filter(it -> it.session().agent().equals(copy.agent()))
-        .filter(
-            it ->
-                OwnedNames.plain(it.session().session()).equals(OwnedNames.plain(copy.session()))
-                    || Stream.of(replay.id(), run.id())
-                        .anyMatch(
-                            id ->
-                                OwnedNames.plain(copy.session())
-                                    .equals(OwnedNames.plain(it.session().session()) + "." + id)))
-        .findFirst()
-        .map(
-            it ->
-                new MessageContext.MessageRef(
-                    it.session(), MessageContext.MessageRef.BEFORE + it.beforeKey()));
+    for (var history : replay.histories().orElse(List.of())) {
+      if (history.session().agent().equals(copy.agent())) {
+        String original = OwnedNames.plain(history.session().session());
+        var names = List.of(original, original + "." + replay.id(), original + "." + run.id());
+        if (names.contains(OwnedNames.plain(copy.session()))) {
+          String key = MessageContext.MessageRef.BEFORE + history.beforeKey();
+          return Optional.of(new MessageContext.MessageRef(history.session(), key));
+        }
+      }
+    }
+    return Optional.empty();
   }
 
   /**

@@ -30,16 +30,15 @@ public record GuardrailHold(
 
   /** Returns the hold of a call. A retried call keeps its key, so that its action is settled. */
   public static GuardrailHold of(TaskState.Calling call, Outcome outcome, boolean isRetried) {
+    boolean keepsKey =
+        call.doubts() > 0
+            || isRetried
+            || (call.attempt() > 1 && outcome instanceof Outcome.Succeeded);
     return new GuardrailHold(
         call.kind(),
         call.target(),
         call.onUnknownOutcome(),
-        Optional.of(new Doubted(call.key(), call.attempt(), call.doubts()))
-            .filter(
-                it ->
-                    it.doubts() > 0
-                        || isRetried
-                        || (it.attempt() > 1 && outcome instanceof Outcome.Succeeded)),
+        Optional.of(new Doubted(call.key(), call.attempt(), call.doubts())).filter(_ -> keepsKey),
         outcome instanceof Outcome.Succeeded ok ? Optional.of(ok) : Optional.empty());
   }
 

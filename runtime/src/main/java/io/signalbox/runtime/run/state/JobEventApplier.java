@@ -1,5 +1,6 @@
 package io.signalbox.runtime.run.state;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.JsonDigest;
 import io.signalbox.protocol.RunId;
@@ -46,18 +47,14 @@ public final class JobEventApplier {
   }
 
   static RunState asked(RunState state, RunEvent.JobAsked event, Instant at) {
-    RunState withCall =
-        state.live().containsKey(event.id())
-            ? state
-            : state.add(
-                state.newToolCall(
-                    event.id(),
-                    event.parent(),
-                    event.task(),
-                    at,
-                    new TaskExecution.ToolCallOrigin(
-                        NO_SESSION, event.call(), event.target(), Json.object()),
-                    new TaskState.Fresh()));
+    RunState withCall = state;
+    if (!state.live().containsKey(event.id())) {
+      var origin =
+          new TaskExecution.ToolCallOrigin(NO_SESSION, event.call(), event.target(), Json.object());
+      var fresh = new TaskState.Fresh();
+      withCall =
+          state.add(state.newToolCall(event.id(), event.parent(), event.task(), at, origin, fresh));
+    }
     JobCallRequests.Request request =
         request(state, event.process(), event.ticket(), event.facts());
     JobCallRequests first = new JobCallRequests(event.about(), List.of(request), Optional.empty());
@@ -126,21 +123,17 @@ public final class JobEventApplier {
    * Restarts a job's idle timeout, which only runs while no call is open. Other runs are unchanged.
    */
   static RunState resetIdleTimer(RunState state, Instant at) {
-    return openJob(state)
-        .map(
-            execution -> {
-              TaskState.Calling work = (TaskState.Calling) execution.work();
-              boolean open =
-                  state.index().busy() + state.index().externalWaits() + state.index().children()
-                      > 0;
-              Duration timeout =
-                  open
-                      ? BUSY_TIMEOUT
-                      : Duration.ofMillis(work.arguments().path(IDLE_MILLIS).asLong());
-              return state.withTaskState(
-                  execution.id(), work.withStage(work.attempt(), work.stage(), at.plus(timeout)));
-            })
-        .orElse(state);
+    Optional<TaskExecution> job = openJob(state);
+    if (job.isEmpty()) {
+      return state;
+    }
+    TaskState.Calling work = (TaskState.Calling) job.get().work();
+    var index = state.index();
+    boolean open = index.busy() + index.externalWaits() + index.children() > 0;
+    Duration timeout =
+        open ? BUSY_TIMEOUT : Duration.ofMillis(work.arguments().path(IDLE_MILLIS).asLong());
+    return state.withTaskState(
+        job.get().id(), work.withStage(work.attempt(), work.stage(), at.plus(timeout)));
   }
 
   /** Returns the status of a job's call, or of the whole run for 0. The run must have started. */
@@ -192,24 +185,21 @@ public final class JobEventApplier {
 
     /** Clients keep the reference in their transcripts, so its derivation must not change. */
     static Optional<JobToolCallView> of(RunId run, TaskExecution execution) {
-      return execution
-          .asked()
-          .map(
-              it ->
-                  new JobToolCallView(
-                      JsonDigest.of(
-                          Json.object()
-                              .put("run", run.text())
-                              .put("call", execution.id())
-                              .put("name", it.callId())
-                              .put("startedAt", execution.startedAt().toEpochMilli())),
-                      it.tool(),
-                      it.arguments(),
-                      it.edited(),
-                      it.told()
-                          .flatMap(JobCallRequests::tracking)
-                          .filter(JobCallRequests.Tracking::mayRepeat)
-                          .isPresent()));
+      if (execution.asked().isEmpty()) {
+        return Optional.empty();
+      }
+      var asked = execution.asked().get();
+      ObjectNode identity =
+          Json.object()
+              .put("run", run.text())
+              .put("call", execution.id())
+              .put("name", asked.callId())
+              .put("startedAt", execution.startedAt().toEpochMilli());
+      var tracking = asked.told().flatMap(JobCallRequests::tracking);
+      boolean mayRepeat = tracking.isPresent() && tracking.get().mayRepeat();
+      String digest = JsonDigest.of(identity);
+      return Optional.of(
+          new JobToolCallView(digest, asked.tool(), asked.arguments(), asked.edited(), mayRepeat));
     }
   }
 }

@@ -223,14 +223,13 @@ public final class ListenEventApplier {
 
   private static EventFilter narrowed(EventFilter filter, Map<String, String> learnt) {
     Map<String, EventCorrelation> correlations = new HashMap<>(filter.correlations());
-    learnt.forEach(
-        (name, value) ->
-            correlations.computeIfPresent(
-                name,
-                (_, it) ->
-                    it.expect().isPresent()
-                        ? it
-                        : new EventCorrelation(it.from(), Optional.of(TextNode.valueOf(value)))));
+    for (var entry : learnt.entrySet()) {
+      EventCorrelation known = correlations.get(entry.getKey());
+      if (known != null && known.expect().isEmpty()) {
+        Optional<JsonNode> expected = Optional.of(TextNode.valueOf(entry.getValue()));
+        correlations.put(entry.getKey(), new EventCorrelation(known.from(), expected));
+      }
+    }
     return new EventFilter(filter.with(), Optional.of(correlations));
   }
 

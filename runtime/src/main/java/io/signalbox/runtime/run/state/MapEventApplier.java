@@ -50,15 +50,10 @@ public final class MapEventApplier {
     TaskExecution item = state.get(event.id());
     JsonNode output = ((TaskState.Item) item.work()).cursor().value();
     TaskState.Mapping work = (TaskState.Mapping) state.get(item.parent()).work();
-    return AgentCallHistory.onTaskEnded(state, event.id())
-        .without(event.id())
-        .withTaskState(
-            item.parent(),
-            work.with(
-                work.next(),
-                plus(work.outputs(), event.index(), output),
-                work.errors(),
-                work.failed()));
+    RunState ended = AgentCallHistory.onTaskEnded(state, event.id()).without(event.id());
+    var outputs = plus(work.outputs(), event.index(), output);
+    return ended.withTaskState(
+        item.parent(), work.with(work.next(), outputs, work.errors(), work.failed()));
   }
 
   static RunState fail(RunState state, RunEvent.ItemFaulted event) {

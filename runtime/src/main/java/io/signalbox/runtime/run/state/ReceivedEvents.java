@@ -67,12 +67,8 @@ public record ReceivedEvents(Optional<Instant> since, List<Receipt> receipts) {
   public boolean wasTakenBefore(long seq, CloudEvent event) {
     String key = ListenEventApplier.eventKey(event);
     return receipts.stream()
-        .anyMatch(
-            it ->
-                it.seq < seq
-                    && it.use != Use.RETURNED
-                    && it.key.equals(key)
-                    && it.time.equals(event.time()));
+        .filter(it -> it.seq < seq && it.use != Use.RETURNED)
+        .anyMatch(it -> it.key.equals(key) && it.time.equals(event.time()));
   }
 
   /**

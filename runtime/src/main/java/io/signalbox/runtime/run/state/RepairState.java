@@ -181,13 +181,10 @@ public record RepairState(
       return state;
     }
     String path = AgentCallHistory.path(state, state.get(id));
-    return new RepairState(
-            persistent(repair.calls)
-                .minusAll(
-                    repair.calls.keySet().stream().filter(it -> it.startsWith(path)).toList()),
-            repair.permitted.stream().filter(it -> it != id).toList(),
-            repair.renewals,
-            repair.retriedAt)
+    var paths = repair.calls.keySet().stream().filter(it -> it.startsWith(path)).toList();
+    var remaining = persistent(repair.calls).minusAll(paths);
+    var stillPermitted = repair.permitted.stream().filter(it -> it != id).toList();
+    return new RepairState(remaining, stillPermitted, repair.renewals, repair.retriedAt)
         .storeIn(state);
   }
 

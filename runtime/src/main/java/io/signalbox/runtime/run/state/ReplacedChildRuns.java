@@ -166,25 +166,19 @@ public final class ReplacedChildRuns {
     long id = -inherited.calls().size();
     for (InheritedCalls.Call call : inherited.calls()) {
       Optional<ToolDefinition> tool = Optional.ofNullable(state.tools().get(call.tool()));
-      state =
-          AgentCallHistory.add(
-              state,
-              call.path(),
-              new RetainedAgentCall(
-                  id++,
-                  0,
-                  call.task(),
-                  new TaskExecution.ToolCallOrigin(
-                      call.session(),
-                      call.callId(),
-                      call.tool(),
-                      call.arguments(),
-                      Optional.empty(),
-                      call.edited()),
-                  call.outcome(),
-                  call.open().map(it -> asCalling(it, call.tool(), tool)),
-                  call.sideEffects(),
-                  true));
+      var origin =
+          new TaskExecution.ToolCallOrigin(
+              call.session(),
+              call.callId(),
+              call.tool(),
+              call.arguments(),
+              Optional.empty(),
+              call.edited());
+      var open = call.open().map(it -> asCalling(it, call.tool(), tool));
+      var retained =
+          new RetainedAgentCall(
+              id++, 0, call.task(), origin, call.outcome(), open, call.sideEffects(), true);
+      state = AgentCallHistory.add(state, call.path(), retained);
     }
     return state;
   }

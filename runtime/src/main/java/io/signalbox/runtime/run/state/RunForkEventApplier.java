@@ -56,13 +56,9 @@ final class RunForkEventApplier {
         moved = moved.minus(execution.id()); // It belongs to the source run.
         continue;
       }
-      moved =
-          moved.plus(
-              execution.id(),
-              execution.relocated(
-                  execution.parent(),
-                  execution.deadline().map(deadline -> deadline.plus(delay)),
-                  shift(execution.work(), delay)));
+      Optional<Instant> deadline = execution.deadline().map(it -> it.plus(delay));
+      TaskState work = shift(execution.work(), delay);
+      moved = moved.plus(execution.id(), execution.relocated(execution.parent(), deadline, work));
     }
     return moved;
   }

@@ -33,17 +33,10 @@ public final class SagaEventApplier {
         at = state.live().get(at.parent())) {
       within.add(at.id());
     }
-    return state.with(
-        state
-            .saga()
-            .register(
-                new CompensableTask(
-                    execution.id(),
-                    execution.task(),
-                    execution.input(),
-                    output,
-                    variables,
-                    within)));
+    var task =
+        new CompensableTask(
+            execution.id(), execution.task(), execution.input(), output, variables, within);
+    return state.with(state.saga().register(task));
   }
 
   /**

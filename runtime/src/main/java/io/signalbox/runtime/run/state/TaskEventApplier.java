@@ -156,44 +156,31 @@ public final class TaskEventApplier {
       return state.put(execution.with(ListenEventApplier.startNextEvent(work, event.index())));
     }
     TaskState.Loop loop = (TaskState.Loop) execution.work();
-    return state.put(
-        execution.with(
-            new TaskState.Loop(
-                loop.items(),
-                event.index(),
-                StepCursor.start(loop.cursor().steps(), loop.cursor().value()))));
+    StepCursor cursor = StepCursor.start(loop.cursor().steps(), loop.cursor().value());
+    return state.put(execution.with(new TaskState.Loop(loop.items(), event.index(), cursor)));
   }
 
   static RunState caught(RunState state, RunEvent.ErrorCaught event) {
     TaskExecution execution = state.get(event.id());
     TaskState.Trying work = (TaskState.Trying) execution.work();
-    return state.put(
-        execution
-            .withUnsettledCalls(HashTreePMap.empty())
-            .with(
-                new TaskState.Trying(
-                    work.retries(),
-                    Optional.empty(),
-                    Optional.of(event.error()),
-                    work.since(),
-                    StepCursor.start(event.task() + "/catch/do", execution.input()),
-                    Optional.empty())));
+    StepCursor cursor = StepCursor.start(event.task() + "/catch/do", execution.input());
+    var error = Optional.of(event.error());
+    var catching =
+        new TaskState.Trying(
+            work.retries(), Optional.empty(), error, work.since(), cursor, Optional.empty());
+    return state.put(execution.withUnsettledCalls(HashTreePMap.empty()).with(catching));
   }
 
   static RunState scheduleRetry(RunState before, RunEvent.RetryScheduled event) {
     RunState state = AgentCallHistory.onRetried(before, event.id());
     TaskExecution execution = state.get(event.id());
     TaskState.Trying work = (TaskState.Trying) execution.work();
-    return state.put(
-        UnsettledCall.onTryRestarted(execution)
-            .with(
-                new TaskState.Trying(
-                    event.attempt(),
-                    Optional.of(event.at()),
-                    Optional.empty(),
-                    work.since(),
-                    StepCursor.start(work.cursor().steps(), execution.input()),
-                    Optional.empty())));
+    StepCursor cursor = StepCursor.start(work.cursor().steps(), execution.input());
+    var retryAt = Optional.of(event.at());
+    var retrying =
+        new TaskState.Trying(
+            event.attempt(), retryAt, Optional.empty(), work.since(), cursor, Optional.empty());
+    return state.put(UnsettledCall.onTryRestarted(execution).with(retrying));
   }
 
   static RunState retry(RunState state, RunEvent.TaskRetried event) {

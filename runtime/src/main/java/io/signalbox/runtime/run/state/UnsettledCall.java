@@ -70,15 +70,11 @@ public record UnsettledCall(
               Optional.empty();
           case TaskState.Extending _, TaskState.Leaving _ -> Optional.empty();
         };
-    return call.filter(
-            work ->
-                execution.asked().isEmpty()
-                    && work.doubts() > 0
-                    && work.onUnknownOutcome() != OnUnknownOutcome.FAIL
-                    && CallSideEffects.hasSideEffects(work))
+    return call.filter(it -> execution.asked().isEmpty() && it.doubts() > 0)
+        .filter(it -> it.onUnknownOutcome() != OnUnknownOutcome.FAIL)
+        .filter(CallSideEffects::hasSideEffects)
         .map(
-            work ->
-                new UnsettledCall(execution.id(), execution.task(), work, Optional.empty(), false));
+            it -> new UnsettledCall(execution.id(), execution.task(), it, Optional.empty(), false));
   }
 
   /** Retains a faulted child run, so that it can continue if its parent faults and is retried. */
@@ -89,20 +85,14 @@ public record UnsettledCall(
         outcome instanceof Outcome.Failed failed
             && failed.error().isPresent()
             && ChildRunEventApplier.awaitedChild(call).isPresent();
-    return faulted && parent != null
-        ? state.put(
-            parent.withUnsettledCalls(
-                parent
-                    .unsettledCalls()
-                    .plus(
-                        execution.asked().isPresent() ? call.key() : position(state, execution),
-                        new UnsettledCall(
-                            execution.id(),
-                            execution.task(),
-                            call,
-                            Optional.empty(),
-                            outcome instanceof Outcome.Failed it && it.continuable()))))
-        : state;
+    if (!faulted || parent == null) {
+      return state;
+    }
+    String key = execution.asked().isPresent() ? call.key() : position(state, execution);
+    boolean isContinuable = outcome instanceof Outcome.Failed it && it.continuable();
+    var unsettled =
+        new UnsettledCall(execution.id(), execution.task(), call, Optional.empty(), isContinuable);
+    return state.put(parent.withUnsettledCalls(parent.unsettledCalls().plus(key, unsettled)));
   }
 
   /**

@@ -12,6 +12,7 @@ import io.signalbox.runtime.run.state.AgentCall;
 import io.signalbox.runtime.run.state.RunWaits;
 import io.signalbox.runtime.run.state.TaskExecution;
 import io.signalbox.runtime.run.state.TaskState;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -72,31 +73,27 @@ public final class AgentLoopDetector {
     if (!watched) {
       return Optional.empty();
     }
-    List<PastCall> before =
-        AgentMessageTree.callsInTask(context.state(), agent).stream()
-            .filter(it -> !RunWaits.isOneWay(it))
-            .flatMap(
-                it ->
-                    it.asked().stream()
-                        .map(
-                            asked ->
-                                new PastCall(
-                                    new ToolCall(
-                                        asked.session().agent(), asked.tool(), asked.arguments()),
-                                    it.work() instanceof TaskState.Returned done
-                                            && !TaintSources.isGatewayRefusal(done.outcome())
-                                        ? Optional.of(done.outcome())
-                                        : Optional.empty())))
-            .toList();
-    return isRedundant(
-            before,
-            new ToolCall(call.target(), request.tool(), request.arguments()),
-            tool.filter(it -> it.risk() != ToolRisk.READ).isPresent())
-        ? Optional.of(
-            new PolicyDecision.Refused(
-                "nothing-new",
-                "the same call was made before, and nothing new was learnt since; use its result or"
-                    + " do something else"))
-        : Optional.empty();
+    List<PastCall> before = new ArrayList<>();
+    for (TaskExecution past : AgentMessageTree.callsInTask(context.state(), agent)) {
+      if (!RunWaits.isOneWay(past) && past.asked().isPresent()) {
+        var asked = past.asked().get();
+        var toolCall = new ToolCall(asked.session().agent(), asked.tool(), asked.arguments());
+        Optional<Outcome> outcome =
+            past.work() instanceof TaskState.Returned(Outcome it)
+                    && !TaintSources.isGatewayRefusal(it)
+                ? Optional.of(it)
+                : Optional.empty();
+        before.add(new PastCall(toolCall, outcome));
+      }
+    }
+    boolean writes = tool.filter(it -> it.risk() != ToolRisk.READ).isPresent();
+    if (!isRedundant(
+        before, new ToolCall(call.target(), request.tool(), request.arguments()), writes)) {
+      return Optional.empty();
+    }
+    String reason =
+        "the same call was made before, and nothing new was learnt since; use its result or"
+            + " do something else";
+    return Optional.of(new PolicyDecision.Refused("nothing-new", reason));
   }
 }

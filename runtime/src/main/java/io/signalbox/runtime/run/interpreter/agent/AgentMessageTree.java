@@ -150,13 +150,11 @@ public final class AgentMessageTree {
     Map<String, List<String>> waitsFor = new HashMap<>();
     for (TaskExecution execution : state.live().values()) {
       if (isOpen(execution) && !RunWaits.isOneWay(execution)) {
-        receiver(execution)
-            .ifPresent(
-                it ->
-                    waitsFor
-                        .computeIfAbsent(
-                            FreezeRules.requestingAgent(execution), _ -> new ArrayList<>())
-                        .add(it));
+        Optional<String> receiver = receiver(execution);
+        if (receiver.isPresent()) {
+          String requester = FreezeRules.requestingAgent(execution);
+          waitsFor.computeIfAbsent(requester, _ -> new ArrayList<>()).add(receiver.get());
+        }
       }
     }
     Set<String> reached = new HashSet<>();

@@ -103,15 +103,11 @@ public record AgentTaskPlans(TenantRules rules, RunState state, TaskExecution ca
   /** Returns what the planning model is shown, or has been shown. */
   public PlannerInput plannerInput(TaintContext own) {
     List<AgentDefinition> team = team();
+    List<String> texts =
+        team.stream().flatMap(it -> Stream.of(it.role(), it.goal(), it.instructions())).toList();
+    var teamTools = team.stream().flatMap(it -> rules.toolsOf(it).stream()).distinct().toList();
     PlannerInput current =
-        PlannerInput.of(
-            new TaintContext(
-                own.tasks(),
-                team.stream()
-                    .flatMap(it -> Stream.of(it.role(), it.goal(), it.instructions()))
-                    .toList(),
-                List.of(),
-                team.stream().flatMap(it -> rules.toolsOf(it).stream()).distinct().toList()));
+        PlannerInput.of(new TaintContext(own.tasks(), texts, List.of(), teamTools));
     return planningCall()
         .flatMap(TaskExecution::asked)
         .map(it -> it.arguments().path(MESSAGES).valueStream().map(JsonNode::asText).toList())

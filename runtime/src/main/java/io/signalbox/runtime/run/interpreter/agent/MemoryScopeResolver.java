@@ -91,22 +91,18 @@ public final class MemoryScopeResolver {
         Optional.ofNullable(arguments.path("scope").textValue())
             .map(it -> resolve(context.rules(), startInfo, session, it));
     if (session.isEmpty()) {
-      return requested
-          .filter(MemoryScope::isValidName)
-          .filter(
-              it ->
-                  knowledgeOf(it)
-                      .map(id -> RunCallers.reaches(context, execution, id))
-                      .orElse(true))
-          .filter(
-              it ->
-                  isPermitted(
-                      context,
-                      execution,
-                      new MemoryScope(context.run().tenant(), it),
-                      writes ? "write" : "read"))
-          .stream()
-          .toList();
+      if (requested.filter(MemoryScope::isValidName).isEmpty()) {
+        return List.of();
+      }
+      String name = requested.get();
+      boolean isAllowed =
+          knowledgeOf(name).map(id -> RunCallers.reaches(context, execution, id)).orElse(true)
+              && isPermitted(
+                  context,
+                  execution,
+                  new MemoryScope(context.run().tenant(), name),
+                  writes ? "write" : "read");
+      return isAllowed ? List.of(name) : List.of();
     }
     Caller caller = RunCallers.of(context, execution);
     return definedScopes(context, session.get(), requested, writes)

@@ -86,13 +86,8 @@ public record PeerDescriptions(TenantRules rules, JsonNode arguments) {
     ObjectNode arguments = Json.object().setAll((ObjectNode) with);
     arguments.set(UNREACHABLE, Json.tree(hidden));
     if (with.has("members")) {
-      arguments.set(
-          "members",
-          Json.tree(
-              with.get("members")
-                  .valueStream()
-                  .filter(it -> !hidden.contains(it.asText()))
-                  .toList()));
+      var visible = with.get("members").valueStream().filter(it -> !hidden.contains(it.asText()));
+      arguments.set("members", Json.tree(visible.toList()));
     }
     return arguments;
   }

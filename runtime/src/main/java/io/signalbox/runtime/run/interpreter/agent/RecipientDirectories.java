@@ -54,16 +54,15 @@ public record RecipientDirectories(DecisionContext context, TaskExecution caller
     return DirectoryEntries.recipientsOf(proposed(wanted), steered::contains).stream()
         .flatMap(recipient -> directories(wanted).stream().map(it -> lookup(it, recipient)))
         .distinct()
-        .filter(
-            call ->
-                lookups().stream()
-                    .flatMap(it -> it.asked().stream())
-                    .noneMatch(
-                        it ->
-                            it.tool().equals(call.tool().name())
-                                && it.arguments().equals(call.arguments())))
+        .filter(call -> !wasLookedUp(call.tool().name(), call.arguments()))
         .limit(MAX_LOOKUPS - lookups().size())
         .toList();
+  }
+
+  private boolean wasLookedUp(String tool, JsonNode arguments) {
+    return lookups().stream()
+        .flatMap(it -> it.asked().stream())
+        .anyMatch(it -> it.tool().equals(tool) && it.arguments().equals(arguments));
   }
 
   public boolean hasOpenLookup() {

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.agent.ChatContext;
 import io.signalbox.protocol.agent.ClientTool;
 import io.signalbox.protocol.agent.CrewAgent;
@@ -61,25 +62,16 @@ public final class SenderTools {
     ChatContext sent = isAddressed ? ChatContext.ofInput(startInfo.input()) : ChatContext.NONE;
     TaskExecution root = AgentMessageTree.rootTask(state, execution);
     Optional<MessageContext.MessageRef> turn =
-        startInfo
-            .sessionCall()
-            .map(it -> new MessageContext.MessageRef(it.session(), it.key()))
-            .or(
-                () ->
-                    !isAddressed && root.work() instanceof TaskState.Calling call
-                        ? Optional.of(
-                            new MessageContext.MessageRef(
-                                AgentMessageTree.session(run, root.id(), call), call.key()))
-                        : Optional.empty())
-            .filter(_ -> canAskSender(startInfo));
-    return Optional.of(
-            new ChatContext(
-                sent.messageId(),
-                sent.clientTools(),
-                isDirect && startInfo.repliesToBrowser(),
-                turn,
-                sent.replaces()))
-        .filter(it -> !it.equals(ChatContext.NONE));
+        startInfo.sessionCall().map(it -> new MessageContext.MessageRef(it.session(), it.key()));
+    if (turn.isEmpty() && !isAddressed && root.work() instanceof TaskState.Calling call) {
+      SessionId session = AgentMessageTree.session(run, root.id(), call);
+      turn = Optional.of(new MessageContext.MessageRef(session, call.key()));
+    }
+    turn = turn.filter(_ -> canAskSender(startInfo));
+    boolean toBrowser = isDirect && startInfo.repliesToBrowser();
+    var chat =
+        new ChatContext(sent.messageId(), sent.clientTools(), toBrowser, turn, sent.replaces());
+    return Optional.of(chat).filter(it -> !it.equals(ChatContext.NONE));
   }
 
   /** Neither MCP nor A2A has a way to answer a wait. */

@@ -109,14 +109,9 @@ public final class TaintSources {
     }
     tasks.add(message.trusted());
     if (!message.untrusted().isBlank()) {
-      read.add(
-          content(
-              caller
-                  .asked()
-                  .map(it -> "message from agent " + it.session().agent())
-                  .orElse("message from the workflow"),
-              Json.tree(message.untrusted()),
-              false));
+      String sender =
+          caller.asked().map(it -> "agent " + it.session().agent()).orElse("the workflow");
+      read.add(content("message from " + sender, Json.tree(message.untrusted()), false));
     }
     JsonNode replies = state.startInfo().chatTexts(CrewAgent.SENSITIVE_TEXTS);
     replies.forEach(it -> read.add(content("an earlier reply of the crew", it, true)));
@@ -253,19 +248,15 @@ public final class TaintSources {
           .filter(step -> step.task() instanceof WorkflowTask.Do)
           .ifPresent(step -> collectTexts(step.source().path("with"), trustedTexts));
     }
-    context
-        .state()
-        .begun()
-        .filter(RunStartInfo::startedByPerson)
-        .ifPresent(
-            startInfo -> {
-              collectTexts(startInfo.input(), trustedTexts);
-              // In a built-in workflow, only the person who started the run answers a question.
-              if (startInfo.workflow().namespace().equals(MessageOrigin.SYSTEM_NAMESPACE)
-                  && caller.asked().isEmpty()) {
-                collectTexts(caller.input().path("reason"), trustedTexts);
-              }
-            });
+    if (context.state().begun().filter(RunStartInfo::startedByPerson).isPresent()) {
+      RunStartInfo startInfo = context.state().startInfo();
+      collectTexts(startInfo.input(), trustedTexts);
+      // In a built-in workflow, only the person who started the run answers a question.
+      if (startInfo.workflow().namespace().equals(MessageOrigin.SYSTEM_NAMESPACE)
+          && caller.asked().isEmpty()) {
+        collectTexts(caller.input().path("reason"), trustedTexts);
+      }
+    }
     context
         .state()
         .begun()
@@ -310,22 +301,17 @@ public final class TaintSources {
         || !ok.result().has("items")) {
       return Stream.of(result(rules, asked, outcome, when));
     }
-    return ok.result()
-        .path("items")
-        .valueStream()
-        .map(
-            hit ->
-                new ObservedContent(
-                    "memory %s of %s".formatted(hit.path("id"), hit.path("scope").asText()),
-                    hit.findValuesAsText("trust").stream().allMatch(MemoryNote.TRUSTED::equals)
-                            && hit.findValuesAsText("text").stream()
-                                .allMatch(it -> QuotedTextSplit.split(it).quoted().isEmpty())
-                        ? Trust.TRUSTED
-                        : Trust.UNTRUSTED,
-                    List.of(),
-                    false,
-                    Json.tree(hit.findValuesAsText("text")),
-                    asked.arguments()));
+    return ok.result().path("items").valueStream().map(hit -> memoryHit(hit, asked.arguments()));
+  }
+
+  private static ObservedContent memoryHit(JsonNode hit, JsonNode arguments) {
+    String source = "memory %s of %s".formatted(hit.path("id"), hit.path("scope").asText());
+    List<String> texts = hit.findValuesAsText("text");
+    boolean isTrusted =
+        hit.findValuesAsText("trust").stream().allMatch(MemoryNote.TRUSTED::equals)
+            && texts.stream().allMatch(it -> QuotedTextSplit.split(it).quoted().isEmpty());
+    Trust trust = isTrusted ? Trust.TRUSTED : Trust.UNTRUSTED;
+    return new ObservedContent(source, trust, List.of(), false, Json.tree(texts), arguments);
   }
 
   private static ObservedContent result(

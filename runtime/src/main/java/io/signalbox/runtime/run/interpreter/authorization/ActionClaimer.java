@@ -82,20 +82,17 @@ public record ActionClaimer(DecisionContext context) {
     String agent =
         request.requester() instanceof PolicyRequest.Requester.Agent(String it) ? it : "";
     boolean continues = continues(execution, parent, agent, request.tool(), request.arguments());
-    PolicyDecision decision =
-        PolicyEngine.decide(
-            needsHistory
-                ? request.withHistory(
-                    context
-                        .actions()
-                        .history(
-                            call(number, parent, agent, tool.get(), request.arguments()),
-                            windows,
-                            waiting.map(TaskExecution::startedAt),
-                            continues,
-                            context.events(),
-                            context.now()))
-                : request);
+    PolicyRequest complete = request;
+    if (needsHistory) {
+      var call = call(number, parent, agent, tool.get(), request.arguments());
+      Optional<Instant> since = waiting.map(TaskExecution::startedAt);
+      var history =
+          context
+              .actions()
+              .history(call, windows, since, continues, context.events(), context.now());
+      complete = request.withHistory(history);
+    }
+    PolicyDecision decision = PolicyEngine.decide(complete);
     // The row of a workflow's call that nothing reads and nothing holds is derived later.
     boolean isNeeded =
         needsHistory
@@ -276,16 +273,13 @@ public record ActionClaimer(DecisionContext context) {
                 && owed.stream().noneMatch(query::isEqual)
             ? " The tool's owner can declare action.identity, so that different calls do not hold each other."
             : "";
-    return Optional.of(
-        owed.stream()
-            .map(it -> describe(it, query))
-            .collect(
-                Collectors.joining(
-                    " ",
-                    "This call was not sent, because an earlier request in this conversation has already called %s. What follows is no result of this call. "
-                        .formatted(tool.name()),
-                    " Tell the user. Call the tool again only if they want a further, separate effect."
-                        + hint)));
+    String opening =
+        "This call was not sent, because an earlier request in this conversation has already called %s. What follows is no result of this call. "
+            .formatted(tool.name());
+    String advice =
+        " Tell the user. Call the tool again only if they want a further, separate effect." + hint;
+    String calls = owed.stream().map(it -> describe(it, query)).collect(Collectors.joining(" "));
+    return Optional.of(opening + calls + advice);
   }
 
   /**

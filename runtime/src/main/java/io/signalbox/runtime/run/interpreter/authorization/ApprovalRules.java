@@ -96,27 +96,25 @@ public final class ApprovalRules {
 
   /** An approval only applies to the arguments that the approver saw. */
   public static Optional<Refusal> checkArgumentsHash(ApprovalView approval, RunInput.Decided vote) {
-    return vote.argumentsHash().isEmpty() || vote.argumentsHash().equals(approval.argumentsHash())
-        ? Optional.empty()
-        : Optional.of(
-            new Refusal.Conflict(
-                    "The arguments have been changed since this decision was requested. Review "
-                        + approval.id()
-                        + " again.")
-                .withCode(ErrorCode.APPROVAL_CONFLICT));
+    if (vote.argumentsHash().isEmpty() || vote.argumentsHash().equals(approval.argumentsHash())) {
+      return Optional.empty();
+    }
+    return reviewAgain(
+        approval, "The arguments have been changed since this decision was requested.");
+  }
+
+  private static Optional<Refusal> reviewAgain(ApprovalView approval, String reason) {
+    String detail = reason + " Review " + approval.id() + " again.";
+    return Optional.of(new Refusal.Conflict(detail).withCode(ErrorCode.APPROVAL_CONFLICT));
   }
 
   /** A repeated or late decision must not settle the next approval that the same call needs. */
   public static Optional<Refusal> checkRequestTime(ApprovalView approval, RunInput.Decided vote) {
-    return vote.requestedAt()
-        .filter(it -> !it.equals(approval.requestedAt()))
-        .map(
-            _ ->
-                new Refusal.Conflict(
-                        "The request that this decision answers is no longer open, and the call needs another approval. Review "
-                            + approval.id()
-                            + " again.")
-                    .withCode(ErrorCode.APPROVAL_CONFLICT));
+    String reason =
+        "The request that this decision answers is no longer open, and the call needs another approval.";
+    boolean isStale =
+        vote.requestedAt().filter(it -> !it.equals(approval.requestedAt())).isPresent();
+    return isStale ? reviewAgain(approval, reason) : Optional.empty();
   }
 
   static boolean hasFixedArguments(ToolDefinition tool) {
@@ -156,14 +154,12 @@ public final class ApprovalRules {
 
   /** An approval can expire after some votes, so only a rejection names a person. */
   public static String rejectionReason(ApprovalView approval) {
-    return approval.decisions().stream()
-        .filter(it -> it.decision().equals("reject"))
-        .findFirst()
-        .map(
-            vote ->
-                vote.by()
-                    + " rejected it"
-                    + vote.reason().filter(it -> !it.isBlank()).map(it -> ": " + it).orElse(""))
-        .orElseGet(() -> "the approval " + approval.id() + " is " + approval.status());
+    for (var vote : approval.decisions()) {
+      if (vote.decision().equals("reject")) {
+        String reason = vote.reason().orElse("");
+        return vote.by() + " rejected it" + (reason.isBlank() ? "" : ": " + reason);
+      }
+    }
+    return "the approval " + approval.id() + " is " + approval.status();
   }
 }

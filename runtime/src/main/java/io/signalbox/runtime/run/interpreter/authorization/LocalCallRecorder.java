@@ -76,20 +76,17 @@ record LocalCallRecorder(
 
   /** Records a result that the client sent with its request. */
   void result(LocalToolResult result) {
-    report(
-        result.name().orElse(""),
-        LocalCallFacts.REPORTED,
-        List.of(),
-        Optional.of(
-            new LocalCallFacts(
-                printable(result.id()),
-                modelCall.id(),
-                result.digest(),
-                Optional.empty(),
-                Optional.empty(),
-                Optional.of(result.isError()),
-                false,
-                Optional.empty())));
+    var facts =
+        new LocalCallFacts(
+            printable(result.id()),
+            modelCall.id(),
+            result.digest(),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.of(result.isError()),
+            false,
+            Optional.empty());
+    report(result.name().orElse(""), LocalCallFacts.REPORTED, List.of(), Optional.of(facts));
   }
 
   /** Records that calls or results beyond the limit have no events of their own. */

@@ -163,13 +163,11 @@ public record ToolCallAuthorizer(DecisionContext context) {
    */
   public PolicyDecision decideAgain(
       TaskExecution execution, String tool, JsonNode arguments, Set<String> granted) {
-    return JobEventApplier.delivery(execution)
-        .map(_ -> decideJobCallAgain(execution, tool, arguments, granted))
-        .orElseGet(
-            () ->
-                decide(
-                    policyRequest(agent(execution), tool, arguments, Optional.empty(), granted),
-                    execution));
+    if (JobEventApplier.delivery(execution).isPresent()) {
+      return decideJobCallAgain(execution, tool, arguments, granted);
+    }
+    var request = policyRequest(agent(execution), tool, arguments, Optional.empty(), granted);
+    return decide(request, execution);
   }
 
   /** Returns the decision on a workflow's HTTP call or process, which rules know by this name. */

@@ -165,15 +165,13 @@ public record CallJudge(
       return Optional.empty();
     }
     String permission = CrewAgent.messagePermission(call.target());
-    return RunCallers.starter(context)
-        .rights(context.rules().accessRules().roles())
-        .filter(it -> !CrewAgent.mayMessage(it, call.target()))
-        .map(
-            _ ->
-                new PolicyDecision.Refused(
-                    "permission:" + permission,
-                    startInfo.startedBy() + " lacks the permission " + permission))
-        .map(it -> new Judgement(it, call.arguments(), Set.of()));
+    var rights = RunCallers.starter(context).rights(context.rules().accessRules().roles());
+    if (rights.isEmpty() || CrewAgent.mayMessage(rights.get(), call.target())) {
+      return Optional.empty();
+    }
+    String reason = startInfo.startedBy() + " lacks the permission " + permission;
+    var refused = new PolicyDecision.Refused("permission:" + permission, reason);
+    return Optional.of(new Judgement(refused, call.arguments(), Set.of()));
   }
 
   /** A model call was checked when it began, and its caller may have lost the permission since. */

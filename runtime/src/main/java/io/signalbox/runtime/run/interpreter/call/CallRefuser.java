@@ -3,6 +3,7 @@ package io.signalbox.runtime.run.interpreter.call;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.definition.CallKind;
+import io.signalbox.protocol.definition.WorkflowDefinition;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.WorkflowError;
 import io.signalbox.runtime.delegation.MissingPermission;
@@ -98,24 +99,17 @@ public record CallRefuser(DecisionContext context, TaskCompleter completer, Call
    * @return whether the call was refused
    */
   public boolean refuseUndelegated(TaskExecution execution, CallKind kind, JsonNode with) {
+    WorkflowDefinition definition = context.definition();
     Optional<MissingPermission> missing =
-        context
-            .definition()
+        definition
             .delegated()
-            .flatMap(
-                it ->
-                    context
-                        .rules()
-                        .delegationCheck(it, context.definition().ref())
-                        .findMissing(kind, with)
-                        .findFirst());
-    missing.ifPresent(
-        it ->
-            refuse(
-                execution,
-                new PolicyDecision.Refused(
-                    it.rule(),
-                    "the workflow's author did not have " + it.describe() + " at deployment")));
+            .map(it -> context.rules().delegationCheck(it, definition.ref()))
+            .flatMap(it -> it.findMissing(kind, with).findFirst());
+    if (missing.isPresent()) {
+      String reason =
+          "the workflow's author did not have " + missing.get().describe() + " at deployment";
+      refuse(execution, new PolicyDecision.Refused(missing.get().rule(), reason));
+    }
     return missing.isPresent();
   }
 }

@@ -31,12 +31,8 @@ public record CallSender(
     OnUnknownOutcome effective = context.isReplay() ? OnUnknownOutcome.IDEMPOTENT : policy;
     new RepairHandler(context)
         .prepare(execution, kind, target, arguments)
-        .ifPresent(
-            it ->
-                send(
-                    execution,
-                    OutgoingCall.of(kind, target, it, effective),
-                    CallGate.Preparation.NONE));
+        .map(it -> OutgoingCall.of(kind, target, it, effective))
+        .ifPresent(call -> send(execution, call, CallGate.Preparation.NONE));
   }
 
   /** Sends a new call or one whose wait has ended, if it is permitted. */

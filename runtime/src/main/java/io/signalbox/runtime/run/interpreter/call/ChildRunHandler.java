@@ -48,15 +48,11 @@ public record ChildRunHandler(
       return;
     }
     if (depth >= context.bounds().nesting()) {
-      completer.fail(
-          execution,
-          WorkflowErrors.runtime(
-                  "Runs are already nested "
-                      + depth
-                      + " deep, which is the limit"
-                      + " (signalbox.runtime.runs.nesting).",
-                  execution.task())
-              .withCode(ErrorCode.LIMIT_EXCEEDED));
+      String detail =
+          "Runs are already nested %s deep, which is the limit (signalbox.runtime.runs.nesting)."
+              .formatted(depth);
+      var error = WorkflowErrors.runtime(detail, execution.task());
+      completer.fail(execution, error.withCode(ErrorCode.LIMIT_EXCEEDED));
       return;
     }
     WorkflowRef workflow = ChildRunCall.read(with).workflow();
@@ -77,30 +73,23 @@ public record ChildRunHandler(
         && call.kind() == CallKind.WORKFLOW
         && ChildRunCall.read(call.arguments()).run().isEmpty()) {
       TaskExecution execution = found.get();
-      input
-          .workflow()
-          .filter(it -> isReachable(execution, it, ChildRunCall.read(call.arguments()).input()))
-          .ifPresentOrElse(
-              workflow ->
-                  context.record(
-                      new RunEvent.ChildPinned(
-                          execution.id(),
-                          execution.task(),
-                          input.key(),
-                          ChildRunCall.childRunId(call),
-                          workflow,
-                          input.digest(),
-                          input.hasAgents())),
-              () ->
-                  settle(
-                      execution,
-                      call,
-                      new Outcome.Failed(
-                              "configuration",
-                              400,
-                              "there is no workflow " + call.target(),
-                              Optional.empty())
-                          .withCode(ErrorCode.WORKFLOW_NOT_FOUND)));
+      var workflow = input.workflow();
+      if (workflow.isPresent()
+          && isReachable(execution, workflow.get(), ChildRunCall.read(call.arguments()).input())) {
+        context.record(
+            new RunEvent.ChildPinned(
+                execution.id(),
+                execution.task(),
+                input.key(),
+                ChildRunCall.childRunId(call),
+                workflow.get(),
+                input.digest(),
+                input.hasAgents()));
+      } else {
+        String detail = "there is no workflow " + call.target();
+        var failed = new Outcome.Failed("configuration", 400, detail, Optional.empty());
+        settle(execution, call, failed.withCode(ErrorCode.WORKFLOW_NOT_FOUND));
+      }
     }
   }
 

@@ -54,17 +54,16 @@ public record ModelCallHandler(DecisionContext context, CallRefuser refuser, Cal
     arguments.set("request", call.arguments().path("request"));
     JobTaintFacts.forModelCall(state, rules)
         .ifPresent(it -> arguments.set(TranscriptAnalyzer.JobFacts.FIELD, Json.tree(it)));
-    return arguments.set(
-        "origin",
-        Json.tree(
-            new MessageOrigin(
-                FreezeRules.namespaces(startInfo),
-                startInfo.startedBy(),
-                startInfo.parent().flatMap(ParentRun::root),
-                Optional.empty(),
-                startInfo.replay().map(ReplayMode::modelTarget),
-                Optional.of(payer(call, startInfo, rules)),
-                Optional.empty())));
+    var origin =
+        new MessageOrigin(
+            FreezeRules.namespaces(startInfo),
+            startInfo.startedBy(),
+            startInfo.parent().flatMap(ParentRun::root),
+            Optional.empty(),
+            startInfo.replay().map(ReplayMode::modelTarget),
+            Optional.of(payer(call, startInfo, rules)),
+            Optional.empty());
+    return arguments.set("origin", Json.tree(origin));
   }
 
   /** A run can call the models of all of a person's teams, and each team pays for its own. */

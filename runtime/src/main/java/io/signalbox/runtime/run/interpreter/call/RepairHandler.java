@@ -280,15 +280,13 @@ public record RepairHandler(DecisionContext context) {
     details.set(
         EARLIER, describe(earlier.target(), earlier.arguments()).put("call", earlier.key()));
     details.set("now", describe(target, arguments));
+    var preview =
+        new ApprovalPreview(
+            "The new call is made as well, if the other rules allow it.",
+            "The new call is not made. The run continues with the earlier call in its place.",
+            Optional.empty());
     new ApprovalRequester(context)
-        .requestForRepair(
-            execution,
-            request,
-            RepairState.REPEAT_RULE,
-            new ApprovalPreview(
-                "The new call is made as well, if the other rules allow it.",
-                "The new call is not made. The run continues with the earlier call in its place.",
-                Optional.empty()));
+        .requestForRepair(execution, request, RepairState.REPEAT_RULE, preview);
   }
 
   private boolean awaitsRenewal(TaskExecution execution, String target, JsonNode arguments) {
@@ -307,15 +305,13 @@ public record RepairHandler(DecisionContext context) {
             .formatted(context.definition().ref().version(), execution.task()));
     details.set("approved", renewal.get().request().get("details"));
     details.set("now", describe(target, arguments));
+    var preview =
+        new ApprovalPreview(
+            "The changed task makes this call and its later ones, if the other rules allow them.",
+            "The call is not made, and its task fails.",
+            Optional.empty());
     new ApprovalRequester(context)
-        .requestForRepair(
-            execution,
-            request,
-            renewal.get().rule(),
-            new ApprovalPreview(
-                "The changed task makes this call and its later ones, if the other rules allow them.",
-                "The call is not made, and its task fails.",
-                Optional.empty()));
+        .requestForRepair(execution, request, renewal.get().rule(), preview);
     return true;
   }
 
@@ -339,16 +335,10 @@ public record RepairHandler(DecisionContext context) {
           context.keyOf(execution),
           repair().find(path(execution), key).orElse(KeptCall.unknown(key)));
     } else {
-      completer.fail(
-          execution,
-          WorkflowError.standard(
-                  "authorization",
-                  403,
-                  "Not approved",
-                  ApprovalRules.rejectionReason(approval),
-                  execution.task())
-              .withRule(rule)
-              .withCode(ErrorCode.APPROVAL_DENIED));
+      String reason = ApprovalRules.rejectionReason(approval);
+      var error =
+          WorkflowError.standard("authorization", 403, "Not approved", reason, execution.task());
+      completer.fail(execution, error.withRule(rule).withCode(ErrorCode.APPROVAL_DENIED));
     }
   }
 

@@ -33,13 +33,11 @@ public final class ReplayRules {
         .map(it -> Json.fromTree(it, AgentDefinition.class))
         .forEach(it -> agents.put(it.name(), it));
     // A remote agent is called as a tool, so it has no model to replace.
-    mode.modelTarget()
-        .otherModel()
-        .ifPresent(
-            model ->
-                agents.replaceAll(
-                    (_, it) ->
-                        it.model().startsWith("a2a/") ? it : it.with(model, it.outputSchema())));
+    var model = mode.modelTarget().otherModel();
+    if (model.isPresent()) {
+      agents.replaceAll(
+          (_, it) -> it.model().startsWith("a2a/") ? it : it.with(model.get(), it.outputSchema()));
+    }
     return new TenantRules(
         rules.version(),
         tools,

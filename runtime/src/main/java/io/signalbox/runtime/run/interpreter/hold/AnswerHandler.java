@@ -44,13 +44,10 @@ public record AnswerHandler(
               "wait-sender"));
     }
     WaitAnswer answer = WaitAnswer.parse(JsonFieldReader.of(input.answer()));
+    Optional<String> waitId = Optional.of(input.waitId());
     Optional<TaskExecution> found =
         RunWaits.find(context.run(), context.state(), input.waitId())
-            .filter(
-                it ->
-                    RunWaits.of(context.run(), it)
-                        .map(SessionWait::waitId)
-                        .equals(Optional.of(input.waitId())));
+            .filter(it -> RunWaits.of(context.run(), it).map(SessionWait::waitId).equals(waitId));
     if (found.isEmpty() || RunViews.status(context.state()).ended()) {
       return hasEnded();
     }

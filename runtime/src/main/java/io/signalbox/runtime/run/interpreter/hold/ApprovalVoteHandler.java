@@ -93,15 +93,15 @@ public record ApprovalVoteHandler(
                         execution, ((TaskState.Approving) execution.work()).approval()))
             .findFirst();
     if (found.isEmpty()) {
-      return Optional.of(
-          wasRequested(approvalId)
-              ? new Refusal.Conflict(
-                      "Approval "
-                          + approvalId
-                          + " is no longer open. It was decided, has expired or was withdrawn.")
-                  .withCode(ErrorCode.APPROVAL_CONFLICT)
-              : new Refusal.NotFound("There is no approval " + approvalId + ".")
-                  .withCode(ErrorCode.APPROVAL_NOT_FOUND));
+      if (wasRequested(approvalId)) {
+        String detail =
+            "Approval "
+                + approvalId
+                + " is no longer open. It was decided, has expired or was withdrawn.";
+        return Optional.of(new Refusal.Conflict(detail).withCode(ErrorCode.APPROVAL_CONFLICT));
+      }
+      String detail = "There is no approval " + approvalId + ".";
+      return Optional.of(new Refusal.NotFound(detail).withCode(ErrorCode.APPROVAL_NOT_FOUND));
     }
     ApprovalView approval = found.get().approval();
     if (!approval.status().equals("open")) {
@@ -129,13 +129,11 @@ public record ApprovalVoteHandler(
   // Deciding
 
   private static Optional<Refusal> checkDecision(RunInput.Decided vote) {
-    return vote.decision().equals("approve") || vote.decision().equals("reject")
-        ? Optional.empty()
-        : Optional.of(
-            invalid(
-                "The decision is neither approve nor reject.",
-                "/decision",
-                "must be approve or reject"));
+    if (vote.decision().equals("approve") || vote.decision().equals("reject")) {
+      return Optional.empty();
+    }
+    String detail = "The decision is neither approve nor reject.";
+    return Optional.of(invalid(detail, "/decision", "must be approve or reject"));
   }
 
   private static Optional<Refusal> checkReason(ApprovalView approval, RunInput.Decided vote) {
@@ -162,16 +160,13 @@ public record ApprovalVoteHandler(
                 .flatMap(context.rules()::tool)
                 .filter(it -> it.approval().filter(ApprovalPolicy::repairArguments).isPresent())
                 .map(ToolDefinition::parameters);
-    return schema
-        .flatMap(
-            it ->
-                approval.arguments().flatMap(given -> HeldArgumentCheck.describeErrors(it, given)))
-        .map(
-            errors ->
-                new Refusal.Invalid(
-                        "The arguments do not fit the tool's schema. Correct them, or reject the call.",
-                        List.of(new ValidationError("/arguments", errors)))
-                    .withCode(ErrorCode.ARGUMENTS_INVALID));
+    if (schema.isEmpty() || approval.arguments().isEmpty()) {
+      return Optional.empty();
+    }
+    String detail = "The arguments do not fit the tool's schema. Correct them, or reject the call.";
+    return HeldArgumentCheck.describeErrors(schema.get(), approval.arguments().get())
+        .map(errors -> List.of(new ValidationError("/arguments", errors)))
+        .map(errors -> new Refusal.Invalid(detail, errors).withCode(ErrorCode.ARGUMENTS_INVALID));
   }
 
   /**
@@ -252,17 +247,17 @@ public record ApprovalVoteHandler(
     Optional<JsonNode> changed =
         decided.arguments().filter(it -> !Optional.of(it).equals(approval.arguments()));
     Optional<String> hash = changed.map(JsonHashes::of).or(approval::argumentsHash);
+    var voter = decided.by();
+    boolean isApprover = approval.approvers().stream().anyMatch(voter::matches);
     Vote vote =
         new Vote(
             decided.decision(),
-            decided.by().id(),
+            voter.id(),
             decided.reason(),
             context.now(),
             hash,
             decided.via(),
-            approval.approvers().stream().anyMatch(decided.by()::matches)
-                ? Optional.empty()
-                : ApprovalRules.delegator(approval, decided.by()));
+            isApprover ? Optional.empty() : ApprovalRules.delegator(approval, voter));
     long before = changed.isPresent() ? 0 : approval.approvals();
     boolean settled = vote.decision().equals("reject") || before + 1 >= approval.quorum();
     context.record(
@@ -342,14 +337,13 @@ public record ApprovalVoteHandler(
       return Optional.of(
           new Refusal.NotAllowed(to + " may not decide on this request.", "approval-four-eyes"));
     }
-    return ApprovalRules.checkMayDecide(approval, action.by(), context.now())
-        .or(
-            () ->
-                approval.delegated().size() >= context.bounds().limits().delegations()
-                    ? Optional.of(
-                        new Refusal.Conflict("This approval has been delegated too often.")
-                            .withCode(ErrorCode.LIMIT_EXCEEDED))
-                    : Optional.empty());
+    Optional<Refusal> refusal = ApprovalRules.checkMayDecide(approval, action.by(), context.now());
+    if (refusal.isEmpty()
+        && approval.delegated().size() >= context.bounds().limits().delegations()) {
+      String detail = "This approval has been delegated too often.";
+      return Optional.of(new Refusal.Conflict(detail).withCode(ErrorCode.LIMIT_EXCEEDED));
+    }
+    return refusal;
   }
 
   private static Optional<Refusal> conflict(String reason) {

@@ -108,11 +108,8 @@ public record HeldCallHandler(
   private boolean stillAwaitsConsent(TaskExecution execution, TaskState.Held call) {
     Optional<ActingAccount> earlier = call.tool().flatMap(ActingAccount::of);
     return currentAccount(execution, call)
-        .flatMap(
-            now ->
-                earlier
-                    .filter(now::hasSameConsent)
-                    .filter(it -> now.needsConsent() || !it.needsConsent()))
+        .filter(now -> earlier.isPresent() && now.hasSameConsent(earlier.get()))
+        .filter(now -> now.needsConsent() || !earlier.get().needsConsent())
         .isPresent();
   }
 

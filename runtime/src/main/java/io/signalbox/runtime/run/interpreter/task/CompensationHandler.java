@@ -87,11 +87,8 @@ public record CompensationHandler(DecisionContext context, TaskCanceller cancell
   private void begin(RunEvent.RunCompensating event, String reason) {
     List<TaskExecution> cancelled =
         context.state().live().values().stream()
-            .filter(
-                execution ->
-                    execution.id() != RunState.ROOT
-                        && !(execution.work() instanceof TaskState.Leaving))
-            .filter(execution -> enclosingCompensation(execution) == null)
+            .filter(it -> it.id() != RunState.ROOT && !(it.work() instanceof TaskState.Leaving))
+            .filter(it -> enclosingCompensation(it) == null)
             .sorted(Comparator.comparingLong(TaskExecution::id).reversed())
             .toList();
     List<TaskExecution> enclosing =
@@ -130,10 +127,10 @@ public record CompensationHandler(DecisionContext context, TaskCanceller cancell
         context
             .definition()
             .author()
+            .map(author -> author.rights(context.rules().accessRules().roles()))
             .map(
-                author ->
-                    author
-                        .rights(context.rules().accessRules().roles())
+                rights ->
+                    rights
                         .map(it -> it.allowsInAllNamespaces(ActionCorrection.PERMISSION))
                         .orElse(true))
             .filter(it -> it);

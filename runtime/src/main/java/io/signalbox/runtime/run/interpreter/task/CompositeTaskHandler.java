@@ -186,13 +186,11 @@ public record CompositeTaskHandler(
   }
 
   private void proceed(TaskExecution execution, TaskState.Extending extending) {
+    String current = extending.cursor().steps();
     Optional<StepList> following =
         ExtensionSelector.taskLists(context.definition(), execution, extending.result().isPresent())
-            .dropWhile(
-                list ->
-                    !extending.cursor().steps().isEmpty()
-                        && !list.pointer().equals(extending.cursor().steps()))
-            .skip(extending.cursor().steps().isEmpty() ? 0 : 1)
+            .dropWhile(list -> !current.isEmpty() && !list.pointer().equals(current))
+            .skip(current.isEmpty() ? 0 : 1)
             .findFirst();
     if (following.isPresent()) {
       context.record(
@@ -235,12 +233,9 @@ public record CompositeTaskHandler(
   /** The tasks to compensate: all of them, or those in the body of a try. */
   private record CompensationScope(Optional<TaskExecution> attempt) {
     boolean covers(CompensableTask entry) {
-      return attempt
-          .map(
-              attempt ->
-                  entry.within().contains(attempt.id())
-                      && entry.task().startsWith(attempt.task() + "/try/"))
-          .orElse(true);
+      return attempt.isEmpty()
+          || (entry.within().contains(attempt.get().id())
+              && entry.task().startsWith(attempt.get().task() + "/try/"));
     }
   }
 

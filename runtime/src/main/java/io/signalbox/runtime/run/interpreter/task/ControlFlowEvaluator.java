@@ -83,15 +83,14 @@ public record ControlFlowEvaluator(RunId run, WorkflowDefinition definition) {
    */
   public static Optional<FlowDirective> selectCase(
       WorkflowTask.Switch task, JsonNode input, Map<String, JsonNode> variables) {
+    for (WorkflowTask.Case option : task.cases()) {
+      if (option.when().isPresent() && Expressions.isTrue(option.when().get(), input, variables)) {
+        return Optional.of(option.then());
+      }
+    }
     return task.cases().stream()
-        .filter(
-            option ->
-                option
-                    .when()
-                    .filter(when -> Expressions.isTrue(when, input, variables))
-                    .isPresent())
+        .filter(it -> it.when().isEmpty())
         .findFirst()
-        .or(() -> task.cases().stream().filter(option -> option.when().isEmpty()).findFirst())
         .map(WorkflowTask.Case::then);
   }
 

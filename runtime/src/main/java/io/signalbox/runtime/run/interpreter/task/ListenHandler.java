@@ -206,14 +206,10 @@ public record ListenHandler(
 
   private static boolean untilHolds(
       TaskState.Consuming work, List<JsonNode> done, Map<String, JsonNode> variables) {
-    return work.listening()
-        .to()
-        .untilHolds()
-        .map(
-            until ->
-                Expressions.isTrue(
-                    until, JsonNodeFactory.instance.arrayNode().addAll(done), variables))
-        .orElse(false);
+    var until = work.listening().to().untilHolds();
+    return until.isPresent()
+        && Expressions.isTrue(
+            until.get(), JsonNodeFactory.instance.arrayNode().addAll(done), variables);
   }
 
   /** Continues with the current event, starts the next one, or completes the task. */

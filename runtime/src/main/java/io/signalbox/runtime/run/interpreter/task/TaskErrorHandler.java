@@ -63,16 +63,10 @@ public record TaskErrorHandler(
   /** Fails an attempt of a try's body that exceeded its timeout. */
   public Optional<TaskExecution> onAttemptTimeout(TaskExecution trying) {
     canceller.cancelBelow(trying.id(), "the time for this attempt is over");
-    return propagate(
-        trying.id(),
-        WorkflowError.standard(
-            "timeout",
-            408,
-            "Timeout",
-            "the time for attempt %d of %s is over"
-                .formatted(((TaskState.Trying) trying.work()).retries() + 1, trying.task()),
-            trying.task()),
-        Optional.empty());
+    int attempt = ((TaskState.Trying) trying.work()).retries() + 1;
+    String detail = "the time for attempt %d of %s is over".formatted(attempt, trying.task());
+    var error = WorkflowError.standard("timeout", 408, "Timeout", detail, trying.task());
+    return propagate(trying.id(), error, Optional.empty());
   }
 
   private Optional<TaskExecution> propagate(
@@ -131,15 +125,11 @@ public record TaskErrorHandler(
             case TENANT -> sharedLimitMessage("its tenant's runs", it.maxBytes(), "tenant");
             case NODE -> sharedLimitMessage("all runs", it.maxBytes(), "node");
           };
-      faultRun(
-          WorkflowErrors.runtime(
-                  "the run's data take about %d MiB of memory, %s%s"
-                      .formatted(
-                          Math.max(1, it.bytes() >> 20),
-                          bound,
-                          abandonsWrite ? "; a call that was under way may have taken effect" : ""),
-                  "")
-              .withCode(ErrorCode.LIMIT_EXCEEDED));
+      String caveat = abandonsWrite ? "; a call that was under way may have taken effect" : "";
+      String detail =
+          "the run's data take about %d MiB of memory, %s%s"
+              .formatted(Math.max(1, it.bytes() >> 20), bound, caveat);
+      faultRun(WorkflowErrors.runtime(detail, "").withCode(ErrorCode.LIMIT_EXCEEDED));
     }
   }
 

@@ -64,13 +64,10 @@ public record AgentMessageHandler(
     MessageArguments message = MessageArguments.read(arguments);
     String to = message.recipient();
     if (allowed.isEmpty() || (message.to().isPresent() && !allowed.contains(to))) {
+      String verb = handoff ? "hand off to" : "message";
+      String receivers = allowed.isEmpty() ? "no agent" : "only " + String.join(", ", allowed);
       return refuse(
-          "agent-messages",
-          "agent %s may %s %s"
-              .formatted(
-                  call.target(),
-                  handoff ? "hand off to" : "message",
-                  allowed.isEmpty() ? "no agent" : "only " + String.join(", ", allowed)));
+          "agent-messages", "agent %s may %s %s".formatted(call.target(), verb, receivers));
     }
     int max =
         Optional.ofNullable(context.rules().agents().get(call.target()))

@@ -16,6 +16,7 @@ import io.signalbox.runtime.run.state.RunWaits;
 import io.signalbox.runtime.run.state.TaskExecution;
 import io.signalbox.runtime.run.state.TaskState;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Decides and journals the tool calls that the gateway's own agents request. */
 public record AgentToolCallHandler(
@@ -90,14 +91,12 @@ public record AgentToolCallHandler(
 
   private PolicyDecision decide(
       TaskExecution agent, TaskState.Calling call, RunInput.ToolRequested request) {
-    return agent.children().stream()
-                .map(context.state()::get)
-                .filter(it -> !RunWaits.isOneWay(it))
-                .count()
-            >= context.bounds().toolCallsPerMessage()
-        ? new PolicyDecision.Refused(
-            "tool-calls-per-message",
-            "more than " + context.bounds().toolCallsPerMessage() + " tool calls for one message")
-        : policies.decideAgentCall(agent, call, request);
+    int max = context.bounds().toolCallsPerMessage();
+    Stream<TaskExecution> children = agent.children().stream().map(context.state()::get);
+    if (children.filter(it -> !RunWaits.isOneWay(it)).count() >= max) {
+      String reason = "more than " + max + " tool calls for one message";
+      return new PolicyDecision.Refused("tool-calls-per-message", reason);
+    }
+    return policies.decideAgentCall(agent, call, request);
   }
 }

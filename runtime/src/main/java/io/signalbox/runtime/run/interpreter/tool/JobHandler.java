@@ -134,11 +134,8 @@ public record JobHandler(
     String reason =
         state.phase() instanceof RunPhase.Frozen frozen
             ? frozen.scope() + " is frozen: " + frozen.reason()
-            : "Job \""
-                + context.run().id()
-                + "\" is not running. If it is suspended, resume it with POST /v1/runs/"
-                + context.run().id()
-                + "/resume.";
+            : "Job \"%s\" is not running. If it is suspended, resume it with POST /v1/runs/%s/resume."
+                .formatted(context.run().id(), context.run().id());
     return Optional.of(
         new Refusal.TooBusy(reason, Duration.ofSeconds(2)).withCode(ErrorCode.JOB_SUSPENDED));
   }
@@ -173,6 +170,7 @@ public record JobHandler(
       return tooManyCalls();
     }
     long id = context.nextSeq();
+    var traced = CallTracing.recordIn(position.details().toJson(), request.sender());
     context.record(
         new RunEvent.JobAsked(
             id,
@@ -182,10 +180,7 @@ public record JobHandler(
             input.process(),
             request.print(),
             request.model(),
-            RunCallers.recordIn(
-                context,
-                input,
-                CallTracing.recordIn(position.details().toJson(), request.sender())),
+            RunCallers.recordIn(context, input, traced),
             Optional.of(facts)));
     if (request.with().has("input") && context.isReplay()) {
       replays.dispatchAgentRequest(context.state().get(id), request.with().get("input"));
@@ -301,12 +296,8 @@ public record JobHandler(
   /** A key identifies its call by itself, so the delivery of such a call is not recorded. */
   private JobAnswer toolAnswer(
       JobRequest.Tool tool, long call, boolean recalled, Optional<JobDelivery.Notice> notice) {
-    return new JobAnswer(
-        call,
-        recalled,
-        Optional.of(
-            new JobDelivery(
-                Optional.of(context.nextSeq()).filter(_ -> tool.key().isEmpty()), notice)));
+    Optional<Long> seq = Optional.of(context.nextSeq()).filter(_ -> tool.key().isEmpty());
+    return new JobAnswer(call, recalled, Optional.of(new JobDelivery(seq, notice)));
   }
 
   private void recall(

@@ -7,6 +7,7 @@ import io.signalbox.protocol.job.JobRequestFacts;
 import io.signalbox.protocol.run.HoldReason;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
+import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.runtime.policy.ChangedEffectCheck;
 import io.signalbox.runtime.policy.PolicyDecision;
 import io.signalbox.runtime.run.interpreter.authorization.ToolCallAuthorizer;
@@ -24,6 +25,7 @@ import io.signalbox.runtime.run.state.JobEventApplier;
 import io.signalbox.runtime.run.state.TaskExecution;
 import io.signalbox.runtime.run.state.TaskState;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -71,14 +73,12 @@ public record JobToolCallHandler(
     var origin =
         new TaskExecution.ToolCallOrigin(
             JobEventApplier.NO_SESSION, match.name(), request.tool(), request.arguments());
-    long id =
-        context.recordRequest(
-            job,
-            origin,
-            mayRepeat ? ChangedEffectCheck.RULE : decision.rule(),
-            decision instanceof PolicyDecision.Refused it && !mayRepeat
-                ? Optional.of(it.reason())
-                : Optional.empty());
+    Optional<String> refusal =
+        decision instanceof PolicyDecision.Refused it && !mayRepeat
+            ? Optional.of(it.reason())
+            : Optional.empty();
+    String rule = mayRepeat ? ChangedEffectCheck.RULE : decision.rule();
+    long id = context.recordRequest(job, origin, rule, refusal);
     context.record(
         new RunEvent.JobAsked(
             id,
@@ -168,6 +168,9 @@ public record JobToolCallHandler(
     }
     // Each interval doubles the time waited, so a long wait adds few events.
     Duration waited = Duration.between(call.execution().startedAt(), context.now());
+    Optional<ToolDefinition> tool = context.rules().tool(call.target());
+    Instant until =
+        context.now().plus(NEXT_REQUEST_TIMEOUT).plus(otherIsBusy ? waited : Duration.ZERO);
     context.record(
         new RunEvent.CallHeld(
             call.id(),
@@ -177,22 +180,11 @@ public record JobToolCallHandler(
             CallKind.TOOL,
             call.target(),
             call.arguments(),
-            context
-                .rules()
-                .tool(call.target())
-                .filter(it -> !it.equals(context.state().tools().get(it.name()))),
-            context
-                .rules()
-                .tool(call.target())
-                .map(it -> it.onUnknownOutcome())
-                .orElse(OnUnknownOutcome.ASK),
+            tool.filter(it -> !it.equals(context.state().tools().get(it.name()))),
+            tool.map(it -> it.onUnknownOutcome()).orElse(OnUnknownOutcome.ASK),
             rule,
             "it may repeat an earlier call, so it waits for that call's conversation to continue",
-            Optional.of(
-                context
-                    .now()
-                    .plus(NEXT_REQUEST_TIMEOUT)
-                    .plus(otherIsBusy ? waited : Duration.ZERO)),
+            Optional.of(until),
             Optional.empty(),
             Optional.empty(),
             Optional.empty()));
