@@ -43,7 +43,7 @@ public final class GatewayClient implements AutoCloseable {
   public JsonNode get(String path) throws CliException {
     for (int attempt = 1; ; attempt++) {
       try {
-        return send(newRequest(path).GET().header("Accept", JSON), "GET " + path);
+        return send(newRequest(path).header("Accept", JSON), "GET " + path);
       } catch (CliException e) {
         if (e.status() != 503 || attempt == 3) {
           throw e;
@@ -96,7 +96,7 @@ public final class GatewayClient implements AutoCloseable {
 
   /** Returns the body of a response that is not JSON. */
   public String getText(String path) throws CliException {
-    return exchange(newRequest(path).GET(), "GET " + path);
+    return exchange(newRequest(path), "GET " + path);
   }
 
   public JsonNode post(String path, JsonNode body) throws CliException {
@@ -128,13 +128,13 @@ public final class GatewayClient implements AutoCloseable {
   }
 
   public JsonNode delete(String path) throws CliException {
-    return send(newRequest(path).DELETE(), "DELETE " + path);
+    return send(newRequest(path).method("DELETE", BodyPublishers.noBody()), "DELETE " + path);
   }
 
   /** Returns the Server-Sent Events after an ID. The gateway writes their data on one line. */
   Stream<JsonNode> stream(String path, String after) throws CliException, IOException {
     HttpRequest.Builder builder = newRequest(path).header("Accept", "text/event-stream");
-    HttpRequest request = builder.header("Last-Event-ID", after).GET().build();
+    HttpRequest request = builder.header("Last-Event-ID", after).build();
     try {
       HttpResponse<Stream<String>> response = http.send(request, BodyHandlers.ofLines());
       if (response.statusCode() == 200) {
@@ -187,11 +187,13 @@ public final class GatewayClient implements AutoCloseable {
 
   private HttpRequest.Builder newRequest(String path) {
     HttpRequest.Builder request = HttpRequest.newBuilder(resolve(path));
+    request.method("GET", BodyPublishers.noBody()); // Only a request with a publisher is observed.
     key.ifPresent(bearer -> request.header("Authorization", "Bearer " + bearer));
     return request;
   }
 
-  private JsonNode send(HttpRequest.Builder request, String requestLine) throws CliException {
+  /** Sends a request whose errors name the request line. */
+  public JsonNode send(HttpRequest.Builder request, String requestLine) throws CliException {
     String text = exchange(request, requestLine);
     JsonNode body = CliJson.parseLenient(text);
     // Otherwise one unreadable value would make a list of approvals look empty.

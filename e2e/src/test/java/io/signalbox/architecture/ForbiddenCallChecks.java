@@ -10,6 +10,7 @@ import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaCall;
 import com.tngtech.archunit.core.domain.JavaClass;
+import java.net.http.HttpClient;
 import java.util.Set;
 import java.util.concurrent.Future;
 import org.apache.pekko.actor.typed.Behavior;
@@ -44,6 +45,21 @@ interface ForbiddenCallChecks {
                                 .or(isReadyLine(root))))
                     .should(ACCESS_STANDARD_STREAMS))
         .catches("printing", "Chatty", "Complaining")
+        .holds();
+  }
+
+  /** The Java SDK and the programs that stand in for other systems have their own clients. */
+  @Test
+  default void onlyTheOutboundClientBuildsAnHttpClient() {
+    VerifiedRule.of(
+            noClasses()
+                .that()
+                .resideOutsideOfPackages(
+                    "..support.net", "io.signalbox.client..", "..sandbox..", "..bench..")
+                .should()
+                .callMethod(HttpClient.Builder.class, "build")
+                .orShould()
+                .callMethod(HttpClient.class, "newHttpClient"))
         .holds();
   }
 

@@ -11,8 +11,6 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import javax.net.ssl.KeyManagerFactory;
-import javax.net.ssl.SSLContext;
 
 /** A certificate authority that issues PEM files with the JDK's keytool. */
 final class PemCertificateAuthority {
@@ -39,18 +37,6 @@ final class PemCertificateAuthority {
     pem("node-key.pem", "PRIVATE KEY", key);
     pem("node.pem", "CERTIFICATE", certificate.getEncoded());
     return certificate;
-  }
-
-  /** Issues a certificate for the host and returns a TLS context that presents it. */
-  SSLContext serverContext(String host) throws Exception {
-    make(host, "CN=" + host, "-signer", "authority", "-ext", "san=dns:" + host);
-    KeyStore keys = open();
-    keys.deleteEntry("authority");
-    KeyManagerFactory managers = KeyManagerFactory.getInstance("SunX509");
-    managers.init(keys, PASSWORD.toCharArray());
-    SSLContext context = SSLContext.getInstance("TLS");
-    context.init(managers.getKeyManagers(), null, null);
-    return context;
   }
 
   /** The gateway's settings that name the files. */

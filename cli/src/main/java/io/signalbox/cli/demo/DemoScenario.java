@@ -11,11 +11,9 @@ import io.signalbox.cli.HistoryStreamReader;
 import io.signalbox.cli.InputReader;
 import io.signalbox.cli.PollDelay;
 import io.signalbox.cli.TerminalWriter;
-import io.signalbox.protocol.support.net.OutboundClient;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -241,33 +239,18 @@ record DemoScenario(DemoConsole console, DemoServer server, DemoSandbox sandbox)
       }
     }
 
-    /** Sends the delivery and requires an HTTP 202 response. */
+    /** Sends the delivery without a key, as GitHub does. */
     JsonNode send(URI server) throws CliException {
-      HttpRequest request =
+      HttpRequest.Builder request =
           HttpRequest.newBuilder(server.resolve("/v1/hooks/github"))
-              .timeout(Duration.ofSeconds(30))
               .header("Content-Type", "application/json")
               .header("User-Agent", "GitHub-Hookshot/sandbox")
               .header("X-GitHub-Event", "pull_request")
               .header("X-GitHub-Delivery", id)
               .header("X-Hub-Signature-256", signature)
-              .POST(HttpRequest.BodyPublishers.ofString(body))
-              .build();
-      try (var http = new OutboundClient(Duration.ofSeconds(5))) {
-        HttpResponse<String> response = http.send(request, HttpResponse.BodyHandlers.ofString());
-        if (response.statusCode() != 202) {
-          int status = response.statusCode();
-          throw CliException.local(
-              "The webhook delivery returned HTTP " + status + ": " + response.body(),
-              "See the server log.");
-        }
-        return CliJson.parse(response.body(), "The webhook response");
-      } catch (IOException e) {
-        throw CliException.local(
-            "The webhook delivery did not reach the server: " + e, "See the server log.");
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-        throw CliException.local("interrupted", "Start the demo again.");
+              .POST(HttpRequest.BodyPublishers.ofString(body));
+      try (var client = new GatewayClient(server, Optional.empty())) {
+        return client.send(request, "POST /v1/hooks/github");
       }
     }
   }

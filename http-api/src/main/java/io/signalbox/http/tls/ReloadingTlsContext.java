@@ -1,5 +1,6 @@
 package io.signalbox.http.tls;
 
+import com.google.common.base.Throwables;
 import io.signalbox.protocol.support.net.Certificates;
 import io.signalbox.protocol.support.tls.TlsIdentity;
 import java.io.IOException;
@@ -156,11 +157,7 @@ public final class ReloadingTlsContext {
 
     /** Returns the message of the innermost cause, which is the most specific. */
     static String rootMessage(CertificateException e) {
-      Throwable cause = e;
-      while (cause.getCause() != null) {
-        cause = cause.getCause();
-      }
-      return String.valueOf(cause.getMessage());
+      return String.valueOf(Throwables.getRootCause(e).getMessage());
     }
 
     @Override

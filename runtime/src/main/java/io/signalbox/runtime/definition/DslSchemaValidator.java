@@ -78,7 +78,8 @@ final class DslSchemaValidator {
 
   /**
    * Upgrades the DSL 1.0.1 schema to 1.0.3: process arguments may be a list as well as a map, every
-   * process may have standard input, and containers may have a pull policy.
+   * process may have standard input, and containers may have a pull policy. It also allows our
+   * field {@code tls} in an endpoint and an OpenAPI call.
    */
   private static JsonNode upgradeSchema(JsonNode schema) {
     for (JsonNode kind : schema.at("/$defs/runTask/allOf/1/properties/run/oneOf")) {
@@ -96,6 +97,11 @@ final class DslSchemaValidator {
                 .add("never");
           }
         }
+      }
+    }
+    for (JsonNode fields : schema.findParents("authentication")) {
+      if (fields.has("uri") || fields.has("operationId")) {
+        ((ObjectNode) fields).putObject("tls");
       }
     }
     return schema;

@@ -1,6 +1,8 @@
 package io.signalbox.agents.tool.http;
 
+import com.google.common.base.Throwables;
 import com.google.common.cache.LoadingCache;
+import com.google.common.io.ByteStreams;
 import io.signalbox.agents.tool.egress.EgressGuard;
 import io.signalbox.agents.tool.egress.EgressSettings;
 import io.signalbox.agents.tool.outcome.CallEnding;
@@ -13,23 +15,19 @@ import io.signalbox.protocol.support.net.RequestNotSentException;
 import io.signalbox.protocol.support.tls.TlsIdentity;
 import io.signalbox.protocol.trace.Traces;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodySubscriber;
+import java.net.http.HttpResponse.BodySubscribers;
 import java.net.http.HttpTimeoutException;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.Flow;
 import org.apache.pekko.util.ByteString;
 import org.apache.pekko.util.ByteStringBuilder;
 import org.jspecify.annotations.Nullable;
@@ -39,7 +37,6 @@ import org.jspecify.annotations.Nullable;
  * was lost. It never retries and never follows a redirect.
  */
 public final class OutboundHttpTransport implements AutoCloseable {
-
   private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
   private final OutboundHttpSettings settings;
   private final InstantSource clock;
@@ -106,8 +103,8 @@ public final class OutboundHttpTransport implements AutoCloseable {
     var http = outbound.identity().map(identified::getUnchecked).orElse(client);
     HttpRequest request = toHttpRequest(outbound);
     try {
-      var response = http.send(request, _ -> new BoundedBodySubscriber(maxBytes), timeout);
-      return toResponse(outbound, response);
+      var body = BodySubscribers.mapping(BodySubscribers.ofInputStream(), it -> read(it, maxBytes));
+      return toResponse(outbound, http.send(request, _ -> body, timeout));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       String reason = "interrupted because the gateway is stopping";
@@ -127,9 +124,8 @@ public final class OutboundHttpTransport implements AutoCloseable {
    * The body of an error response may be truncated, because its status matters more than its text.
    */
   private static OutboundResponse toResponse(
-      OutboundRequest outbound, HttpResponse<BoundedBodySubscriber.Received> response)
-      throws CallException {
-    BoundedBodySubscriber.Received received = response.body();
+      OutboundRequest outbound, HttpResponse<Received> response) throws CallException {
+    Received received = response.body();
     int status = response.statusCode();
     if (received.truncation().isPresent() && status < 400) {
       var error =
@@ -150,7 +146,6 @@ public final class OutboundHttpTransport implements AutoCloseable {
   private static HttpRequest toHttpRequest(OutboundRequest outbound) throws CallException {
     try {
       var request = HttpRequest.newBuilder(outbound.uri());
-
       request.header("User-Agent", "signalbox");
       Traces.propagate(request::setHeader);
       outbound
@@ -199,68 +194,25 @@ public final class OutboundHttpTransport implements AutoCloseable {
     threads.shutdownNow();
   }
 
-  /**
-   * Collects a response body up to a size limit and cancels the transfer beyond it. It returns the
-   * bytes received and the reason why any are missing.
-   */
-  private static final class BoundedBodySubscriber
-      implements BodySubscriber<BoundedBodySubscriber.Received> {
-    private final CompletableFuture<Received> result = new CompletableFuture<>();
-    private final ByteStringBuilder collected = new ByteStringBuilder();
-    private final long limit;
-    private Flow.@Nullable Subscription upstream;
-
-    /** The bytes received. They are the complete body unless there is a truncation. */
-    record Received(ByteString bytes, Optional<Truncation> truncation) {}
-
-    /** The reason why the rest of the body is missing. */
-    record Truncation(String kind, String reason) {}
-
-    BoundedBodySubscriber(long limit) {
-      this.limit = limit;
-    }
-
-    @Override
-    public CompletionStage<Received> getBody() {
-      return result;
-    }
-
-    @Override
-    public void onSubscribe(Flow.Subscription subscription) {
-      upstream = subscription;
-      subscription.request(Long.MAX_VALUE);
-    }
-
-    @Override
-    public void onNext(List<ByteBuffer> buffers) {
-      for (var buffer : buffers) {
-        if (collected.length() + (long) buffer.remaining() > limit) {
-          completePartially("runtime", "with more than %d bytes".formatted(limit));
-          cancel();
-          return;
-        }
-        collected.append(ByteString.fromByteBuffer(buffer));
+  /** Reads a body up to a size limit, and cancels the transfer beyond it. */
+  private static Received read(InputStream body, long limit) {
+    var collected = new ByteStringBuilder();
+    Optional<Truncation> truncation = Optional.empty();
+    try (body) {
+      ByteStreams.copy(ByteStreams.limit(body, limit), collected.asOutputStream());
+      if (body.read() >= 0) {
+        truncation = Optional.of(new Truncation("runtime", "with more than " + limit + " bytes"));
       }
+    } catch (IOException e) {
+      String reason = "but its body was interrupted: " + Throwables.getRootCause(e).getMessage();
+      truncation = Optional.of(new Truncation("communication", reason));
     }
-
-    @Override
-    public void onError(Throwable failure) {
-      completePartially("communication", "but its body was interrupted: " + failure.getMessage());
-    }
-
-    @Override
-    public void onComplete() {
-      result.complete(new Received(collected.result(), Optional.empty()));
-    }
-
-    private void completePartially(String kind, String reason) {
-      result.complete(new Received(collected.result(), Optional.of(new Truncation(kind, reason))));
-    }
-
-    private void cancel() {
-      if (upstream != null) {
-        upstream.cancel();
-      }
-    }
+    return new Received(collected.result(), truncation);
   }
+
+  /** The bytes received. They are the complete body unless there is a truncation. */
+  private record Received(ByteString bytes, Optional<Truncation> truncation) {}
+
+  /** The reason why the rest of the body is missing. */
+  private record Truncation(String kind, String reason) {}
 }

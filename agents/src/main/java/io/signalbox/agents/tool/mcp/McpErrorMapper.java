@@ -4,6 +4,7 @@ import static io.signalbox.agents.tool.support.CallException.error;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.NullNode;
+import com.google.common.base.Throwables;
 import io.signalbox.agents.tool.mcp.wire.McpConnectionLostException;
 import io.signalbox.agents.tool.outcome.CallEnding;
 import io.signalbox.agents.tool.outcome.HttpStatusClassifier;
@@ -24,7 +25,6 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeoutException;
-import java.util.stream.Stream;
 
 /** Maps the exceptions of a connection to call outcomes. */
 final class McpErrorMapper {
@@ -209,12 +209,10 @@ final class McpErrorMapper {
   }
 
   static <T extends Throwable> Optional<T> findCause(Throwable e, Class<T> type) {
-    return causes(e).limit(10).filter(type::isInstance).map(type::cast).findFirst();
-  }
-
-  private static Stream<Throwable> causes(Throwable e) {
-    return Stream.iterate(Optional.of(e), Optional::isPresent, it -> it.map(Throwable::getCause))
-        .map(Optional::orElseThrow);
+    return Throwables.getCausalChain(e).stream()
+        .filter(type::isInstance)
+        .map(type::cast)
+        .findFirst();
   }
 
   /** Describes the root cause of a failure. */
@@ -223,7 +221,7 @@ final class McpErrorMapper {
       return "it did not answer in time";
     }
     Optional<RequestNotSentException> unsent = findCause(e, RequestNotSentException.class);
-    Throwable root = unsent.isPresent() ? unsent.get() : causes(e).limit(11).toList().getLast();
+    Throwable root = unsent.isPresent() ? unsent.get() : Throwables.getRootCause(e);
     return ErrorExcerpt.of(
         Objects.requireNonNullElseGet(root.getMessage(), () -> describeType(root)));
   }

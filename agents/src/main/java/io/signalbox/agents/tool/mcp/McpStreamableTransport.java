@@ -172,6 +172,7 @@ final class McpStreamableTransport implements McpTransport {
     }
   }
 
+  /** This request has no body, so its failure never claims that the resumed call was not sent. */
   private InputStream openStream(McpEventReader events) throws IOException, InterruptedException {
     var request = HttpRequest.newBuilder(endpoint).header("Accept", McpHttpClient.EVENT_STREAM);
     events.lastEventId().ifPresent(it -> request.header("Last-Event-ID", it));

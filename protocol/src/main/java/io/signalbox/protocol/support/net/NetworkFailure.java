@@ -28,6 +28,9 @@ public record NetworkFailure(Throwable failure, Optional<ProxyServer> proxy) {
   private static final String CERTIFICATE_ALERT =
       ".*Received fatal alert: (unknown_ca|\\w*certificate\\w*)";
 
+  private static final String HANDSHAKE_ENDED =
+      "Remote host (terminated the handshake|closed the channel)";
+
   /** Returns the failure of a request that a proxy has answered instead of passing it on. */
   public static IOException proxyRefusal(int status) {
     return new IOException(TUNNEL_REFUSED + status);
@@ -39,9 +42,11 @@ public record NetworkFailure(Throwable failure, Optional<ProxyServer> proxy) {
    * @param writes how often the client may have written the request to a connection
    */
   public IOException toException(int writes) {
+    // The JDK also starts to write if the server hangs up in the handshake, but has no keys then.
+    boolean lacksKeys = has(SSLHandshakeException.class) && rootMessage().matches(HANDSHAKE_ENDED);
     // In TLS 1.3, a client writes before the server has checked its certificate. A server that
     // refuses the certificate ends the handshake, and so never decrypts the request.
-    if (writes == 0 || (writes == 1 && isClientRefused())) {
+    if (writes == 0 || (writes == 1 && (lacksKeys || isClientRefused()))) {
       return new RequestNotSentException(findCause().orElseGet(this::rootMessage), failure);
     }
     boolean isClear = findCause().isEmpty() || failure.getClass() == HttpTimeoutException.class;
@@ -76,7 +81,7 @@ public record NetworkFailure(Throwable failure, Optional<ProxyServer> proxy) {
     } else if (root.startsWith(TUNNEL_REFUSED)) {
       cause = "%1$s answered %2$s. Check the proxy's rules, or add the host to NO_PROXY.";
     } else if (isClientRefused()) {
-      cause = "it requires a client certificate that it trusts: %2$s. Check the one under `tls`.";
+      cause = "it requires a client certificate that it trusts: %2$s. Set one with `tls`.";
     } else if (has(CertPathBuilderException.class)) {
       cause = "its certificate is not trusted. Add its authority to SIGNALBOX_OUTBOUND_CA_FILE.";
     } else if (has(CertificateException.class)) {

@@ -14,8 +14,11 @@ import java.net.http.WebSocket;
 import java.net.http.WebSocketHandshakeException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Flow;
 import java.util.concurrent.Future;
@@ -66,10 +69,7 @@ public final class OutboundClient implements AutoCloseable {
     }
     int refusedWrites = 0;
     try {
-      HttpResponse<T> response =
-          timeout.isPresent()
-              ? await(http.sendAsync(copy.build(), handler), timeout.get())
-              : http.send(copy.build(), handler);
+      var response = exchange(copy.build(), handler, timeout, body.filter(_ -> proxy.isPresent()));
       // The JDK returns a tunnel's 407 without a body. One from inside a tunnel is the server's.
       boolean isChallenge = response.headers().firstValue("Proxy-Authenticate").isPresent();
       boolean isFromProxy = proxy.isPresent() && (isPlain ? isChallenge : response.body() == null);
@@ -90,6 +90,31 @@ public final class OutboundClient implements AutoCloseable {
         e.initCause(new NetworkFailure(late, proxy).toException(0));
       }
       throw e;
+    }
+  }
+
+  private <T> HttpResponse<T> exchange(
+      HttpRequest request,
+      BodyHandler<T> handler,
+      Optional<Duration> timeout,
+      Optional<ObservedBody> proxied)
+      throws IOException, InterruptedException {
+    if (timeout.isEmpty() && proxied.isEmpty()) {
+      return http.send(request, handler);
+    }
+    Duration limit = timeout.orElse(Duration.ofNanos(Long.MAX_VALUE));
+    var pending = http.sendAsync(request, handler);
+    try {
+      if (proxied.isPresent()) {
+        // The JDK's connect timeout ends at the proxy, and covers neither the tunnel nor TLS.
+        long start = System.nanoTime();
+        var connected = CompletableFuture.anyOf(pending, proxied.get().started);
+        await(connected, Collections.min(List.of(limit, http.connectTimeout().orElse(limit))));
+        limit = limit.minusNanos(System.nanoTime() - start);
+      }
+      return await(pending, limit);
+    } finally {
+      pending.cancel(true);
     }
   }
 
@@ -145,6 +170,7 @@ public final class OutboundClient implements AutoCloseable {
    */
   private static final class ObservedBody implements BodyPublisher {
     private final BodyPublisher content;
+    private final CompletableFuture<Boolean> started = new CompletableFuture<>();
     private int writes;
     private boolean isWithdrawn;
 
@@ -164,6 +190,7 @@ public final class OutboundClient implements AutoCloseable {
         throw new CancellationException("The request was withdrawn.");
       }
       writes++;
+      started.complete(true);
       return content.contentLength();
     }
 

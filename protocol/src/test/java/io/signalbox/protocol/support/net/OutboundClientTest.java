@@ -15,7 +15,9 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpTimeoutException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Executors;
 import javax.net.ssl.SSLHandshakeException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -76,6 +78,22 @@ class OutboundClientTest {
           .isInstanceOf(RequestNotSentException.class);
       assertThatThrownBy(() -> post(direct, "http" + address, Duration.ofSeconds(2)))
           .isInstanceOf(HttpTimeoutException.class);
+    }
+  }
+
+  @Test
+  void aServerThatHangsUpInTheHandshakeGotNothing() throws Exception {
+    try (var rude = new ServerSocket(0, 5, LOOPBACK);
+        var thread = Executors.newVirtualThreadPerTaskExecutor()) {
+      // The JDK reports this in several ways, depending on a race.
+      for (int i = 0; i < 100; i++) {
+        var call =
+            thread.submit(() -> post(direct, "https://127.0.0.1:" + rude.getLocalPort(), PATIENCE));
+        try (var socket = rude.accept()) {
+          var _ = socket.getInputStream().read(new byte[List.of(0, 1, 8_192).get(i % 3)]);
+        }
+        assertThatThrownBy(call::get).cause().isInstanceOf(RequestNotSentException.class);
+      }
     }
   }
 

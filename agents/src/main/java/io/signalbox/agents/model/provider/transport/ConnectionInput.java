@@ -53,10 +53,15 @@ final class ConnectionInput {
     };
   }
 
-  /** Returns a strategy whose sockets this class can look below. */
-  static TlsSocketStrategy observing(TlsSocketStrategy tls) {
+  /**
+   * Returns a strategy whose sockets this class can look below. It also limits the handshake, which
+   * the library does not do in a tunnel.
+   */
+  static TlsSocketStrategy observing(TlsSocketStrategy tls, int handshakeMillis) {
     return (Socket socket, String host, int port, Object attachment, HttpContext context) -> {
+      socket.setSoTimeout(handshakeMillis);
       SSLSocket secured = tls.upgrade(socket, host, port, attachment, context);
+      socket.setSoTimeout(0);
       BELOW_TLS.put(secured.getInputStream(), socket.getInputStream());
       return secured;
     };
