@@ -47,12 +47,12 @@ public record ProblemMonitor(Database database, ContentKeyStore keys) {
       with taken as (delete from call_sample
         where ctid = any (array(select ctid from call_sample order by queued_at limit 50000)) returning *),
       live as (select *, coalesce(substring(model from '^([^/]{1,100})/'), '') as provider from taken
-        where coalesce(run, '') !~ '^eval-[0-9a-f]{24}-'),
+        where (starts_with(run, 'eval-') and run ~ '^eval-[0-9a-f]{24}-') is not true),
       checks as (insert into problem_check
         select tenant, run, now() + coalesce((select least(interval '15 seconds' + (now() - started_at) / 10, interval '5 minutes')
           from run_view v where (v.tenant, v.id) = (s.tenant, s.run) and ended_at is null), interval '3 seconds')
         from live s where run is not null and (failed
-          or (model <> substr(target, 7) and is_fallback(tenant, substr(target, 7), model, at))
+          or (model is not null and model <> substr(target, 7) and is_fallback(tenant, substr(target, 7), model, at))
           or (audited and exists (select from audit_entry e
             where e.persistence_id = 'run|' || s.tenant || '|' || s.run and result = 'refused' offset 0))
           or (model is null and exists (select from problem_occurrence o where (o.run, o.tenant) = (s.run, s.tenant) offset 0)))
@@ -61,7 +61,7 @@ public record ProblemMonitor(Database database, ContentKeyStore keys) {
           (tenant, team, subject, target, provider, namespace, owner, at, calls, failures, millis, cost_micros, samples)
         select tenant, team, subject, target, provider, namespace, owner, max(at), count(*), count(*) filter (where failed),
           coalesce(sum(millis) filter (where not failed), 0), sum(cost_micros) filter (where not failed),
-          coalesce(to_jsonb((array_agg(jsonb_build_object('run', run, 'at', at, 'millis', millis, 'cost', cost_micros)
+          coalesce(to_jsonb((array_agg((select s from (select run, at, millis, cost_micros as cost) s)
             order by at desc) filter (where not failed))[:30]), '[]')
         from live where target is not null group by 1, 2, 3, 4, 5, 6, 7, date_trunc('minute', at) returning *)
       select tenant, team, subject, target
