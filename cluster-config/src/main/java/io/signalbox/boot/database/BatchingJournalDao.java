@@ -1,8 +1,10 @@
 package io.signalbox.boot.database;
 
+import com.google.common.collect.Lists;
 import com.typesafe.config.ConfigFactory;
 import io.signalbox.protocol.encryption.ContentCipher;
 import io.signalbox.protocol.journal.JournalRow;
+import io.signalbox.protocol.journal.JournalSerializer;
 import io.signalbox.protocol.outage.DatabaseOutage;
 import io.signalbox.protocol.outage.NodeClock;
 import io.signalbox.protocol.outage.OutageDetector;
@@ -20,21 +22,20 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import java.util.stream.IntStream;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.persistence.AtomicWrite;
 import org.apache.pekko.persistence.PersistentRepr;
 import org.apache.pekko.persistence.jdbc.config.JournalConfig;
 import org.apache.pekko.persistence.jdbc.journal.dao.DefaultJournalDao;
-import org.apache.pekko.persistence.jdbc.journal.dao.JournalTables.JournalPekkoSerializationRow;
 import org.apache.pekko.serialization.Serialization;
 import org.apache.pekko.stream.Materializer;
 import org.apache.pekko.stream.scaladsl.Source;
 import scala.Tuple2;
+import scala.collection.immutable.List$;
 import scala.collection.immutable.Seq;
-import scala.collection.immutable.Set;
 import scala.concurrent.ExecutionContext;
 import scala.concurrent.Future;
 import scala.jdk.javaapi.CollectionConverters;
@@ -96,8 +97,8 @@ public final class BatchingJournalDao extends DefaultJournalDao {
 
   private static final String NOT_NULL_VIOLATION = "23502";
 
-  /** Carries the summaries of rows past the plugin, which passes on only their bytes. */
-  private static final ScopedValue<List<RecentWrites.Write>> WRITES = ScopedValue.newInstance();
+  /** Every entity persists a {@link JournalRow}, which already has its bytes. */
+  private static final JournalSerializer SERIALIZER = new JournalSerializer();
 
   private static final String HIGHEST =
       "select coalesce((select sequence_number from event_journal_live j where j.persistence_id ="
@@ -105,10 +106,7 @@ public final class BatchingJournalDao extends DefaultJournalDao {
           + " ordinality q(id, n) order by n";
 
   /** The rows of one entity, with its key if they are its first rows. */
-  private record EntityRows(
-      List<JournalPekkoSerializationRow> rows,
-      Optional<ContentCipher> cipher,
-      List<RecentWrites.Write> summaries) {}
+  private record EntityRows(String id, List<PersistentRepr> rows, Optional<ContentCipher> cipher) {}
 
   private final StatementBatcher<EntityRows, Optional<SQLException>> writes;
   private final StatementBatcher<String, Long> highest;
@@ -157,53 +155,33 @@ public final class BatchingJournalDao extends DefaultJournalDao {
                 Sql.query(connection, HIGHEST, row -> row.getLong("highest"), ids));
   }
 
+  /** Writes the rows of one entity. No entity uses the plugin's tags or metadata. */
   @Override
   public Future<Seq<Try<BoxedUnit>>> asyncWriteMessages(Seq<AtomicWrite> messages) {
-    List<RecentWrites.Write> summaries = new ArrayList<>(1);
-    for (AtomicWrite message : CollectionConverters.asJava(messages)) {
-      for (PersistentRepr row : CollectionConverters.asJava(message.payload())) {
-        RowSummary summary =
-            row.payload() instanceof JournalRow<?> it ? RowSummary.of(it.batch()) : RowSummary.NONE;
-        summaries.add(
-            new RecentWrites.Write(
-                row.persistenceId(), row.sequenceNr(), row.writerUuid(), summary));
-      }
-    }
-    return ScopedValue.where(WRITES, summaries).call(() -> super.asyncWriteMessages(messages));
-  }
-
-  @Override
-  public Future<BoxedUnit> queueWriteJournalRows(
-      Seq<Tuple2<JournalPekkoSerializationRow, Set<String>>> rows) {
-    List<JournalPekkoSerializationRow> untagged = new ArrayList<>(rows.length());
-    for (Tuple2<JournalPekkoSerializationRow, Set<String>> row :
-        CollectionConverters.asJava(rows)) {
-      if (!row._2().isEmpty() || row._1().metaPayload().isDefined() || row._1().deleted()) {
-        return super.queueWriteJournalRows(rows);
-      }
-      untagged.add(row._1());
-    }
-    boolean isFirstRow = !untagged.isEmpty() && untagged.getFirst().sequenceNumber() == 1;
+    List<PersistentRepr> rows = new ArrayList<>(1);
+    messages.foreach(it -> rows.addAll(CollectionConverters.asJava(it.payload())));
+    String id = rows.getFirst().persistenceId();
     Optional<ContentCipher> cipher =
-        isFirstRow ? keyExchange.takeNewKey(untagged.getFirst().persistenceId()) : Optional.empty();
+        rows.getFirst().sequenceNr() == 1 ? keyExchange.takeNewKey(id) : Optional.empty();
     long startedAt = latency.begin();
     return FutureConverters.asScala(
         writes
-            .submit(new EntityRows(untagged, cipher, WRITES.get()))
+            .submit(new EntityRows(id, rows, cipher))
             .whenComplete(
                 (_, _) -> {
                   latency.end(startedAt);
                   // An entity that gave up on this write may have looked up its number meanwhile.
-                  untagged.forEach(row -> sequenceCache.take(row.persistenceId()));
+                  var _ = sequenceCache.take(id);
                 })
-            .thenApply(
-                rejection -> {
-                  rejection.ifPresent(
-                      e -> {
-                        throw new java.util.concurrent.CompletionException(e);
-                      });
-                  return BoxedUnit.UNIT;
-                }));
+            .thenApply(BatchingJournalDao::toResults));
+  }
+
+  /** An empty list tells the plugin that all rows were accepted. */
+  private static Seq<Try<BoxedUnit>> toResults(Optional<SQLException> rejection) {
+    if (rejection.isPresent()) {
+      throw new CompletionException(rejection.get());
+    }
+    return List$.MODULE$.empty();
   }
 
   private static JournalConfig liveConfig(Serialization serialization) {
@@ -263,13 +241,12 @@ public final class BatchingJournalDao extends DefaultJournalDao {
    * lock is a write, so the answer waits for a synchronous standby as that attempt would have.
    */
   private static boolean isStored(Connection connection, EntityRows group) throws SQLException {
-    JournalPekkoSerializationRow last = group.rows().getLast();
+    PersistentRepr last = group.rows().getLast();
     String sql =
         "select from event_journal_live where persistence_id = ? and sequence_number = ?"
             + " and writer = ? and event_payload = ? for share";
-    long seq = last.sequenceNumber();
-    return Sql.exists(
-        connection, sql, last.persistenceId(), seq, last.writer(), last.eventPayload());
+    byte[] payload = SERIALIZER.toBinary(last.payload());
+    return Sql.exists(connection, sql, group.id(), last.sequenceNr(), last.writerUuid(), payload);
   }
 
   /** Writes each group of rows and returns the rejection, if any, for each. */
@@ -299,7 +276,7 @@ public final class BatchingJournalDao extends DefaultJournalDao {
   }
 
   private void remember(Connection connection, List<EntityRows> groups) throws SQLException {
-    groups.forEach(group -> detector.writes().addAll(group.summaries()));
+    groups.forEach(it -> detector.writes().addAll(Lists.transform(it.rows(), this::summarize)));
     // Connections are aborted before the recent writes are compared with a new server. These rows
     // are therefore either part of that comparison or not acknowledged.
     if (connection.unwrap(Connection.class).isClosed()) {
@@ -307,23 +284,33 @@ public final class BatchingJournalDao extends DefaultJournalDao {
     }
   }
 
+  private RecentWrites.Write summarize(PersistentRepr row) {
+    RowSummary summary = RowSummary.of(((JournalRow<?>) row.payload()).batch());
+    return new RecentWrites.Write(row.persistenceId(), row.sequenceNr(), row.writerUuid(), summary);
+  }
+
   private SQLException onRejected(Connection connection, EntityRows group, SQLException rejection)
       throws SQLException {
     if (!NOT_NULL_VIOLATION.equals(rejection.getSQLState())) {
       return rejection;
     }
-    JournalPekkoSerializationRow first = group.rows().getFirst();
+    PersistentRepr first = group.rows().getFirst();
     detector.compare(connection, first.persistenceId());
     // The database's own message would quote the row.
     return new SQLException(
         "Row %d of %s does not follow the last stored row. The entity recovers from its journal."
-            .formatted(first.sequenceNumber(), first.persistenceId()),
+            .formatted(first.sequenceNr(), first.persistenceId()),
         NOT_NULL_VIOLATION);
   }
 
   private void insert(Connection connection, List<EntityRows> groups) throws SQLException {
-    List<JournalPekkoSerializationRow> rows =
-        groups.stream().flatMap(group -> group.rows().stream()).toList();
+    List<PersistentRepr> rows = new ArrayList<>();
+    List<Boolean> leading = new ArrayList<>();
+    for (EntityRows group : groups) {
+      rows.addAll(group.rows());
+      leading.add(true);
+      leading.addAll(Collections.nCopies(group.rows().size() - 1, false));
+    }
     List<EntityRows> withKeys =
         groups.stream().filter(group -> group.cipher().isPresent()).toList();
     List<Object> parameters = new ArrayList<>();
@@ -331,25 +318,21 @@ public final class BatchingJournalDao extends DefaultJournalDao {
       Collections.addAll(
           parameters,
           keys.currentMasterId(),
-          Sql.column(withKeys, it -> it.rows().getFirst().persistenceId()),
+          Sql.column(withKeys, EntityRows::id),
           withKeys.stream().map(it -> keys.wrap(it.cipher().orElseThrow())).toArray(byte[][]::new));
     }
-    Boolean[] leading =
-        groups.stream()
-            .flatMap(group -> IntStream.range(0, group.rows().size()).mapToObj(i -> i == 0))
-            .toArray(Boolean[]::new);
     Collections.addAll(
         parameters,
-        Sql.column(rows, it -> it.persistenceId()),
-        rows.stream().map(it -> it.sequenceNumber()).toArray(Long[]::new),
-        Sql.column(rows, it -> it.writer()),
+        Sql.column(rows, PersistentRepr::persistenceId),
+        rows.stream().mapToLong(PersistentRepr::sequenceNr).toArray(),
+        Sql.column(rows, PersistentRepr::writerUuid),
         // The plugin's own timestamp is that of the machine, and retention depends on this one.
         Collections.nCopies(rows.size(), NodeClock.SOURCE.millis()).toArray(Long[]::new),
-        Sql.column(rows, it -> it.adapterManifest()),
-        rows.stream().map(it -> it.eventSerId()).toArray(Integer[]::new),
-        Sql.column(rows, it -> it.eventSerManifest()),
-        rows.stream().map(it -> it.eventPayload()).toArray(byte[][]::new),
-        leading);
+        Sql.column(rows, PersistentRepr::manifest),
+        Collections.nCopies(rows.size(), SERIALIZER.identifier()).toArray(Integer[]::new),
+        Sql.column(rows, it -> SERIALIZER.manifest(it.payload())),
+        rows.stream().map(it -> SERIALIZER.toBinary(it.payload())).toArray(byte[][]::new),
+        leading.toArray(Boolean[]::new));
     String sql = withKeys.isEmpty() ? PLAN_ONCE + INSERT : PLAN_ONCE + WITH_KEYS + INSERT;
     Sql.execute(connection, sql, parameters.toArray());
   }
