@@ -26,7 +26,7 @@ final class WorkflowLookup {
   private final Map<Key, Result> workflows = new ConcurrentHashMap<>();
   private final Map<String, CachedRevision> revisions = new ConcurrentHashMap<>();
 
-  private record CachedRevision(long revision, long askedAt) {}
+  private record CachedRevision(CompletionStage<Long> revision, long askedAt) {}
 
   private record Key(String tenant, String namespace, String name, Optional<String> version) {}
 
@@ -59,22 +59,18 @@ final class WorkflowLookup {
             });
   }
 
-  /** Returns the current revision of the tenant's catalog. */
+  /** Returns the current revision of the tenant's catalog. Callers also share a pending query. */
   CompletionStage<Long> version(String tenant) {
     long now = System.nanoTime();
     CachedRevision last = revisions.get(tenant);
-    return last != null && now - last.askedAt() < CatalogPropagation.DELAY.toNanos()
-        ? CompletableFuture.completedStage(last.revision())
-        : versions
-            .submit(tenant)
-            .thenApply(revision -> cacheRevision(tenant, new CachedRevision(revision, now)));
-  }
-
-  private long cacheRevision(String tenant, CachedRevision fresh) {
+    if (last != null && now - last.askedAt() < CatalogPropagation.DELAY.toNanos()) {
+      return last.revision();
+    }
     if (revisions.size() >= MAX_ENTRIES) {
       revisions.clear();
     }
-    revisions.merge(tenant, fresh, (old, it) -> old.askedAt() - it.askedAt() > 0 ? old : it);
+    var fresh = new CachedRevision(versions.submit(tenant), now);
+    revisions.put(tenant, fresh);
     return fresh.revision();
   }
 
