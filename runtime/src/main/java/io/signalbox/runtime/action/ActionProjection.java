@@ -36,6 +36,7 @@ public final class ActionProjection {
 
   private final Map<RunId, TreeMap<Long, RunEventBatch>> journals = new HashMap<>();
   private final List<Sent> sent = new ArrayList<>();
+  private final Set<RunId> withCalls = new HashSet<>();
   private final Set<RunId> newForks = new HashSet<>();
   private final Set<RunId> compensated = new HashSet<>();
 
@@ -46,6 +47,7 @@ public final class ActionProjection {
   public void add(RunId run, long row, RunEventBatch batch) {
     journals.computeIfAbsent(run, _ -> new TreeMap<>()).put(row, batch);
     for (RunEvent event : batch.facts()) {
+      CallTimeline.callId(event).ifPresent(_ -> withCalls.add(run));
       if (event instanceof RunEvent.RunForked) {
         newForks.add(run);
       } else if (event instanceof RunEvent.CompensationCompleted && batch.copiedFrom().isEmpty()) {
@@ -68,21 +70,12 @@ public final class ActionProjection {
       String sql = "insert into action_reversal_due (tenant, run) values (?, ?)";
       Sql.update(connection, sql, run.tenant(), run.id());
     }
-    List<RunId> runs =
-        journals.entrySet().stream()
-            .filter(
-                it ->
-                    it.getValue().values().stream()
-                        .flatMap(batch -> batch.facts().stream())
-                        .anyMatch(event -> CallTimeline.callId(event).isPresent()))
-            .map(Map.Entry::getKey)
-            .toList();
-    if (runs.isEmpty()) {
+    if (withCalls.isEmpty()) {
       return;
     }
     ActionTable table = new ActionTable(connection, keys);
     Map<String, Stored> rows = new HashMap<>();
-    for (Stored stored : table.selectOfRuns(runs, OPEN)) {
+    for (Stored stored : table.selectOfRuns(List.copyOf(withCalls), OPEN)) {
       Stored next = advance(table, stored);
       rows.put(stored.tenant() + "|" + stored.row().call().id(), next);
       // A call that was sent again may be back in the state that was corrected.

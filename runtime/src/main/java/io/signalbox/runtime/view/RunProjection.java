@@ -57,7 +57,9 @@ public record RunProjection(
       }
       before = before.apply(event);
     }
-    withdrawUnused(tasks, updatedApprovals);
+    if (!updatedApprovals.isEmpty()) {
+      withdrawUnused(tasks, updatedApprovals);
+    }
     boolean ended = batch.status().ended();
     RunViewRow updated =
         new RunViewRow(

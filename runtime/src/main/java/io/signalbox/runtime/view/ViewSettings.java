@@ -45,11 +45,11 @@ public record ViewSettings(
   }
 
   /**
-   * Returns the pause after a batch of the given duration. Under load the reader works a quarter of
+   * Returns the pause after a batch of the given duration. Under load the reader works a tenth of
    * the time, so that rows that change several times in between are written only once.
    */
   Duration pauseAfter(Duration elapsed) {
-    Duration pause = elapsed.multipliedBy(3);
+    Duration pause = elapsed.multipliedBy(9);
     return pause.compareTo(pollInterval) < 0
         ? pollInterval
         : pause.compareTo(maxPollInterval) > 0 ? maxPollInterval : pause;
