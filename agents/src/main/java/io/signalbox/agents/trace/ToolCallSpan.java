@@ -14,6 +14,11 @@ import kamon.trace.Span;
 /** The span of an outbound call. It begins before guardrails and limits decide on the call. */
 public record ToolCallSpan(Perform call, Span span) {
   public static ToolCallSpan start(Perform call) {
+    if (!Traces.isExporting()) {
+      // The caller's span records nothing, but log lines still name its trace.
+      return new ToolCallSpan(
+          call, call.trace().map(Traces::parent).orElse(Span.Key().emptyValue()));
+    }
     String tool = call.tool().map(it -> it.name()).orElse(call.kind().text());
     Span span =
         Kamon.clientSpanBuilder("execute_tool " + tool, "signalbox.hands")

@@ -1,11 +1,13 @@
 package io.signalbox.protocol.trace;
 
+import com.typesafe.config.Config;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.Sha256;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.function.BiConsumer;
+import kamon.Configuration;
 import kamon.Kamon;
 import kamon.context.Context;
 import kamon.context.Storage;
@@ -34,7 +36,18 @@ public final class Traces {
   private static final Context.Key<Optional<RunId>> RUN =
       Context.key("signalbox.run", Optional.empty());
 
+  private static volatile boolean exporting;
+
+  static { // The setting is kept, because every call and every batch asks for it.
+    Kamon.onReconfigure((Configuration.OnReconfigureHook) Traces::readSampler);
+    readSampler(Kamon.config());
+  }
+
   private Traces() {}
+
+  private static void readSampler(Config config) {
+    exporting = config.getString("kamon.trace.sampler").equals("always");
+  }
 
   /**
    * Drops the trace of a new span unless it is among the configured share, and returns the span.
@@ -109,7 +122,7 @@ public final class Traces {
 
   /** Returns whether this process sends telemetry to a collector. */
   public static boolean isExporting() {
-    return Kamon.config().getString("kamon.trace.sampler").equals("always");
+    return exporting;
   }
 
   /** Returns the span's id if it is exported to a collector. */

@@ -45,12 +45,25 @@ public final class RunTelemetry {
   private RunTelemetry() {}
 
   static void record(RunId run, RunState before, RunEventBatch batch, RunState after) {
+    for (RunEvent event : batch.facts()) {
+      if (event instanceof RunEvent.CallUnknown it) {
+        UNKNOWN_OUTCOMES.withTag("policy", it.policy().text()).increment();
+      }
+    }
+    if (Traces.isExporting()) {
+      new DeniedCallSpans(run, before, after).report(batch.facts());
+      finishAgentSpans(run, before, batch);
+    }
+    if (batch.status().ended() && !RunViews.status(before).ended()) {
+      recordEnd(run, after.startInfo(), batch.status(), batch.at());
+    }
+  }
+
+  private static void finishAgentSpans(RunId run, RunState before, RunEventBatch batch) {
     // The error type by task execution; empty for a success.
     Map<Long, String> endedCalls = new HashMap<>();
     for (RunEvent event : batch.facts()) {
       switch (event) {
-        case RunEvent.CallUnknown it ->
-            UNKNOWN_OUTCOMES.withTag("policy", it.policy().text()).increment();
         case RunEvent.CallSettled it ->
             endedCalls.putIfAbsent(
                 it.id(),
@@ -63,11 +76,7 @@ public final class RunTelemetry {
         default -> {} // Other events end no call.
       }
     }
-    new DeniedCallSpans(run, before, after).report(batch.facts());
     endedCalls.forEach((id, error) -> finishAgentSpan(run, before, id, error, batch.at()));
-    if (batch.status().ended() && !RunViews.status(before).ended()) {
-      recordEnd(run, after.startInfo(), batch.status(), batch.at());
-    }
   }
 
   private static void finishAgentSpan(
@@ -89,6 +98,9 @@ public final class RunTelemetry {
   public static void recordEnd(
       RunId run, RunStartInfo startInfo, RunStatus status, Instant endedAt) {
     ENDED.withTag("status", status.text()).increment();
+    if (!Traces.isExporting()) {
+      return;
+    }
     SpanId id = startInfo.span(run);
     SpanBuilder span =
         span("invoke_workflow", startInfo.workflow().name(), run, id)
