@@ -91,7 +91,7 @@ public final class BlobExternalizer {
       return node;
     }
     Map<BlobReference, JsonBlob> before = new LinkedHashMap<>(blobs);
-    JsonNode shrunk = node.isContainerNode() ? mapChildren(node, this::shrink) : node;
+    JsonNode shrunk = mapChildren(node, this::shrink);
     if (shrunk instanceof ObjectNode object && JsonSizeEstimator.estimate(object, limit) > limit) {
       shrunk = externalizeLargestFields(object);
     }
@@ -143,25 +143,30 @@ public final class BlobExternalizer {
     return node.isPojo() ? BlobReference.of(node).map(value).orElse(node) : node;
   }
 
-  @SuppressWarnings(
-      "ReferenceEquality") // An unchanged tree is detected by identity and is not copied.
-  private static JsonNode mapChildren(JsonNode node, UnaryOperator<JsonNode> change) {
-    boolean changed = false;
+  /** Applies the function to each child. The node is copied only if a child changes. */
+  static JsonNode mapChildren(JsonNode node, UnaryOperator<JsonNode> change) {
     if (node instanceof ObjectNode object) {
-      ObjectNode copy = JsonNodeFactory.instance.objectNode();
+      ObjectNode result = object;
       for (Map.Entry<String, JsonNode> field : object.properties()) {
         JsonNode updated = change.apply(field.getValue());
-        changed |= updated != field.getValue();
-        copy.set(field.getKey(), updated);
+        if (updated != field.getValue()) {
+          result = result == object ? object.objectNode().setAll(object) : result;
+          result.set(field.getKey(), updated);
+        }
       }
-      return changed ? copy : node;
+      return result;
     }
-    ArrayNode copy = JsonNodeFactory.instance.arrayNode(node.size());
-    for (JsonNode original : node) {
-      JsonNode updated = change.apply(original);
-      changed |= updated != original;
-      copy.add(updated);
+    if (!(node instanceof ArrayNode array)) {
+      return node;
     }
-    return changed ? copy : node;
+    ArrayNode result = array;
+    for (int i = 0; i < array.size(); i++) {
+      JsonNode updated = change.apply(array.get(i));
+      if (updated != array.get(i)) {
+        result = result == array ? array.arrayNode().addAll(array) : result;
+        result.set(i, updated);
+      }
+    }
+    return result;
   }
 }

@@ -10,14 +10,13 @@ import com.fasterxml.jackson.databind.SerializerProvider;
 import com.fasterxml.jackson.databind.deser.std.JsonNodeDeserializer;
 import com.fasterxml.jackson.databind.deser.std.StdDeserializer;
 import com.fasterxml.jackson.databind.module.SimpleModule;
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.ser.std.StdSerializer;
+import com.google.common.collect.Iterators;
 import io.signalbox.protocol.encryption.ContentExtractor;
 import io.signalbox.protocol.encryption.ContentRestorer;
 import java.io.IOException;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
@@ -84,69 +83,44 @@ public final class BlobReferenceModule extends SimpleModule {
    * user's key that resembles the marker is escaped with one more {@code ~}, so it cannot be
    * mistaken for a reference.
    */
-  @SuppressWarnings("ReferenceEquality") // Unchanged nodes are detected by identity.
   private static final class BlobReferenceCodec {
     private static final Pattern DIGEST = Pattern.compile("[0-9a-f]{64}");
 
     /** Escapes keys that resemble the marker. Returns the same tree if there are none. */
     static JsonNode escape(JsonNode node) {
-      return node.isContainerNode() ? renameKeys(node, key -> "~" + key, 1) : node;
+      return renameKeys(
+          BlobExternalizer.mapChildren(node, BlobReferenceCodec::escape), key -> "~" + key, 1);
     }
 
     /**
      * Turns encoded references into reference nodes and unescapes keys that resemble the marker.
      */
     static JsonNode decode(JsonNode node) {
-      return node.isContainerNode() ? renameKeys(node, key -> key.substring(1), 2) : node;
+      if (isReference(node)) {
+        String digest = node.get(BlobReference.MARKER_FIELD).textValue();
+        return new BlobReference(digest, node.get(BlobReference.BYTES_FIELD).longValue()).node();
+      }
+      return renameKeys(
+          BlobExternalizer.mapChildren(node, BlobReferenceCodec::decode),
+          key -> key.substring(1),
+          2);
     }
 
     /**
-     * Renames the keys that resemble the marker.
+     * Renames the node's own keys that resemble the marker.
      *
      * @param minTildes the minimum number of leading tildes of such a key
      */
     private static JsonNode renameKeys(JsonNode node, UnaryOperator<String> rename, int minTildes) {
-      if (minTildes == 2 && isReference(node)) {
-        String digest = node.get(BlobReference.MARKER_FIELD).textValue();
-        return new BlobReference(digest, node.get(BlobReference.BYTES_FIELD).longValue()).node();
-      }
-      if (node instanceof ObjectNode object) {
-        return renameKeys(object, rename, minTildes);
-      }
-      if (node instanceof ArrayNode array) {
-        for (int i = 0; i < array.size(); i++) {
-          JsonNode original = array.get(i);
-          JsonNode updated =
-              original.isContainerNode() ? renameKeys(original, rename, minTildes) : original;
-          if (updated != original) {
-            ArrayNode changed = JsonNodeFactory.instance.arrayNode(array.size());
-            array.forEach(item -> changed.add(renameKeys(item, rename, minTildes)));
-            return changed;
-          }
-        }
-      }
-      return node;
-    }
-
-    private static JsonNode renameKeys(
-        ObjectNode object, UnaryOperator<String> rename, int minTildes) {
-      boolean changes = false;
-      for (Map.Entry<String, JsonNode> field : object.properties()) {
-        JsonNode value = field.getValue();
-        if (resemblesMarker(field.getKey(), minTildes)
-            || (value.isContainerNode() && renameKeys(value, rename, minTildes) != value)) {
-          changes = true;
-          break;
-        }
-      }
-      if (!changes) {
-        return object;
+      if (!node.isObject()
+          || !Iterators.any(node.fieldNames(), it -> resemblesMarker(it, minTildes))) {
+        return node;
       }
       ObjectNode changed = JsonNodeFactory.instance.objectNode();
-      for (var field : object.properties()) {
+      for (var field : node.properties()) {
         String key = field.getKey();
         String renamed = resemblesMarker(key, minTildes) ? rename.apply(key) : key;
-        changed.set(renamed, renameKeys(field.getValue(), rename, minTildes));
+        changed.set(renamed, field.getValue());
       }
       return changed;
     }

@@ -2,7 +2,6 @@ package io.signalbox.protocol.blob;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.lang.reflect.Constructor;
-import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
@@ -77,12 +76,7 @@ public final class JsonValueWalker {
   private static void forEachComponent(Record record, Consumer<JsonNode> visitor) {
     for (Component part : SHAPES.get(record.getClass()).parts()) {
       if (part.mayHold()) {
-        try {
-          forEach(part.accessor().invoke(record), visitor);
-        } catch (ReflectiveOperationException e) {
-          throw new IllegalStateException(
-              "Could not read the components of " + record.getClass() + ".", e);
-        }
+        forEach(part.read(record), visitor);
       }
     }
   }
@@ -158,22 +152,26 @@ public final class JsonValueWalker {
       Object[] parts = new Object[shape.parts().size()];
       for (int i = 0; i < parts.length; i++) {
         Component part = shape.parts().get(i);
-        Object original = part.accessor().invoke(record);
+        Object original = part.read(record);
         Object updated = part.mayHold() ? mapAny(original, change) : original;
         changed |= updated != original;
         parts[i] = updated;
       }
       return changed ? shape.constructor().newInstance(parts) : record;
-    } catch (InvocationTargetException e) {
-      throw new IllegalStateException(
-          "Could not create a copy of " + record.getClass() + ".", e.getCause());
     } catch (ReflectiveOperationException e) {
-      throw new IllegalStateException(
-          "Could not read the components of " + record.getClass() + ".", e);
+      throw new IllegalStateException("Could not create a copy of " + record.getClass() + ".", e);
     }
   }
 
-  private record Component(Method accessor, boolean mayHold) {}
+  private record Component(Method accessor, boolean mayHold) {
+    Object read(Record record) {
+      try {
+        return accessor.invoke(record);
+      } catch (ReflectiveOperationException e) {
+        throw new IllegalStateException("Could not call " + accessor + ".", e);
+      }
+    }
+  }
 
   private record RecordShape(Constructor<?> constructor, List<Component> parts, boolean mayHold) {
     static RecordShape of(Class<?> type) {
