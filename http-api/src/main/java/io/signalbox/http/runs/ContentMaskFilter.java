@@ -17,6 +17,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 
 /**
@@ -51,6 +53,9 @@ public record ContentMaskFilter(ModuleClients modules) {
   /** The routes whose content cannot be traced to a workflow. */
   private static final Set<String> WITHOUT_RUN = Set.of("/v1/blobs/{digest}", "/v1/audit/report");
 
+  /** Searching this much text costs less than a switch to another thread. */
+  private static final int MAX_SHORT_LENGTH = 500;
+
   /** More text than this is searched in the {@link ComputePool}. */
   private static final int MAX_INLINE_LENGTH = 32_000;
 
@@ -60,20 +65,21 @@ public record ContentMaskFilter(ModuleClients modules) {
     CompletionStage<JsonNode> masked =
         showsRuns(call) ? maskWorkflows(call, body) : completedStage(body);
     if (showsContent(call.endpoint().pattern())) {
-      masked =
-          masked.thenApplyAsync(
-              it ->
-                  textLength(it) <= MAX_INLINE_LENGTH
-                      ? maskRecognized(call, it)
-                      : ComputePool.SHARED.callOrRefuse(
-                          call.tenant(), ComputePool.TIMEOUT, () -> maskRecognized(call, it)),
-              Thread::startVirtualThread);
+      long length = textLength(body);
+      UnaryOperator<JsonNode> search =
+          it ->
+              length <= MAX_INLINE_LENGTH
+                  ? maskRecognized(call, it)
+                  : ComputePool.SHARED.callOrRefuse(
+                      call.tenant(), ComputePool.TIMEOUT, () -> maskRecognized(call, it));
+      Executor thread = length <= MAX_SHORT_LENGTH ? Runnable::run : Thread::startVirtualThread;
+      masked = masked.thenApplyAsync(search, thread);
     }
     return masked.thenApply(response::withBody);
   }
 
   private static long textLength(JsonNode value) {
-    long length = value.isTextual() ? value.textValue().length() : 0;
+    long length = value.isTextual() ? value.textValue().length() : 1;
     for (JsonNode child : value) {
       length += textLength(child);
     }

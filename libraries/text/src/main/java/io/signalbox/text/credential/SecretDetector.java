@@ -87,9 +87,9 @@ public final class SecretDetector {
               "signalbox-key",
               "sb[ks]_[A-Za-z0-9_-]{43}|sb[acr]_[0-9a-f]{66,1000}|sbb_[0-9a-f]{64}|sbx?_[A-Za-z0-9]{6,}_[A-Za-z0-9]{20,}"));
 
-  /** Every format is at least eight characters without a space, and is not an ordinary word. */
+  /** Every format is at least eight characters without a space, and is no ordinary word or name. */
   private static final Pattern TOKEN =
-      Pattern.compile("(?<!\\S)(?![A-Za-z][a-z]{0,18}+[.,:;]?(?!\\S))\\S{8,}+");
+      Pattern.compile("(?<!\\S)(?![A-Za-z][a-z:/]{0,18}+[.,:;]?(?!\\S))\\S{8,}+");
 
   private static final Pattern KEY_BLOCK =
       Pattern.compile(
