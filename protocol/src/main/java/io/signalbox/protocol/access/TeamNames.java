@@ -21,8 +21,8 @@ public final class TeamNames {
 
   /** Returns the principal's team. Users, agents and the gateway's own callers have none. */
   public static Optional<String> of(String principal) {
-    Matcher matcher = PATTERN.matcher(principal);
-    return matcher.lookingAt() ? Optional.of(matcher.group(1)) : Optional.empty();
+    var service = Optional.of(principal).filter(it -> it.startsWith("service:"));
+    return service.map(PATTERN::matcher).filter(Matcher::lookingAt).map(it -> it.group(1));
   }
 
   /** Returns whether a principal can have a team of this name. */

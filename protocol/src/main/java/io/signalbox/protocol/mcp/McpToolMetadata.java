@@ -32,8 +32,11 @@ public final class McpToolMetadata {
 
   /** Returns how long a call may take. An MCP server's progress restarts the tool's timeout. */
   public static Duration maxDuration(ToolDefinition tool) {
+    if (!tool.kind().equals("mcp")) {
+      return tool.timeout();
+    }
     Duration extended = Comparators.min(tool.timeout().multipliedBy(MAX_TIMEOUTS), MAX_DURATION);
-    return tool.kind().equals("mcp") ? Comparators.max(tool.timeout(), extended) : tool.timeout();
+    return Comparators.max(tool.timeout(), extended);
   }
 
   /** Returns the current {@code _meta} of a tool or prompt. No model reads it, so it has no pin. */

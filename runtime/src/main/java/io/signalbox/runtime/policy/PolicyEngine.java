@@ -180,6 +180,9 @@ public final class PolicyEngine {
     @Override
     public PolicyCheckResult evaluate(PolicyRequest request) {
       PolicySet policies = request.rules().accessRules().policies();
+      if (policies.all().isEmpty()) {
+        return PolicyCheckResult.NONE;
+      }
       List<RuleEvaluation> findings = PolicyEngine.findings(request);
       List<PolicyCheckResult> results = new ArrayList<>();
       results.addAll(evaluateRules(request, policies, findings, true));

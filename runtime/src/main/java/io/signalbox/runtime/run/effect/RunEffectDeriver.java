@@ -53,6 +53,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** Derives the external effects of an event batch. All methods are pure. */
@@ -63,13 +64,12 @@ public final class RunEffectDeriver {
   public static List<RunEffect> of(
       RunId run, TenantRules rules, List<RunEvent> events, RunState before, RunState after) {
     TenantRules own = ReplayRules.of(rules, after.replay());
-    List<RunEffect> effects =
-        new ArrayList<>(WaitNotices.changed(run, events, before, after).toList());
+    List<RunEffect> effects = new ArrayList<>();
+    WaitNotices.changed(run, events, before, after).forEach(effects::add);
     WaitNotices.changedInChild(run, before, after).ifPresent(effects::add);
+    Consumer<RunEffect> add = it -> ReplayEffects.confine(after, it).forEach(effects::add);
     for (RunEvent event : events) {
-      of(run, own, event, before, stateFor(event, events, before, after))
-          .flatMap(it -> ReplayEffects.confine(after, it))
-          .forEach(effects::add);
+      of(run, own, event, before, stateFor(event, events, before, after)).forEach(add);
     }
     return effects;
   }

@@ -230,8 +230,7 @@ final class BatchPipeline {
         dependencies.slowDecisions().isKnownHeavy(pinned.digest(), cpuUsage)
             ? dependencies.interpreter().bounds().limits().maxBatchBytes()
             : 0;
-    if (!entity.memoryPermit.tryAcquire(
-        producedBytes + missing.stream().mapToLong(BlobReference::bytes).sum())) {
+    if (!entity.memoryPermit.tryAcquire(producedBytes + RunBlobCache.sizeOf(missing))) {
       return EFFECTS.noReply(); // The entity is flushed again once memory is available.
     }
     if (!missing.isEmpty()) {
@@ -395,6 +394,7 @@ final class BatchPipeline {
       TenantRules rules,
       InternalRunCommand.WriteFork copy) {
     useDefinition(copy.definition());
+    entity.memoryMonitor.onRecovered(updated.state());
     entity.blobCache.clear();
     // Start from an empty state, so that no work of the source run is cancelled.
     RunEffectDeriver.of(run, rules, copy.events(), RunState.UNSTARTED, updated.state())

@@ -1,7 +1,6 @@
 package io.signalbox.runtime.run.entity;
 
 import io.signalbox.protocol.RunId;
-import io.signalbox.protocol.blob.JsonMemoryEstimator;
 import io.signalbox.protocol.definition.WorkflowDefinition;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunEventBatch;
@@ -116,7 +115,6 @@ record BatchProcessor(RunId run, RunDependencies dependencies, RunBlobCache blob
     List<RunEvent> events = new ArrayList<>();
     List<RunInput> handled = new ArrayList<>();
     List<RunResponder.PendingReply> replies = new ArrayList<>();
-    JsonMemoryEstimator weight = new JsonMemoryEstimator();
     RunState state = blobCache.resolve(persisted);
     long bytes = 0;
     boolean unfinished = false;
@@ -137,7 +135,7 @@ record BatchProcessor(RunId run, RunDependencies dependencies, RunBlobCache blob
                   replies.add(
                       new RunResponder.PendingReply(
                           replyTo, pending.input(), decision.refusal(), decision.jobAnswer())));
-      bytes = weight.add(decision.events());
+      bytes += decision.bytes();
       if (isFull.getAsBoolean()
           || events.size() >= bounds.eventsPerBatch()
           || bytes >= bounds.limits().maxBatchBytes()) {

@@ -11,7 +11,6 @@ import io.signalbox.protocol.run.RunEventBatch;
 import io.signalbox.runtime.run.interpreter.decision.RunInput;
 import io.signalbox.runtime.run.state.RunState;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
@@ -68,10 +67,7 @@ final class RunBlobCache {
     }
     long sum = 0;
     for (int i = 0; i < inputs.size(); i++) {
-      sum +=
-          BlobExternalizer.findReferences(inputs.get(i)).stream()
-              .mapToLong(BlobReference::bytes)
-              .sum();
+      sum += sizeOf(BlobExternalizer.findReferences(inputs.get(i)));
       if (i > 0 && sum > MAX_BYTES) {
         return i;
       }
@@ -79,10 +75,17 @@ final class RunBlobCache {
     return inputs.size();
   }
 
+  static long sizeOf(Set<BlobReference> blobs) {
+    long sum = 0;
+    for (BlobReference blob : blobs) {
+      sum += blob.bytes();
+    }
+    return sum;
+  }
+
   /** Returns the blobs that must be fetched before these inputs can be decided. */
   Set<BlobReference> missing(RunEntity.PersistedRun persisted, List<RunInput> inputs) {
-    Set<BlobReference> needed = new HashSet<>();
-    inputs.forEach(input -> needed.addAll(BlobExternalizer.findReferences(input)));
+    Set<BlobReference> needed = BlobExternalizer.findReferences(inputs);
     if (persisted.claimed() && !isResolved(persisted.state())) {
       needed.addAll(BlobExternalizer.findReferences(persisted.state()));
     }

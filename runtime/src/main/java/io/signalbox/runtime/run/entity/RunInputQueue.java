@@ -1,5 +1,6 @@
 package io.signalbox.runtime.run.entity;
 
+import com.google.common.collect.Lists;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.job.JobRequest;
@@ -11,7 +12,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
@@ -98,7 +98,7 @@ final class RunInputQueue {
   }
 
   List<RunInput> inputs() {
-    return queue.stream().map(PendingInput::input).toList();
+    return List.copyOf(Lists.transform(queue, PendingInput::input));
   }
 
   /** Returns a copy of the oldest entries, which another thread may read. */
@@ -116,19 +116,17 @@ final class RunInputQueue {
 
   /** Returns the oldest queued input of this type. */
   <T extends RunInput> Optional<T> find(Class<T> type) {
-    return all(type).findFirst();
+    for (PendingInput pending : queue) {
+      if (type.isInstance(pending.input())) {
+        return Optional.of(type.cast(pending.input()));
+      }
+    }
+    return Optional.empty();
   }
 
   /** Returns the catalog version that a queued start requires, or 0 if there is none. */
   long requiredCatalogVersion() {
-    return all(RunInput.Start.class)
-        .flatMap(start -> start.command().catalog().stream())
-        .findFirst()
-        .orElse(0L);
-  }
-
-  private <T extends RunInput> Stream<T> all(Class<T> type) {
-    return queue.stream().map(PendingInput::input).filter(type::isInstance).map(type::cast);
+    return find(RunInput.Start.class).flatMap(it -> it.command().catalog()).orElse(0L);
   }
 
   /** Replaces a queued recovery with one that knows more about the calls in flight. */

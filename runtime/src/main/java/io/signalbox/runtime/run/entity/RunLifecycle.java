@@ -29,7 +29,7 @@ record RunLifecycle(RunEntityComponents entity, BatchPipeline pipeline) {
     entity.passivation.startIdleTimer();
     entity.suspender.onRecovered();
     // This also counts an ended run that is only being read.
-    entity.memoryMonitor.measure(state);
+    entity.memoryMonitor.onRecovered(state);
     if (RunActivity.isActive(state)) {
       entity.effectRepeater.onRecovered();
       if (entity.dependencies.crashLoopDetector().isSuspect(entity.run)) {

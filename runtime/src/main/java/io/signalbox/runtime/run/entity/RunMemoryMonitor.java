@@ -39,7 +39,14 @@ final class RunMemoryMonitor {
     this.maxBytes = maxBytes;
     this.accounting = accounting;
     this.evict = evict;
-    this.upperBound = maxBytes + 1; // The size of a recovered run is not known yet.
+  }
+
+  /** Counts a recovered run. The size of its resolved values is not known yet. */
+  void onRecovered(RunState resident) {
+    if (resident.begun().isPresent()) {
+      upperBound = maxBytes + 1;
+      measure(resident);
+    }
   }
 
   /**

@@ -174,8 +174,9 @@ final class RunResponder {
   /** Refuses the forks and migrations that a stopping entity cannot finish. None was journalled. */
   void abandonReads() {
     String detail =
-        "Run %s is being moved or unloaded, so the request had no effect. Retry shortly."
-            .formatted(run.id());
+        "Run "
+            + run.id()
+            + " is being moved or unloaded, so the request had no effect. Retry shortly.";
     RunReply refusal = new RunReply.Refused(new Refusal.TooBusy(detail, Duration.ofSeconds(1)));
     awaitingRead.forEach(caller -> caller.tell(refusal));
     awaitingRead.clear();

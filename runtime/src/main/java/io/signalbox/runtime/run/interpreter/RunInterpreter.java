@@ -41,9 +41,10 @@ public record RunInterpreter(
     this(bounds, secretExists, () -> FormatLevel.NEWEST);
   }
 
-  /** The events to journal, the state after them, and possibly a refusal for the caller. */
+  /** The events to journal, their heap size, the state after them, and possibly a refusal. */
   public record Decision(
       List<RunEvent> events,
+      long bytes,
       RunState state,
       Optional<Refusal> refusal,
       boolean unfinished,
@@ -53,7 +54,7 @@ public record RunInterpreter(
     }
 
     static Decision refused(RunState unchanged, Refusal refusal) {
-      return new Decision(List.of(), unchanged, Optional.of(refusal), false, Optional.empty());
+      return new Decision(List.of(), 0, unchanged, Optional.of(refusal), false, Optional.empty());
     }
   }
 
@@ -156,6 +157,7 @@ public record RunInterpreter(
     new AbandonedCallHandler(context).onDue();
     List<RunEvent> events = context.events();
     context.actions().add(events, context.now());
-    return new Decision(events, context.state(), Optional.empty(), !finished, context.jobAnswer());
+    return new Decision(
+        events, context.bytes(), context.state(), Optional.empty(), !finished, context.jobAnswer());
   }
 }

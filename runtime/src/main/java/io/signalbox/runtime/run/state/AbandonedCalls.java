@@ -25,7 +25,9 @@ public final class AbandonedCalls {
 
   /** Returns the execution of the abandoned call with this key. */
   public static Optional<TaskExecution> find(RunState state, String key) {
-    return all(state).filter(it -> of(it).call().key().equals(key)).findFirst();
+    return state.index().abandoned().isEmpty()
+        ? Optional.empty()
+        : all(state).filter(it -> of(it).call().key().equals(key)).findFirst();
   }
 
   /** Returns the state of an execution that {@link #all} or {@link #find} has returned. */

@@ -45,14 +45,16 @@ public final class AgentCallHistory {
 
   /** Returns the call with this key if it can still continue. */
   static Optional<UnsettledCall> findOpen(RunState state, String key) {
-    return all(state).values().stream()
-        .flatMap(List::stream)
-        .filter(it -> it.hasOpenKey(key))
-        .map(
-            it ->
-                new UnsettledCall(
-                    it.id(), it.task(), it.open().orElseThrow(), Optional.empty(), false))
-        .findFirst();
+    for (List<RetainedAgentCall> calls : all(state).values()) {
+      for (RetainedAgentCall it : calls) {
+        if (it.hasOpenKey(key)) {
+          return Optional.of(
+              new UnsettledCall(
+                  it.id(), it.task(), it.open().orElseThrow(), Optional.empty(), false));
+        }
+      }
+    }
+    return Optional.empty();
   }
 
   /** Keeps the agents' calls among these removed executions. A job keeps its own history. */

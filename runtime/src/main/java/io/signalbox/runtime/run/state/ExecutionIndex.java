@@ -103,13 +103,10 @@ public record ExecutionIndex(
   }
 
   private ExecutionIndex plus(TaskExecution execution, int sign) {
+    long id = execution.id();
     TreePSet<Due> nextDueTimes = dueTimes;
-    for (Due due : dueTimesOf(execution)) {
-      nextDueTimes = sign > 0 ? nextDueTimes.plus(due) : nextDueTimes.minus(due);
-    }
-    TreePSet<Long> nextRunnable = runnable;
-    if (isRunnable(execution)) {
-      nextRunnable = sign > 0 ? runnable.plus(execution.id()) : runnable.minus(execution.id());
+    for (Optional<Instant> at : List.of(execution.deadline(), DueTimes.dueTime(execution.work()))) {
+      nextDueTimes = at.isEmpty() ? nextDueTimes : plus(nextDueTimes, new Due(at.get(), id), sign);
     }
     PMap<Long, Integer> nextBlocked = blockedToolCalls;
     if (execution.asked().isPresent() && isBlocked(execution.work())) {
@@ -121,22 +118,17 @@ public record ExecutionIndex(
     }
     return new ExecutionIndex(
         nextDueTimes,
-        nextRunnable,
+        isRunnable(execution) ? plus(runnable, id, sign) : runnable,
         nextBlocked,
         busy + (busy(execution) ? sign : 0),
         agents + (isAgentCall(execution.work()) ? sign : 0),
         externalWaits + (waitsExternally(execution.work()) ? sign : 0),
         children + (ChildRunEventApplier.involvesChildRun(execution.work()) ? sign : 0),
-        execution.work() instanceof TaskState.Abandoned
-            ? (sign > 0 ? abandoned.plus(execution.id()) : abandoned.minus(execution.id()))
-            : abandoned);
+        execution.work() instanceof TaskState.Abandoned ? plus(abandoned, id, sign) : abandoned);
   }
 
-  private static List<Due> dueTimesOf(TaskExecution execution) {
-    List<Due> found = new ArrayList<>(2);
-    execution.deadline().ifPresent(at -> found.add(new Due(at, execution.id())));
-    DueTimes.dueTime(execution.work()).ifPresent(at -> found.add(new Due(at, execution.id())));
-    return found.size() == 2 && found.get(0).equals(found.get(1)) ? found.subList(0, 1) : found;
+  private static <T> TreePSet<T> plus(TreePSet<T> set, T item, int sign) {
+    return sign > 0 ? set.plus(item) : set.minus(item);
   }
 
   /** Returns whether the interpreter can advance the execution without external input. */

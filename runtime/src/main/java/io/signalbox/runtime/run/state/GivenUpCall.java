@@ -21,7 +21,8 @@ public record GivenUpCall(long id, String task, String key, int attempt) {
 
   /** Returns the call with this key, unless it has been settled since. */
   public static Optional<GivenUpCall> find(RunState state, String key) {
-    return all(state).filter(it -> it.key.equals(key)).findFirst();
+    Optional<List<GivenUpCall>> calls = state.begun().flatMap(RunStartInfo::givenUp);
+    return calls.flatMap(all -> all.stream().filter(it -> it.key.equals(key)).findFirst());
   }
 
   /** Remembers or forgets a call, given the state before the event. */

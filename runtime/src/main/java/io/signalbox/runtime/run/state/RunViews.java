@@ -84,17 +84,14 @@ public final class RunViews {
         state.usage(),
         startInfo.parent(),
         startInfo.forkedFrom(),
-        compensation(state),
+        compensation(state.saga(), live),
         Optional.of(startInfo.owner().withoutCauses()),
         startInfo.starter().people());
   }
 
-  private static Optional<RunView.Compensation> compensation(RunState state) {
-    SagaState saga = state.saga();
-    long running =
-        state.live().values().stream()
-            .filter(execution -> execution.work() instanceof TaskState.Undo)
-            .count();
+  private static Optional<RunView.Compensation> compensation(
+      SagaState saga, List<TaskExecution> live) {
+    long running = live.stream().filter(it -> it.work() instanceof TaskState.Undo).count();
     if (saga.cause().isEmpty()
         && saga.completed() == 0
         && saga.failures().isEmpty()

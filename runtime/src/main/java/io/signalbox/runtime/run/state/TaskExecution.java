@@ -3,7 +3,6 @@ package io.signalbox.runtime.run.state;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.SessionId;
 import java.time.Instant;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -71,7 +70,7 @@ public record TaskExecution(
         input,
         startedAt,
         deadline,
-        Collections.emptySortedSet(),
+        TreePSet.<Long>empty(Comparator.naturalOrder()),
         asked,
         work,
         Optional.empty(),

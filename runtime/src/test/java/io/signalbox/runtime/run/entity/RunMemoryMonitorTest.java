@@ -36,8 +36,16 @@ class RunMemoryMonitorTest {
   @Test
   void exceedingTheMemoryLimitIsDetected() {
     RunSimulator play = holding(200_000);
-    assertThat(growth(100_000).afterBatch(play.state, play.state, 0).orElseThrow().bytes())
+    assertThat(growth(100_000).afterBatch(play.state, play.state, 200_000).orElseThrow().bytes())
         .isBetween(200_000L, 210_000L);
+  }
+
+  @Test
+  void aRecoveredRunIsMeasuredEvenIfItDoesNotGrow() {
+    RunSimulator play = holding(200_000);
+    RunMemoryMonitor monitor = growth(100_000);
+    monitor.onRecovered(play.state);
+    assertThat(monitor.afterBatch(play.state, play.state, 0)).isPresent();
   }
 
   @Test

@@ -215,6 +215,11 @@ public final class DecisionContext {
     bytes = weight.add(event);
   }
 
+  /** Returns the estimated heap size of the events. */
+  public long bytes() {
+    return bytes;
+  }
+
   public List<RunEvent> events() {
     return List.copyOf(events);
   }

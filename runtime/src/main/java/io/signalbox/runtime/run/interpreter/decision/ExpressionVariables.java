@@ -2,7 +2,11 @@ package io.signalbox.runtime.run.interpreter.decision;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.IntNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.base.Suppliers;
+import com.google.common.collect.ForwardingMap;
+import com.google.common.collect.ImmutableMap;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.definition.WorkflowDefinition;
@@ -17,7 +21,9 @@ import io.signalbox.runtime.run.state.TaskExecution;
 import io.signalbox.runtime.run.state.TaskState;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,11 +44,7 @@ public record ExpressionVariables(RunId run, WorkflowDefinition definition, RunS
     bind(execution, variables);
     variables.put("context", state.context());
     variables.put("runtime", RUNTIME);
-    ObjectNode workflow = workflow();
-    if (RunViews.isCrew(state) && !state.failedUsage().equals(Usage.NONE)) {
-      workflow.set("failedUsage", Json.tree(state.failedUsage()));
-    }
-    variables.put("workflow", workflow);
+    variables.put("workflow", lazy(this::workflow));
     SecretBindings.bind(variables, definition, SecretBindings.tag(state));
     return variables;
   }
@@ -55,7 +57,7 @@ public record ExpressionVariables(RunId run, WorkflowDefinition definition, RunS
     variables.put("input", execution.input());
     WorkflowStep step = definition.steps().get(execution.task());
     if (step != null) {
-      variables.put("task", task(step, execution.rawInput(), execution.startedAt()));
+      variables.put("task", lazy(() -> task(step, execution.rawInput(), execution.startedAt())));
       bindExtendedTask(state.live().get(execution.parent()), variables);
       SecretBindings.authenticating(step)
           .ifPresent(call -> SecretBindings.bindAuthorization(variables, call, state));
@@ -83,7 +85,7 @@ public record ExpressionVariables(RunId run, WorkflowDefinition definition, RunS
       TaskExecution parent, WorkflowStep step, JsonNode raw, Instant now) {
     Map<String, JsonNode> variables = inside(parent);
     variables.put("input", raw);
-    variables.put("task", task(step, raw, now));
+    variables.put("task", lazy(() -> task(step, raw, now)));
     bindExtendedTask(parent, variables);
     return variables;
   }
@@ -94,7 +96,8 @@ public record ExpressionVariables(RunId run, WorkflowDefinition definition, RunS
     WorkflowStep step = definition.steps().get(execution.task());
     if (step != null) {
       variables.put(
-          "task", task(step, execution.rawInput(), execution.startedAt()).set("output", raw));
+          "task",
+          lazy(() -> task(step, execution.rawInput(), execution.startedAt()).set("output", raw)));
       bindExtendedTask(state.live().get(execution.parent()), variables);
     }
     variables.put("output", raw);
@@ -172,11 +175,34 @@ public record ExpressionVariables(RunId run, WorkflowDefinition definition, RunS
     }
   }
 
+  /** Returns an object that is built when it is first read, because few expressions read it. */
+  private static ObjectNode lazy(Supplier<ObjectNode> builder) {
+    Supplier<Map<String, JsonNode>> fields =
+        Suppliers.memoize(
+            () -> new LinkedHashMap<>(ImmutableMap.copyOf(builder.get().properties())));
+    return new ObjectNode(
+        JsonNodeFactory.instance,
+        new ForwardingMap<>() {
+          @Override
+          protected Map<String, JsonNode> delegate() {
+            return fields.get();
+          }
+        });
+  }
+
   private ObjectNode workflow() {
-    return state
-        .begun()
-        .map(it -> workflow(run, definition, it.input(), it.at()).put("startedBy", it.startedBy()))
-        .orElseGet(() -> Json.object().put("id", run.id()).set("definition", definition.source()));
+    ObjectNode workflow =
+        state
+            .begun()
+            .map(
+                it ->
+                    workflow(run, definition, it.input(), it.at()).put("startedBy", it.startedBy()))
+            .orElseGet(
+                () -> Json.object().put("id", run.id()).set("definition", definition.source()));
+    if (RunViews.isCrew(state) && !state.failedUsage().equals(Usage.NONE)) {
+      workflow.set("failedUsage", Json.tree(state.failedUsage()));
+    }
+    return workflow;
   }
 
   private static ObjectNode workflow(

@@ -47,7 +47,8 @@ final class ExtensionSelector {
 
   /** Returns whether extension tasks must run after this task, which has its raw output. */
   static boolean hasAfterTasks(WorkflowDefinition definition, TaskExecution execution) {
-    return !(execution.work() instanceof TaskState.Extending)
+    return execution.extensions().isPresent()
+        && !(execution.work() instanceof TaskState.Extending)
         && taskLists(definition, execution, true).findAny().isPresent();
   }
 
