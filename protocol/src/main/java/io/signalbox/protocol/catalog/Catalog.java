@@ -66,6 +66,10 @@ public interface Catalog {
    */
   CompletionStage<?> require(String tenant, String kind, String name);
 
+  default CompletionStage<?> requireTool(String tenant, String tool) {
+    return require(tenant, ResourceId.TOOL, tool);
+  }
+
   /** Lists the latest version of each resource of a kind, newest first. */
   CompletionStage<Page> list(String tenant, String kind, int limit, Optional<String> cursor);
 

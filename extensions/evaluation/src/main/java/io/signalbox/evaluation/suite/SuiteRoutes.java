@@ -111,8 +111,7 @@ public record SuiteRoutes(SuiteAccess access, CaseSaver saver, CheckExpressions 
   private boolean isRegistered(ApiCall call, String tool) {
     try {
       var _ =
-          Blocking.await(
-              expressions.modules().catalogFor(call).require(call.tenant(), ResourceId.TOOL, tool));
+          Blocking.await(expressions.modules().catalogFor(call).requireTool(call.tenant(), tool));
       return true;
     } catch (ProblemException problem) {
       if (problem.status() >= 500) {

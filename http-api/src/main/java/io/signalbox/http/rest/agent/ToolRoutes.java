@@ -13,7 +13,6 @@ import io.signalbox.http.rest.access.ApiKeyRoutes;
 import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.http.runs.SingleTaskRunner;
 import io.signalbox.protocol.Json;
-import io.signalbox.protocol.reference.ResourceId;
 import io.signalbox.protocol.run.RunView;
 import io.signalbox.protocol.support.json.JsonFieldReader;
 import java.util.List;
@@ -38,7 +37,7 @@ public record ToolRoutes(ModuleClients modules, SingleTaskRunner taskRunner) {
     fields.validate();
     ObjectNode input = Json.object().put("tool", name);
     input.set("arguments", arguments);
-    var tool = modules.catalogFor(call).require(call.tenant(), ResourceId.TOOL, name);
+    var tool = modules.catalogFor(call).requireTool(call.tenant(), name);
     return tool.thenCompose(_ -> onBehalfOf(call, name, onBehalfOf))
         .thenCompose(actFor -> taskRunner.run(actFor, "call-tool", input, ToolRoutes::result));
   }
