@@ -77,20 +77,20 @@ class CountBudgetsJourney {
 
   @Test
   void aFirstTurnWithAToolCall() throws Exception {
-    check(count(this::firstTurn), new SqlCounts(32, 10), new SqlCounts(26, 1), 10_280);
+    check(count(this::firstTurn), new SqlCounts(22, 10), new SqlCounts(26, 1), 10_280);
   }
 
   @Test
   void aLaterTurnWithAToolCall() throws Exception {
     var counts =
         counter.count(this::firstTurn, () -> AgentScript.TURN.takeTurn(client, session, 1));
-    check(counts, new SqlCounts(31, 10), new SqlCounts(26, 1), 9_980);
+    check(counts, new SqlCounts(21, 10), new SqlCounts(26, 1), 9_980);
   }
 
   @Test
   void aTurnWithAMessageToAnotherAgent() throws Exception {
     var counts = count(() -> AgentScript.MESSAGE.takeTurn(client, ++session, 0));
-    check(counts, new SqlCounts(43, 13), new SqlCounts(26, 1), 14_210);
+    check(counts, new SqlCounts(30, 13), new SqlCounts(26, 1), 14_210);
   }
 
   @Test
