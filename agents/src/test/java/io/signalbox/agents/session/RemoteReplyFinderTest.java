@@ -49,8 +49,8 @@ class RemoteReplyFinderTest {
     }
 
     @Override
-    public CompletionStage<Optional<Owner>> loadOwner(SessionId session) {
-      return CompletableFuture.completedStage(Optional.empty());
+    public CompletionStage<Map<SessionId, Owner>> loadOwners(List<SessionId> sessions) {
+      return CompletableFuture.completedStage(Map.of());
     }
 
     @Override

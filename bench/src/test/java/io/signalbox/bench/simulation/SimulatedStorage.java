@@ -14,7 +14,6 @@ import io.signalbox.protocol.blob.JsonBlob;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -35,7 +34,7 @@ record SimulatedStorage(SimulatedCluster cluster) implements SessionJournalReade
   }
 
   @Override
-  public CompletionStage<Optional<Owner>> loadOwner(SessionId session) {
+  public CompletionStage<Map<SessionId, Owner>> loadOwners(List<SessionId> sessions) {
     throw new UnsupportedOperationException("The owners of sessions are not simulated.");
   }
 

@@ -34,14 +34,14 @@ class SessionOwnerLookupTest {
           JdbcSessionJournals.create(
               new Database(pool, Runnable::run), ContentKeyStore.disabled(), batches::add);
 
-      var unused = journals.loadOwner(SessionId.parse("t|ada|unused"));
-      var invalid = journals.loadOwner(SessionId.parse("t|ada|a\0"));
-      var used = journals.loadOwner(SessionId.parse("t|ada|s"));
+      var unused = journals.loadOwners(List.of(SessionId.parse("t|ada|unused")));
+      var invalid = journals.loadOwners(List.of(SessionId.parse("t|ada|a\0")));
+      var used = journals.loadOwners(List.of(SessionId.parse("t|ada|s")));
       assertThat(batches).hasSize(1);
       batches.getFirst().run();
 
       assertThat(Blocking.await(unused)).isEmpty();
-      assertThat(Blocking.await(used)).contains(Owner.ADMINISTRATORS);
+      assertThat(Blocking.await(used)).containsValue(Owner.ADMINISTRATORS);
       assertThatThrownBy(() -> Blocking.await(invalid)).hasMessageContaining("NUL");
     }
   }

@@ -16,11 +16,13 @@ import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.agent.SessionJournalReader;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.protocol.tool.InternalTools;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
@@ -121,8 +123,10 @@ public record SessionLocator(SessionJournalReader journals) {
       ApiCall call, String agent, String name, Owner owner, Predicate<Owner> acceptsOther) {
     SessionId own = new SessionId(call.tenant(), agent, OwnedNames.of(name, owner));
     SessionId plain = new SessionId(call.tenant(), agent, OwnedNames.plain(name));
-    BiFunction<Optional<Owner>, Optional<Owner>, Located> choose =
-        (stored, first) -> {
+    Function<Map<SessionId, Owner>, Located> choose =
+        owners -> {
+          Optional<Owner> stored = Optional.ofNullable(owners.get(own));
+          Optional<Owner> first = Optional.ofNullable(owners.get(plain));
           if (stored.isPresent() || owner.endUser().isPresent()) {
             var team =
                 stored.flatMap(Owner::team).filter(_ -> owner.endUser().isEmpty()).or(owner::team);
@@ -142,7 +146,7 @@ public record SessionLocator(SessionJournalReader journals) {
               ? new Located(plain, first.get())
               : new Located(own, owner);
         };
-    return journals.loadOwner(own).thenCombine(journals.loadOwner(plain), choose);
+    return journals.loadOwners(List.of(own, plain)).thenApply(choose);
   }
 
   /** The workflows of every namespace can write to a plain name, unless teams are separated. */

@@ -7,6 +7,7 @@ import io.signalbox.protocol.access.Visibility;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
@@ -23,11 +24,11 @@ public interface SessionJournalReader {
 
   /** Returns the owner of a session that has a history. */
   default Optional<Owner> findOwner(SessionId session) {
-    return Blocking.await(loadOwner(session));
+    return Optional.ofNullable(Blocking.await(loadOwners(List.of(session))).get(session));
   }
 
   /** Like {@link #findOwner}, but does not block. Concurrent requests share a statement. */
-  CompletionStage<Optional<Owner>> loadOwner(SessionId session);
+  CompletionStage<Map<SessionId, Owner>> loadOwners(List<SessionId> sessions);
 
   /** Returns the oldest 500 visible sessions that are paused or hold an undelivered message. */
   List<HaltedSession> findHalted(String tenant, Visibility visibility);

@@ -1,5 +1,6 @@
 package io.signalbox.runtime.view;
 
+import com.google.common.collect.Maps;
 import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.SessionId;
@@ -25,7 +26,9 @@ import java.sql.SQLException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -33,7 +36,9 @@ import java.util.concurrent.Executor;
 
 /** Reads the rows of sessions directly from the journal. */
 public record JdbcSessionJournals(
-    Database database, ContentKeyStore keys, StatementBatcher<SessionId, Optional<Owner>> owners)
+    Database database,
+    ContentKeyStore keys,
+    StatementBatcher<List<SessionId>, Map<SessionId, Owner>> owners)
     implements SessionJournalReader {
   private static final int PAGE_SIZE = 200;
   private static final SessionEventBatch DELETED_ROW =
@@ -97,37 +102,37 @@ public record JdbcSessionJournals(
   }
 
   @Override
-  public CompletionStage<Optional<Owner>> loadOwner(SessionId session) {
+  public CompletionStage<Map<SessionId, Owner>> loadOwners(List<SessionId> sessions) {
     // No stored name has this character, and it would fail the statement for all other callers.
-    if (session.text().indexOf('\0') >= 0) {
+    if (sessions.stream().anyMatch(it -> it.text().indexOf('\0') >= 0)) {
       return CompletableFuture.failedStage(
           RefusalException.invalid(
               "The name of an agent or a session cannot contain the character NUL."));
     }
     return owners
-        .submit(session)
+        .submit(sessions)
         .exceptionallyCompose(it -> CompletableFuture.failedStage(Database.refusalFor(it)));
   }
 
   /** The first row nearly always names the owner, so few sessions need a search of their own. */
-  private static List<Optional<Owner>> findOwners(Connection connection, List<SessionId> sessions)
-      throws SQLException {
-    List<Optional<Owner>> found =
-        new ArrayList<>(Collections.nCopies(sessions.size(), Optional.empty()));
+  private static List<Map<SessionId, Owner>> findOwners(
+      Connection connection, List<List<SessionId>> requests) throws SQLException {
+    List<SessionId> sessions = requests.stream().flatMap(List::stream).toList();
+    Map<SessionId, Owner> found = new HashMap<>();
     Sql.RowHandler collect =
         row -> {
-          int index = row.getInt("n") - 1;
-          SessionId session = sessions.get(index);
+          SessionId session = sessions.get(row.getInt("n") - 1);
           var owner =
               Optional.ofNullable(row.getBytes("first_row")).flatMap(it -> ownerIn(session, it));
-          found.set(index, owner.isPresent() ? owner : findOwner(connection, session));
+          owner = owner.isPresent() ? owner : findOwner(connection, session);
+          owner.ifPresent(it -> found.put(session, it));
         };
     Sql.forEach(
         connection,
         OLDEST_ROWS,
         collect,
         sessions.stream().map(it -> "session|" + it.text()).toList());
-    return found;
+    return requests.stream().map(it -> Maps.filterKeys(found, it::contains)).toList();
   }
 
   /** Reads the row without its encrypted content. */
