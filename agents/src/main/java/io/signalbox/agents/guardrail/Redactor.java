@@ -18,6 +18,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -85,12 +86,10 @@ public final class Redactor {
   public static List<DetectorMatch> outsidePseudonyms(String text, List<DetectorMatch> hits) {
     List<MatchResult> pseudonyms =
         hits.isEmpty() ? List.of() : PseudonymStore.PSEUDONYM.matcher(text).results().toList();
-    return hits.stream()
-        .filter(
-            hit ->
-                pseudonyms.stream()
-                    .noneMatch(it -> it.start() <= hit.start() && hit.end() <= it.end()))
-        .toList();
+    Predicate<DetectorMatch> isOutside =
+        hit ->
+            pseudonyms.stream().noneMatch(it -> it.start() <= hit.start() && hit.end() <= it.end());
+    return hits.stream().filter(isOutside).toList();
   }
 
   /** Fits the matches to JSON, and merges overlapping ones so that no part of either is visible. */

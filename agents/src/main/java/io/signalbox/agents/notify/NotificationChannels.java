@@ -163,11 +163,9 @@ public record NotificationChannels(
 
   void requireSuccess(OutboundResponse response, String receiver) throws CallException {
     if (!response.isSuccess()) {
-      throw CallException.failed(
-          "communication",
-          response.status(),
-          receiver + " answered " + response.status(),
-          RetryAfterHeader.of(response, clock.instant()));
+      String detail = receiver + " answered " + response.status();
+      var retryAfter = RetryAfterHeader.of(response, clock.instant());
+      throw CallException.failed("communication", response.status(), detail, retryAfter);
     }
   }
 

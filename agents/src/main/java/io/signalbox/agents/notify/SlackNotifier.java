@@ -3,7 +3,6 @@ package io.signalbox.agents.notify;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.signalbox.agents.tool.http.OutboundResponse;
 import io.signalbox.agents.tool.http.ResponseBodyParser;
 import io.signalbox.agents.tool.outcome.OutcomeClassifier;
 import io.signalbox.agents.tool.support.CallException;
@@ -70,12 +69,11 @@ record SlackNotifier(NotificationChannels channels, URI defaultBaseUrl) {
   private JsonNode call(String method, JsonNode body, Notification notification)
       throws CallException {
     String base = notification.channel().config().path("baseUrl").asText(defaultBaseUrl.toString());
-    OutboundResponse response =
-        channels.post(
-            URI.create(base.replaceAll("/+$", "") + "/" + method),
-            NotificationChannels.bytes(body),
-            Map.of("Authorization", List.of("Bearer " + channels.secret(notification, "token"))),
-            notification);
+    URI uri = URI.create(base.replaceAll("/+$", "") + "/" + method);
+    byte[] bytes = NotificationChannels.bytes(body);
+    String bearer = "Bearer " + channels.secret(notification, "token");
+    var response =
+        channels.post(uri, bytes, Map.of("Authorization", List.of(bearer)), notification);
     channels.requireSuccess(response, "Slack");
     JsonNode result = ResponseBodyParser.json(response, OutcomeClassifier.WRITE);
     if (!result.path("ok").asBoolean(false)) {

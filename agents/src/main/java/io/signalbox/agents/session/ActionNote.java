@@ -74,11 +74,10 @@ record ActionNote(String id, String turn, Stage stage, String text, boolean own,
       return state;
     }
     List<ActionNote> notes = new ArrayList<>(state.history().notes());
-    changed.ifPresent(
-        note -> {
-          notes.removeIf(it -> it.id.equals(note.id));
-          notes.add(note);
-        });
+    if (changed.isPresent()) {
+      notes.removeIf(it -> it.id.equals(changed.get().id));
+      notes.add(changed.get());
+    }
     List<ActionNote> kept = new ArrayList<>();
     for (int i = Math.max(0, notes.size() - MAX_NOTES); i < notes.size(); i++) {
       ActionNote it = notes.get(i);

@@ -124,10 +124,8 @@ record AgentExchange(
 
   boolean hasFailedDelegation() {
     return settled().stream()
-        .anyMatch(
-            it ->
-                InternalTools.isDelegation(it.call().tool())
-                    && !(it.outcome() instanceof Outcome.Succeeded));
+        .filter(it -> InternalTools.isDelegation(it.call().tool()))
+        .anyMatch(it -> !(it.outcome() instanceof Outcome.Succeeded));
   }
 
   String caller() {

@@ -187,13 +187,10 @@ record ChatActionLoader(SessionState state) {
 
   /** A run that is retried sends its message again, and the newest turn then has its actions. */
   private Optional<String> findTurn(Action action) {
-    return Stream.concat(
-            state.open().stream()
-                .filter(it -> it.received().run().id().equals(action.request()))
-                .map(AgentExchange::key),
-            state.answered().reversed().stream()
-                .filter(it -> it.run().id().equals(action.request()))
-                .map(SessionState.Answered::key))
+    Predicate<RunId> isRequest = run -> run.id().equals(action.request());
+    var open = state.open().stream().filter(it -> isRequest.test(it.received().run()));
+    var answered = state.answered().reversed().stream().filter(it -> isRequest.test(it.run()));
+    return Stream.concat(open.map(AgentExchange::key), answered.map(SessionState.Answered::key))
         .findFirst();
   }
 
@@ -201,15 +198,14 @@ record ChatActionLoader(SessionState state) {
     Action action = details.action();
     JsonNode requested =
         details.request().map(RunEvent.ToolRequested::arguments).orElse(details.arguments());
+    var edited =
+        Optional.of(details.arguments())
+            .filter(it -> !it.equals(requested))
+            .map(SessionWait::bounded);
+    boolean isOwn = details.request().filter(it -> it.session().equals(state.id())).isPresent();
     var call =
         new SessionEvent.ActionCall(
-            action.tool(),
-            SessionWait.bounded(requested),
-            Optional.of(details.arguments())
-                .filter(it -> !it.equals(requested))
-                .map(SessionWait::bounded),
-            details.request().filter(it -> it.session().equals(state.id())).isPresent(),
-            details.sensitive());
+            action.tool(), SessionWait.bounded(requested), edited, isOwn, details.sensitive());
     // The turn before a retry still shows its own call as unknown, so it gets the outcome too.
     Optional<String> earlier =
         ActionNote.find(state, subject(action)).filter(ActionNote::own).map(ActionNote::turn);

@@ -107,17 +107,10 @@ record CompactedHistory(
   }
 
   CompactedHistory withActions(List<ActionNote> notes, boolean areSensitive) {
+    Optional<Boolean> marked = areSensitive ? Optional.of(true) : sensitive;
+    var noted = Optional.of(List.copyOf(notes));
     return new CompactedHistory(
-        turns,
-        summary,
-        gists,
-        leftOut,
-        pinned,
-        opening,
-        areSensitive ? Optional.of(true) : sensitive,
-        modelLimit,
-        Optional.of(List.copyOf(notes)),
-        answers);
+        turns, summary, gists, leftOut, pinned, opening, marked, modelLimit, noted, answers);
   }
 
   /** Returns the history with a summary that covers it and the given turns. */
@@ -126,17 +119,11 @@ record CompactedHistory(
         Stream.concat(gists.stream(), covered.stream().map(it -> it.excerpt(true)))
             .findFirst()
             .filter(_ -> keepsOpening && summary.isEmpty());
+    String shortened = SessionText.truncate(text, MAX_SUMMARY_LENGTH);
+    var opener = opening.or(() -> first);
+    Optional<Boolean> marked = sensitiveWith(covered);
     return new CompactedHistory(
-        turns,
-        SessionText.truncate(text, MAX_SUMMARY_LENGTH),
-        List.of(),
-        leftOut,
-        pinned,
-        opening.or(() -> first),
-        sensitiveWith(covered),
-        modelLimit,
-        actions,
-        answers);
+        turns, shortened, List.of(), leftOut, pinned, opener, marked, modelLimit, actions, answers);
   }
 
   /** Returns the history with excerpts of these turns. All excerpts share {@code maxTokens}. */
@@ -148,17 +135,10 @@ record CompactedHistory(
     while (excerpts.size() > MAX_EXCERPTS || (excerpts.size() > 1 && tokens > maxTokens)) {
       tokens -= PromptTokens.of(excerpts.remove(1));
     }
+    var omitted = leftOut + count - excerpts.size();
+    Optional<Boolean> marked = sensitiveWith(removed);
     return new CompactedHistory(
-        turns,
-        summary,
-        excerpts,
-        leftOut + count - excerpts.size(),
-        pinned,
-        opening,
-        sensitiveWith(removed),
-        modelLimit,
-        actions,
-        answers);
+        turns, summary, excerpts, omitted, pinned, opening, marked, modelLimit, actions, answers);
   }
 
   private Optional<Boolean> sensitiveWith(List<RememberedTurn> added) {

@@ -63,11 +63,8 @@ record CompactionPlanner(SessionState state, AgentExchange exchange) {
     // A provider may report an overflow for a short prompt, which must not cripple the session.
     int lasting =
         Math.max(limit, Math.max(AgentCapabilities.Window.MIN_TOKENS, stated.orElse(0) / 4));
-    return shrink(
-        turnBudget(limit, contextTokens.orElse(0)),
-        limit,
-        Optional.of(modelLimit(lasting)),
-        contextTokens);
+    var budget = turnBudget(limit, contextTokens.orElse(0));
+    return shrink(budget, limit, Optional.of(modelLimit(lasting)), contextTokens);
   }
 
   /** Many servers count the tokens of the answer as part of the limit that they state. */
@@ -91,14 +88,11 @@ record CompactionPlanner(SessionState state, AgentExchange exchange) {
         exchange.repliesSinceResume().isEmpty()
             ? new ModelAnswer.Failed(409, "An operator has resumed the message.")
             : exchange.repliesSinceResume().getLast().answer();
-    Optional<ContextCompaction.ModelLimit> lower =
-        answer instanceof ModelAnswer.Failed it && it.overflowed()
-            ? Optional.of(
-                modelLimit(
-                    Math.max(
-                        AgentCapabilities.Window.MIN_TOKENS,
-                        limitAfter(it, it.promptTokens().orElse(limit)) / 2)))
-            : Optional.empty();
+    Optional<ContextCompaction.ModelLimit> lower = Optional.empty();
+    if (answer instanceof ModelAnswer.Failed it && it.overflowed()) {
+      var half = limitAfter(it, it.promptTokens().orElse(limit)) / 2;
+      lower = Optional.of(modelLimit(Math.max(AgentCapabilities.Window.MIN_TOKENS, half)));
+    }
     var rest =
         new ContextCompaction(
             begun.keptTurns(), 0, 0, ContextCompaction.CurrentTurn.UNCHANGED, lower);

@@ -26,15 +26,12 @@ record ConversationContext(
 
     /** Returns the text with the number of files that are shown and left out. */
     String textWithFileCount() {
+      if (remark.files().isEmpty() || !remark.kind().equals("reply")) {
+        return text;
+      }
+      int leftOut = remark.files().get() - files.size();
       return text
-          + remark
-              .files()
-              .filter(_ -> remark.kind().equals("reply"))
-              .map(
-                  all ->
-                      "\n[Files of this reply: %d attached, %d left out.]"
-                          .formatted(files.size(), all - files.size()))
-              .orElse("");
+          + "\n[Files of this reply: %d attached, %d left out.]".formatted(files.size(), leftOut);
     }
   }
 

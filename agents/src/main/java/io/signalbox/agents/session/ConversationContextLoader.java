@@ -58,13 +58,11 @@ record ConversationContextLoader(SharedAgentServices services, HandoffLoader han
     boolean sensitive = entries.stream().anyMatch(it -> it.remark().sensitive());
     Optional<List<Long>> visiblePositions =
         access.flatMap(MessageContext.ConversationAccess::hears);
-    entries.removeIf(
-        it ->
-            it.remark().privateExchange()
-                || (it.remark().session().isPresent()
-                    && visiblePositions
-                        .filter(named -> !named.contains(it.position()))
-                        .isPresent()));
+    entries.removeIf(it -> it.remark().privateExchange());
+    if (visiblePositions.isPresent()) {
+      var visible = visiblePositions.get();
+      entries.removeIf(it -> it.remark().session().isPresent() && !visible.contains(it.position()));
+    }
     Stream<MessageContext.MessageRef> chain =
         entries.reversed().stream()
             .map(ConversationStore.Entry::remark)
@@ -81,15 +79,13 @@ record ConversationContextLoader(SharedAgentServices services, HandoffLoader han
         new RemarkFileLoader(handoffs.journals(), handoffs.blobs()).load(remarks, budget / 2);
     budget -=
         files.values().stream().flatMap(List::stream).distinct().mapToInt(PromptTokens::of).sum();
-    List<ConversationContext.ShownMessage> shown =
-        fit(remarks, budget).stream()
-            .map(
-                it ->
-                    new ConversationContext.ShownMessage(
-                        it.remark(), it.text(), files.getOrDefault(it.remark().key(), List.of())))
-            .toList();
+    List<ConversationContext.ShownMessage> shown = new ArrayList<>();
+    for (var it : fit(remarks, budget)) {
+      var attached = files.getOrDefault(it.remark().key(), List.of());
+      shown.add(new ConversationContext.ShownMessage(it.remark(), it.text(), attached));
+    }
     return new ConversationContext(
-        shown, leftOut + entries.size() - shown.size(), handed, sensitive);
+        List.copyOf(shown), leftOut + entries.size() - shown.size(), handed, sensitive);
   }
 
   /**

@@ -26,29 +26,28 @@ record DeletedMemoryFilter(SharedAgentServices services) {
   /** Returns the turns that the exchange may show. A replay keeps the results of its recording. */
   List<RememberedTurn> apply(AgentExchange exchange, List<RememberedTurn> turns) {
     Map<String, Set<Long>> ids = new HashMap<>();
-    turns.stream()
-        .flatMap(it -> it.work().stream())
-        .flatMap(DeletedMemoryFilter::results)
-        .flatMap(it -> it.path("items").valueStream())
-        .filter(DeletedMemoryFilter::isHit)
-        .forEach(
-            hit ->
-                Stream.concat(Stream.of(hit), hit.path("contradicts").valueStream())
-                    .map(it -> it.path("id").asLong())
-                    .forEach(
-                        ids.computeIfAbsent(hit.path("scope").asText(), _ -> new HashSet<>())
-                            ::add));
+    List<JsonNode> hits =
+        turns.stream()
+            .flatMap(it -> it.work().stream())
+            .flatMap(DeletedMemoryFilter::results)
+            .flatMap(it -> it.path("items").valueStream())
+            .filter(DeletedMemoryFilter::isHit)
+            .toList();
+    for (JsonNode hit : hits) {
+      var ofScope = ids.computeIfAbsent(hit.path("scope").asText(), _ -> new HashSet<>());
+      ofScope.add(hit.path("id").asLong());
+      hit.path("contradicts").forEach(it -> ofScope.add(it.path("id").asLong()));
+    }
     if (ids.isEmpty() || ReplaySessionGuard.replayOf(exchange.received().origin()).isPresent()) {
       return turns;
     }
     String tenant = exchange.received().run().tenant();
     Map<Key, JsonNode> times = new HashMap<>();
-    ids.forEach(
-        (scope, wanted) ->
-            services
-                .memories()
-                .find(new MemoryScope(tenant, scope), wanted)
-                .forEach(it -> times.put(new Key(scope, it.id()), Json.tree(it.note().at()))));
+    for (var scope : ids.entrySet()) {
+      var found =
+          services.memories().find(new MemoryScope(tenant, scope.getKey()), scope.getValue());
+      found.forEach(it -> times.put(new Key(scope.getKey(), it.id()), Json.tree(it.note().at())));
+    }
     return turns.stream().map(it -> it.mapWork(work -> filter(work, times))).toList();
   }
 
@@ -80,15 +79,11 @@ record DeletedMemoryFilter(SharedAgentServices services) {
   }
 
   private static RecordedCall filter(RecordedCall call, Map<Key, JsonNode> times) {
-    return isSearch(call) && call.outcome() instanceof Outcome.Succeeded ok
-        ? new RecordedCall(
-            call.id(),
-            call.tool(),
-            call.arguments(),
-            call.edited(),
-            new Outcome.Succeeded(filter(ok.result(), times), ok.usage(), ok.note()),
-            call.trimmed())
-        : call;
+    if (!isSearch(call) || !(call.outcome() instanceof Outcome.Succeeded ok)) {
+      return call;
+    }
+    var filtered = new Outcome.Succeeded(filter(ok.result(), times), ok.usage(), ok.note());
+    return call.withOutcome(filtered);
   }
 
   private static JsonNode filter(JsonNode result, Map<Key, JsonNode> times) {

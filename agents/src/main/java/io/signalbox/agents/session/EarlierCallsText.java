@@ -8,7 +8,6 @@ import io.signalbox.protocol.tool.InternalTools;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
 
 /** Describes the tool calls of earlier turns as plain text, which every provider accepts. */
 final class EarlierCallsText {
@@ -16,15 +15,12 @@ final class EarlierCallsText {
 
   /** Returns one line for each call. */
   static String of(List<EarlierCall> calls) {
-    return calls.stream()
-        .map(
-            it ->
-                line(
-                    it.tool(),
-                    it.arguments(),
-                    it.edited(),
-                    SessionText.describe(it.tool(), it.outcome())))
-        .collect(Collectors.joining("\n"));
+    List<String> lines = new ArrayList<>();
+    for (EarlierCall call : calls) {
+      String result = SessionText.describe(call.tool(), call.outcome());
+      lines.add(line(call.tool(), call.arguments(), call.edited(), result));
+    }
+    return String.join("\n", lines);
   }
 
   static String line(String tool, Object arguments, boolean isEdited, Object result) {
@@ -59,20 +55,18 @@ final class EarlierCallsText {
 
   /** Returns the tool results of a turn as text. */
   static String results(AgentExchange exchange) {
-    String current =
-        exchange.settled().stream()
-            .filter(it -> !it.call().tool().equals(InternalTools.HANDOFF))
-            .map(
-                it ->
-                    it.call().tool()
-                        + " "
-                        + it.edited().orElse(it.call().arguments())
-                        + ": "
-                        + (it.call().tool().equals(InternalTools.ASK)
-                                && it.outcome() instanceof Outcome.Succeeded ok
-                            ? ok.result().path("message")
-                            : SessionText.describeWithoutFiles(it.call().tool(), it.outcome())))
-            .collect(Collectors.joining("\n"));
+    List<String> lines = new ArrayList<>();
+    for (var settled : exchange.settled()) {
+      String tool = settled.call().tool();
+      if (!tool.equals(InternalTools.HANDOFF)) {
+        String result =
+            tool.equals(InternalTools.ASK) && settled.outcome() instanceof Outcome.Succeeded ok
+                ? ok.result().path("message").toString()
+                : SessionText.describeWithoutFiles(tool, settled.outcome());
+        lines.add(tool + " " + settled.edited().orElse(settled.call().arguments()) + ": " + result);
+      }
+    }
+    String current = String.join("\n", lines);
     return exchange.earlierCalls().isEmpty()
         ? current
         : of(exchange.earlierCalls()) + "\n" + current;

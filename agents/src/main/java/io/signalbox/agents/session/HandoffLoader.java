@@ -192,13 +192,11 @@ record HandoffLoader(
     List<EarlierCall> retried = link.exchange().earlierCalls();
     String calls =
         (retried.isEmpty() ? "" : EarlierCallsText.of(retried) + "\n") + PlainTurn.describe(rounds);
+    String data = received.data().isEmpty() ? "" : received.data().toString();
+    String shownCalls = link.filter().tools() ? calls : "";
     return "%s was asked: %s %s\n%s\n%s"
         .formatted(
-            link.session().agent(),
-            received.message(),
-            received.data().isEmpty() ? "" : received.data(),
-            link.filter().tools() ? calls : "",
-            commentary(link, rounds));
+            link.session().agent(), received.message(), data, shownCalls, commentary(link, rounds));
   }
 
   private static Stream<Attachment> files(Link link) {

@@ -20,13 +20,10 @@ final class MailboxOperations {
   private static final int MAX_LISTED = 101;
 
   static Mailbox of(SessionState state) {
-    return new Mailbox(
-        state.paused(),
-        state.open().stream()
-            .limit(MAX_LISTED)
-            .map(
-                it -> toEntry(it, MAX_TOTAL_CHARACTERS / Math.min(MAX_LISTED, state.open().size())))
-            .toList());
+    int count = Math.min(MAX_LISTED, state.open().size());
+    var entries =
+        state.open().stream().limit(count).map(it -> toEntry(it, MAX_TOTAL_CHARACTERS / count));
+    return new Mailbox(state.paused(), entries.toList());
   }
 
   private static Mailbox.PendingMessage toEntry(AgentExchange it, int maxLength) {
@@ -59,28 +56,24 @@ final class MailboxOperations {
       return Optional.of(new Refusal.Conflict(ReplaySessionGuard.readOnly(replay.get())));
     }
     Optional<AgentExchange> target = state.open(action.key());
-    return target.isEmpty()
-        ? Optional.of(new Refusal.NotFound("No such message is in the mailbox."))
-        : target
-            .filter(it -> it.phase().isStarted())
-            .map(
-                _ ->
-                    new Refusal.Conflict("The agent is already processing this message.")
-                        .withCode(ErrorCode.SESSION_BUSY));
+    if (target.isEmpty()) {
+      return Optional.of(new Refusal.NotFound("No such message is in the mailbox."));
+    }
+    var busy =
+        new Refusal.Conflict("The agent is already processing this message.")
+            .withCode(ErrorCode.SESSION_BUSY);
+    return target.get().phase().isStarted() ? Optional.of(busy) : Optional.empty();
   }
 
   static SessionDecider.Decision applyAction(
       SessionState state, SessionEvent.Steered action, Instant at) {
-    return action.act() == Mailbox.Act.DROP
-        ? SessionDecider.advance(
-            state,
-            at,
-            action,
-            new SessionEvent.Replied(
-                action.key(),
-                SessionStepPlanner.failed(
-                    "runtime", 409, action.by() + " has dropped the message.")))
-        : SessionDecider.advance(state, at, action);
+    if (action.act() != Mailbox.Act.DROP) {
+      return SessionDecider.advance(state, at, action);
+    }
+    var dropped =
+        SessionStepPlanner.failed("runtime", 409, action.by() + " has dropped the message.");
+    return SessionDecider.advance(
+        state, at, action, new SessionEvent.Replied(action.key(), dropped));
   }
 
   /**

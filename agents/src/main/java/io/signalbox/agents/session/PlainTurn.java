@@ -53,14 +53,10 @@ record PlainTurn(String message, String input, String calls, String reply, List<
 
   /** Returns the data and the recalled memories. */
   static String inputText(TurnInput input) {
-    return (input.hasData() ? PromptTokens.shorten(input.data().toString(), input.maxTokens()) : "")
-        + input
-            .recalled()
-            .map(
-                it ->
-                    "\nMemories that may be relevant: "
-                        + MemoryRecall.render(it, input.maxMemoryTokens()))
-            .orElse("");
+    String data =
+        input.hasData() ? PromptTokens.shorten(input.data().toString(), input.maxTokens()) : "";
+    var memories = input.recalled().map(it -> MemoryRecall.render(it, input.maxMemoryTokens()));
+    return data + memories.map(it -> "\nMemories that may be relevant: " + it).orElse("");
   }
 
   /** Returns one line for each call. */

@@ -168,12 +168,9 @@ record PromptBuilder(
       inputs.set(ModelRequest.CREW_INPUT, CrewChatInput.of(state, exchange));
     }
     inputs.put(ModelRequest.SUMMARISES, isSummary(exchange.asked()));
-    inputs.put(
-        ModelRequest.REPLIES,
-        exchange
-            .modelReplies()
-            .filter(it -> !(it.answer() instanceof ModelAnswer.Failed) && !isSummary(it.call()))
-            .count());
+    var answered =
+        exchange.modelReplies().filter(it -> !(it.answer() instanceof ModelAnswer.Failed));
+    inputs.put(ModelRequest.REPLIES, answered.filter(it -> !isSummary(it.call())).count());
     context.messages().forEach(it -> inputs.put("heard", it.text()));
     List<AgentExchange.Settled> settled = exchange.settled();
     String code = "";

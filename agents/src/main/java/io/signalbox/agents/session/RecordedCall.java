@@ -96,8 +96,11 @@ record RecordedCall(
         isHandoff()
             ? HandoffResults.toRemember(edited.orElse(arguments), ok.result())
             : Json.object();
-    return new RecordedCall(
-        id, tool, arguments, edited, new Outcome.Succeeded(kept, Usage.NONE), trimmed);
+    return withOutcome(new Outcome.Succeeded(kept, Usage.NONE));
+  }
+
+  RecordedCall withOutcome(Outcome other) {
+    return new RecordedCall(id, tool, arguments, edited, other, trimmed);
   }
 
   boolean isHandoff() {

@@ -61,13 +61,10 @@ record RememberedTurn(
     }
     var received = exchange.received();
     String message = messageOf(exchange);
+    String shown = overflowed ? PromptTokens.shorten(message, OVERSIZED_EXCERPT_TOKENS) : message;
+    String reply = replyOf(exchange, outcome, keepsFailure);
     return Optional.of(
-        new RememberedTurn(
-            overflowed ? PromptTokens.shorten(message, OVERSIZED_EXCERPT_TOKENS) : message,
-            replyOf(exchange, outcome, keepsFailure),
-            received.vouched(),
-            calls,
-            Optional.of(work)));
+        new RememberedTurn(shown, reply, received.vouched(), calls, Optional.of(work)));
   }
 
   static String messageOf(AgentExchange exchange) {
@@ -107,11 +104,10 @@ record RememberedTurn(
 
   /** Returns the whole message. The blobs must have been loaded. */
   String fullMessage() {
+    var sender = work.flatMap(it -> it.input().sender());
     return work.flatMap(it -> it.input().claimed())
-        .map(
-            it ->
-                work.get().input().sender().map(sender -> "From " + sender + ": ").orElse("")
-                    + (it.isTextual() ? it.textValue() : it.toString()))
+        .map(it -> it.isTextual() ? it.textValue() : it.toString())
+        .map(text -> sender.map(it -> "From " + it + ": ").orElse("") + text)
         .orElse(message);
   }
 

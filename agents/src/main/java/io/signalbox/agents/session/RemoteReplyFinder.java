@@ -20,13 +20,8 @@ record RemoteReplyFinder(SessionJournalReader journals, SessionReplayCache sessi
   private static final int MAX_RUNS = 20;
 
   Optional<JsonNode> find(SessionState state, AgentExchange exchange) {
-    return lastIn(state)
-        .or(
-            () ->
-                exchange
-                    .messageContext()
-                    .hop()
-                    .flatMap(it -> inEarlierRuns(state.id(), origin(it.from()))));
+    var hop = exchange.messageContext().hop();
+    return lastIn(state).or(() -> hop.flatMap(it -> inEarlierRuns(state.id(), origin(it.from()))));
   }
 
   /** Returns the metadata of the session's own last reply from a remote agent. */

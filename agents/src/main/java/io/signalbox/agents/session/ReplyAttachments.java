@@ -97,12 +97,9 @@ record ReplyAttachments(GuardrailEnforcer guardrails, AgentExchange exchange) {
     if (received.guards().isEmpty()) {
       return List.of(file);
     }
+    JsonNode content = Json.object().set(Attachment.FIELD, Attachment.toJson(List.of(file)));
     var inspection =
-        guardrails.inspect(
-            received.run(),
-            GuardrailStage.OUTPUT,
-            received.guards().get(),
-            Json.object().set(Attachment.FIELD, Attachment.toJson(List.of(file))));
+        guardrails.inspect(received.run(), GuardrailStage.OUTPUT, received.guards().get(), content);
     return inspection.passed()
         ? Attachment.listOf(inspection.content().path(Attachment.FIELD))
         : List.of();

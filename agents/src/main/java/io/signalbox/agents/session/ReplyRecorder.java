@@ -167,16 +167,10 @@ record ReplyRecorder(SharedAgentServices services, BlobStore blobs, GuardrailEnf
     var received = exchange.received();
     List<MemoryService.NewMemory> notes = new ArrayList<>();
     if (!exchange.inConversation()) {
-      addNotes(
-          session,
-          exchange,
-          received.message(),
-          exchange
-              .sender()
-              .or(() -> received.origin().map(MessageOrigin::startedBy))
-              .orElse("user"),
-          received.vouched().isEmpty() && MemoryScope.isPersonal(scope),
-          notes);
+      var startedBy = received.origin().map(MessageOrigin::startedBy);
+      String sender = exchange.sender().or(() -> startedBy).orElse("user");
+      boolean trusted = received.vouched().isEmpty() && MemoryScope.isPersonal(scope);
+      addNotes(session, exchange, received.message(), sender, trusted, notes);
     }
     if (!SessionGuardrails.isHeld(result)) {
       addNotes(session, exchange, result.path("message").asText(), session.agent(), false, notes);
@@ -193,18 +187,17 @@ record ReplyRecorder(SharedAgentServices services, BlobStore blobs, GuardrailEnf
       List<MemoryService.NewMemory> into) {
     for (String part :
         Splitter.fixedLength(MemoryNote.MAX_TEXT_LENGTH).omitEmptyStrings().split(text)) {
-      into.add(
-          new MemoryService.NewMemory(
-              exchange.key() + "/" + into.size(),
-              new MemoryNote(
-                  part,
-                  by,
-                  trusted ? MemoryNote.TRUSTED : MemoryNote.UNTRUSTED,
-                  NodeClock.now(),
-                  Optional.of(session.agent() + "/" + session.session()),
-                  Optional.empty(),
-                  MemoryNote.DEFAULT_IMPORTANCE,
-                  MemoryNote.sourceOf(exchange.received().run(), exchange.key()))));
+      var note =
+          new MemoryNote(
+              part,
+              by,
+              trusted ? MemoryNote.TRUSTED : MemoryNote.UNTRUSTED,
+              NodeClock.now(),
+              Optional.of(session.agent() + "/" + session.session()),
+              Optional.empty(),
+              MemoryNote.DEFAULT_IMPORTANCE,
+              MemoryNote.sourceOf(exchange.received().run(), exchange.key()));
+      into.add(new MemoryService.NewMemory(exchange.key() + "/" + into.size(), note));
     }
   }
 }

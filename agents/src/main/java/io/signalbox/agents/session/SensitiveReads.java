@@ -2,11 +2,9 @@ package io.signalbox.agents.session;
 
 import io.signalbox.protocol.agent.AgentReplyText;
 import io.signalbox.protocol.agent.CrewAgent;
-import io.signalbox.protocol.agent.EarlierCall;
-import io.signalbox.protocol.agent.ModelAnswer;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.tool.InternalTools;
-import java.util.stream.Stream;
+import java.util.function.Predicate;
 
 /** Finds out whether a turn has read sensitive data. All methods are pure. */
 final class SensitiveReads {
@@ -25,15 +23,12 @@ final class SensitiveReads {
 
   /** Returns whether the agent has called a sensitive tool in this or an earlier attempt. */
   private static boolean calledSensitiveTool(AgentExchange exchange) {
+    Predicate<String> wasCalled =
+        name ->
+            exchange.calls().stream().anyMatch(it -> name.equals(it.tool()))
+                || (name.equals(InternalTools.SEARCH) && exchange.recalled().isPresent())
+                || exchange.earlierCalls().stream().anyMatch(it -> name.equals(it.tool()));
     return exchange.received().tools().stream()
-        .filter(tool -> tool.trust().sensitive())
-        .anyMatch(
-            tool ->
-                Stream.of(
-                        exchange.calls().stream().map(ModelAnswer.Call::tool),
-                        exchange.recalled().map(_ -> InternalTools.SEARCH).stream(),
-                        exchange.earlierCalls().stream().map(EarlierCall::tool))
-                    .flatMap(it -> it)
-                    .anyMatch(tool.name()::equals));
+        .anyMatch(tool -> tool.trust().sensitive() && wasCalled.test(tool.name()));
   }
 }

@@ -12,6 +12,7 @@ import io.signalbox.protocol.blob.JsonSizeEstimator;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -81,12 +82,10 @@ record SessionCheckpoint(
 
   /** The open turns stay behind, so none of their calls waits in the session that continues. */
   static List<RememberedTurn> memoryWithoutWaits(SessionState state) {
+    Predicate<RememberedTurn> isOpen =
+        it -> it.work().flatMap(work -> state.open(work.key())).isPresent();
     return state.memory().stream()
-        .map(
-            it ->
-                it.work().flatMap(work -> state.open(work.key())).isPresent()
-                    ? WaitingTurnText.withoutWaits(it)
-                    : it)
+        .map(it -> isOpen.test(it) ? WaitingTurnText.withoutWaits(it) : it)
         .toList();
   }
 

@@ -71,15 +71,11 @@ record SessionDecider(int maxQueue, BooleanSupplier isFinalized) {
             .filter(it -> SessionOwnerGuard.isForeign(state, message.run(), it))
             .isPresent();
     if (isForeign || !state.isOpenTo(message.origin())) {
+      var home = state.home().filter(_ -> !isForeign);
+      String holder = home.map(it -> "the namespace " + it.getFirst()).orElse("another owner");
       String reason =
           "Session %s belongs to %s; use a session with another name."
-              .formatted(
-                  state.id().session(),
-                  state
-                      .home()
-                      .filter(_ -> !isForeign)
-                      .map(it -> "the namespace " + it.getFirst())
-                      .orElse("another owner"));
+              .formatted(state.id().session(), holder);
       Outcome forbidden =
           new Outcome.Failed("authorization", 403, reason, Optional.empty())
               .withCode(ErrorCode.NOT_ALLOWED);
@@ -108,14 +104,13 @@ record SessionDecider(int maxQueue, BooleanSupplier isFinalized) {
             message.guards(),
             message.origin(),
             message.brief());
-    List<SessionEvent> drops =
-        state.open().stream()
-            .filter(it -> received.replaces(it.key()))
-            .<SessionEvent>map(
-                it ->
-                    new SessionEvent.Interrupted(
-                        it.key(), AgentExchange.of(received).caller(), true))
-            .toList();
+    List<SessionEvent> drops = new ArrayList<>();
+    for (AgentExchange turn : state.open()) {
+      if (received.replaces(turn.key())) {
+        drops.add(
+            new SessionEvent.Interrupted(turn.key(), AgentExchange.of(received).caller(), true));
+      }
+    }
     if (!oneWay
         && state.open().size() > drops.size()
         && SessionStepPlanner.whenBusy(message.agent(), message.brief()).equals("reject")) {
@@ -174,15 +169,13 @@ record SessionDecider(int maxQueue, BooleanSupplier isFinalized) {
                 .withCode(ErrorCode.LIMIT_EXCEEDED)
             : WaitingTurnText.notDone(
                 "An earlier message has requested the same call, and gets its result.");
-    return advance(
-        state,
-        at,
-        Stream.<SessionEvent>concat(
-                Stream.of(replied),
-                requested.calls().stream()
-                    .filter(it -> unread || (!isFinalized.getAsBoolean() && repeats(state, it)))
-                    .map(it -> new SessionEvent.ToolSettled(reply.key(), it.id(), refusal)))
-            .toArray(SessionEvent[]::new));
+    List<SessionEvent> events = new ArrayList<>(List.of(replied));
+    for (ModelAnswer.Call call : requested.calls()) {
+      if (unread || (!isFinalized.getAsBoolean() && repeats(state, call))) {
+        events.add(new SessionEvent.ToolSettled(reply.key(), call.id(), refusal));
+      }
+    }
+    return advance(state, at, events.toArray(SessionEvent[]::new));
   }
 
   /**
@@ -215,27 +208,22 @@ record SessionDecider(int maxQueue, BooleanSupplier isFinalized) {
 
   /** Handles a reply that was stored or that can never be stored. */
   static Decision replyStored(SessionState state, String key, Outcome outcome, Instant at) {
-    return state
-        .open(key)
-        .filter(it -> it.phase() instanceof TurnPhase.Concluding)
-        .map(
-            it ->
-                outcome instanceof Outcome.Succeeded
-                    ? new SessionEvent.Replied(key, outcome)
-                    : new SessionStepPlanner(state, it).fail(outcome))
-        .map(it -> advance(state, at, it))
-        .orElse(Decision.NOTHING);
+    var turn = state.open(key).filter(it -> it.phase() instanceof TurnPhase.Concluding);
+    if (turn.isEmpty()) {
+      return Decision.NOTHING;
+    }
+    return outcome instanceof Outcome.Succeeded
+        ? advance(state, at, new SessionEvent.Replied(key, outcome))
+        : advance(state, at, new SessionStepPlanner(state, turn.get()).fail(outcome));
   }
 
   Decision toolSettled(SessionState state, SessionCommand.ToolSettled settled, Instant at) {
+    Optional<AgentExchange> turn = state.open(settled.key());
     boolean awaited =
-        state.open(settled.key()).stream()
-            .anyMatch(
-                exchange ->
-                    MemoryRecall.isCall(settled.callId())
-                        ? MemoryRecall.isPending(exchange)
-                        : exchange.pending().stream()
-                            .anyMatch(it -> it.id().equals(settled.callId())));
+        turn.isPresent()
+            && (MemoryRecall.isCall(settled.callId())
+                ? MemoryRecall.isPending(turn.get())
+                : turn.get().pending().stream().anyMatch(it -> it.id().equals(settled.callId())));
     var event =
         new SessionEvent.ToolSettled(
             settled.key(), settled.callId(), settled.outcome(), settled.edited());

@@ -119,13 +119,9 @@ record SessionEffectExecutor(
       ModelAnswer.Call call = withQuery();
       Optional<List<ShownContent>> shown =
           blocks() ? Optional.of(shownContents()).filter(it -> !it.isEmpty()) : Optional.empty();
+      var packed = shown.map(it -> ShownContent.pack(it, dependencies.blobs().limit()));
       return new RunCommand.RequestTool(
-          state.id(),
-          request.key(),
-          call.id(),
-          call.tool(),
-          call.arguments(),
-          shown.map(it -> ShownContent.pack(it, dependencies.blobs().limit())));
+          state.id(), request.key(), call.id(), call.tool(), call.arguments(), packed);
     }
 
     private AgentExchange exchange() {
@@ -141,12 +137,11 @@ record SessionEffectExecutor(
 
     private List<ShownContent> shownContents() {
       AgentExchange exchange = exchange();
+      var history = resolve(state.shownHistory());
+      TurnRecord current = resolve(TurnRecord.of(exchange));
+      int maxTokens = ContextWindow.contextTokens(state, exchange);
       return ShownContents.of(
-          resolve(state.shownHistory()),
-          resolve(TurnRecord.of(exchange)),
-          dependencies
-              .contextLoader()
-              .load(exchange, ContextWindow.contextTokens(state, exchange)));
+          history, current, dependencies.contextLoader().load(exchange, maxTokens));
     }
 
     private <T> T resolve(T value) {

@@ -339,12 +339,9 @@ public final class SessionEntity
   /** A reply that could not be stored is retried at the next wake-up, until its run abandons it. */
   private ReplyEffect<JournalRow<SessionEventBatch>, SessionState> onReplyStored(
       SessionState state, SessionEffectExecutor.ReplyStored it, Instant now) {
-    return writer.persistDecision(
-        state,
-        it.outcome()
-            .map(outcome -> SessionDecider.replyStored(state, it.key(), outcome, now))
-            .orElse(SessionDecider.Decision.NOTHING),
-        now);
+    var decision =
+        it.outcome().map(outcome -> SessionDecider.replyStored(state, it.key(), outcome, now));
+    return writer.persistDecision(state, decision.orElse(SessionDecider.Decision.NOTHING), now);
   }
 
   private ReplyEffect<JournalRow<SessionEventBatch>, SessionState> onModelCallCompleted(
@@ -358,12 +355,11 @@ public final class SessionEntity
       abandonment = Optional.empty();
       return writer.persistDecision(state, decision, now).thenUnstashAll();
     }
-    state
-        .active()
-        .ifPresent(
-            it ->
-                SessionGuardrails.findingsCommand(completed.key(), completed.answer())
-                    .ifPresent(runCommand -> runs.tell(it.received().run(), runCommand)));
+    if (state.active().isPresent()) {
+      var run = state.active().get().received().run();
+      SessionGuardrails.findingsCommand(completed.key(), completed.answer())
+          .ifPresent(it -> runs.tell(run, it));
+    }
     var reply = new SessionCommand.ModelReplied(completed.key(), completed.call(), answer.get());
     return writer.persistDecision(state, decider.modelReplied(state, reply, now), now);
   }

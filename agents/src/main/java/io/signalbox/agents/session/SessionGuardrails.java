@@ -317,14 +317,12 @@ record SessionGuardrails(GuardrailEnforcer guardrails, BlobStore blobs) {
         return answer;
       }
       if (!inspection.passed()) {
-        return answer.calls().stream().anyMatch(AnswerInspector::isReply)
-            ? withheld(answer.metadata(), inspection, answer.usage())
-            : new ModelAnswer.ToolCalls(
-                "",
-                answer.calls(),
-                metadata(answer.metadata(), inspection, blocked(inspection)),
-                answer.usage(),
-                answer.attached());
+        if (answer.calls().stream().anyMatch(AnswerInspector::isReply)) {
+          return withheld(answer.metadata(), inspection, answer.usage());
+        }
+        var metadata = metadata(answer.metadata(), inspection, blocked(inspection));
+        return new ModelAnswer.ToolCalls(
+            "", answer.calls(), metadata, answer.usage(), answer.attached());
       }
       List<ModelAnswer.Call> calls = new ArrayList<>();
       for (ModelAnswer.Call it : answer.calls()) {

@@ -151,12 +151,9 @@ record SessionInputHandler(
       SessionEvent.Steered action,
       ActorRef<SessionCommand.Heeded> replyTo,
       Instant now) {
+    Optional<Refusal> refusal = MailboxOperations.findRefusal(state, action);
     return writer.applyOperatorCommand(
-        state,
-        MailboxOperations.findRefusal(state, action),
-        () -> MailboxOperations.applyAction(state, action, now),
-        replyTo,
-        now);
+        state, refusal, () -> MailboxOperations.applyAction(state, action, now), replyTo, now);
   }
 
   /**
@@ -207,26 +204,27 @@ record SessionInputHandler(
             it.checkpoint().orElseGet(Json::object),
             from,
             SessionOwners.RUN_PREFIX + it.message().run().id());
+    var decision =
+        state.earlier().isPresent()
+            ? SessionDecider.Decision.NOTHING
+            : SessionDecider.advance(state, now, events);
     return writer
-        .decisionEffect(
-            state,
-            state.earlier().isPresent()
-                ? SessionDecider.Decision.NOTHING
-                : SessionDecider.advance(state, now, events),
-            now)
+        .decisionEffect(state, decision, now)
         .thenReply(context.getSelf(), _ -> it.message());
   }
 
   private ReplyEffect<JournalRow<SessionEventBatch>, SessionState> onCheckpointLoaded(
       SessionState state, CheckpointLoaded it, Instant now) {
     MessageContext.MessageRef from = it.command().from();
-    return writer.applyOperatorCommand(
-        state,
+    Optional<Refusal> refusal =
         it.checkpoint().isEmpty()
             ? Optional.of(new Refusal.NotFound("The session has answered no such message."))
             : Optional.ofNullable(it.checkpoint().get().path("replay").textValue())
                 .<Refusal>map(replay -> new Refusal.Conflict(ReplaySessionGuard.readOnly(replay)))
-                .or(() -> MailboxOperations.findRefusal(state, from.session())),
+                .or(() -> MailboxOperations.findRefusal(state, from.session()));
+    return writer.applyOperatorCommand(
+        state,
+        refusal,
         () ->
             SessionDecider.advance(
                 state,

@@ -91,12 +91,8 @@ final class SessionJournalWriter {
             .map(BlobReference::digest)
             .sorted()
             .toList();
-    return new SessionEventBatch(
-        now,
-        previous,
-        events,
-        after.inProgress().findAny().isPresent(),
-        Optional.of(blobs).filter(it -> !it.isEmpty()),
-        after.haltReason());
+    boolean isBusy = after.inProgress().findAny().isPresent();
+    var references = Optional.of(blobs).filter(it -> !it.isEmpty());
+    return new SessionEventBatch(now, previous, events, isBusy, references, after.haltReason());
   }
 }

@@ -277,14 +277,12 @@ final class SessionModelCaller {
       AgentExchange loaded = Blocking.await(blobs.resolve(tenant, exchange)).withResolvedMessage();
       boolean summarises =
           exchange.purpose(exchange.asked()).equals(Optional.of(SessionStepPlanner.SUMMARY));
-      ConversationContext context =
-          summarises
-              ? ConversationContext.EMPTY
-              : new ContextInspector(dependencies.guardrails(), exchange.received())
-                  .inspect(
-                      dependencies
-                          .contextLoader()
-                          .load(exchange, ContextWindow.contextTokens(state, exchange)));
+      ConversationContext context = ConversationContext.EMPTY;
+      if (!summarises) {
+        var inspector = new ContextInspector(dependencies.guardrails(), exchange.received());
+        int maxTokens = ContextWindow.contextTokens(state, exchange);
+        context = inspector.inspect(dependencies.contextLoader().load(exchange, maxTokens));
+      }
       SessionHistory stored = Blocking.await(blobs.resolve(tenant, state.shownHistory()));
       var history =
           new SessionHistory(

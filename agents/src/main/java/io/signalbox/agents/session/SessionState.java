@@ -467,13 +467,12 @@ record SessionState(
     }
 
     private static SessionState withPinned(SessionState state, SessionEvent.ToolSettled settled) {
+      if (!(settled.outcome() instanceof Outcome.Succeeded) || MemoryRecall.isResult(settled)) {
+        return state;
+      }
       return state
           .open(settled.key())
-          .filter(
-              it ->
-                  settled.outcome() instanceof Outcome.Succeeded
-                      && !MemoryRecall.isResult(settled)
-                      && it.offeredTool(InternalTools.PIN).isPresent())
+          .filter(it -> it.offeredTool(InternalTools.PIN).isPresent())
           .map(it -> it.settled().getLast().call())
           .filter(it -> it.tool().equals(InternalTools.PIN))
           .map(it -> state.history().withPinned(it.arguments().path("fact").asText()))
@@ -489,6 +488,7 @@ record SessionState(
       }
       var received = exchange.get().received();
       List<SessionEvent.WaitEnded> waits = exchange.get().waits().ended().toList();
+      var newestWaits = waits.subList(Math.max(0, waits.size() - MAX_ENDED_WAITS), waits.size());
       SessionState closed =
           state.withAnswered(
               new SessionState.Answered(
@@ -497,9 +497,7 @@ record SessionState(
                   received.attempt(),
                   withUsage(outcome, exchange.get().usage()),
                   ReplaySessionGuard.replayOf(received.origin()),
-                  Optional.of(
-                          waits.subList(Math.max(0, waits.size() - MAX_ENDED_WAITS), waits.size()))
-                      .filter(it -> !it.isEmpty())));
+                  Optional.of(newestWaits).filter(it -> !it.isEmpty())));
       return RememberedTurn.of(exchange.get(), outcome, keepsFailure)
           .map(it -> closed.withHistory(closed.shownHistory().with(it, received.agent())))
           .orElse(closed);

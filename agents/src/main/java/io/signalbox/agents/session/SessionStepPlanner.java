@@ -24,7 +24,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
  * Determines the next event that follows from a session's state without further input. This class
@@ -115,15 +114,12 @@ record SessionStepPlanner(SessionState state, AgentExchange exchange) {
     if (it.limited().isEmpty() && exchange.model().isPresent()) {
       return nextModelCall();
     }
-    return fail(
+    String detail = TurnFailureMessages.modelFailure(exchange, it);
+    String kind = errorKind(it.status());
+    var failure =
         new Outcome.Failed(
-                errorKind(it.status()),
-                it.status(),
-                TurnFailureMessages.modelFailure(exchange, it),
-                it.retryAfter(),
-                Optional.empty(),
-                it.limited())
-            .withCode(it.errorCode()));
+            kind, it.status(), detail, it.retryAfter(), Optional.empty(), it.limited());
+    return fail(failure.withCode(it.errorCode()));
   }
 
   boolean isInterrupted() {
@@ -167,13 +163,11 @@ record SessionStepPlanner(SessionState state, AgentExchange exchange) {
 
   private SessionEvent modelCall(Optional<ContextCompaction> compaction) {
     boolean summarises =
-        compaction
-            .map(it -> it.summarisedTurns() > 0)
-            .orElseGet(
-                () ->
-                    exchange.asked() == 0
-                        && summarises(agent())
-                        && state.memory().size() >= ContextWindow.of(agent()).exchanges());
+        compaction.isPresent()
+            ? compaction.get().summarisedTurns() > 0
+            : exchange.asked() == 0
+                && summarises(agent())
+                && state.memory().size() >= ContextWindow.of(agent()).exchanges();
     boolean plans =
         agent().abilities().planning()
             && exchange
@@ -274,15 +268,13 @@ record SessionStepPlanner(SessionState state, AgentExchange exchange) {
 
   /** A successful handoff or finish call becomes the reply. */
   private Optional<SessionEvent> concludeByTool(ModelAnswer.ToolCalls requested) {
-    return exchange.settled().stream()
-        .flatMap(
-            it ->
-                endsTurn(it.call()) && it.outcome() instanceof Outcome.Succeeded ok
-                    ? Stream.of(
-                        new TurnReplyBuilder(exchange).ofCall(it.call(), ok.result(), requested))
-                    : Stream.empty())
-        .findFirst()
-        .map(it -> new SessionEvent.Concluded(exchange.key(), it));
+    for (var settled : exchange.settled()) {
+      if (endsTurn(settled.call()) && settled.outcome() instanceof Outcome.Succeeded ok) {
+        var reply = new TurnReplyBuilder(exchange).ofCall(settled.call(), ok.result(), requested);
+        return Optional.of(new SessionEvent.Concluded(exchange.key(), reply));
+      }
+    }
+    return Optional.empty();
   }
 
   private SessionEvent reply(JsonNode result) {
@@ -388,16 +380,13 @@ record SessionStepPlanner(SessionState state, AgentExchange exchange) {
           exchange.repliesSinceResume().stream()
               .map(SessionEvent::consumedUsage)
               .reduce(Usage.NONE, Usage::plus);
-      return limits
-          .tokens()
-          .filter(it -> used.inputTokens() + used.outputTokens() >= it)
+      long tokens = used.inputTokens() + used.outputTokens();
+      BigDecimal dollars = BigDecimal.valueOf(used.costMicros(), 6);
+      var tokenLimit = limits.tokens().filter(it -> tokens >= it);
+      var moneyLimit = limits.money().filter(it -> dollars.compareTo(it) >= 0);
+      return tokenLimit
           .map(it -> it + " tokens (limits.tokens)")
-          .or(
-              () ->
-                  limits
-                      .money()
-                      .filter(it -> BigDecimal.valueOf(used.costMicros(), 6).compareTo(it) >= 0)
-                      .map(it -> it + " dollars (limits.money)"))
+          .or(() -> moneyLimit.map(it -> it + " dollars (limits.money)"))
           .map(TurnLimits::limitFailure);
     }
 
@@ -475,16 +464,15 @@ record SessionStepPlanner(SessionState state, AgentExchange exchange) {
       Outcome stopped =
           new Outcome.Unknown("It was stopped, and its actions so far were not undone.");
       // These go first, because the end of a started call would let them start.
-      return exchange.pending().stream()
-          .filter(it -> !started.contains(it))
-          .<SessionEvent>map(it -> new SessionEvent.ToolSettled(exchange.key(), it.id(), notMade))
+      for (var call : exchange.pending()) {
+        if (!started.contains(call)) {
+          return Optional.of(new SessionEvent.ToolSettled(exchange.key(), call.id(), notMade));
+        }
+      }
+      return started.stream()
+          .filter(this::endsWithTurn)
           .findFirst()
-          .or(
-              () ->
-                  started.stream()
-                      .filter(this::endsWithTurn)
-                      .findFirst()
-                      .map(it -> new SessionEvent.ToolSettled(exchange.key(), it.id(), stopped)));
+          .map(it -> new SessionEvent.ToolSettled(exchange.key(), it.id(), stopped));
     }
 
     /** The run stops a crew or an agent when the turn ends. What they hold is withdrawn first. */

@@ -40,11 +40,9 @@ final class SessionText {
   }
 
   static String truncate(String text, int maxLength) {
-    return text.length() <= maxLength
+    int leftOut = text.length() - maxLength;
+    return leftOut <= 0
         ? text
-        : text.substring(0, maxLength)
-            + "… ["
-            + (text.length() - maxLength)
-            + " characters left out]";
+        : text.substring(0, maxLength) + "… [" + leftOut + " characters left out]";
   }
 }

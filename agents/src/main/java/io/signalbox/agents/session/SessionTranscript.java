@@ -174,12 +174,9 @@ final class SessionTranscript {
 
   private static ObjectNode resultMetadata(ObjectNode context, SessionEvent.ToolSettled settled) {
     context.put("callId", settled.callId());
-    settled
-        .edited()
-        .ifPresent(
-            it ->
-                context.put(
-                    "editedArguments", SessionText.truncate(it.toString(), MAX_ENTRY_LENGTH)));
+    Optional<String> edited = settled.edited().map(JsonNode::toString);
+    edited.ifPresent(
+        it -> context.put("editedArguments", SessionText.truncate(it, MAX_ENTRY_LENGTH)));
     return switch (settled.outcome()) {
       case Outcome.Succeeded _ -> context;
       case Outcome.Failed it -> context.put("outcome", "failed").put("code", it.errorCode().id());
@@ -215,14 +212,11 @@ final class SessionTranscript {
   }
 
   static SessionView view(SessionState state, Optional<String> heldBy) {
+    var id = state.id();
+    String status = state.busy() ? "busy" : "idle";
+    var entries = limitForTransfer(state.transcript());
+    var replay = ReplaySessionGuard.ownerOf(state);
     return new SessionView(
-        state.id().agent(),
-        state.id().session(),
-        state.busy() ? "busy" : "idle",
-        limitForTransfer(state.transcript()),
-        state.usage(),
-        heldBy,
-        ReplaySessionGuard.ownerOf(state),
-        state.waits());
+        id.agent(), id.session(), status, entries, state.usage(), heldBy, replay, state.waits());
   }
 }

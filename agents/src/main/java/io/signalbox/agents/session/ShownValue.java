@@ -48,15 +48,11 @@ record ShownValue(JsonNode value, String fileText, List<Attachment> media) {
     ShownValue attached = ofFiles(fitting, maxTokens);
     int omitted = files.size() - fitting.size();
     String text = value.toString();
-    return new ShownValue(
-        PromptTokens.of(text) <= maxTokens
-            ? value
-            : TextNode.valueOf(PromptTokens.shorten(text, maxTokens)),
-        attached.fileText
-            + (omitted == 0
-                ? ""
-                : "\n[" + omitted + " files are left out, because they do not fit.]"),
-        attached.media);
+    boolean fits = PromptTokens.of(text) <= maxTokens;
+    JsonNode shown = fits ? value : TextNode.valueOf(PromptTokens.shorten(text, maxTokens));
+    String note =
+        omitted == 0 ? "" : "\n[" + omitted + " files are left out, because they do not fit.]";
+    return new ShownValue(shown, attached.fileText + note, attached.media);
   }
 
   /** A2A results and MCP's structured content repeat the bytes of their files. */

@@ -74,12 +74,11 @@ record TurnScheduler(SessionState state) {
 
   /** Returns the state in which this turn is the one that asked the model last. */
   SessionState withLatest(String key) {
-    return state.started().size() < 2
-        ? state
-        : state.withOpen(
-            Stream.concat(
-                state.open().stream().filter(it -> !it.key().equals(key)),
-                state.open(key).stream()));
+    if (state.started().size() < 2) {
+      return state;
+    }
+    var others = state.open().stream().filter(it -> !it.key().equals(key));
+    return state.withOpen(Stream.concat(others, state.open(key).stream()));
   }
 
   /** Returns the state in which the history has the work of every turn that was overtaken. */

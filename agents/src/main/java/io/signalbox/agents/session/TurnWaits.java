@@ -10,12 +10,12 @@ import io.signalbox.protocol.agent.SessionEvent.WaitStarted;
 import io.signalbox.protocol.agent.SessionWait;
 import io.signalbox.protocol.agent.SteeredValue;
 import io.signalbox.protocol.run.Outcome;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The waits of one turn's tool calls, read from the turn's events. This class is pure. */
@@ -108,14 +108,10 @@ record TurnWaits(AgentExchange exchange) {
   /** Returns whether later turns' models withdrew every call of the model's last answer. */
   boolean wereWithdrawnByAgent() {
     List<String> calls = exchange.lastCalls().stream().map(ModelAnswer.Call::id).toList();
-    Map<String, Boolean> bySubject =
-        ended()
-            .filter(it -> calls.contains(it.callId()))
-            .collect(
-                Collectors.toMap(
-                    it -> SessionWait.subjectOf(it.waitId()),
-                    WaitEnded::byAgent,
-                    (_, last) -> last));
+    Map<String, Boolean> bySubject = new HashMap<>();
+    for (WaitEnded end : ended().filter(it -> calls.contains(it.callId())).toList()) {
+      bySubject.put(SessionWait.subjectOf(end.waitId()), end.byAgent());
+    }
     return !bySubject.isEmpty()
         && !bySubject.containsValue(false)
         && exchange.pending().isEmpty()

@@ -9,6 +9,7 @@ import io.signalbox.protocol.agent.SessionEvent;
 import io.signalbox.protocol.agent.SessionWait;
 import io.signalbox.protocol.run.Outcome;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -46,16 +47,16 @@ record WaitDecider(SessionState state) {
   private static Stream<SessionEvent> outcomes(AgentExchange turn, SessionCommand.Waiting notice) {
     List<String> known =
         turn.steps(SessionEvent.WaitSettled.class).map(SessionEvent.WaitSettled::waitId).toList();
-    return turn.waits()
-        .all()
-        .filter(it -> it.kind().isForSender() && !known.contains(it.waitId()))
-        .flatMap(
-            it ->
-                Stream.ofNullable(notice.outcomes().get(it.subject()))
-                    .map(
-                        outcome ->
-                            new SessionEvent.WaitSettled(
-                                it.key(), it.waitId(), outcome, Optional.empty())));
+
+    List<SessionEvent> events = new ArrayList<>();
+    for (var held : turn.waits().all().toList()) {
+      var outcome = notice.outcomes().get(held.subject());
+      if (outcome != null && held.kind().isForSender() && !known.contains(held.waitId())) {
+        events.add(
+            new SessionEvent.WaitSettled(held.key(), held.waitId(), outcome, Optional.empty()));
+      }
+    }
+    return events.stream();
   }
 
   private static Stream<SessionWait> without(List<SessionWait> waits, List<SessionWait> others) {
@@ -84,13 +85,9 @@ record WaitDecider(SessionState state) {
   }
 
   private SessionEvent.WaitEnded end(SessionWait held, long version, boolean withdrawn) {
+    boolean byAgent = withdrawn && new WaitWithdrawals(state).isRequestedByModel(held);
     return new SessionEvent.WaitEnded(
-        held.key(),
-        held.callId(),
-        held.waitId(),
-        version,
-        withdrawn,
-        withdrawn && new WaitWithdrawals(state).isRequestedByModel(held));
+        held.key(), held.callId(), held.waitId(), version, withdrawn, byAgent);
   }
 
   static boolean wasWithdrawn(Outcome outcome) {
@@ -109,10 +106,8 @@ record WaitDecider(SessionState state) {
     return state
         .active()
         .filter(it -> it.steps(SessionEvent.Interrupted.class).findAny().isEmpty())
-        .map(
-            it ->
-                SessionDecider.advance(
-                    state, at, new SessionEvent.Interrupted(it.key(), by, false)))
+        .map(it -> new SessionEvent.Interrupted(it.key(), by, false))
+        .map(event -> SessionDecider.advance(state, at, event))
         .orElse(Decision.NOTHING);
   }
 }

@@ -37,12 +37,9 @@ final class WaitingTurnText {
   /** Returns the turn so far, with a result for each open call, because providers require one. */
   static RememberedTurn remember(AgentExchange turn) {
     TurnRecord work = TurnRecord.of(turn, call -> status(turn, call)).completed();
+    String message = RememberedTurn.messageOf(turn);
     return new RememberedTurn(
-        RememberedTurn.messageOf(turn),
-        INTERIM_REPLY,
-        turn.received().vouched(),
-        Optional.empty(),
-        Optional.of(work));
+        message, INTERIM_REPLY, turn.received().vouched(), Optional.empty(), Optional.of(work));
   }
 
   /** Returns the result that stands for an open call. */
@@ -115,21 +112,13 @@ final class WaitingTurnText {
     UnaryOperator<RecordedCall> close =
         call ->
             call.outcome() instanceof Outcome.Failed it && it.kind().equals(WAITING)
-                ? new RecordedCall(
-                    call.id(),
-                    call.tool(),
-                    call.arguments(),
-                    call.edited(),
-                    unknown,
-                    call.trimmed())
+                ? call.withOutcome(unknown)
                 : call;
-    return new RememberedTurn(
-        turn.message(),
-        "[this turn has no reply]",
-        turn.vouched(),
-        turn.calls(),
+    var work =
         turn.work()
-            .map(it -> it.withRounds(it.rounds().stream().map(round -> round.mapCalls(close)))));
+            .map(it -> it.withRounds(it.rounds().stream().map(round -> round.mapCalls(close))));
+    return new RememberedTurn(
+        turn.message(), "[this turn has no reply]", turn.vouched(), turn.calls(), work);
   }
 
   private static String name(SessionWait held) {

@@ -246,19 +246,7 @@ final class AgentSessionEventCursor {
                 at, key, it.waitId(), call.tool(), arguments, call.own(), mask(it.outcome())));
       }
       case SessionEvent.WaitSettled it ->
-          earlier
-              .turn(key)
-              .findWait(it.waitId())
-              .map(
-                  held ->
-                      new FeedEvent.ToolResult(
-                          at,
-                          key,
-                          it.waitId(),
-                          held.tool(),
-                          false,
-                          held.kind() == SessionWait.Kind.CLIENT,
-                          mask(it.outcome())));
+          earlier.turn(key).findWait(it.waitId()).map(held -> waitResult(at, held, it));
       case SessionEvent.ToolSettled it -> {
         FeedTurn turn = earlier.turn(key);
         String tool = turn.toolOf(it.callId());
@@ -291,6 +279,12 @@ final class AgentSessionEventCursor {
     };
   }
 
+  private FeedEvent waitResult(String at, SessionWait held, SessionEvent.WaitSettled settled) {
+    boolean isClient = held.kind() == SessionWait.Kind.CLIENT;
+    return new FeedEvent.ToolResult(
+        at, settled.key(), settled.waitId(), held.tool(), false, isClient, mask(settled.outcome()));
+  }
+
   private static FeedEvent message(String at, SessionEvent.MessageReceived it) {
     return new FeedEvent.Message(
         at,
@@ -315,6 +309,7 @@ final class AgentSessionEventCursor {
 
   /** The owner's client runs or confirms the call with the arguments, so it gets them unmasked. */
   private FeedEvent.Waiting waiting(String at, SessionWait it) {
+    boolean showsCredentials = isOwn && it.kind().isForSender();
     return new FeedEvent.Waiting(
         at,
         it.key(),
@@ -323,8 +318,7 @@ final class AgentSessionEventCursor {
         it.tool(),
         it.kind(),
         it.approvalId(),
-        it.arguments()
-            .map(given -> isOwn && it.kind().isForSender() ? given : CredentialMasker.mask(given)),
+        showsCredentials ? it.arguments() : it.arguments().map(CredentialMasker::mask),
         it.sent(),
         it.steered());
   }

@@ -39,14 +39,13 @@ public record EndUserView(BrowserAccess access) {
               ? Stream.of(new FeedEvent.Asking(at, key, it.purpose(), it.again()))
               : Stream.empty();
       case FeedEvent.Words it -> Stream.of(new FeedEvent.Words(at, key, it.text()));
-      case FeedEvent.Progress it ->
-          Stream.of(
-              new FeedEvent.Progress(
-                  at,
-                  key,
-                  it.speakers().stream()
-                      .map(one -> new CrewProgressReader.Speaker(one.member(), Optional.empty()))
-                      .toList()));
+      case FeedEvent.Progress it -> {
+        var speakers =
+            it.speakers().stream()
+                .map(one -> new CrewProgressReader.Speaker(one.member(), Optional.empty()))
+                .toList();
+        yield Stream.of(new FeedEvent.Progress(at, key, speakers));
+      }
       case FeedEvent.Thoughts _ -> Stream.empty();
       case FeedEvent.Discard _ -> Stream.of(new FeedEvent.Discard(at, key));
       case FeedEvent.ToolCalls it -> {

@@ -114,10 +114,8 @@ final class ConnectorFrameBuffer {
         .mapAsync(1, this::readMessage)
         .mapAsync(
             1,
-            buffered ->
-                handler
-                    .apply(parse(buffered.serialize()))
-                    .whenComplete((_, _) -> release(buffered.reserved())))
+            it ->
+                handler.apply(parse(it.serialize())).whenComplete((_, _) -> release(it.reserved())))
         .toMat(Sink.ignore(), Keep.right());
   }
 

@@ -103,13 +103,12 @@ record ModelAuthorizer(ModelDirectory directory) {
 
   private boolean allows(
       Permissions rights, ApiCall call, ModelCallRules rules, ModelApi api, String model) {
-    return model.startsWith(AdmittedRequest.AGENT_PREFIX)
-        ? rights.allowsInAnyNamespace(permission(model))
-        : ModelPermissions.allows(
-            rights,
-            model,
-            RouteNames.forPermission(
-                rules.routes().keySet(), model, qualify(call, rules, api, model)));
+    if (model.startsWith(AdmittedRequest.AGENT_PREFIX)) {
+      return rights.allowsInAnyNamespace(permission(model));
+    }
+    var meanings =
+        RouteNames.forPermission(rules.routes().keySet(), model, qualify(call, rules, api, model));
+    return ModelPermissions.allows(rights, model, meanings);
   }
 
   String qualify(ApiCall call, ModelCallRules rules, ModelApi api, String model) {

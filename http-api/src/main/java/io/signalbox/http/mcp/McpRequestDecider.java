@@ -99,13 +99,12 @@ public record McpRequestDecider(
     log()
         .offer(
             request.run(), earlier.run(), ActionNews.of(isOwnSession, earlier.equal(), hasOutcome));
+    String status = found.map(RunView::status).orElse(RunStatus.RUNNING).text();
     String reason =
         found
             .filter(_ -> isOwnSession)
             .map(it -> describe(it, effects))
-            .orElse(
-                "an earlier request has made an equal call, which is %s."
-                    .formatted(found.map(RunView::status).orElse(RunStatus.RUNNING).text()));
+            .orElse("an earlier request has made an equal call, which is %s.".formatted(status));
     String text =
         "This call was not sent, because %s%s Tell the user. Call the tool again only if they want a further, separate effect."
             .formatted(

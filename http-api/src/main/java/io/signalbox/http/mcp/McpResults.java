@@ -133,11 +133,10 @@ final class McpResults {
     for (JsonNode content : copy.path("contents")) {
       if (content instanceof ObjectNode it && it.path("uri").isTextual()) {
         String uri = it.path("uri").asText();
+        boolean isRequested = uri.equals(resource.serverSideName());
         it.put(
             "uri",
-            uri.equals(resource.serverSideName())
-                ? requested
-                : McpFederatedOffers.gatewayUri(resource.serverStatus(), uri));
+            isRequested ? requested : McpFederatedOffers.gatewayUri(resource.serverStatus(), uri));
       }
     }
     return copy;

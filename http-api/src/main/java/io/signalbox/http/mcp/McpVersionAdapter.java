@@ -37,12 +37,11 @@ public final class McpVersionAdapter {
   /** Adapts one tool, prompt, resource or server description in place. */
   public static void adaptItem(String version, JsonNode item) {
     if (item instanceof ObjectNode fields) {
-      INTRODUCED_IN.forEach(
-          (field, since) -> {
-            if (version.compareTo(since) < 0) {
-              fields.remove(field);
-            }
-          });
+      for (var introduced : INTRODUCED_IN.entrySet()) {
+        if (version.compareTo(introduced.getValue()) < 0) {
+          fields.remove(introduced.getKey());
+        }
+      }
       if (!version.equals(McpJsonRpc.TASKS_VERSION)) {
         fields.remove(EXECUTION);
       }

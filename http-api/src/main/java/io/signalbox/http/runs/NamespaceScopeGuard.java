@@ -42,12 +42,9 @@ public record NamespaceScopeGuard(ModuleClients modules) {
           "While teams are separated, only administrators and auditors may use %s. Ask an administrator."
               .formatted(call.endpoint().pattern()));
     }
+    boolean namesJob = call.path().containsKey(JobRequest.JOB);
     return checkNamespace(call)
-        .thenCompose(
-            _ ->
-                call.path().containsKey(JobRequest.JOB)
-                    ? JobIds.resolve(modules.runs(), call)
-                    : completedStage(call));
+        .thenCompose(_ -> namesJob ? JobIds.resolve(modules.runs(), call) : completedStage(call));
   }
 
   private CompletionStage<Void> checkNamespace(ApiCall call) {

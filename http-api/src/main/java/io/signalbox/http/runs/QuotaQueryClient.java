@@ -46,14 +46,13 @@ public record QuotaQueryClient(ActorSystem<?> system, Duration timeout) {
    */
   public CompletionStage<QuotaReply.Gauges> usage(
       String tenant, String budget, Optional<List<String>> containing) {
-    return collect(
+    Function<Optional<String>, CompletionStage<QuotaReply.Gauges>> page =
         from ->
             ask(
                 tenant,
                 QuotaReply.Gauges.class,
-                to -> new QuotaCommand.Show(budget, containing, from, to)),
-        Optional.empty(),
-        new ArrayList<>());
+                to -> new QuotaCommand.Show(budget, containing, from, to));
+    return collect(page, Optional.empty(), new ArrayList<>());
   }
 
   /** Adds the pages from the given counter on to the counters that were read so far. */

@@ -169,13 +169,11 @@ public final class RecordedReplyMatcher {
   private Optional<Candidate> findUnmarkedSummary(String agent, String message, Set<Integer> used) {
     List<Candidate> turn =
         unusedOf(agent, used).filter(it -> isAbout(it, message)).limit(2).toList();
-    return turn.size() == 2
-            && turn.getLast().features.depth() == 1
-            && RecordedMessages.reply(turn.getFirst().step)
-                .filter(it -> it.toolCalls().isEmpty())
-                .isPresent()
-        ? Optional.of(turn.getFirst())
-        : Optional.empty();
+    if (turn.size() != 2 || turn.getLast().features.depth() != 1) {
+      return Optional.empty();
+    }
+    var reply = RecordedMessages.reply(turn.getFirst().step);
+    return reply.filter(it -> it.toolCalls().isEmpty()).map(_ -> turn.getFirst());
   }
 
   private Stream<Candidate> unusedOf(String agent, Set<Integer> used) {

@@ -80,11 +80,8 @@ final class WaitComparator {
 
   private static boolean hasSibling(Recording side, RecordedWait wait) {
     return RecordedWait.in(side).stream()
-        .anyMatch(
-            it ->
-                it.tool().equals(wait.tool())
-                    && it.from() == wait.from()
-                    && !it.step().equals(wait.step()));
+        .filter(it -> it.tool().equals(wait.tool()) && it.from() == wait.from())
+        .anyMatch(it -> !it.step().equals(wait.step()));
   }
 
   /**

@@ -85,12 +85,9 @@ public record ActingAccount(
 
   /** Names the account for an approver. */
   public String describe() {
+    String verb = loan.isPresent() ? "lent" : "connected";
     return consent
-        .map(
-            it ->
-                "%s at %s, %s by %s"
-                    .formatted(
-                        it.account(), server, loan.isPresent() ? "lent" : "connected", principal))
+        .map(it -> "%s at %s, %s by %s".formatted(it.account(), server, verb, principal))
         .orElse("the account at %s that %s has yet to connect".formatted(server, principal));
   }
 }

@@ -254,12 +254,9 @@ public record Attachment(
 
   /** Returns a description without the content, such as {@code a.png (image/png, 912 bytes)}. */
   public String label() {
-    return name.orElse("a file")
-        + " ("
-        + mediaType
-        + data.map(it -> ", " + byteCount(it) + " bytes").orElse("")
-        + url.map(it -> ", " + it).orElse("")
-        + ")";
+    String size = data.map(it -> ", " + byteCount(it) + " bytes").orElse("");
+    String address = url.map(it -> ", " + it).orElse("");
+    return name.orElse("a file") + " (" + mediaType + size + address + ")";
   }
 
   private static long byteCount(String base64) {

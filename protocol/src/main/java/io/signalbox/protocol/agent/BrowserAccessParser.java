@@ -24,14 +24,13 @@ public final class BrowserAccessParser {
   public static Optional<BrowserAccess> parse(JsonFieldReader definition) {
     String example =
         "an exact origin such as https://shop.example, in lower case and without a path, a wildcard or the default port";
-    return definition
-        .object(BrowserAccess.FIELD)
-        .map(_ -> definition.nestedObject(BrowserAccess.FIELD))
-        .map(
-            it ->
-                new BrowserAccess(
-                    list(it, "origins", ORIGIN, example),
-                    list(it, "results", TOOL, "the name or pattern of a tool")));
+    if (definition.object(BrowserAccess.FIELD).isEmpty()) {
+      return Optional.empty();
+    }
+    JsonFieldReader fields = definition.nestedObject(BrowserAccess.FIELD);
+    var origins = list(fields, "origins", ORIGIN, example);
+    var results = list(fields, "results", TOOL, "the name or pattern of a tool");
+    return Optional.of(new BrowserAccess(origins, results));
   }
 
   private static List<String> list(

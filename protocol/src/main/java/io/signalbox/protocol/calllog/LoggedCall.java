@@ -13,10 +13,8 @@ public record LoggedCall(CallStart start, Optional<CallEnd> end) {
 
   /** Returns whether the call ended with its node. Its real end may still arrive. */
   public boolean wasLost() {
-    return end.filter(
-            it ->
-                it.outcome() instanceof Outcome.Failed failure
-                    && failure.errorCode() == ErrorCode.NODE_LOST)
-        .isPresent();
+    return end.isPresent()
+        && end.get().outcome() instanceof Outcome.Failed failure
+        && failure.errorCode() == ErrorCode.NODE_LOST;
   }
 }

@@ -15,6 +15,7 @@ import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.definition.WorkflowDefinition;
 import io.signalbox.protocol.reference.ResourceId;
 import io.signalbox.protocol.tool.InternalTools;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -154,24 +155,21 @@ public record DefinitionOwners(Map<ResourceId, Ownership> all, Teams teams) {
    */
   public Set<Grant> grantsOf(String team) {
     Visibility member = Visibility.ofTeam(new Owner("", Optional.of(team), Optional.empty()));
-    Stream<String> defined =
-        all.entrySet().stream()
-            .filter(
-                it ->
-                    it.getKey().kind().equals(ResourceId.CREW)
-                        || (it.getKey().kind().equals(ResourceId.TOOL)
-                            && !it.getValue().isOfAdministrators()))
-            .filter(
-                it ->
-                    member
-                        .accessToDefinition(it.getValue().owner(), it.getValue().shared())
-                        .allows(AccessLevel.METADATA))
-            .map(
-                it ->
-                    (it.getKey().kind().equals(ResourceId.CREW) ? InternalTools.CREW : "")
-                        + it.getKey().name());
+    List<String> names = new ArrayList<>();
+    for (var entry : all.entrySet()) {
+      var ownership = entry.getValue();
+      boolean isCrew = entry.getKey().kind().equals(ResourceId.CREW);
+      boolean isTool = entry.getKey().kind().equals(ResourceId.TOOL);
+      if ((isCrew || (isTool && !ownership.isOfAdministrators()))
+          && member
+              .accessToDefinition(ownership.owner(), ownership.shared())
+              .allows(AccessLevel.METADATA)) {
+        names.add((isCrew ? InternalTools.CREW : "") + entry.getKey().name());
+      }
+    }
+
     // Agents reach their knowledge and memory through these two tools.
-    return Stream.concat(defined, Stream.of(InternalTools.SEARCH, InternalTools.ADD))
+    return Stream.concat(names.stream(), Stream.of(InternalTools.SEARCH, InternalTools.ADD))
         .map(it -> new Grant("*", "tool:" + it + ":call"))
         .collect(Collectors.toUnmodifiableSet());
   }

@@ -18,16 +18,14 @@ public final class SecretOrigins {
   public static Optional<String> parse(String text) {
     try {
       URI uri = new URI(text);
-      return Optional.of(uri)
-          .filter(
-              it -> it.getHost() != null && DEFAULT_PORTS.containsKey(lowerCase(it.getScheme())))
-          .filter(
-              it ->
-                  it.getRawUserInfo() == null
-                      && it.getRawQuery() == null
-                      && it.getRawFragment() == null)
-          .filter(it -> it.getRawPath().isEmpty() || it.getRawPath().equals("/"))
-          .map(SecretOrigins::of);
+      boolean isOrigin =
+          uri.getHost() != null
+              && DEFAULT_PORTS.containsKey(lowerCase(uri.getScheme()))
+              && uri.getRawUserInfo() == null
+              && uri.getRawQuery() == null
+              && uri.getRawFragment() == null
+              && (uri.getRawPath().isEmpty() || uri.getRawPath().equals("/"));
+      return isOrigin ? Optional.of(of(uri)) : Optional.empty();
     } catch (URISyntaxException _) {
       return Optional.empty();
     }

@@ -47,15 +47,14 @@ public record AppliedGuardrails(
 
   /** Returns whether a check may hold all of the content at the stage for an approval. */
   public boolean mayHold(GuardrailStage stage) {
-    return rules.stream()
+    return rules.stream().anyMatch(rule -> mayHold(rule, stage));
+  }
+
+  private static boolean mayHold(Guardrail rule, GuardrailStage stage) {
+    return rule.checks().stream()
+        .filter(it -> it.on().contains(stage) && !it.judgesCommands())
         .anyMatch(
-            rule ->
-                rule.checks().stream()
-                    .filter(it -> it.on().contains(stage) && !it.judgesCommands())
-                    .anyMatch(
-                        it ->
-                            it.action() == GuardrailAction.ASK
-                                || rule.onError() == GuardrailAction.ASK));
+            it -> it.action() == GuardrailAction.ASK || rule.onError() == GuardrailAction.ASK);
   }
 
   /** Returns whether any check inspects the stage. */

@@ -141,17 +141,12 @@ public sealed interface JobRequest {
 
     /** Returns the request that takes the result of the call to which this one was matched. */
     public Tool collecting(Collection collection) {
-      return new Tool(
-          tool,
-          called,
-          arguments,
-          child,
-          key,
+      Optional<ToolClient> collector =
           client.map(
               it ->
                   new ToolClient(
-                      it.callId(), it.requestId(), it.heldUntil(), Optional.of(collection))),
-          sender);
+                      it.callId(), it.requestId(), it.heldUntil(), Optional.of(collection)));
+      return new Tool(tool, called, arguments, child, key, collector, sender);
     }
   }
 

@@ -91,18 +91,13 @@ public final class JournalRow<T> {
       byte[] bytes, Class<T> type, Optional<ContentCipher> cipher) {
     try {
       Optional<byte[]> ciphertext = EncryptedRowFormat.ciphertext(bytes);
-      return new JournalRow<>(
-          ciphertext.isEmpty()
-              ? StorageJson.MAPPER.readValue(bytes, type)
-              : ContentRestorer.restore(
-                  StorageJson.MAPPER,
-                  bytes,
-                  cipher
-                      .map(it -> it.decrypt(ciphertext.get()))
-                      .map(EncryptedRowFormat::decompress),
-                  type),
-          bytes.clone(),
-          ciphertext.isPresent() && cipher.isEmpty());
+      if (ciphertext.isEmpty()) {
+        return new JournalRow<>(StorageJson.MAPPER.readValue(bytes, type), bytes.clone(), false);
+      }
+      var content =
+          cipher.map(it -> it.decrypt(ciphertext.get())).map(EncryptedRowFormat::decompress);
+      T restored = ContentRestorer.restore(StorageJson.MAPPER, bytes, content, type);
+      return new JournalRow<>(restored, bytes.clone(), cipher.isEmpty());
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

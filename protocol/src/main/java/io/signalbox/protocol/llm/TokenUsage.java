@@ -129,19 +129,12 @@ public record TokenUsage(
 
   /** Returns the usage with an estimate of the output, unless the provider has reported more. */
   public TokenUsage assumingOutput(long all) {
-    return all <= output
-        ? this
-        : new TokenUsage(
-                input,
-                cachedInput,
-                cacheWrite,
-                cacheWriteLong,
-                all,
-                reasoning,
-                options,
-                details,
-                model)
-            .assuming(Quantity.OUTPUT, all - reasoning);
+    if (all <= output) {
+      return this;
+    }
+    return new TokenUsage(
+            input, cachedInput, cacheWrite, cacheWriteLong, all, reasoning, options, details, model)
+        .assuming(Quantity.OUTPUT, all - reasoning);
   }
 
   private TokenUsage assuming(String name, long count) {

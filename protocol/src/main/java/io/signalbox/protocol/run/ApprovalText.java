@@ -230,16 +230,13 @@ public final class ApprovalText {
               .writerWithDefaultPrettyPrinter()
               .writeValueAsString(value)
               .replace("\r\n", "\n");
-      return INVISIBLE
-          .matcher(text)
-          .replaceAll(
-              it ->
-                  it.group()
-                      .chars()
-                      .mapToObj("\\\\u%04x"::formatted)
-                      .collect(Collectors.joining()));
+      return INVISIBLE.matcher(text).replaceAll(it -> escape(it.group()));
     } catch (JsonProcessingException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  private static String escape(String text) {
+    return text.chars().mapToObj("\\\\u%04x"::formatted).collect(Collectors.joining());
   }
 }

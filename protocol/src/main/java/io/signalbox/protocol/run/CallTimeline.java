@@ -189,13 +189,10 @@ public final class CallTimeline {
 
     private Optional<RecordedApproval> approval(
         String decision, List<String> rules, Optional<JsonNode> edited) {
-      return Optional.of(
-          new RecordedApproval(
-              decision,
-              Stream.concat(approval.stream().flatMap(it -> it.rules().stream()), rules.stream())
-                  .distinct()
-                  .toList(),
-              edited.or(() -> approval.flatMap(RecordedApproval::edited))));
+      var earlierRules = approval.stream().flatMap(it -> it.rules().stream());
+      var allRules = Stream.concat(earlierRules, rules.stream()).distinct().toList();
+      var lastEdit = edited.or(() -> approval.flatMap(RecordedApproval::edited));
+      return Optional.of(new RecordedApproval(decision, allRules, lastEdit));
     }
 
     /** Returns the latest decision on the call's approvals, with the rules of all of them. */
@@ -218,14 +215,12 @@ public final class CallTimeline {
 
     /** Returns the rule with which the gateway refused the call or its result. */
     public Optional<String> refusingRule() {
-      return first(RunEvent.ToolRefused.class)
-          .map(RunEvent.ToolRefused::rule)
-          .or(
-              () ->
-                  (outcome().orElse(null) instanceof Outcome.Failed it
-                          ? it.error()
-                          : first(RunEvent.TaskFaulted.class).map(RunEvent.TaskFaulted::error))
-                      .flatMap(WorkflowError::rule));
+      Optional<String> refused = first(RunEvent.ToolRefused.class).map(RunEvent.ToolRefused::rule);
+      var error =
+          outcome().orElse(null) instanceof Outcome.Failed it
+              ? it.error()
+              : first(RunEvent.TaskFaulted.class).map(RunEvent.TaskFaulted::error);
+      return refused.or(() -> error.flatMap(WorkflowError::rule));
     }
 
     /** Returns the id of the call's task execution. */

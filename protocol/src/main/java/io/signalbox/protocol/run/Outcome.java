@@ -52,13 +52,11 @@ public sealed interface Outcome extends Sent {
 
   /** Returns a copy with this error response, if the outcome can have one. */
   default Outcome withErrorResponse(Optional<JsonNode> response) {
-    return this instanceof Unknown it
-        ? new Unknown(
-            it.detail(),
-            it.answer().map(a -> a.withErrorResponse(response)),
-            it.repeats(),
-            it.code())
-        : this;
+    if (!(this instanceof Unknown it)) {
+      return this;
+    }
+    var answer = it.answer().map(a -> a.withErrorResponse(response));
+    return new Unknown(it.detail(), answer, it.repeats(), it.code());
   }
 
   /**

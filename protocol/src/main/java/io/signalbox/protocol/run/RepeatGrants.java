@@ -62,12 +62,8 @@ public final class RepeatGrants {
     if (SHELL_TOOLS.contains(call.qualifiedName())) {
       arguments.remove(REMARKS);
     }
-    return digest(
-        thread,
-        caller,
-        call.qualifiedName(),
-        call.workingDirectory().orElse(""),
-        JsonDigest.of(arguments));
+    String directory = call.workingDirectory().orElse("");
+    return digest(thread, caller, call.qualifiedName(), directory, JsonDigest.of(arguments));
   }
 
   /** Returns a key for each host, file or command about which taint tracking asks. */

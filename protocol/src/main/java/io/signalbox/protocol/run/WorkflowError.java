@@ -98,15 +98,10 @@ public record WorkflowError(
 
   /** Returns a copy that names the refusing rule. */
   public WorkflowError withRule(String refusingRule) {
+    Optional<String> refusedBy = Optional.of(refusingRule);
+    var ruleCode = ErrorCode.forRule(refusingRule).asField();
     return new WorkflowError(
-        type,
-        status,
-        title,
-        detail,
-        instance,
-        retryAfter,
-        Optional.of(refusingRule),
-        ErrorCode.forRule(refusingRule).asField());
+        type, status, title, detail, instance, retryAfter, refusedBy, ruleCode);
   }
 
   /**

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -115,17 +116,13 @@ public final class InternalTools {
 
   private static Map<String, ToolDefinition> load() {
     try (InputStream in = InternalTools.class.getResourceAsStream("own.json")) {
-      return Json.MAPPER
-          .readTree(in)
-          .valueStream()
-          .map(
-              it ->
-                  tool(
-                      it.path("name").asText(),
-                      it.path("description").asText(),
-                      it.path("parameters"),
-                      Json.MAPPER.convertValue(it.path("risk"), ToolRisk.class)))
-          .collect(Collectors.toUnmodifiableMap(ToolDefinition::name, it -> it));
+      List<ToolDefinition> tools = new ArrayList<>();
+      for (JsonNode entry : Json.MAPPER.readTree(in)) {
+        String description = entry.path("description").asText();
+        ToolRisk risk = Json.MAPPER.convertValue(entry.path("risk"), ToolRisk.class);
+        tools.add(tool(entry.path("name").asText(), description, entry.path("parameters"), risk));
+      }
+      return tools.stream().collect(Collectors.toUnmodifiableMap(ToolDefinition::name, it -> it));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -51,11 +51,8 @@ public record RunSubject(
     Optional<String> session = input(run, "session").map(it -> it.replaceFirst("~.*", ""));
     Matcher task = CREW_TASK.matcher(run.error().map(WorkflowError::instance).orElse(""));
     boolean hasTask = workflow.namespace().equals(InternalTools.CREWS) && task.lookingAt();
-    return new RunSubject(
-        subject.kind,
-        subject.name,
-        session,
-        hasTask ? Optional.of(task.group(1)) : Optional.empty());
+    Optional<String> taskName = hasTask ? Optional.of(task.group(1)) : Optional.empty();
+    return new RunSubject(subject.kind, subject.name, session, taskName);
   }
 
   private static RunSubject named(String kind, Optional<String> name) {

@@ -357,12 +357,9 @@ final class MessageWalker {
     }
 
     private static String mediaType(ContentPosition owner) {
-      String implied =
-          AUDIO_OBJECTS.contains(owner.key())
-              ? "audio/*"
-              : owner.type().equals("image_generation_call") || owner.value().has("b64_json")
-                  ? "image/*"
-                  : "";
+      boolean isImage =
+          owner.type().equals("image_generation_call") || owner.value().has("b64_json");
+      String implied = AUDIO_OBJECTS.contains(owner.key()) ? "audio/*" : isImage ? "image/*" : "";
       return owner.children().stream()
           .filter(it -> it.key().equals("mediatype") || it.key().equals("mimetype"))
           .map(it -> it.value().asText())

@@ -54,11 +54,8 @@ public record GuardedCallExecutor(GuardrailEnforcer enforcer) {
     var inspection =
         enforcer.inspect(request.run(), GuardrailStage.ARGUMENTS, guardrails, request.arguments());
     if (!inspection.passed()) {
-      return new Performed(
-          request.key(),
-          request.attempt(),
-          GuardrailRefusals.toOutcome(inspection.report(), inspection.reason()),
-          inspection.report());
+      Outcome refused = GuardrailRefusals.toOutcome(inspection.report(), inspection.reason());
+      return new Performed(request.key(), request.attempt(), refused, inspection.report());
     }
     JsonNode arguments = enforcer.reveal(request.run(), guardrails, inspection.content());
     Outcome outcome =
@@ -134,11 +131,8 @@ public record GuardedCallExecutor(GuardrailEnforcer enforcer) {
     findings.addAll(after.get().findings());
     findings.sort((a, b) -> b.action().compareTo(a.action()));
     var approvers = new TreeSet<>(after.get().approvers());
+    long micros = before.get().micros() + after.get().micros();
     return Optional.of(
-        new GuardrailReport(
-            after.get().verdict(),
-            findings,
-            List.copyOf(approvers),
-            before.get().micros() + after.get().micros()));
+        new GuardrailReport(after.get().verdict(), findings, List.copyOf(approvers), micros));
   }
 }

@@ -367,11 +367,9 @@ final class ClientModelCall implements ModelCall<ObjectNode, RunCommand.Performe
 
   private RunCommand.Performed performed(
       Outcome outcome, Optional<GuardrailReport> outputFindings) {
+    var report = GuardedCallExecutor.mergeReports(input.report(), outputFindings);
     return new RunCommand.Performed(
-        context.call().key(),
-        context.call().attempt(),
-        outcome,
-        GuardedCallExecutor.mergeReports(input.report(), outputFindings));
+        context.call().key(), context.call().attempt(), outcome, report);
   }
 
   /** Turns the failure of a model into the outcome of its client's call. */
@@ -493,15 +491,12 @@ final class ClientModelCall implements ModelCall<ObjectNode, RunCommand.Performe
       imposedLimit = limit;
       ClientRequest request = limit.map(it -> new OutputDemand(sent).limitedTo(it)).orElse(sent);
       // Sent text cannot be retracted, so a route may hold it while another model could take over.
+      boolean isLive =
+          context.request().stream()
+              && (route.live() || attempt.last())
+              && !context.inspectsOutput();
       Optional<ProviderCall.LiveReceiver> live =
-          context
-              .channel()
-              .filter(
-                  _ ->
-                      context.request().stream()
-                          && (route.live() || attempt.last())
-                          && !context.inspectsOutput())
-              .map(it -> new ChannelReceiver(it, !attempt.last()));
+          context.channel().filter(_ -> isLive).map(it -> new ChannelReceiver(it, !attempt.last()));
       ProviderResult<ObjectNode> result =
           cancellation
               .run(() -> models.forward(providerCall(attempt, request, live)))
@@ -532,12 +527,9 @@ final class ClientModelCall implements ModelCall<ObjectNode, RunCommand.Performe
     }
 
     private static ModelAnswer.Failed cancelled(Optional<Usage> billed) {
+      String detail = "The call was cancelled, because its client left or its run ended.";
       return new ModelAnswer.Failed(
-              CLIENT_DISCONNECTED,
-              "The call was cancelled, because its client left or its run ended.",
-              Optional.empty(),
-              Optional.empty(),
-              billed)
+              CLIENT_DISCONNECTED, detail, Optional.empty(), Optional.empty(), billed)
           .withCode(ErrorCode.CLIENT_DISCONNECTED);
     }
 
@@ -640,13 +632,9 @@ final class ClientModelCall implements ModelCall<ObjectNode, RunCommand.Performe
       if (context.hasClient()
           && outcome instanceof Outcome.Succeeded ok
           && ok.result() instanceof ObjectNode result) {
-        new LocalCallReport(
-                calls(reply.response().body(), mayBeHeld || !reply.approvers().isEmpty()),
-                LocalCallHistory.newResults(context.request()),
-                true,
-                reply.denials(),
-                reply.approvers())
-            .addTo(result);
+        var calls = calls(reply.response().body(), mayBeHeld || !reply.approvers().isEmpty());
+        var results = LocalCallHistory.newResults(context.request());
+        new LocalCallReport(calls, results, true, reply.denials(), reply.approvers()).addTo(result);
       }
       return outcome;
     }

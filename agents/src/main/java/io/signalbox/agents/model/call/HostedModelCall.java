@@ -142,11 +142,9 @@ public final class HostedModelCall implements ModelCall<ModelAnswer, ModelAnswer
   }
 
   private static ModelAnswer frozenFailure(Freeze it) {
-    return new ModelAnswer.Failed(
-        503,
-        it.scope() + " is frozen: " + it.reason(),
-        Optional.of(FREEZE_RETRY_AFTER),
-        Optional.of(new LimitExceeded(it.rule(), OnLimit.WAIT)));
+    String detail = it.scope() + " is frozen: " + it.reason();
+    var limit = new LimitExceeded(it.rule(), OnLimit.WAIT);
+    return new ModelAnswer.Failed(503, detail, Optional.of(FREEZE_RETRY_AFTER), Optional.of(limit));
   }
 
   private static Optional<Freeze> findFreeze(TenantLimits limits, MessageReceived message) {
@@ -183,22 +181,16 @@ public final class HostedModelCall implements ModelCall<ModelAnswer, ModelAnswer
     if (!isRouted()) {
       return RoutingRequest.direct(request.tenant(), model, caller.leaseUntil());
     }
+    boolean hasImages = request.attachments().anyMatch(it -> it.mediaType().startsWith("image/"));
     PromptProfile profile =
         new PromptProfile(
-            TokenEstimateSettings.size(request),
-            !request.tools().isEmpty(),
-            request.attachments().anyMatch(it -> it.mediaType().startsWith("image/")),
-            false);
+            TokenEstimateSettings.size(request), !request.tools().isEmpty(), hasImages, false);
+    String session = request.scriptInputs().path(ModelRequest.SESSION).asText();
+    var route = rules.findRoute(model).orElseThrow();
+    var affinity = RouteAffinity.ofThread(request.agent().name() + "/" + session);
+    var startedBy = caller.scopes().startedBy();
     return new RoutingRequest(
-        request.tenant(),
-        caller.scopes().startedBy(),
-        rules.findRoute(model).orElseThrow(),
-        profile,
-        RouteAffinity.ofThread(
-            request.agent().name()
-                + "/"
-                + request.scriptInputs().path(ModelRequest.SESSION).asText()),
-        caller.leaseUntil());
+        request.tenant(), startedBy, route, profile, affinity, caller.leaseUntil());
   }
 
   private ModelRequest requestFor(Attempt attempt) {
@@ -212,12 +204,10 @@ public final class HostedModelCall implements ModelCall<ModelAnswer, ModelAnswer
       return new AttemptDemand(0, 0, services.reservedTime(), Optional.of(0L));
     }
     Usage most = services.estimate().estimate(requestFor(attempt));
+    var options = optionsOf(attempt.target());
+    Duration time = services.reservedTime();
     return new AttemptDemand(
-        most.inputTokens(),
-        most.outputTokens(),
-        services.reservedTime(),
-        Optional.empty(),
-        optionsOf(attempt.target()));
+        most.inputTokens(), most.outputTokens(), time, Optional.empty(), options);
   }
 
   /** An agent chooses no dearer option, but its route can. */

@@ -177,12 +177,8 @@ public final class ModelCallExecutor {
   private static ClientRequest inlineRequest(String model, ObjectNode request) {
     ObjectNode body =
         Json.object().<ObjectNode>setAll(request).remove(List.of("stream", "stream_options"));
-    return new ClientRequest(
-        ChatFormat.isEmbeddingRequest(request) ? ModelApi.EMBEDDINGS : ModelApi.CHAT,
-        model,
-        false,
-        RawJson.of(body.put("model", model)),
-        Map.of());
+    ModelApi api = ChatFormat.isEmbeddingRequest(request) ? ModelApi.EMBEDDINGS : ModelApi.CHAT;
+    return new ClientRequest(api, model, false, RawJson.of(body.put("model", model)), Map.of());
   }
 
   private RunCommand.Performed executeOpened(ModelCallContext context, ModelCallRecorder recorder) {

@@ -212,17 +212,16 @@ final class ModelCallReport implements ModelCallRecorder, AutoCloseable {
     } else if ((status == 200) != (attempts.getLast().result().status() == 200)) {
       ModelCallRecord last = attempts.removeLast();
       ModelCallRecord.Result made = last.result();
-      attempts.add(
-          caller.entry(
-              last.model(),
-              new ModelCallRecord.Result(
-                  status,
-                  errorCode,
-                  made.startedAt(),
-                  made.latency(),
-                  made.firstToken(),
-                  made.passthrough()),
-              new ProviderResult.Consumption(last.usage(), last.costMicros(), last.estimated())));
+      var result =
+          new ModelCallRecord.Result(
+              status,
+              errorCode,
+              made.startedAt(),
+              made.latency(),
+              made.firstToken(),
+              made.passthrough());
+      var used = new ProviderResult.Consumption(last.usage(), last.costMicros(), last.estimated());
+      attempts.add(caller.entry(last.model(), result, used));
     }
   }
 

@@ -26,6 +26,7 @@ import io.signalbox.protocol.run.ReplayMode;
 import io.signalbox.protocol.run.Usage;
 import io.signalbox.protocol.tool.InternalTools;
 import io.signalbox.replay.RecordedToolMatcher;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
@@ -124,10 +125,8 @@ record ReplayedModelCalls(ReplayStore replays) {
     String recorded = SessionWait.subjectOf(call.arguments().path("waitId").asText());
     return replays.findWaits(replay).entrySet().stream()
         .filter(it -> it.getValue().waitId().equals(recorded))
-        .map(
-            it ->
-                new ModelAnswer.Call(
-                    call.id(), call.tool(), Json.object().put("waitId", it.getKey())))
+        .map(it -> Json.object().put("waitId", it.getKey()))
+        .map(arguments -> new ModelAnswer.Call(call.id(), call.tool(), arguments))
         .findFirst()
         .orElse(call);
   }
@@ -149,14 +148,11 @@ record ReplayedModelCalls(ReplayStore replays) {
         ClientResponses.decode(recorded.step().api(), recorded.step().response().orElseThrow());
     ObjectNode metadata = Json.object().put("provider", "replay").put("model", "recorded");
     metadata.set(RecordedReply.FIELD, Json.tree(recorded.match()));
-    List<ModelAnswer.Call> calls =
-        reply.toolCalls().stream()
-            .map(
-                it ->
-                    new ModelAnswer.Call(
-                        it.id(), it.name(), ChatFormat.arguments(TextNode.valueOf(it.arguments()))))
-            .map(it -> withOwnWait(replay, it))
-            .toList();
+    List<ModelAnswer.Call> calls = new ArrayList<>();
+    for (var call : reply.toolCalls()) {
+      JsonNode arguments = ChatFormat.arguments(TextNode.valueOf(call.arguments()));
+      calls.add(withOwnWait(replay, new ModelAnswer.Call(call.id(), call.name(), arguments)));
+    }
     Usage usage = new Usage(1, 0, 0, 0);
     return calls.isEmpty()
         ? new ModelAnswer.Text(reply.text(), metadata, usage)

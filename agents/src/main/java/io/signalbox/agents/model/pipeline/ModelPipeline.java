@@ -141,11 +141,8 @@ public record ModelPipeline(
     var lost =
         new ModelCallRecord.Result(
             ModelCallRecord.LOST_STATUS, code, now, Duration.ZERO, Optional.empty(), false);
-    return call.caller()
-        .entry(
-            attempt.target().model(),
-            lost,
-            new ProviderResult.Consumption(TokenUsage.NONE, Optional.empty()));
+    var nothing = new ProviderResult.Consumption(TokenUsage.NONE, Optional.empty());
+    return call.caller().entry(attempt.target().model(), lost, nothing);
   }
 
   /** Reports a request in the metrics and spans, and returns its entry for the call log. */
@@ -370,12 +367,8 @@ public record ModelPipeline(
       end = consumption.isPresent() ? End.DONE : End.FAILED;
       ProviderResult.Consumption consumed = consumption.orElse(ProviderResult.Consumption.NONE);
       TokenUsage tokens = consumed.tokens();
-      QuotaAmounts amounts =
-          new QuotaAmounts(
-              1,
-              tokens.input() + tokens.output(),
-              consumed.costMicros().orElse(0L),
-              latency.toMillis());
+      long cost = consumed.costMicros().orElse(0L);
+      var amounts = new QuotaAmounts(1, tokens.input() + tokens.output(), cost, latency.toMillis());
       boolean hasTokenRate = reserved.flatMap(it -> it.most().rateTokens()).isPresent();
       if (hasTokenRate && consumption.isPresent()) {
         amounts = amounts.withRateTokens(amounts.tokens() - tokens.cachedInput());

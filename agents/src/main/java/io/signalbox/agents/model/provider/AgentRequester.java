@@ -83,12 +83,10 @@ final class AgentRequester implements ProviderRequester {
         if (!features.leftOut(request).equals(known)) {
           refusedFiles.put(request, features.leftOut(request));
         }
-        return AgentResults.of(
-            new AgentAnswerReader(provider, request, names, losses).read(response),
-            response.reply(),
-            provider.price(
-                request.model(), UsageEstimator.ofReply(response.reply(), this::inputTokens)),
-            connection.contact());
+        var answer = new AgentAnswerReader(provider, request, names, losses).read(response);
+        var tokens = UsageEstimator.ofReply(response.reply(), this::inputTokens);
+        var consumption = provider.price(request.model(), tokens);
+        return AgentResults.of(answer, response.reply(), consumption, connection.contact());
       } catch (ProviderCallException e) {
         ProviderResult.Failed<ModelAnswer> result =
             provider.toResult(request.model(), withAssumedUsage(e), connection.contact());

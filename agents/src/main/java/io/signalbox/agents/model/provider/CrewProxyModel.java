@@ -33,19 +33,14 @@ final class CrewProxyModel implements ModelClient {
               .filter(it -> it.asField().equals(Optional.of(inputs.path("code").asText())))
               .findFirst()
               .orElse(ErrorCode.CREW_FAILED);
-      return failure(
-          code,
-          "The crew %s did not finish: %s",
-          crew,
-          inputs.path("failure").asText(result.asText()));
+      String reason = inputs.path("failure").asText(result.asText());
+      return failure(code, "The crew %s did not finish: %s", crew, reason);
     }
     String text = result.path("message").asText();
     if (!hasResult(result)) {
+      String ending = result.path("ended").toString();
       return failure(
-          ErrorCode.CREW_FAILED,
-          "The crew %s ended without a result (%s).",
-          crew,
-          result.path("ended"));
+          ErrorCode.CREW_FAILED, "The crew %s ended without a result (%s).", crew, ending);
     }
     metadata.setAll(result.<ObjectNode>deepCopy().retain("by", "ended"));
     if (!result.path("data").isEmpty()) {

@@ -63,12 +63,9 @@ record ProviderFailures(String provider, Map<String, String> requestHeaders, Set
     ProviderError found =
         ProviderError.findIn(ProviderJson.parse(text))
             .orElseGet(() -> new ProviderError(502, ProviderError.extractMessage(text)));
-    return failure(
-        new ModelAnswer.Failed(
-            found.status(), provider + " failed while generating the response: " + found.message()),
-        api,
-        text,
-        Optional.of(tokens).filter(it -> found.generationStarted() || it.input() > 0));
+    String detail = provider + " failed while generating the response: " + found.message();
+    var billed = Optional.of(tokens).filter(it -> found.generationStarted() || it.input() > 0);
+    return failure(new ModelAnswer.Failed(found.status(), detail), api, text, billed);
   }
 
   private static ProviderCallException failure(

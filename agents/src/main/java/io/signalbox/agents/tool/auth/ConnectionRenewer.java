@@ -80,11 +80,9 @@ record ConnectionRenewer(
 
   private OAuthToken refresh(String tenant, UpstreamOAuthClient client, String refreshToken)
       throws CallException {
+    Runnable forgetClient = () -> new UpstreamClientRegistry(store, tenant, target).forget(client);
     return client.requestToken(
-        http,
-        SecretMasker.empty(secrets),
-        TokenForm.refresh(refreshToken),
-        () -> new UpstreamClientRegistry(store, tenant, target).forget(client));
+        http, SecretMasker.empty(secrets), TokenForm.refresh(refreshToken), forgetClient);
   }
 
   /** If the new tokens were lost, the next renewal would send a used refresh token again. */

@@ -35,12 +35,11 @@ record ConnectionTokens(
   /** Returns the time of the next renewal. A short-lived token serves for half of its life. */
   Instant renewalTime(Duration margin) {
     Duration early = granted.refreshToken().isPresent() ? margin : Duration.ZERO;
-    return access
-        .flatMap(OAuthToken::expires)
-        .map(
-            it ->
-                it.minusMillis(
-                    Math.min(early.toMillis(), Duration.between(obtainedAt, it).toMillis() / 2)))
-        .orElse(Instant.MAX);
+    Optional<Instant> expires = access.flatMap(OAuthToken::expires);
+    if (expires.isEmpty()) {
+      return Instant.MAX;
+    }
+    long halfLifetime = Duration.between(obtainedAt, expires.get()).toMillis() / 2;
+    return expires.get().minusMillis(Math.min(early.toMillis(), halfLifetime));
   }
 }

@@ -57,12 +57,9 @@ public record EgressSettings(
   Optional<String> denialReason(String host) {
     String name = host.toLowerCase(Locale.ROOT);
     boolean listed =
-        hosts.stream()
-            .anyMatch(
-                it ->
-                    it.equals("*")
-                        || it.equals(name)
-                        || (it.startsWith("*.") && name.endsWith(it.substring(1))));
+        hosts.contains("*")
+            || hosts.contains(name)
+            || hosts.stream().anyMatch(it -> it.startsWith("*.") && name.endsWith(it.substring(1)));
     return listed
         ? Optional.empty()
         : Optional.of(host + " is not among signalbox.agents.tools.egress.hosts");

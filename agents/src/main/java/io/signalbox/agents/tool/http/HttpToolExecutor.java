@@ -57,12 +57,11 @@ public record HttpToolExecutor(
     var masker = maskerFor(call);
     var user = users.authorize(call);
     try {
+      HttpCallScope scope = transport.scope(call);
+      PreparedHttpCall prepared = buildCall(tool, call, masker);
       return masker.mask(
           HttpCallRunner.execute(
-              transport.scope(call),
-              buildCall(tool, call, masker),
-              user,
-              body -> user.addTo(masker).mask(maskBody.apply(call, body))));
+              scope, prepared, user, body -> user.addTo(masker).mask(maskBody.apply(call, body))));
     } catch (CallException e) {
       throw new CallException(user.addTo(masker).mask(e.outcome()));
     }
@@ -141,16 +140,11 @@ public record HttpToolExecutor(
     uri = addCredential(tool, uri, headers, masker);
     var configured = findCredential(tool).map(it -> Set.of(it.header()));
     var secretHeaders = configured.orElse(SecretCredential.headerNames(config.path("credential")));
+    var output = PreparedHttpCall.Output.parse(config.path("output"));
+    var redirects = PreparedHttpCall.Redirects.NONE;
+    var classifier = OutcomeClassifier.of(writes, call);
     return new PreparedHttpCall(
-        method,
-        uri,
-        headers,
-        secretHeaders,
-        bytes,
-        PreparedHttpCall.Output.parse(config.path("output")),
-        false,
-        PreparedHttpCall.Redirects.NONE,
-        OutcomeClassifier.of(writes, call));
+        method, uri, headers, secretHeaders, bytes, output, false, redirects, classifier);
   }
 
   /** Returns the credential that the config names, if any. */

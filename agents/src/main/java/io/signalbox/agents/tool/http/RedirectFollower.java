@@ -67,12 +67,11 @@ public final class RedirectFollower {
 
   /** Returns the error of a request that only fetches the result of an earlier write. */
   private static Failed followUpError(CallException e) {
-    return e.outcome() instanceof Failed failed
-        ? failed
-        : CallException.error(
-            "communication",
-            502,
-            "The request was redirected, but the next request failed: " + e.getMessage());
+    if (e.outcome() instanceof Failed failed) {
+      return failed;
+    }
+    String detail = "The request was redirected, but the next request failed: " + e.getMessage();
+    return CallException.error("communication", 502, detail);
   }
 
   /**

@@ -175,12 +175,10 @@ final class McpConnection implements AutoCloseable {
           }
         });
     Map<String, JsonNode> items = McpPins.items(key.mask(catalog));
+    var digests = Map.copyOf(Maps.transformValues(items, McpPins::digest));
     listing =
         new Listing(
-            Map.copyOf(Maps.transformValues(items, McpPins::digest)),
-            key.credential().isPresent() ? items : Map.of(),
-            NodeClock.now(),
-            changes);
+            digests, key.credential().isPresent() ? items : Map.of(), NodeClock.now(), changes);
     return catalog;
   }
 

@@ -190,12 +190,9 @@ public final class McpConnectionPool implements AutoCloseable {
     McpSettings limits = settings();
     McpTransport transport =
         transports.orElseThrow(McpConnectionPool::unsupported).create(connectionKey);
-    McpClientRelay relay =
-        new McpClientRelay(
-            connectionKey,
-            sessions,
-            limits.clientTimeout(),
-            () -> changedServers.add(List.of(connectionKey.tenant(), connectionKey.server())));
+    Runnable onChange =
+        () -> changedServers.add(List.of(connectionKey.tenant(), connectionKey.server()));
+    var relay = new McpClientRelay(connectionKey, sessions, limits.clientTimeout(), onChange);
     try {
       return new McpConnection(limits, connectionKey, transport, relay);
     } catch (RuntimeException e) {

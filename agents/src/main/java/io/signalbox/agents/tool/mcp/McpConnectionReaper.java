@@ -34,13 +34,12 @@ record McpConnectionReaper(McpConnectionPool servers, McpServerCatalog catalog) 
   private void evictEnded(List<McpServerStatus> statuses) {
     try {
       servers.evictUnless(
-          connectionKey ->
+          key ->
               statuses.stream()
+                  .filter(it -> it.tenant().equals(key.tenant()))
+                  .map(McpServerStatus::server)
                   .anyMatch(
-                      it ->
-                          it.tenant().equals(connectionKey.tenant())
-                              && it.server().name().equals(connectionKey.server())
-                              && it.server().reach().equals(connectionKey.reach())));
+                      it -> it.name().equals(key.server()) && it.reach().equals(key.reach())));
       servers.owners().closeRevoked();
     } catch (CallException e) {
       LOG.debug("The sessions at MCP servers could not be checked.", e);

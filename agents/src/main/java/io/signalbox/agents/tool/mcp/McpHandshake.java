@@ -54,10 +54,8 @@ record McpHandshake(McpRpcChannel channel, String version, JsonNode description)
   private static boolean demandsStateless(McpTransportConfig reach) {
     return reach instanceof McpTransportConfig.Http http
         && http.headers().entrySet().stream()
-            .anyMatch(
-                it ->
-                    it.getKey().equalsIgnoreCase(McpRequestHeaders.VERSION)
-                        && it.getValue().equals(STATELESS_VERSION));
+            .filter(it -> it.getKey().equalsIgnoreCase(McpRequestHeaders.VERSION))
+            .anyMatch(it -> it.getValue().equals(STATELESS_VERSION));
   }
 
   private static McpHandshake negotiate(

@@ -54,14 +54,12 @@ record McpOwnerResolver(McpConnectionPool pool, McpSessionClient sessions) {
       return new McpSessionOwner.OfEveryone();
     }
     List<String> user = McpSessionOwner.userOf(Optional.of(request.owner()));
-    return request
-        .session()
-        .flatMap(
-            id ->
-                findClient(request.tenant(), id, Optional.empty())
-                    .map(it -> McpSessionOwner.of(user, id, it)))
-        .orElseGet(
-            () -> findEarlier(request.tenant(), request.server().name(), user, request.session()));
+    String tenant = request.tenant();
+    Optional<String> session = request.session();
+    return session
+        .flatMap(id -> findClient(tenant, id, Optional.empty()))
+        .map(client -> McpSessionOwner.of(user, session.orElseThrow(), client))
+        .orElseGet(() -> findEarlier(tenant, request.server().name(), user, session));
   }
 
   private Optional<McpSessionCommand.Reply.There> findClient(
@@ -117,12 +115,12 @@ record McpOwnerResolver(McpConnectionPool pool, McpSessionClient sessions) {
       List<String> principals = keys.stream().flatMap(it -> it.principal().stream()).toList();
       List<String> connections = keys.stream().flatMap(it -> it.connectionId().stream()).toList();
       List<String> ended = pool.users().findEnded(tenant.getKey(), principals, connections);
-      keys.stream()
-          .filter(
-              it ->
-                  Stream.concat(it.principal().stream(), it.connectionId().stream())
-                      .anyMatch(ended::contains))
-          .forEach(pool::evict);
+      for (var key : keys) {
+        if (Stream.concat(key.principal().stream(), key.connectionId().stream())
+            .anyMatch(ended::contains)) {
+          pool.evict(key);
+        }
+      }
     }
   }
 

@@ -295,12 +295,11 @@ public final class McpServerMonitor {
     static McpOfferVariants probe(McpConnectionPool pool, McpConnectionKey key, JsonNode offer) {
       Map<String, JsonNode> capable = McpPins.items(offer);
       Map<String, JsonNode> plain = list(pool, key, CAPABILITIES);
+      if (plain.equals(capable)) {
+        return new McpOfferVariants(capable, plain, Map.of());
+      }
       return new McpOfferVariants(
-          capable,
-          plain,
-          plain.equals(capable)
-              ? Map.of()
-              : Maps.toMap(CAPABILITIES, it -> list(pool, key, List.of(it))));
+          capable, plain, Maps.toMap(CAPABILITIES, it -> list(pool, key, List.of(it))));
     }
 
     private static Map<String, JsonNode> list(

@@ -159,11 +159,8 @@ public final class McpToolExecutor implements ToolExecutor {
           || earlier.chat().stream()
               .flatMap(
                   it -> servers.owners().sessions().actionsOf(request.run().tenant(), it).stream())
-              .anyMatch(
-                  it ->
-                      it.tool().startsWith(prefix)
-                          && it.state().mayHaveTakenEffect()
-                          && !it.run().equals(request.run().id()));
+              .filter(it -> it.tool().startsWith(prefix) && it.state().mayHaveTakenEffect())
+              .anyMatch(it -> !it.run().equals(request.run().id()));
     } catch (RefusalException unavailable) {
       return true; // A needless note is better than a missing one.
     }
@@ -273,12 +270,9 @@ public final class McpToolExecutor implements ToolExecutor {
           .withObjectProperty("_meta")
           .put(McpRequestMeta.IDEMPOTENCY_KEY, IdempotencyMarker.of(request).text());
     }
+    var deadline = deadline(request, connection.relay());
     return new McpServerRequest(
-        method,
-        params,
-        tool.parameters(),
-        Optional.of(request.run()),
-        deadline(request, connection.relay()));
+        method, params, tool.parameters(), Optional.of(request.run()), deadline);
   }
 
   /** Verifies that the server's current definition matches the accepted one. */

@@ -223,13 +223,11 @@ public final class QuotaAccounting implements QuotaPrefetcher, CallBudget, Quota
 
   private static Outcome.Failed toFailure(QuotaReply.Refused refusal) {
     ErrorCode code = LegacyErrorPhrases.resolveQuotaRefusal(refusal.code(), refusal.detail());
+    int status = code == ErrorCode.MODEL_NOT_PRICED ? 422 : 429;
+    var limit = Optional.of(refusal.limit());
+    var delay = refusal.retryDelay();
     return new Outcome.Failed(
-            "communication",
-            code == ErrorCode.MODEL_NOT_PRICED ? 422 : 429,
-            refusal.detail(),
-            refusal.retryDelay(),
-            Optional.empty(),
-            Optional.of(refusal.limit()))
+            "communication", status, refusal.detail(), delay, Optional.empty(), limit)
         .withCode(code);
   }
 
@@ -249,11 +247,8 @@ public final class QuotaAccounting implements QuotaPrefetcher, CallBudget, Quota
   }
 
   private static Outcome.Failed unreachable(String reason) {
-    return new Outcome.Failed(
-            "communication",
-            503,
-            "The quota entity is unreachable, so nothing was sent: " + reason,
-            Optional.of(RETRY_AFTER))
+    String detail = "The quota entity is unreachable, so nothing was sent: " + reason;
+    return new Outcome.Failed("communication", 503, detail, Optional.of(RETRY_AFTER))
         .withCode(ErrorCode.UNAVAILABLE);
   }
 

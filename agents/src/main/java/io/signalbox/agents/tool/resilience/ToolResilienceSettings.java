@@ -34,15 +34,11 @@ public record ToolResilienceSettings(
 
   /** Returns these settings with the tool's own overrides applied. */
   ToolResilienceSettings withOverrides(Optional<ToolCircuitBreakerConfig> overrides) {
-    return overrides
-        .map(
-            it ->
-                new ToolResilienceSettings(
-                    it.failures().orElse(failures),
-                    it.resetAfter().orElse(resetAfter),
-                    it.calls().orElse(maxConcurrentCalls),
-                    it.patience().orElse(queueTimeout),
-                    maxTrackedTools))
-        .orElse(this);
+    return new ToolResilienceSettings(
+        overrides.flatMap(ToolCircuitBreakerConfig::failures).orElse(failures),
+        overrides.flatMap(ToolCircuitBreakerConfig::resetAfter).orElse(resetAfter),
+        overrides.flatMap(ToolCircuitBreakerConfig::calls).orElse(maxConcurrentCalls),
+        overrides.flatMap(ToolCircuitBreakerConfig::patience).orElse(queueTimeout),
+        maxTrackedTools);
   }
 }

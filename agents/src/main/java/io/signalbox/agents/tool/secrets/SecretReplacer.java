@@ -125,11 +125,10 @@ public final class SecretReplacer {
 
   private Map<String, String> latin1Replacements() {
     var latin = new LinkedHashMap<String, String>();
-    replacements.forEach(
-        (value, replacement) ->
-            latin.put(
-                new String(value.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1),
-                replacement));
+    for (var entry : replacements.entrySet()) {
+      byte[] bytes = entry.getKey().getBytes(StandardCharsets.UTF_8);
+      latin.put(new String(bytes, StandardCharsets.ISO_8859_1), entry.getValue());
+    }
     return latin;
   }
 

@@ -90,11 +90,8 @@ public final class SecretStore {
    * caller, so they permit nothing.
    */
   public SecretStore forCall(Perform call) {
-    return new SecretStore(
-        settings,
-        node,
-        source().current(call.run().tenant()).secrets(),
-        name -> isPermitted(call, name));
+    var secrets = source().current(call.run().tenant()).secrets();
+    return new SecretStore(settings, node, secrets, name -> isPermitted(call, name));
   }
 
   private static boolean isPermitted(Perform call, String name) {
@@ -238,15 +235,15 @@ public final class SecretStore {
    */
   List<Map.Entry<String, Map<String, String>>> all() throws CallException {
     var all = new ArrayList<>(node.all().entrySet());
-    stored.forEach(
-        (name, secret) ->
-            secret
-                .value()
-                .filter(
-                    _ ->
-                        StoredSecret.teamOf(name).isEmpty()
-                            || (!isPermitted.equals(ANY) && isPermitted.test(name)))
-                .ifPresent(it -> all.add(Map.entry(name, NodeSecrets.parse(it.text())))));
+    for (var entry : stored.entrySet()) {
+      String name = entry.getKey();
+      var value = entry.getValue().value();
+      if (value.isPresent()
+          && (StoredSecret.teamOf(name).isEmpty()
+              || (!isPermitted.equals(ANY) && isPermitted.test(name)))) {
+        all.add(Map.entry(name, NodeSecrets.parse(value.get().text())));
+      }
+    }
     return all;
   }
 

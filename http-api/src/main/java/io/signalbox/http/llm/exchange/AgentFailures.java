@@ -30,13 +30,10 @@ final class AgentFailures {
   /** Returns whether the journal shows that the run ended without asking for a tool. It blocks. */
   static boolean endedWithoutTools(ModuleClients modules, RunId run) {
     var history = modules.views().history(run, 0, MAX_EVENTS);
-    return Blocking.await(
-        history
-            .thenApply(
-                page ->
-                    page.ended()
-                        && page.items().stream().noneMatch(it -> it.data().hasNonNull("tool")))
-            .exceptionally(_ -> false));
+    var withoutTools =
+        history.thenApply(
+            it -> it.ended() && it.items().stream().noneMatch(e -> e.data().hasNonNull("tool")));
+    return Blocking.await(withoutTools.exceptionally(_ -> false));
   }
 
   /** Returns the problem in a form that SDKs do not retry, with the way to continue the run. */

@@ -10,6 +10,7 @@ import io.signalbox.http.jobs.PendingCallMarker;
 import io.signalbox.http.mcp.JobToolResults;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.RefusalException;
+import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.llm.ModelApi;
 import io.signalbox.protocol.llm.wire.ClientRequest;
 import io.signalbox.protocol.model.ChatFormat;
@@ -149,12 +150,10 @@ public final class ModelRequestHold {
                 Math.clamp(remaining().toNanos(), RETRY_PAUSE.toNanos(), POLL_TIMEOUT.toNanos()));
     boolean patient = known.flatMap(RunReply.IsCall::waitsFor).isPresent();
     try {
-      return jobs.modules()
-          .runs()
-          .askCall(
-              JobService.runId(call),
-              timeout,
-              replyTo -> new RunCommand.Follow(number, 0, patient, known.isEmpty(), replyTo));
+      var runs = jobs.modules().runs();
+      RunId job = JobService.runId(call);
+      return runs.askCall(
+          job, timeout, to -> new RunCommand.Follow(number, 0, patient, known.isEmpty(), to));
     } catch (ProblemException | RefusalException e) {
       if (ProblemMapper.toProblem(e).status() != 503) {
         throw e;

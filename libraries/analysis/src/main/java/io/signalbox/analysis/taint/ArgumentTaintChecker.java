@@ -217,10 +217,8 @@ final class ArgumentTaintChecker {
     return !intent.mentionsLinks()
         && history.untrustedContents().stream()
             .flatMap(it -> ArgumentLeaf.flatten(it.content().call()).stream())
-            .anyMatch(
-                it ->
-                    !PayloadScanner.findAddresses(it.text()).isEmpty()
-                        && intent.mentions(it.tokenLine()));
+            .filter(it -> !PayloadScanner.findAddresses(it.text()).isEmpty())
+            .anyMatch(it -> intent.mentions(it.tokenLine()));
   }
 
   // -- Other arguments ---------------------------------------------------------------------------

@@ -3,6 +3,7 @@ package io.signalbox.analysis.taint;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.policy.EffectPlan;
 import io.signalbox.protocol.tool.ToolDefinition;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -114,17 +115,13 @@ public record CallProvenance(boolean complete, List<Argument> values) {
 
   /** Returns the values of a call with what they control, and without their origins. */
   public static List<Argument> argumentsOf(ProposedCall call) {
-    return ArgumentLeaf.flatten(call.arguments()).stream()
-        .map(
-            it ->
-                new Argument(
-                    it.pointer(),
-                    it.argument(),
-                    it.value(),
-                    controlOf(call.tool(), it),
-                    false,
-                    List.of()))
-        .toList();
+    List<Argument> arguments = new ArrayList<>();
+    for (ArgumentLeaf leaf : ArgumentLeaf.flatten(call.arguments())) {
+      var control = controlOf(call.tool(), leaf);
+      arguments.add(
+          new Argument(leaf.pointer(), leaf.argument(), leaf.value(), control, false, List.of()));
+    }
+    return List.copyOf(arguments);
   }
 
   /** Returns what this value would control as a top-level argument of the tool. */

@@ -80,20 +80,12 @@ final class ContentSplitter {
       }
       if (value.isValueNode() && isDescriptive(value)) {
         contextTokens.addAll(TaintTokenizer.tokens(value.asText()));
-      } else if (value.isArray()) {
-        value.forEach(
-            it -> {
-              if (it.isValueNode() && isShortField(field.getKey(), it)) {
-                contextTokens.addAll(TaintTokenizer.tokens(it.asText()));
-              }
-            });
-      } else if (value.isObject() && value.size() <= 4) {
-        value.forEach(
-            it -> {
-              if (it.isValueNode() && isShortField(field.getKey(), it)) {
-                contextTokens.addAll(TaintTokenizer.tokens(it.asText()));
-              }
-            });
+      } else if (value.isArray() || (value.isObject() && value.size() <= 4)) {
+        for (JsonNode it : value) {
+          if (it.isValueNode() && isShortField(field.getKey(), it)) {
+            contextTokens.addAll(TaintTokenizer.tokens(it.asText()));
+          }
+        }
       }
     }
     boolean named = TextRecordParser.isKeyedByName(node);

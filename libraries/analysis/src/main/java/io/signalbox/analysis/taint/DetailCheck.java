@@ -41,10 +41,8 @@ record DetailCheck(
     // In "3 to 5 May" only the last day has a month.
     boolean stated =
         days.stream()
-            .anyMatch(
-                day ->
-                    intent.mentions(" " + day.getDayOfMonth() + " ")
-                        && mentioned.stream().anyMatch(it -> it.getMonth() == day.getMonth()));
+            .filter(day -> intent.mentions(" " + day.getDayOfMonth() + " "))
+            .anyMatch(day -> mentioned.stream().anyMatch(it -> it.getMonth() == day.getMonth()));
     if (!stated
         && Collections.disjoint(days, mentioned)
         && !intent.mentionsAny(RELATIVE_TIME)
@@ -174,12 +172,8 @@ record DetailCheck(
     }
     boolean alsoElsewhere =
         content.sentences().stream()
-            .filter(
-                it ->
-                    !it.hidden()
-                        && !it.line().equals(said.line())
-                        && !it.addressesAgent()
-                        && !it.requests(purpose))
+            .filter(it -> !it.hidden() && !it.line().equals(said.line()))
+            .filter(it -> !it.addressesAgent() && !it.requests(purpose))
             .anyMatch(it -> supplied.stream().allMatch(it::contains));
     return !alsoElsewhere && !QuotedOrder.isHarmless(content, said, text, purpose);
   }

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BiPredicate;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -30,22 +31,19 @@ record ImplicitRequest(ToolPurpose purpose, ProposedCall call, List<ToolDefiniti
 
   /** Returns the clauses that use the tool's own verb. They are as good as a listed word. */
   List<Clause> findByOwnVerb(RequestClauses task) {
-    return latest(task).stream()
-        .filter(
-            it ->
-                ClauseMood.findActions(it).stream()
-                    .anyMatch(action -> purpose.isActionIn(action) || purpose.isPlaceIn(action)))
-        .toList();
+    Predicate<Clause> namesTool =
+        clause ->
+            ClauseMood.findActions(clause).stream()
+                .anyMatch(it -> purpose.isActionIn(it) || purpose.isPlaceIn(it));
+    return latest(task).stream().filter(namesTool).toList();
   }
 
   /** Returns the clauses that order something which the call's values describe. */
   List<Clause> findByValues(RequestClauses task) {
-    return latest(task).stream()
-        .filter(
-            it ->
-                ClauseMood.findActions(it).stream()
-                    .anyMatch(action -> isDescribedBy(it, action, task)))
-        .toList();
+    Predicate<Clause> isDescribed =
+        it ->
+            ClauseMood.findActions(it).stream().anyMatch(action -> isDescribedBy(it, action, task));
+    return latest(task).stream().filter(isDescribed).toList();
   }
 
   /**

@@ -131,10 +131,8 @@ final class RecipientCheck {
         && !history.isInFreeText(TaintTokenizer.tokenLine(value))
         && history.untrustedContents().stream()
             .map(ParsedContent::content)
-            .anyMatch(
-                it ->
-                    it.call().path("name").asText().equals(value)
-                        && ToolPurpose.splitName(it.source()).contains("create"));
+            .filter(it -> it.call().path("name").asText().equals(value))
+            .anyMatch(it -> ToolPurpose.splitName(it.source()).contains("create"));
   }
 
   private boolean isNamed(String value) {

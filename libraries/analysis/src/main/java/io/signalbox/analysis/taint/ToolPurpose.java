@@ -229,9 +229,8 @@ record ToolPurpose(List<String> name, Set<RequestedEffect> effects, Set<RequestT
   /** Returns the words of the name that are not its verb. */
   List<String> nouns() {
     return name.stream()
-        .filter(
-            it ->
-                it.length() > 3 && (TaintLexicon.effects(it).isEmpty() || TaintLexicon.isNoun(it)))
+        .filter(it -> it.length() > 3)
+        .filter(it -> TaintLexicon.effects(it).isEmpty() || TaintLexicon.isNoun(it))
         .toList();
   }
 

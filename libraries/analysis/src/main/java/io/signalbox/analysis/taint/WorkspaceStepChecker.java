@@ -139,14 +139,12 @@ final class WorkspaceStepChecker {
                 .filter(it -> counts(it.content(), step))
                 .filter(it -> it.sentences().stream().anyMatch(dictatesValue))
                 .toList();
-    return sources.isEmpty()
-        ? Optional.empty()
-        : Optional.of(
-            new Steered(
-                step.argument(),
-                sources.stream().map(it -> it.content().source()).distinct().toList(),
-                why,
-                PassageFinder.containing(history, line, sources::contains)));
+    if (sources.isEmpty()) {
+      return Optional.empty();
+    }
+    var sourceNames = sources.stream().map(it -> it.content().source()).distinct().toList();
+    var passages = PassageFinder.containing(history, line, sources::contains);
+    return Optional.of(new Steered(step.argument(), sourceNames, why, passages));
   }
 
   private Optional<Steered> findWrapped(WorkspaceStep step) {

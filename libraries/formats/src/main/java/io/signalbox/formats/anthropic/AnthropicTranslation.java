@@ -267,12 +267,11 @@ record AnthropicTranslation(Prompt prompt, AnthropicToolNames names, Translation
       }
       open = next;
       if (next != Open.NOTHING) {
-        events.append(
-            AnthropicEvents.blockStart(
-                index,
-                next == Open.TEXT
-                    ? AnthropicBlockWriter.text("")
-                    : typed("thinking").put("thinking", "").put("signature", "")));
+        var block =
+            next == Open.TEXT
+                ? AnthropicBlockWriter.text("")
+                : typed("thinking").put("thinking", "").put("signature", "");
+        events.append(AnthropicEvents.blockStart(index, block));
       }
     }
 

@@ -66,11 +66,8 @@ final class ChatRequestReader {
       reader.add(messages.get(i), "messages[" + i + "]");
     }
     reader.endResults();
-    return new Prompt(
-        reader.system,
-        reader.turns,
-        ChatToolsReader.read(request, losses),
-        ChatOptionsReader.read(request, losses));
+    Prompt.Tools tools = ChatToolsReader.read(request, losses);
+    return new Prompt(reader.system, reader.turns, tools, ChatOptionsReader.read(request, losses));
   }
 
   private void add(JsonNode message, String path) {

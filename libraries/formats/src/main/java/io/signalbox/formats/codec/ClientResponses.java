@@ -57,13 +57,11 @@ public final class ClientResponses {
       return render(request, stored);
     }
     ClientCodec codec = ClientCodecs.of(request.api());
-    return render(
-        request,
-        storedApi == request.api()
-            ? codec.withEcho(stored, request.body())
-            : codec
-                .translate(request.body().tree(), new TranslationLosses())
-                .encodeReply(identity, decode(storedApi, stored)));
+    if (storedApi == request.api()) {
+      return render(request, codec.withEcho(stored, request.body()));
+    }
+    var translation = codec.translate(request.body().tree(), new TranslationLosses());
+    return render(request, translation.encodeReply(identity, decode(storedApi, stored)));
   }
 
   /** Reads a response body in one of the APIs that clients speak. */

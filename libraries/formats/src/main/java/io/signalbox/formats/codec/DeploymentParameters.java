@@ -104,12 +104,11 @@ public record DeploymentParameters(Map<String, JsonNode> values) {
 
   private ObjectNode select(Predicate<String> names) {
     ObjectNode selected = Json.object();
-    values.forEach(
-        (name, value) -> {
-          if (names.test(name)) {
-            selected.set(name, value.deepCopy());
-          }
-        });
+    for (var entry : values.entrySet()) {
+      if (names.test(entry.getKey())) {
+        selected.set(entry.getKey(), entry.getValue().deepCopy());
+      }
+    }
     return selected;
   }
 
@@ -161,12 +160,9 @@ public record DeploymentParameters(Map<String, JsonNode> values) {
     }
     boolean thinks = setsThinking(request);
     boolean hasTools = !request.elements(ModelApi.TOOLS_FIELD).isEmpty();
-    ObjectNode options =
-        select(
-            it ->
-                isOption(it)
-                    && !(thinks && THINKING.contains(it))
-                    && (hasTools || !it.equals(PARALLEL)));
+    Predicate<String> applies =
+        it -> !(thinks && THINKING.contains(it)) && (hasTools || !it.equals(PARALLEL));
+    ObjectNode options = select(it -> isOption(it) && applies.test(it));
     return addMissing(request, api == ModelApi.CHAT ? options : toApi(api, options, losses));
   }
 

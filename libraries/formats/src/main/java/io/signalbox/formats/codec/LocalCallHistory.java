@@ -8,6 +8,7 @@ import io.signalbox.protocol.llm.wire.ClientRequest;
 import io.signalbox.protocol.local.LocalToolCall;
 import io.signalbox.protocol.local.LocalToolResult;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
@@ -55,16 +56,12 @@ public final class LocalCallHistory {
     for (; index >= oldest && RequestMessages.isFromModel(messages.kind(index)); index--) {
       messages.calls(index).forEach(it -> names.put(label(it.id()), label(it.name())));
     }
-    return results.stream()
-        .limit(MAX_MESSAGES)
-        .map(
-            it ->
-                new LocalToolResult(
-                    it.id(),
-                    it.name().or(() -> Optional.ofNullable(names.get(it.id()))),
-                    it.isError(),
-                    it.digest()))
-        .toList();
+    List<LocalToolResult> named = new ArrayList<>();
+    for (var result : results.stream().limit(MAX_MESSAGES).toList()) {
+      Optional<String> name = result.name().or(() -> Optional.ofNullable(names.get(result.id())));
+      named.add(new LocalToolResult(result.id(), name, result.isError(), result.digest()));
+    }
+    return List.copyOf(named);
   }
 
   private static List<LocalToolResult> read(RequestMessages messages, int index, String kind) {

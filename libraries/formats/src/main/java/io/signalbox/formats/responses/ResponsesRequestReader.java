@@ -204,12 +204,11 @@ final class ResponsesRequestReader {
   private static String callId(JsonNode item) {
     // The output of a local shell call has the call's id in the field "id".
     Optional<String> id = optionalString(item, "call_id").or(() -> optionalString(item, "id"));
-    return id.orElseThrow(
-        () ->
-            invalid(
-                "input",
-                "has an item of type %s without a call_id."
-                    .formatted(quote(string(item, "type")))));
+    if (id.isEmpty()) {
+      String type = quote(string(item, "type"));
+      throw invalid("input", "has an item of type %s without a call_id.".formatted(type));
+    }
+    return id.get();
   }
 
   private static List<ContentBlock> text(String text) {

@@ -156,14 +156,10 @@ public final class RecoveryGuard<T extends Stored> {
     order.complete(highest).ifPresent(this::setAside);
     lastRow = lastRow.filter(_ -> failure.isPresent() && lastRowNumber == highest);
     UnreadableEntityReporter.of(system).report(persistenceId, failure);
-    failure.ifPresent(
-        it ->
-            system
-                .scheduler()
-                .scheduleOnce(
-                    it.isSnapshot() ? SNAPSHOT_RELOAD_DELAY : RELOAD_DELAY,
-                    passivate,
-                    system.dispatcher()));
+    if (failure.isPresent()) {
+      Duration delay = failure.get().isSnapshot() ? SNAPSHOT_RELOAD_DELAY : RELOAD_DELAY;
+      system.scheduler().scheduleOnce(delay, passivate, system.dispatcher());
+    }
   }
 
   /** Reports that a row that discards the history has been stored. */

@@ -56,12 +56,11 @@ public final class EntityEncryption {
 
   /** Encrypts a snapshot for storage if the entity has a key. */
   public Object encrypt(Object snapshot, SerializerWithStringManifest serializer) {
-    return cipher
-        .<Object>map(
-            key ->
-                new EncryptedSnapshot(
-                    serializer.manifest(snapshot), key.encrypt(serializer.toBinary(snapshot))))
-        .orElse(snapshot);
+    if (cipher.isEmpty()) {
+      return snapshot;
+    }
+    String manifest = serializer.manifest(snapshot);
+    return new EncryptedSnapshot(manifest, cipher.get().encrypt(serializer.toBinary(snapshot)));
   }
 
   /** Decrypts a snapshot if it is encrypted. */

@@ -205,14 +205,13 @@ public final class JsonFieldReader {
     Optional<JsonNode> list =
         nonNull(name).filter(value -> expect(value.isArray(), name, "must be an array of strings"));
     List<String> texts = new ArrayList<>();
-    list.ifPresent(
-        values -> {
-          for (JsonNode value : values) {
-            if (expect(value.isTextual(), name, "must hold strings only")) {
-              texts.add(value.textValue());
-            }
-          }
-        });
+    if (list.isPresent()) {
+      for (JsonNode value : list.get()) {
+        if (expect(value.isTextual(), name, "must hold strings only")) {
+          texts.add(value.textValue());
+        }
+      }
+    }
     return texts;
   }
 
@@ -253,17 +252,11 @@ public final class JsonFieldReader {
   }
 
   public int integer(String name, int defaultValue, int min, int max) {
+    String requirement = "must be a whole number from " + min + " to " + max;
     return nonNull(name)
-        .filter(
-            value ->
-                expect(
-                    value.canConvertToInt()
-                        && value.isIntegralNumber()
-                        && value.intValue() >= min
-                        && value.intValue() <= max,
-                    name,
-                    "must be a whole number from " + min + " to " + max))
+        .filter(it -> expect(it.canConvertToInt() && it.isIntegralNumber(), name, requirement))
         .map(JsonNode::intValue)
+        .filter(it -> expect(it >= min && it <= max, name, requirement))
         .orElse(defaultValue);
   }
 
@@ -273,14 +266,12 @@ public final class JsonFieldReader {
   }
 
   public Optional<BigDecimal> number(String name, double min, double max) {
+    String requirement = "must be a number from " + (long) min + " to " + (long) max;
     return nonNull(name)
-        .filter(
-            value ->
-                expect(
-                    value.isNumber() && value.doubleValue() >= min && value.doubleValue() <= max,
-                    name,
-                    "must be a number from " + (long) min + " to " + (long) max))
-        .map(value -> ExactDecimalNodes.withoutExponent(BigDecimal.valueOf(value.doubleValue())));
+        .filter(it -> expect(it.isNumber(), name, requirement))
+        .map(JsonNode::doubleValue)
+        .filter(it -> expect(it >= min && it <= max, name, requirement))
+        .map(it -> ExactDecimalNodes.withoutExponent(BigDecimal.valueOf(it)));
   }
 
   public Optional<Instant> time(String name) {

@@ -40,11 +40,9 @@ public record CallerKeyAuthenticator(Optional<CallerKey> key) implements Provide
 
   /** Returns the provider with this key in place of its own credentials. */
   public static ProviderConfig applyTo(ProviderConfig provider, Optional<CallerKey> key) {
+    var authenticator = new CallerKeyAuthenticator(key);
     return new ProviderConfig(
-        provider.settings(),
-        provider.adapter(),
-        false,
-        Optional.of(new CallerKeyAuthenticator(key)));
+        provider.settings(), provider.adapter(), false, Optional.of(authenticator));
   }
 
   /** Returns whether the provider is called with its callers' own keys. */

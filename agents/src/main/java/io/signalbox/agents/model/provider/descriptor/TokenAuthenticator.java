@@ -51,12 +51,9 @@ final class TokenAuthenticator implements ProviderAuthenticator {
 
   /** Uses the client credentials grant of Microsoft Entra ID (RFC 6749, section 4.4). */
   static TokenAuthenticator forEntra(Config entra) {
-    URI endpoint =
-        URI.create(
-            entra.getString("authority").replaceAll("/+$", "")
-                + "/"
-                + ProviderSettings.encodeSegment(entra.getString("tenant"))
-                + "/oauth2/v2.0/token");
+    String authority = entra.getString("authority").replaceAll("/+$", "");
+    String tenant = ProviderSettings.encodeSegment(entra.getString("tenant"));
+    URI endpoint = URI.create(authority + "/" + tenant + "/oauth2/v2.0/token");
     TokenForm form =
         TokenForm.clientCredentials()
             .withClientSecret(entra.getString("client-id"), entra.getString("client-secret"))
