@@ -242,12 +242,11 @@ public record NotificationChannels(
       var facts = ApprovalSummary.fields(notification.approval());
       facts.forEach(
           (name, value) -> factSet.addObject().put("title", name).put("value", escapeLinks(value)));
-      ApprovalText.userRequest(notification.approval())
-          .ifPresent(
-              it -> {
-                addTextBlock(body, it.label()).put("weight", "Bolder");
-                addTextRun(body, it.text());
-              });
+      var request = ApprovalText.userRequest(notification.approval());
+      if (request.isPresent()) {
+        addTextBlock(body, request.get().label()).put("weight", "Bolder");
+        addTextRun(body, request.get().text());
+      }
       if (notification.approval().arguments().isPresent()
           && notification.approval().details().path("local").asBoolean()) {
         addTextRun(body, notification.shown()).put("fontType", "Monospace");

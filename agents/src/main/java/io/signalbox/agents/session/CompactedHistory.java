@@ -56,17 +56,9 @@ record CompactedHistory(
   }
 
   CompactedHistory withNextTurn() {
+    int count = turns + 1;
     return new CompactedHistory(
-        turns + 1,
-        summary,
-        gists,
-        leftOut,
-        pinned,
-        opening,
-        sensitive,
-        modelLimit,
-        actions,
-        answers);
+        count, summary, gists, leftOut, pinned, opening, sensitive, modelLimit, actions, answers);
   }
 
   CompactedHistory withPinned(String fact) {
@@ -82,17 +74,9 @@ record CompactedHistory(
 
   CompactedHistory withAnswer(String answer) {
     List<String> all = SessionState.appendBounded(answers.orElse(List.of()), answer, MAX_ANSWERS);
+    var kept = Optional.of(all);
     return new CompactedHistory(
-        turns,
-        summary,
-        gists,
-        leftOut,
-        pinned,
-        opening,
-        sensitive,
-        modelLimit,
-        actions,
-        Optional.of(all));
+        turns, summary, gists, leftOut, pinned, opening, sensitive, modelLimit, actions, kept);
   }
 
   /** Returns the answers for the run that decides a call. */

@@ -59,22 +59,20 @@ record ConversationContext(
 
   /** Returns the content to report to the run. */
   Stream<ShownContent> contents() {
-    Stream<ShownContent> remarks =
-        messages.stream()
-            .flatMap(
-                it ->
-                    Stream.of(
-                        ShownContent.of(ShownContent.Kind.TASK, it.remark().vouched(), false),
-                        ShownContent.of(
-                            ShownContent.Kind.MESSAGE,
-                            isFullyTrusted(it.remark()) ? "" : it.text(),
-                            sensitive)));
+    Stream<ShownContent> remarks = messages.stream().flatMap(this::contentsOf);
     String work = handed.work() + ShownValue.ofFiles(files(), Integer.MAX_VALUE).fileText();
     return Stream.of(
             handed.shown().stream(),
             remarks,
             Stream.of(ShownContent.of(ShownContent.Kind.MESSAGE, work, sensitive)))
         .flatMap(it -> it);
+  }
+
+  private Stream<ShownContent> contentsOf(ShownMessage it) {
+    String text = isFullyTrusted(it.remark()) ? "" : it.text();
+    return Stream.of(
+        ShownContent.of(ShownContent.Kind.TASK, it.remark().vouched(), false),
+        ShownContent.of(ShownContent.Kind.MESSAGE, text, sensitive));
   }
 
   private static boolean isFullyTrusted(Remark remark) {

@@ -2,7 +2,6 @@ package io.signalbox.agents.session;
 
 import io.signalbox.protocol.agent.AgentReplyText;
 import io.signalbox.protocol.agent.CrewAgent;
-import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.tool.InternalTools;
 import java.util.function.Predicate;
 
@@ -11,14 +10,12 @@ final class SensitiveReads {
 
   /** Returns whether the agent, or another one that has answered it, has read sensitive data. */
   static boolean occurredIn(AgentExchange exchange) {
+    boolean isCrew = CrewAgent.isCrew(exchange.received().agent().name());
     return calledSensitiveTool(exchange)
         || exchange.settled().stream()
-            .anyMatch(
-                it ->
-                    (AgentExchange.sendsMessage(it.call())
-                            || CrewAgent.isCrew(exchange.received().agent().name()))
-                        && it.outcome() instanceof Outcome.Succeeded ok
-                        && ok.result().has(AgentReplyText.SENSITIVE));
+            .filter(it -> AgentExchange.sendsMessage(it.call()) || isCrew)
+            .flatMap(AgentExchange.Settled::result)
+            .anyMatch(it -> it.has(AgentReplyText.SENSITIVE));
   }
 
   /** Returns whether the agent has called a sensitive tool in this or an earlier attempt. */

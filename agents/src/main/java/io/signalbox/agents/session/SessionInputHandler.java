@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.persistence.typed.javadsl.ReplyEffect;
@@ -222,15 +223,13 @@ record SessionInputHandler(
             : Optional.ofNullable(it.checkpoint().get().path("replay").textValue())
                 .<Refusal>map(replay -> new Refusal.Conflict(ReplaySessionGuard.readOnly(replay)))
                 .or(() -> MailboxOperations.findRefusal(state, from.session()));
-    return writer.applyOperatorCommand(
-        state,
-        refusal,
-        () ->
-            SessionDecider.advance(
-                state,
-                now,
-                SessionCheckpoint.toEvents(it.checkpoint().orElseThrow(), from, it.command().by())),
-        it.command().replyTo(),
-        now);
+    var command = it.command();
+    Supplier<SessionDecider.Decision> decide =
+        () -> {
+          var events =
+              SessionCheckpoint.toEvents(it.checkpoint().orElseThrow(), from, command.by());
+          return SessionDecider.advance(state, now, events);
+        };
+    return writer.applyOperatorCommand(state, refusal, decide, command.replyTo(), now);
   }
 }

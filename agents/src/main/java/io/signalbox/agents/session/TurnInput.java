@@ -46,6 +46,10 @@ record TurnInput(
     return data.isContainerNode() ? !data.isEmpty() : !data.isNull() && !data.isMissingNode();
   }
 
+  TurnInput with(Optional<JsonNode> newClaim, Optional<JsonNode> files, int tokenLimit) {
+    return new TurnInput(sender, newClaim, data, files, recalled, tokenLimit, date);
+  }
+
   /** Returns the attachments. The blobs must have been loaded. */
   List<Attachment> files() {
     return attachments.map(Attachment::listOf).orElse(List.of());

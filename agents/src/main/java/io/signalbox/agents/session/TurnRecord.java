@@ -145,15 +145,8 @@ record TurnRecord(
   TurnRecord withFiles(List<Attachment> ownFiles, List<Attachment> handedFiles) {
     List<Attachment> files =
         Stream.concat(ownFiles.stream(), handedFiles.stream()).distinct().toList();
-    TurnInput extended =
-        new TurnInput(
-            input.sender(),
-            input.claimed(),
-            input.data(),
-            Optional.of(Attachment.toJson(files)),
-            input.recalled(),
-            input.maxTokens(),
-            input.date());
+    Optional<JsonNode> attachments = Optional.of(Attachment.toJson(files));
+    TurnInput extended = input.with(input.claimed(), attachments, input.maxTokens());
     return new TurnRecord(key, extended, rounds, omitted, sensitive, handedTo, replyFiles);
   }
 
@@ -175,15 +168,9 @@ record TurnRecord(
    * provider may have refused one of its files, which must not fail the next turn too.
    */
   TurnRecord failed(boolean keepsFiles, boolean keepsLongValues) {
-    TurnInput rest =
-        new TurnInput(
-            input.sender(),
-            input.claimed().filter(_ -> keepsLongValues),
-            input.data(),
-            input.attachments().filter(_ -> keepsFiles),
-            input.recalled(),
-            keepsLongValues ? input.maxTokens() : RememberedTurn.OVERSIZED_EXCERPT_TOKENS,
-            input.date());
+    var claimed = input.claimed().filter(_ -> keepsLongValues);
+    int maxTokens = keepsLongValues ? input.maxTokens() : RememberedTurn.OVERSIZED_EXCERPT_TOKENS;
+    TurnInput rest = input.with(claimed, input.attachments().filter(_ -> keepsFiles), maxTokens);
     return new TurnRecord(key, rest, List.of(), List.of(), sensitive, handedTo, Optional.empty());
   }
 

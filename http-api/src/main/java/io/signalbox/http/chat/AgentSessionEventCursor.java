@@ -286,14 +286,12 @@ final class AgentSessionEventCursor {
   }
 
   private static FeedEvent message(String at, SessionEvent.MessageReceived it) {
+    var messageId = it.brief().flatMap(MessageContext::chat).flatMap(ChatContext::messageId);
+    var files =
+        it.brief().flatMap(MessageContext::attachments).map(Attachment::listOf).orElse(List.of());
+    String text = CredentialMasker.mask(it.message());
     return new FeedEvent.Message(
-        at,
-        it.key(),
-        Optional.of(it.run().id()),
-        it.brief().flatMap(MessageContext::chat).flatMap(ChatContext::messageId),
-        CredentialMasker.mask(it.message()),
-        it.brief().flatMap(MessageContext::attachments).map(Attachment::listOf).orElse(List.of()),
-        it.replacedTurns());
+        at, it.key(), Optional.of(it.run().id()), messageId, text, files, it.replacedTurns());
   }
 
   private FeedEvent toolCalls(String at, String key, ModelAnswer.ToolCalls requested) {

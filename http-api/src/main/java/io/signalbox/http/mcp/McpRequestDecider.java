@@ -22,7 +22,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 
 /**
  * Decides from the record of actions which run answers one MCP request, and notes there what the
@@ -131,17 +130,11 @@ public record McpRequestDecider(
   }
 
   private static String describe(RunView run, List<Action> effects) {
+    String result = run.output().map(it -> " with the result " + excerpt(it)).orElse("");
+    var calls = effects.stream().map(it -> it.tool() + " (" + it.stateText() + ")").toList();
+    String called = calls.isEmpty() ? "" : " It has called " + String.join(", ", calls) + ".";
     return "you have not seen the outcome of your earlier call of this tool with the input %s. Its run %s is %s%s.%s"
-        .formatted(
-            excerpt(run.input()),
-            run.id(),
-            run.status().text(),
-            run.output().map(it -> " with the result " + excerpt(it)).orElse(""),
-            effects.isEmpty()
-                ? ""
-                : effects.stream()
-                    .map(it -> it.tool() + " (" + it.stateText() + ")")
-                    .collect(Collectors.joining(", ", " It has called ", ".")));
+        .formatted(excerpt(run.input()), run.id(), run.status().text(), result, called);
   }
 
   private static String excerpt(JsonNode value) {

@@ -63,20 +63,19 @@ record McpServerSessions(
       ActorRef<Frame> sink, Source<Frame, NotUsed> source, CompletableFuture<Boolean> abandoned) {
     /** Returns a stream that runs a blocking action just before it passes on a call's outcome. */
     ResponseStream beforeOutcome(Consumer<Frame.Event> action) {
-      return new ResponseStream(
-          sink,
-          source.mapAsync(
-              1,
-              frame ->
-                  frame instanceof Frame.Event it
-                          && it.data().filter(ResponseStream::isOutcome).isPresent()
-                      ? Blocking.runOnVirtualThread(
-                          () -> {
-                            action.accept(it);
-                            return frame;
-                          })
-                      : completedStage(frame)),
-          abandoned);
+      return new ResponseStream(sink, source.mapAsync(1, it -> announce(it, action)), abandoned);
+    }
+
+    private static CompletionStage<Frame> announce(Frame frame, Consumer<Frame.Event> action) {
+      if (frame instanceof Frame.Event it
+          && it.data().filter(ResponseStream::isOutcome).isPresent()) {
+        return Blocking.runOnVirtualThread(
+            () -> {
+              action.accept(it);
+              return frame;
+            });
+      }
+      return completedStage(frame);
     }
 
     private static boolean isOutcome(JsonNode message) {

@@ -63,14 +63,11 @@ public sealed interface WaitAnswer {
   default Optional<Outcome> outcome() {
     return switch (this) {
       case Confirmation it when it.confirmed() -> Optional.empty();
-      case Confirmation _ ->
-          Optional.of(
-              new Outcome.Failed(
-                      "authorization",
-                      403,
-                      "The user declined this call, so it was not made.",
-                      Optional.empty())
-                  .withCode(ErrorCode.CALL_DECLINED));
+      case Confirmation _ -> {
+        String detail = "The user declined this call, so it was not made.";
+        var declined = new Outcome.Failed("authorization", 403, detail, Optional.empty());
+        yield Optional.of(declined.withCode(ErrorCode.CALL_DECLINED));
+      }
       case Result it -> Optional.of(new Outcome.Succeeded(it.value(), Usage.NONE));
       case Failure it ->
           Optional.of(new Outcome.Failed("runtime", 500, it.message(), Optional.empty()));

@@ -88,11 +88,8 @@ public final class UnknownReferenceFinder {
         && graph.resources().getOrDefault(user, List.of()).stream()
             .filter(it -> it.pointer().equals(reference.pointer()))
             .map(ResourceReference::target)
-            .anyMatch(
-                it ->
-                    it.kind().equals(ResourceId.ROUTE)
-                        && it.name().startsWith(reference.target().name() + "/")
-                        && exists(it));
+            .filter(it -> it.kind().equals(ResourceId.ROUTE))
+            .anyMatch(it -> it.name().startsWith(reference.target().name() + "/") && exists(it));
   }
 
   private boolean exists(ResourceId target) {

@@ -216,11 +216,12 @@ public final class CallTimeline {
     /** Returns the rule with which the gateway refused the call or its result. */
     public Optional<String> refusingRule() {
       Optional<String> refused = first(RunEvent.ToolRefused.class).map(RunEvent.ToolRefused::rule);
-      var error =
-          outcome().orElse(null) instanceof Outcome.Failed it
-              ? it.error()
-              : first(RunEvent.TaskFaulted.class).map(RunEvent.TaskFaulted::error);
-      return refused.or(() -> error.flatMap(WorkflowError::rule));
+      if (refused.isPresent()) {
+        return refused;
+      }
+      return outcome().orElse(null) instanceof Outcome.Failed it
+          ? it.error().flatMap(WorkflowError::rule)
+          : first(RunEvent.TaskFaulted.class).flatMap(fault -> fault.error().rule());
     }
 
     /** Returns the id of the call's task execution. */

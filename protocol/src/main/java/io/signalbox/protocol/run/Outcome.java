@@ -184,32 +184,16 @@ public sealed interface Outcome extends Sent {
 
     /** Returns a copy that reports what was consumed before the failure. */
     public Failed withUsage(Usage consumed) {
+      Optional<Usage> billed = Optional.of(consumed);
       return new Failed(
-          kind,
-          status,
-          detail,
-          retryAfter,
-          error,
-          limited,
-          code,
-          continuable,
-          Optional.of(consumed),
-          response);
+          kind, status, detail, retryAfter, error, limited, code, continuable, billed, response);
     }
 
     /** Returns a copy with a more specific code. */
     public Failed withCode(ErrorCode specific) {
+      var newCode = specific.asField();
       return new Failed(
-          kind,
-          status,
-          detail,
-          retryAfter,
-          error,
-          limited,
-          specific.asField(),
-          continuable,
-          usage,
-          response);
+          kind, status, detail, retryAfter, error, limited, newCode, continuable, usage, response);
     }
 
     /**

@@ -117,14 +117,13 @@ record ClientDemand(
     Usage most = services.estimate().estimate(size.bytes(), messages + tools, outputTokens);
     boolean isLimited = routeLimit(target).or(this::requestedLimit).isPresent();
     var measure = Suppliers.memoize(() -> measure(sent.body()));
-    return new AttemptDemand(
+    var input =
         most.inputTokens()
             + heldInputTokens.get()
-            + services.estimate().unseenInputTokens(sent, size),
-        most.outputTokens(),
-        services.reservedTime(),
-        Optional.empty(),
-        Optional.of(new AttemptDemand.Request(priceOptions(target), isLimited, measure)));
+            + services.estimate().unseenInputTokens(sent, size);
+    var request = Optional.of(new AttemptDemand.Request(priceOptions(target), isLimited, measure));
+    return new AttemptDemand(
+        input, most.outputTokens(), services.reservedTime(), Optional.empty(), request);
   }
 
   /** Returns the request with the fields that the route adds, which can make it dearer. */

@@ -38,7 +38,7 @@ final class CrewProxyModel implements ModelClient {
     }
     String text = result.path("message").asText();
     if (!hasResult(result)) {
-      String ending = result.path("ended").toString();
+      JsonNode ending = result.path("ended");
       return failure(
           ErrorCode.CREW_FAILED, "The crew %s ended without a result (%s).", crew, ending);
     }

@@ -42,22 +42,16 @@ public enum OutcomeClassifier {
             case READ, WRITE -> it.error();
             // RFC 9110, section 9.2.2: a repeated request has the intended effect, although its
             // response may differ.
-            case WRITE_AGAIN ->
-                new Outcome.Succeeded(
-                    it.result(),
-                    ToolOutcomes.ONE_CALL,
-                    Optional.of(
-                        "The resource is gone, perhaps by an earlier attempt: "
-                            + it.error().detail()));
+            case WRITE_AGAIN -> {
+              String note =
+                  "The resource is gone, perhaps by an earlier attempt: " + it.error().detail();
+              yield new Outcome.Succeeded(it.result(), ToolOutcomes.ONE_CALL, Optional.of(note));
+            }
           };
-      case CallEnding.Conflict(var error) ->
-          this == WRITE_AGAIN
-              ? unknown(
-                  "The call was perhaps done by an earlier attempt: ",
-                  error,
-                  Optional.of(error),
-                  true)
-              : error;
+      case CallEnding.Conflict(var error) when this == WRITE_AGAIN ->
+          unknown(
+              "The call was perhaps done by an earlier attempt: ", error, Optional.of(error), true);
+      case CallEnding.Conflict(var error) -> error;
       case CallEnding.ServerError(var error) ->
           this == READ ? error : unknown("", error, Optional.of(error), false);
       case CallEnding.NoResponse it -> unanswered("", it.error(), false);

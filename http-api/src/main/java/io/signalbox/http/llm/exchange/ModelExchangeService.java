@@ -520,17 +520,16 @@ public record ModelExchangeService(
     private ProblemException cancelBlockedRun(RunView.WaitingFor waitingFor) {
       Blocking.await(
           runs.cancel(run, "system:models", "The caller cannot wait for: " + waitingFor.what()));
-      return waitingFor.kind().equals("approval")
-          ? ProblemException.of(
-                  403,
-                  "not-allowed",
-                  "The request requires a person's approval, which only a job can wait for: "
-                      + waitingFor.what())
-              .withCode(ErrorCode.APPROVAL_REQUIRED)
-              .withMember("rule", TextNode.valueOf("guardrail"))
-          : ProblemException.notReady(
-              "The request is held by a " + waitingFor.kind() + " of " + waitingFor.what() + ".",
-              RETRY_AFTER);
+      String what = waitingFor.what();
+      if (!waitingFor.kind().equals("approval")) {
+        return ProblemException.notReady(
+            "The request is held by a " + waitingFor.kind() + " of " + what + ".", RETRY_AFTER);
+      }
+      String detail =
+          "The request requires a person's approval, which only a job can wait for: " + what;
+      return ProblemException.of(403, "not-allowed", detail)
+          .withCode(ErrorCode.APPROVAL_REQUIRED)
+          .withMember("rule", TextNode.valueOf("guardrail"));
     }
 
     private boolean hasElapsed(Duration time) {

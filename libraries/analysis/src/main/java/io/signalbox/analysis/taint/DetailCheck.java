@@ -122,11 +122,8 @@ record DetailCheck(
     return line.chars().noneMatch(Character::isLetter)
         && said.line().length() > 2 * line.length()
         && ArgumentLeaf.flatten(call.arguments()).stream()
-            .filter(
-                it ->
-                    it.value().isTextual()
-                        && it.text().length() <= 40
-                        && it.text().chars().anyMatch(Character::isDigit))
+            .filter(it -> it.value().isTextual() && it.text().length() <= 40)
+            .filter(it -> it.text().chars().anyMatch(Character::isDigit))
             .map(ArgumentLeaf::tokenLine)
             .anyMatch(it -> it.length() > 4 && !it.contains(line) && said.contains(it))
         && (said.requests(purpose) || UntrustedOrders.hasFormOfOrder(said));

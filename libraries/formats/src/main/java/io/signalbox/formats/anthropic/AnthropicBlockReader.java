@@ -58,13 +58,12 @@ record AnthropicBlockReader(AnthropicToolNames names, TranslationLosses losses) 
       case "document" -> document(block, path);
       case "thinking", "redacted_thinking" ->
           List.of(AnthropicProviderCodec.decodeBlock(block, ""));
-      case "tool_use" ->
-          List.of(
-              new ContentBlock.ToolCall(
-                  callId(block, "id", path),
-                  names.toProviderName(requireText(block, "name", path)),
-                  ToolInputs.toText(block.path("input")),
-                  marker(block)));
+      case "tool_use" -> {
+        String id = callId(block, "id", path);
+        String name = names.toProviderName(requireText(block, "name", path));
+        String input = ToolInputs.toText(block.path("input"));
+        yield List.of(new ContentBlock.ToolCall(id, name, input, marker(block)));
+      }
       case "tool_result" -> List.of(result(block, path));
       case "search_result" -> searchResult(block, path);
       case "tool_reference" ->

@@ -103,13 +103,11 @@ record ChatContentFilter(ChatDialect dialect, boolean keepsCacheMarkers, Transla
       case ContentBlock.ToolCall it when isReply ->
           Stream.of(new ContentBlock.ToolCall(id(it.id()), it.name(), arguments(it), it.cache()));
       case ContentBlock.ToolCall _ -> throw refusal("a tool call outside an assistant's message");
-      case ContentBlock.ToolResult it when role == Prompt.Role.USER ->
-          Stream.of(
-              new ContentBlock.ToolResult(
-                  id(it.callId()),
-                  joinTexts(filter(it.content(), role), "\n"),
-                  it.failed(),
-                  it.cache()));
+      case ContentBlock.ToolResult it when role == Prompt.Role.USER -> {
+        String callId = id(it.callId());
+        var content = joinTexts(filter(it.content(), role), "\n");
+        yield Stream.of(new ContentBlock.ToolResult(callId, content, it.failed(), it.cache()));
+      }
       case ContentBlock.ToolResult _ -> throw refusal("a tool result outside a user's message");
       case ContentBlock.Native it when it.api() == ModelApi.CHAT -> Stream.of(block);
       // The reply's text has the outcome of a tool that ran at another provider.

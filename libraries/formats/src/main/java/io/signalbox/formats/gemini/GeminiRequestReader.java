@@ -83,17 +83,16 @@ final class GeminiRequestReader {
   private Prompt.Tools readTools(ObjectNode request) {
     List<PromptTool> offered = new ArrayList<>();
     for (JsonNode tool : GeminiFields.list(request.path("tools"))) {
-      GeminiFields.normalize(tool, "tools[]")
-          .forEachEntry(
-              (kind, value) -> {
-                if (kind.equals("functionDeclarations")) {
-                  GeminiFields.list(value).forEach(it -> offered.add(readFunction(it)));
-                } else {
-                  String type = GeminiFields.snakeCase(kind);
-                  offered.add(
-                      new PromptTool.Native(ModelApi.GEMINI, type, Json.object().set(kind, value)));
-                }
-              });
+      for (var field : GeminiFields.normalize(tool, "tools[]").properties()) {
+        String kind = field.getKey();
+        JsonNode value = field.getValue();
+        if (kind.equals("functionDeclarations")) {
+          GeminiFields.list(value).forEach(it -> offered.add(readFunction(it)));
+        } else {
+          String type = GeminiFields.snakeCase(kind);
+          offered.add(new PromptTool.Native(ModelApi.GEMINI, type, Json.object().set(kind, value)));
+        }
+      }
     }
     ObjectNode toolConfig = child(request, "toolConfig");
     losses.reportUnknown("toolConfig.", toolConfig, Set.of("functionCallingConfig"));

@@ -283,16 +283,12 @@ public final class JsonFieldReader {
   }
 
   private <T> Optional<T> parseText(String name, Function<String, T> parser, String message) {
-    return text(name)
-        .flatMap(
-            value -> {
-              try {
-                return Optional.of(parser.apply(value));
-              } catch (DateTimeException _) {
-                addError(name, message);
-                return Optional.empty();
-              }
-            });
+    try {
+      return text(name).map(parser);
+    } catch (DateTimeException _) {
+      addError(name, message);
+      return Optional.empty();
+    }
   }
 
   private boolean expect(boolean condition, String name, String message) {
