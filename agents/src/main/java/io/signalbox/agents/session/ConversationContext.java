@@ -61,11 +61,8 @@ record ConversationContext(
   Stream<ShownContent> contents() {
     Stream<ShownContent> remarks = messages.stream().flatMap(this::contentsOf);
     String work = handed.work() + ShownValue.ofFiles(files(), Integer.MAX_VALUE).fileText();
-    return Stream.of(
-            handed.shown().stream(),
-            remarks,
-            Stream.of(ShownContent.of(ShownContent.Kind.MESSAGE, work, sensitive)))
-        .flatMap(it -> it);
+    var ofWork = Stream.of(ShownContent.of(ShownContent.Kind.MESSAGE, work, sensitive));
+    return Stream.of(handed.shown().stream(), remarks, ofWork).flatMap(it -> it);
   }
 
   private Stream<ShownContent> contentsOf(ShownMessage it) {

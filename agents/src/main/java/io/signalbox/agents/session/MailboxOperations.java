@@ -32,15 +32,13 @@ final class MailboxOperations {
         it.phase() instanceof TurnPhase.Undelivered(String why)
             ? Optional.of(SessionText.truncate(why, 300))
             : Optional.empty();
+    String kind = it.messageContext().hop().map(MessageContext.Hop::kind).orElse("message");
+    String status =
+        failure.isPresent() ? "undelivered" : it.phase().isStarted() ? "working" : "waiting";
+    String text = SessionText.truncate(received.message(), maxLength);
+    boolean isTruncated = received.claimed().isPresent() || received.message().length() > maxLength;
     return new Mailbox.PendingMessage(
-        it.key(),
-        received.run().id(),
-        it.messageContext().hop().map(MessageContext.Hop::kind).orElse("message"),
-        it.sender(),
-        failure.isPresent() ? "undelivered" : it.phase().isStarted() ? "working" : "waiting",
-        SessionText.truncate(received.message(), maxLength),
-        received.claimed().isPresent() || received.message().length() > maxLength,
-        failure);
+        it.key(), received.run().id(), kind, it.sender(), status, text, isTruncated, failure);
   }
 
   static Optional<Refusal> findRefusal(SessionState state, SessionEvent.Steered action) {

@@ -200,11 +200,9 @@ record SessionInputHandler(
       SessionState state, SeedLoaded it, Instant now) {
     MessageContext.MessageRef from =
         it.message().brief().flatMap(MessageContext::seed).orElseThrow();
+    String by = SessionOwners.RUN_PREFIX + it.message().run().id();
     SessionEvent[] events =
-        SessionCheckpoint.toEvents(
-            it.checkpoint().orElseGet(Json::object),
-            from,
-            SessionOwners.RUN_PREFIX + it.message().run().id());
+        SessionCheckpoint.toEvents(it.checkpoint().orElseGet(Json::object), from, by);
     var decision =
         state.earlier().isPresent()
             ? SessionDecider.Decision.NOTHING

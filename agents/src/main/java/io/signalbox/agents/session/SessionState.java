@@ -353,10 +353,9 @@ record SessionState(
         SessionStepPlanner.conflict(ErrorCode.RUN_CANCELLED, "The run abandoned this message.");
 
     static SessionState apply(SessionState before, SessionEvent event, Instant at) {
-      return ActionNote.update(
-          before,
-          new TurnScheduler(applyToTurn(before, event, at)).withOvertakenTurnsSetAside(),
-          event);
+      SessionState after =
+          new TurnScheduler(applyToTurn(before, event, at)).withOvertakenTurnsSetAside();
+      return ActionNote.update(before, after, event);
     }
 
     private static SessionState applyToTurn(SessionState before, SessionEvent event, Instant at) {
@@ -489,15 +488,13 @@ record SessionState(
       var received = exchange.get().received();
       List<SessionEvent.WaitEnded> waits = exchange.get().waits().ended().toList();
       var newestWaits = waits.subList(Math.max(0, waits.size() - MAX_ENDED_WAITS), waits.size());
+      Outcome reported = withUsage(outcome, exchange.get().usage());
+      var replay = ReplaySessionGuard.replayOf(received.origin());
+      var endedWaits = Optional.of(newestWaits).filter(it -> !it.isEmpty());
       SessionState closed =
           state.withAnswered(
               new SessionState.Answered(
-                  key,
-                  received.run(),
-                  received.attempt(),
-                  withUsage(outcome, exchange.get().usage()),
-                  ReplaySessionGuard.replayOf(received.origin()),
-                  Optional.of(newestWaits).filter(it -> !it.isEmpty())));
+                  key, received.run(), received.attempt(), reported, replay, endedWaits));
       return RememberedTurn.of(exchange.get(), outcome, keepsFailure)
           .map(it -> closed.withHistory(closed.shownHistory().with(it, received.agent())))
           .orElse(closed);

@@ -391,13 +391,9 @@ record SessionStepPlanner(SessionState state, AgentExchange exchange) {
     }
 
     private static Outcome limitFailure(String limit) {
-      return SessionStepPlanner.failed(
-              "runtime",
-              500,
-              "The agent gave no final reply within "
-                  + limit
-                  + ", which is its limit for a message.")
-          .withCode(ErrorCode.LIMIT_EXCEEDED);
+      String detail =
+          "The agent gave no final reply within " + limit + ", which is its limit for a message.";
+      return SessionStepPlanner.failed("runtime", 500, detail).withCode(ErrorCode.LIMIT_EXCEEDED);
     }
 
     boolean hasRepairLeft() {

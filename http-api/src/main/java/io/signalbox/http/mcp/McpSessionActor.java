@@ -365,10 +365,8 @@ public final class McpSessionActor {
       return askInNextRound(it, call.get(), target.get(), id);
     }
     clientRequests.put(id, it.replyTo());
-    timers.startSingleTimer(
-        new InternalCommand.ClientRequestTimedOut(id),
-        new InternalCommand.ClientRequestTimedOut(id),
-        it.patience());
+    var timedOut = new InternalCommand.ClientRequestTimedOut(id);
+    timers.startSingleTimer(timedOut, timedOut, it.patience());
     target.get().send(McpJsonRpc.request(id, it.method(), it.params()));
     return resetIdleTimer();
   }
@@ -391,10 +389,8 @@ public final class McpSessionActor {
       return resetIdleTimer();
     }
     rounds.add(key, it.method(), it.params(), it.replyTo());
-    timers.startSingleTimer(
-        new InternalCommand.ClientRequestTimedOut(key),
-        new InternalCommand.ClientRequestTimedOut(key),
-        it.patience());
+    var timedOut = new InternalCommand.ClientRequestTimedOut(key);
+    timers.startSingleTimer(timedOut, timedOut, it.patience());
     var collected = new InternalCommand.InputRequestsCollected(it.run().orElseThrow());
     timers.startSingleTimer(collected, collected, COLLECTION_DELAY);
     return resetIdleTimer();

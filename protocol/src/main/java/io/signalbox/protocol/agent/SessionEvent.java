@@ -94,14 +94,11 @@ public sealed interface SessionEvent {
     /** Returns the origin under which the model calls for this message are logged. */
     public ModelCallRecord.Origin callOrigin() {
       var namespace = origin.flatMap(it -> it.namespaces().stream().findFirst());
+      Owner payer = origin.map(MessageOrigin::owner).orElseGet(() -> Owner.of("unknown"));
+      String home = namespace.orElse(MessageOrigin.SYSTEM_NAMESPACE);
+      var agentName = Optional.of(agent.name());
       return new ModelCallRecord.Origin(
-          run.tenant(),
-          Optional.of(run.id()),
-          origin.map(MessageOrigin::owner).orElseGet(() -> Owner.of("unknown")),
-          namespace.orElse(MessageOrigin.SYSTEM_NAMESPACE),
-          Optional.of(agent.name()),
-          agent.model(),
-          Map.of());
+          run.tenant(), Optional.of(run.id()), payer, home, agentName, agent.model(), Map.of());
     }
 
     /** Returns the {@link ChatContext#turnId ids} of the turns that this message drops. */

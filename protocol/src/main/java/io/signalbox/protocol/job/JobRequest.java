@@ -107,15 +107,11 @@ public sealed interface JobRequest {
               it.formerPrint(),
               it.conversation(),
               Optional.of(sender));
-      case Tool it ->
-          new Tool(
-              it.tool(),
-              it.called(),
-              it.arguments(),
-              it.child(),
-              it.key(),
-              it.client(),
-              Optional.of(sender));
+      case Tool it -> {
+        var from = Optional.of(sender);
+        yield new Tool(
+            it.tool(), it.called(), it.arguments(), it.child(), it.key(), it.client(), from);
+      }
       case End it -> it;
     };
   }

@@ -81,18 +81,9 @@ public record McpServerStatus(
 
   /** Returns a copy that lists the tools that are left out. */
   public McpServerStatus withLeftOut(Map<String, String> tools) {
+    var listed = Optional.of(tools);
     return new McpServerStatus(
-        tenant,
-        server,
-        digest,
-        health,
-        trouble,
-        since,
-        seenAt,
-        offered,
-        accepted,
-        changes,
-        Optional.of(tools));
+        tenant, server, digest, health, trouble, since, seenAt, offered, accepted, changes, listed);
   }
 
   /**

@@ -57,12 +57,10 @@ public record Announcement(
     public static Content ofProblem(JsonNode problem, String publicUrl) {
       String event = problem.path("openings").asInt() > 1 ? "returned" : "opened";
       String url = publicUrl + "/problems/" + problem.path("id").asText();
-      return new Content(
-          "problem." + event,
-          "A problem has " + event,
-          problem.path("title").asText() + ". " + problem.path("summary").asText(),
-          Optional.of(new Link("Open the problem", url)),
-          Json.object().put("url", url).set("problem", problem));
+      String summary = problem.path("title").asText() + ". " + problem.path("summary").asText();
+      var link = Optional.of(new Link("Open the problem", url));
+      ObjectNode data = Json.object().put("url", url).set("problem", problem);
+      return new Content("problem." + event, "A problem has " + event, summary, link, data);
     }
   }
 }

@@ -166,11 +166,10 @@ public final class CallTimeline {
             when it.details().has(HeldResults.FIELD)
                 && HoldReason.of(it) == HoldReason.Review.GUARDRAIL ->
             approval("open", List.of(RecordedApproval.GUARDRAIL), Optional.empty());
-        case RunEvent.ApprovalRequested it ->
-            approval(
-                "open",
-                it.terms().map(ApprovalTerms::rules).orElse(List.of("tool-approvers")),
-                Optional.empty());
+        case RunEvent.ApprovalRequested it -> {
+          var rules = it.terms().map(ApprovalTerms::rules).orElse(List.of("tool-approvers"));
+          yield approval("open", rules, Optional.empty());
+        }
         // A declined call never requests its approvals, but a replay finds that it needs them.
         case RunEvent.CallHeld it when !it.approvalRules().isEmpty() ->
             approval("open", it.approvalRules(), Optional.empty());

@@ -31,12 +31,11 @@ public sealed interface Outcome extends Sent {
     return switch (this) {
       case Succeeded it -> new Succeeded(it.result(), it.usage(), it.note().map(mapper));
       case Failed it -> it.mapMessages(mapper);
-      case Unknown it ->
-          new Unknown(
-              mapper.apply(it.detail()),
-              it.answer().map(a -> a.mapMessages(mapper)),
-              it.repeats(),
-              it.code());
+      case Unknown it -> {
+        String detail = mapper.apply(it.detail());
+        var answer = it.answer().map(a -> a.mapMessages(mapper));
+        yield new Unknown(detail, answer, it.repeats(), it.code());
+      }
       case Absent it -> it;
     };
   }

@@ -64,15 +64,9 @@ public record WorkflowError(
   public WorkflowError withCode(ErrorCode specific) {
     boolean isBudget = specific == ErrorCode.BUDGET_EXCEEDED && title.equals(COMMUNICATION_TITLE);
     boolean isUpstream = specific == ErrorCode.MODEL_FAILED && title.equals(VALIDATION_TITLE);
+    String newTitle = isBudget ? BUDGET_TITLE : isUpstream ? UPSTREAM_TITLE : title;
     return new WorkflowError(
-        type,
-        status,
-        isBudget ? BUDGET_TITLE : isUpstream ? UPSTREAM_TITLE : title,
-        detail,
-        instance,
-        retryAfter,
-        rule,
-        specific.asField());
+        type, status, newTitle, detail, instance, retryAfter, rule, specific.asField());
   }
 
   /** Returns the title that errors with this title had in earlier versions. */

@@ -68,11 +68,8 @@ public record ActionDeclaration(
     if (identity.isEmpty() && fields.any("amount").isEmpty()) {
       tool.addError(FIELD, "must have an identity, an amount or both");
     }
-    Optional<String> unit =
-        fields.matching(
-            "unit",
-            UNIT_OR_POINTER,
-            "must be a unit such as USD, or a JSON pointer such as /currency");
+    String unitRequirement = "must be a unit such as USD, or a JSON pointer such as /currency";
+    Optional<String> unit = fields.matching("unit", UNIT_OR_POINTER, unitRequirement);
     Optional<String> name =
         fields.matching("name", NAME, "must be a name of letters, digits, '.', '_' and '-'");
     if (unit.isPresent() && amount.isEmpty()) {

@@ -55,11 +55,8 @@ public final class UndeliverableMessages {
               }
               return Behaviors.same();
             });
-    var watcher =
-        system.systemActorOf(
-            Behaviors.supervise(behavior).onFailure(SupervisorStrategy.resume()),
-            "signalbox-undeliverable",
-            Props.empty());
+    var supervised = Behaviors.supervise(behavior).onFailure(SupervisorStrategy.resume());
+    var watcher = system.systemActorOf(supervised, "signalbox-undeliverable", Props.empty());
     // Sharding wraps what it drops in a dead letter, and the transport does not.
     system
         .classicSystem()

@@ -126,20 +126,9 @@ public interface Views {
     public static RunFilter labelled(String tenant, Visibility visibility, String label) {
       Optional<String> any = Optional.empty();
       Optional<Instant> anyTime = Optional.empty();
+      var labelled = Optional.of(label);
       return new RunFilter(
-          tenant,
-          visibility,
-          any,
-          any,
-          any,
-          Optional.of(label),
-          any,
-          anyTime,
-          anyTime,
-          any,
-          true,
-          true,
-          any);
+          tenant, visibility, any, any, any, labelled, any, anyTime, anyTime, any, true, true, any);
     }
   }
 

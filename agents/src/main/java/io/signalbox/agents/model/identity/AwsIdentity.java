@@ -254,10 +254,9 @@ public final class AwsIdentity {
       String standard =
           "https://sts." + region + ".amazonaws.com" + (region.startsWith("cn-") ? ".cn" : "");
       var ownEndpoint = environment.variable("AWS_ENDPOINT_URL_STS");
-      return CloudEnvironment.address(
-          ownEndpoint.or(() -> environment.variable("AWS_ENDPOINT_URL")).orElse(standard),
-          "/",
-          "AWS_ENDPOINT_URL_STS");
+      String address =
+          ownEndpoint.or(() -> environment.variable("AWS_ENDPOINT_URL")).orElse(standard);
+      return CloudEnvironment.address(address, "/", "AWS_ENDPOINT_URL_STS");
     }
 
     private Expiring<AwsCredentials> askSts(IdentityRequest request) throws IdentityException {

@@ -41,18 +41,14 @@ final class ModelCircuitBreaker {
       ModelRoute.Target target, InstantSource clock, Supplier<ProviderResult<T>> call) {
     Instant now = clock.instant();
     return switch (breaker.acquire(now, target.maxInFlight().orElse(Integer.MAX_VALUE))) {
-      case CircuitBreaker.Open(Instant openUntil) ->
-          skipped(
-              status,
-              "skipped because its circuit is open until " + openUntil,
-              Duration.between(now, openUntil),
-              ErrorCode.CIRCUIT_OPEN);
-      case CircuitBreaker.Saturated(int inFlight) ->
-          skipped(
-              429,
-              "skipped because it has " + inFlight + " calls in flight",
-              Duration.ofSeconds(1),
-              ErrorCode.OVERLOADED);
+      case CircuitBreaker.Open(Instant openUntil) -> {
+        String reason = "skipped because its circuit is open until " + openUntil;
+        yield skipped(status, reason, Duration.between(now, openUntil), ErrorCode.CIRCUIT_OPEN);
+      }
+      case CircuitBreaker.Saturated(int inFlight) -> {
+        String reason = "skipped because it has " + inFlight + " calls in flight";
+        yield skipped(429, reason, Duration.ofSeconds(1), ErrorCode.OVERLOADED);
+      }
       case CircuitBreaker.Permit permit -> {
         ProviderResult<T> answer;
         try {

@@ -332,11 +332,10 @@ public final class ConnectorExecutor implements ToolExecutor {
 
     static Outcome sanitize(Outcome reported) {
       return switch (reported) {
-        case Outcome.Succeeded done when done.result() != null ->
-            new Outcome.Succeeded(
-                done.result(),
-                ToolOutcomes.ONE_CALL,
-                done.note().map(ConnectorOutcomeSanitizer::truncate));
+        case Outcome.Succeeded done when done.result() != null -> {
+          var note = done.note().map(ConnectorOutcomeSanitizer::truncate);
+          yield new Outcome.Succeeded(done.result(), ToolOutcomes.ONE_CALL, note);
+        }
         case Outcome.Succeeded _ -> new Outcome.Unknown("The connector returned no result.");
         case Outcome.Failed failure -> sanitize(failure);
         case Outcome.Unknown unknown ->

@@ -220,12 +220,11 @@ public final class McpToolExecutor implements ToolExecutor {
   }
 
   private static CallException timedOut(ToolDefinition tool, OutcomeClassifier classifier) {
+    long maxSeconds = McpToolMetadata.maxDuration(tool).toSeconds();
     String detail =
         "MCP server '%s' did not answer in time. A call may take %d s without progress and %d s in all. An administrator can raise the `timeout` of the server or the tool."
             .formatted(
-                tool.config().path("server").asText(),
-                tool.timeout().toSeconds(),
-                McpToolMetadata.maxDuration(tool).toSeconds());
+                tool.config().path("server").asText(), tool.timeout().toSeconds(), maxSeconds);
     Failed error = new Failed("timeout", 408, detail, Optional.empty());
     return new CallException(classifier.classify(new CallEnding.NoResponse(error)));
   }

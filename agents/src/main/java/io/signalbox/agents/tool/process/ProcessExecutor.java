@@ -196,13 +196,10 @@ public final class ProcessExecutor implements ToolExecutor {
                 List.of());
         case "script:python" ->
             script(settings, options, "python", "script.py", List.of("-I", "-c", PYTHON_BOOTSTRAP));
-        case "script:js" ->
-            script(
-                settings,
-                options,
-                "js",
-                "script.js",
-                List.of(heapOption(settings), "-e", NODE_BOOTSTRAP, "--"));
+        case "script:js" -> {
+          var flags = List.of(heapOption(settings), "-e", NODE_BOOTSTRAP, "--");
+          yield script(settings, options, "js", "script.js", flags);
+        }
         default -> ContainerCommandLine.of(engine(settings), key, options);
       };
     }

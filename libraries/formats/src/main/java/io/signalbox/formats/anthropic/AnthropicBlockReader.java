@@ -145,12 +145,10 @@ record AnthropicBlockReader(AnthropicToolNames names, TranslationLosses losses) 
     return switch (source.path("type").asText()) {
       case "text" ->
           text(heading + requireText(source, "data", path + ".source") + "\n</document>", block);
-      case "content" ->
-          enclose(
-              heading,
-              read(source.path("content"), path + ".source.content"),
-              "</document>",
-              block);
+      case "content" -> {
+        var content = read(source.path("content"), path + ".source.content");
+        yield enclose(heading, content, "</document>", block);
+      }
       default -> {
         ContentBlock file = media(block, "application/pdf", path);
         yield context.isEmpty() ? List.of(file) : List.of(new Text(context), file);

@@ -57,12 +57,10 @@ public final class ResponsesProviderCodec implements ProviderCodec {
       case "reasoning" -> ResponsesReasoning.read(item).ifPresent(blocks::add);
       case "image_generation_call" ->
           blocks.add(ResponsesContent.readGeneratedImage(item).orElseGet(() -> asNative(item)));
-      case "computer_call" ->
-          blocks.add(
-              new ContentBlock.ToolCall(
-                  callId(item, blocks.size()),
-                  "computer",
-                  shallowCopy(item).retain("action", "actions").toString()));
+      case "computer_call" -> {
+        String actions = shallowCopy(item).retain("action", "actions").toString();
+        blocks.add(new ContentBlock.ToolCall(callId(item, blocks.size()), "computer", actions));
+      }
       default ->
           blocks.add(
               ResponsesCallKind.ofItem(type)

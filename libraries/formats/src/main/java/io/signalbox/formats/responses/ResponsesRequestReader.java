@@ -119,11 +119,10 @@ final class ResponsesRequestReader {
       case "configuration_update" -> updateConfiguration(item);
       case "function_call_output", "custom_tool_call_output", "local_shell_call_output" ->
           addResult(item, ResponsesContent.read(item.path("output")), false);
-      case "apply_patch_call_output" ->
-          addResult(
-              item,
-              text(optionalString(item, "output").orElse(string(item, "status"))),
-              string(item, "status").equals("failed"));
+      case "apply_patch_call_output" -> {
+        var output = text(optionalString(item, "output").orElse(string(item, "status")));
+        addResult(item, output, string(item, "status").equals("failed"));
+      }
       case "shell_call_output" -> addResult(item, text(item.path("output").toString()), false);
       case "tool_search_output" -> readFoundTools(item);
       case "image_generation_call" ->
