@@ -78,7 +78,19 @@ public final class TaintAnalyzer {
 
   /** Returns the ways in which untrusted content steers the call, if there are any. */
   public static TaintFinding analyze(TaintContext context, ProposedCall call) {
-    return new TaintAnalyzer(context, call).analyzeWithPassages();
+    return cannotBeSteered(call)
+        ? TaintFinding.CLEAN
+        : new TaintAnalyzer(context, call).analyzeWithPassages();
+  }
+
+  /** A read that stays inside and names no address is clean, so its history need not be parsed. */
+  private static boolean cannotBeSteered(ProposedCall call) {
+    if (call.tool().risk() != ToolRisk.READ || call.tool().trust().outside()) {
+      return false;
+    }
+    List<ArgumentLeaf> values = ArgumentLeaf.flatten(call.arguments());
+    return values.size() < ArgumentLeaf.MAX_LEAVES
+        && classify(call, ToolPurpose.of(call.tool()), values).isEmpty();
   }
 
   /**
@@ -94,7 +106,7 @@ public final class TaintAnalyzer {
     if (!history.hasUntrusted() || values.size() >= ArgumentLeaf.MAX_LEAVES) {
       return analyze();
     }
-    return new TaintFinding(checker().findUnconfirmedRecipients(classify(values)));
+    return new TaintFinding(checker().findUnconfirmedRecipients(classify(call, purpose, values)));
   }
 
   private ArgumentTaintChecker checker() {
@@ -102,7 +114,8 @@ public final class TaintAnalyzer {
   }
 
   /** Returns the values that need a check, with their roles. */
-  private List<ArgumentTaintChecker.ClassifiedArgument> classify(List<ArgumentLeaf> values) {
+  private static List<ArgumentTaintChecker.ClassifiedArgument> classify(
+      ProposedCall call, ToolPurpose purpose, List<ArgumentLeaf> values) {
     boolean readOnly = call.tool().risk() == ToolRisk.READ;
     Map<String, String> declared = call.tool().trust().arguments();
     List<ArgumentTaintChecker.ClassifiedArgument> classified = new ArrayList<>();
@@ -179,8 +192,8 @@ public final class TaintAnalyzer {
     boolean readOnly = call.tool().risk() == ToolRisk.READ;
     List<Steered> found = new ArrayList<>();
     ArgumentTaintChecker checker = checker();
-    List<ArgumentTaintChecker.ClassifiedArgument> classified = classify(values);
-    if (readOnly && classified.isEmpty() && !call.tool().trust().outside()) {
+    List<ArgumentTaintChecker.ClassifiedArgument> classified = classify(call, purpose, values);
+    if (cannotBeSteered(call)) {
       return TaintFinding.CLEAN;
     }
     if (!readOnly && !checker.isCallRequested()) {
