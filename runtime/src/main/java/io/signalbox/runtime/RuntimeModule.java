@@ -215,43 +215,34 @@ public final class RuntimeModule {
             settings.memory().newAccounting(),
             settings.memory().newDecisionLimiter(),
             settings.runs());
-    ClusterSharding.get(system)
-        .init(
-            Entity.of(
-                    RunCommand.KEY,
-                    context -> RunEntity.create(context.getEntityId(), parts, context.getShard()))
-                .withStopMessage(RunEntity.stop())
-                .withRole(NodeRole.RUNTIME.text())
-                .withSettings(withoutAutoPassivation(system)));
-    ClusterSharding.get(system)
-        .init(
-            Entity.of(
-                    QuotaCommand.KEY,
-                    context ->
-                        QuotaEntity.create(
-                            context.getEntityId(),
-                            catalog.tenantRules(),
-                            database,
-                            settings.quota(),
-                            new QuotaRowRetention(settings.retention()),
-                            clock,
-                            context.getShard()))
-                .withStopMessage(QuotaEntity.stop())
-                .withRole(NodeRole.RUNTIME.text())
-                .withSettings(withoutAutoPassivation(system)));
-    ClusterSharding.get(system)
-        .init(
-            Entity.of(
-                    GateCommand.KEY,
-                    context ->
-                        AuditLogEntity.create(
-                            AuditLogId.parse(context.getEntityId()),
-                            clock,
-                            settings.audit().log(),
-                            context.getShard()))
-                .withStopMessage(AuditLogEntity.stop())
-                .withRole(NodeRole.RUNTIME.text())
-                .withSettings(withoutAutoPassivation(system)));
+    var runs =
+        Entity.of(
+            RunCommand.KEY,
+            context -> RunEntity.create(context.getEntityId(), parts, context.getShard()));
+    initSharding(system, runs.withStopMessage(RunEntity.stop()));
+    var quotas =
+        Entity.of(
+            QuotaCommand.KEY,
+            context ->
+                QuotaEntity.create(
+                    context.getEntityId(),
+                    catalog.tenantRules(),
+                    database,
+                    settings.quota(),
+                    new QuotaRowRetention(settings.retention()),
+                    clock,
+                    context.getShard()));
+    initSharding(system, quotas.withStopMessage(QuotaEntity.stop()));
+    var auditLogs =
+        Entity.of(
+            GateCommand.KEY,
+            context ->
+                AuditLogEntity.create(
+                    AuditLogId.parse(context.getEntityId()),
+                    clock,
+                    settings.audit().log(),
+                    context.getShard()));
+    initSharding(system, auditLogs.withStopMessage(AuditLogEntity.stop()));
     String node = Cluster.get(system).selfMember().uniqueAddress().toString();
     AuditOutbox outbox = new AuditOutbox(database, AuditTrail.of(system), node);
     AuditTrail.of(system).use(outbox);
@@ -263,23 +254,20 @@ public final class RuntimeModule {
       outbox.start(new BackgroundLoops(system));
       startBackgroundWork(system, database, settings, clock);
     }
+    var tenantRules = catalog.tenantRules();
+    var views = PostgresViews.create(database, keys, settings.views());
+    var tokens = new OidcAuthenticator(settings.tokens(), clock);
+    var verifier =
+        new CredentialVerifier(
+            database, administrator, tokens, isHomedElsewhere, settings.sessions());
+    var access =
+        new AccessAssembly(verifier, tenantRules, keys, node, accessTimeout, clock)
+            .start(system, "signalbox-access");
     return new Services(
         catalog.client(),
         events,
-        PostgresViews.create(database, keys, settings.views()),
-        new AccessAssembly(
-                new CredentialVerifier(
-                    database,
-                    administrator,
-                    new OidcAuthenticator(settings.tokens(), clock),
-                    isHomedElsewhere,
-                    settings.sessions()),
-                catalog.tenantRules(),
-                keys,
-                node,
-                accessTimeout,
-                clock)
-            .start(system, "signalbox-access"),
+        views,
+        access,
         new JdbcAuditArchive(
             database,
             settings.audit(),
@@ -288,27 +276,32 @@ public final class RuntimeModule {
             new JournalRemover(system, database, keys)::delete,
             new PostgresCallRetention(database, settings.retention())),
         tenant ->
-            catalog
-                .tenantRules()
+            tenantRules
                 .load(tenant)
                 .thenApply(
                     it ->
                         it.forModelCalls(settings.isMetadataOnly(tenant))
                             .withGatewayTools(name -> LocalTarget.namesGatewayTool(name, it))),
-        catalog.tenantRules().connections(),
+        tenantRules.connections(),
         executesCalls
             ? new DirectCallService(
                 parts,
                 callJournal,
-                BudgetLeaseService.start(system, catalog.tenantRules(), quotaRequester, clock),
+                BudgetLeaseService.start(system, tenantRules, quotaRequester, clock),
                 modelCalls,
                 LiveExchanges.of(system),
                 DatabaseOutage.of(system))
             : DirectModelCalls.NONE,
         executesCalls
-            ? () -> catalog.tenantRules().continuingTenants(DatabaseOutage.of(system).settings())
+            ? () -> tenantRules.continuingTenants(DatabaseOutage.of(system).settings())
             : Set::of,
-        new BackgroundTranscriptAnalyzer(catalog.tenantRules()::load));
+        new BackgroundTranscriptAnalyzer(tenantRules::load));
+  }
+
+  private static void initSharding(ActorSystem<?> system, Entity<?, ?> entity) {
+    var settings = withoutAutoPassivation(system);
+    ClusterSharding.get(system)
+        .init(entity.withRole(NodeRole.RUNTIME.text()).withSettings(settings));
   }
 
   /** Starts the background work of nodes that host runs. */

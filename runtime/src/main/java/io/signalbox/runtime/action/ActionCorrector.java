@@ -95,16 +95,13 @@ public record ActionCorrector(Database database, ContentKeyStore keys) {
                 "where tenant = ? and run = ? and correction is null order by call::text for update",
                 run.tenant(),
                 run.id()))) {
+      ActionRow row = stored.row();
       Optional<ActionRow> corrected =
           verdictOn
-              .apply(stored.row().call().number())
-              .filter(_ -> stored.row().mayTakeEffect())
-              .flatMap(
-                  it ->
-                      stored
-                          .row()
-                          .corrected(
-                              new ActionCorrection(it, by, Optional.empty(), NodeClock.now())));
+              .apply(row.call().number())
+              .filter(_ -> row.mayTakeEffect())
+              .map(it -> new ActionCorrection(it, by, Optional.empty(), NodeClock.now()))
+              .flatMap(row::corrected);
       if (corrected.isPresent()) {
         table.advance(List.of(stored));
         store(connection, run.tenant(), corrected.get());

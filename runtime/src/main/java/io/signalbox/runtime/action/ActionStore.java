@@ -41,6 +41,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.Lock;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.slf4j.LoggerFactory;
 
@@ -250,14 +251,9 @@ public final class ActionStore {
             .map(it -> it.row().call().run().equals(run.id()) ? it.row() : it.withClaim())
             .toList();
     storeReported(connection, tenant, rows, stored);
-    List<Action> owed =
-        rows.stream()
-            .filter(
-                row ->
-                    queries.stream()
-                        .anyMatch(it -> it instanceof ActionQuery.Owed && it.matches(row)))
-            .map(ActionRow::toAction)
-            .toList();
+    Predicate<ActionRow> isOwed =
+        row -> queries.stream().anyMatch(it -> it instanceof ActionQuery.Owed && it.matches(row));
+    List<Action> owed = rows.stream().filter(isOwed).map(ActionRow::toAction).toList();
     Map<String, Action.Details> details =
         table.withDetails(tenant, owed).stream()
             .collect(Collectors.toMap(it -> it.action().id(), it -> it));

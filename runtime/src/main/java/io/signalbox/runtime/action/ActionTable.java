@@ -280,16 +280,12 @@ public final class ActionTable {
             .toList();
     Map<String, Head> heads = new HashMap<>();
     if (!runs.isEmpty()) {
-      Sql.forEach(
-          connection,
-          HEADS,
-          row ->
-              heads.put(
-                  row.getString("id"),
-                  new Head(
-                      row.getLong("last_row"),
-                      Sql.optionalText(row, "status").map(RunStatus::parse))),
-          runs);
+      Sql.RowHandler collect =
+          row -> {
+            var status = Sql.optionalText(row, "status").map(RunStatus::parse);
+            heads.put(row.getString("id"), new Head(row.getLong("last_row"), status));
+          };
+      Sql.forEach(connection, HEADS, collect, runs);
     }
     return heads;
   }

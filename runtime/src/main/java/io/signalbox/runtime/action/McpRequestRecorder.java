@@ -156,11 +156,8 @@ public record McpRequestRecorder(Rows rows, InstantSource clock) implements McpR
   private Delivery received(ActionRow row, String run, List<ActionRow> all) {
     Stream<ActionRow> whole =
         all.stream()
-            .filter(
-                it ->
-                    it.isRequest()
-                        && isOf(row, it.call().run())
-                        && it.delivery().report() != Report.PENDING);
+            .filter(it -> it.isRequest() && isOf(row, it.call().run()))
+            .filter(it -> it.delivery().report() != Report.PENDING);
     return Stream.concat(Stream.of(row), whole)
         .flatMap(it -> it.delivery().receipt().newsOf(run).stream())
         .findFirst()

@@ -398,12 +398,9 @@ final class AuditFeed {
           List<RunEventBatch> history = LoggedCallHistory.of(call);
           for (AuditEntry entry : LoggedCallIndex.auditEntries(call)) {
             var event = history.get((int) entry.seq() - 1).facts().get(entry.place());
-            items.add(
-                entry
-                    .toJson()
-                    .put("id", entry.id() + (call.wasLost() && entry.seq() > 1 ? LOST : ""))
-                    .put("kind", "entry")
-                    .set("detail", AuditEntryExtractor.detail(Json.tree(event))));
+            String id = entry.id() + (call.wasLost() && entry.seq() > 1 ? LOST : "");
+            var detail = AuditEntryExtractor.detail(Json.tree(event));
+            items.add(entry.toJson().put("id", id).put("kind", "entry").set("detail", detail));
           }
         }
       }

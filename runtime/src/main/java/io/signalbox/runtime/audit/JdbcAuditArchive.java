@@ -167,12 +167,11 @@ public record JdbcAuditArchive(
     verifier.finishEntity();
     view.differences(upTo).forEach(verifier::report);
     ObjectNode result = verifier.toJson();
-    latest.ifPresent(
-        signed ->
-            result
-                .put("checkpoint", signed.checkpoint().number())
-                .put("at", signed.checkpoint().at().toString())
-                .put("keyId", signed.keyId()));
+    if (latest.isPresent()) {
+      var checkpoint = latest.get().checkpoint();
+      result.put("checkpoint", checkpoint.number()).put("at", checkpoint.at().toString());
+      result.put("keyId", latest.get().keyId());
+    }
     return result;
   }
 
@@ -184,12 +183,9 @@ public record JdbcAuditArchive(
 
   @Override
   public CompletionStage<JsonNode> checkpoint() {
-    return database.call(
-        connection ->
-            new AuditJournalReader(connection)
-                .latestCheckpoint()
-                .<JsonNode>map(AuditCheckpoint.Signed::toJson)
-                .orElseGet(Json::object));
+    return database
+        .call(connection -> new AuditJournalReader(connection).latestCheckpoint())
+        .thenApply(it -> it.<JsonNode>map(AuditCheckpoint.Signed::toJson).orElseGet(Json::object));
   }
 
   @Override

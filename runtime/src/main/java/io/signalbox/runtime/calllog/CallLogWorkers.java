@@ -119,12 +119,11 @@ final class CallLogWorkers {
       unapplied.forget(unapplied.committed());
     }
     Optional<CallLogApplier.Progress> progress = applier.apply(id, Optional.of(unapplied));
-    progress.ifPresent(
-        it -> {
-          unapplied.forget(it.applied());
-          applied = it.applied();
-          appliedAt = System.nanoTime();
-        });
+    if (progress.isPresent()) {
+      unapplied.forget(progress.get().applied());
+      applied = progress.get().applied();
+      appliedAt = System.nanoTime();
+    }
     return progress.filter(CallLogApplier.Progress::hasMore).isPresent();
   }
 

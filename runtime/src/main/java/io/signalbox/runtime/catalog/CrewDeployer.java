@@ -130,11 +130,8 @@ record CrewDeployer(
   }
 
   private static String nextMajorVersion(Optional<CatalogResource> previous) {
-    return previous
-            .map(it -> new BigInteger(it.version().split("\\.", 2)[0]))
-            .orElse(BigInteger.ZERO)
-            .add(BigInteger.ONE)
-        + ".0.0";
+    String major = previous.map(it -> it.version().split("\\.", 2)[0]).orElse("0");
+    return new BigInteger(major).add(BigInteger.ONE) + ".0.0";
   }
 
   static String toYaml(JsonNode workflow) {

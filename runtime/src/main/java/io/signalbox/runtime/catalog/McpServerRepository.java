@@ -266,11 +266,10 @@ final class McpServerRepository {
       } else if (tool && it.server().tools().getOrDefault(remoteName, McpToolRule.NONE).hidden()) {
         leftOut.put(remoteName, "it is hidden by /tools/" + remoteName);
       } else if (tool && !existing.contains(McpToolNames.of(it.server(), remoteName))) {
+        String taken = McpToolNames.of(it.server(), remoteName);
         leftOut.put(
             remoteName,
-            "another tool is called "
-                + McpToolNames.of(it.server(), remoteName)
-                + " already; give the server another prefix");
+            "another tool is called " + taken + " already; give the server another prefix");
       }
     }
     return leftOut;

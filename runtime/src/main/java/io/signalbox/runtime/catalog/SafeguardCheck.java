@@ -70,12 +70,9 @@ final class SafeguardCheck {
       }
       List<String> weakened = stored.map(last -> findWeakened(last, tool)).orElse(List.of());
       if (!weakened.isEmpty()) {
+        String fields = String.join(", ", weakened);
         throw refuse(
-            "weakens "
-                + String.join(", ", weakened)
-                + " of the tool '"
-                + name
-                + "', compared with its last version");
+            "weakens " + fields + " of the tool '" + name + "', compared with its last version");
       }
     }
     return ResourceRepository.put(connection, by.tenant(), "tool", name, body);
@@ -133,11 +130,8 @@ final class SafeguardCheck {
               .map(last -> last.body().path("owner").textValue());
       if (owner.isPresent() && !owner.equals(agent.owner())) {
         throw refuse(
-            "replaces the owner "
-                + owner.get()
-                + ", whom the tool '"
-                + excluding.get().name()
-                + "' excludes from approving");
+            "replaces the owner %s, whom the tool '%s' excludes from approving"
+                .formatted(owner.get(), excluding.get().name()));
       }
     }
     ResourceRepository.lock(connection, by.tenant(), "agent", "", agent.name());
@@ -206,11 +200,10 @@ final class SafeguardCheck {
       Map<String, Boolean> weakened = new LinkedHashMap<>();
       boolean hasApprovers = !previous.approvers().isEmpty();
       // A further approver is a further way to get a call approved.
+      List<String> approvers = next.approvers();
       weakened.put(
           "approvers",
-          hasApprovers
-              && (next.approvers().isEmpty()
-                  || !previous.approvers().containsAll(next.approvers())));
+          hasApprovers && (approvers.isEmpty() || !previous.approvers().containsAll(approvers)));
       weakened.put("risk", next.risk().compareTo(previous.risk()) < 0);
       weakened.put("onUnknownOutcome", hasApprovers && !resends(previous) && resends(next));
       if (hasApprovers || previous.approval().isPresent()) {

@@ -159,20 +159,20 @@ public record TenantRules(
    */
   public List<ToolDefinition> toolsOf(AgentDefinition agent) {
     return agent.tools().stream()
-        .flatMap(
-            it ->
-                it.contains("*")
-                    ? tools.values().stream()
-                        .filter(tool -> !tool.config().has(McpToolMetadata.APP_ONLY))
-                        .map(ToolDefinition::name)
-                        .filter(name -> GlobPattern.matches(it, name))
-                        .sorted()
-                    : Stream.of(it))
+        .flatMap(it -> it.contains("*") ? toolsMatching(it) : Stream.of(it))
         .distinct()
         .filter(it -> tools.containsKey(it) || it.startsWith(InternalTools.CREW))
         .filter(it -> reach().offers(agent, it))
         .flatMap(it -> tool(it).stream())
         .toList();
+  }
+
+  private Stream<String> toolsMatching(String pattern) {
+    return tools.values().stream()
+        .filter(tool -> !tool.config().has(McpToolMetadata.APP_ONLY))
+        .map(ToolDefinition::name)
+        .filter(name -> GlobPattern.matches(pattern, name))
+        .sorted();
   }
 
   /** Returns the agents that a name or a pattern in an agent's definition reaches. */

@@ -88,13 +88,11 @@ record WorkflowCatalogClient(CatalogClient client, NodeCatalog node) implements 
   }
 
   private List<CatalogResource> listBuiltIn(Optional<String> name) {
-    return node.builtIn.entries().stream()
-        .map(BuiltInWorkflows.Entry::resource)
-        .filter(
-            it ->
-                name.isPresent()
-                    ? name.get().equals(it.name())
-                    : node.builtIn.find(it.name(), Optional.empty()).equals(Optional.of(it)))
+    var all = node.builtIn.entries().stream().map(BuiltInWorkflows.Entry::resource);
+    if (name.isPresent()) {
+      return all.filter(it -> name.get().equals(it.name())).toList();
+    }
+    return all.filter(it -> node.builtIn.find(it.name(), Optional.empty()).equals(Optional.of(it)))
         .toList();
   }
 

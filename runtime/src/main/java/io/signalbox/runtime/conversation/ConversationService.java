@@ -75,20 +75,14 @@ public record ConversationService(ClusterSharding sharding, Database database, C
 
   private Appended ask(
       ConversationId id, ConversationEventBatch.Event event, Optional<Share> share) {
+    var entity = sharding.entityRefFor(ConversationEntity.KEY, id.text());
     return withRetries(
-        () ->
-            sharding
-                .entityRefFor(ConversationEntity.KEY, id.text())
-                .<Appended>ask(
-                    replyTo -> new ConversationEntity.Append(event, share, replyTo), TIMEOUT));
+        () -> entity.<Appended>ask(to -> new ConversationEntity.Append(event, share, to), TIMEOUT));
   }
 
   private Share fetchShare(ConversationId id) {
-    return withRetries(
-        () ->
-            sharding
-                .entityRefFor(RunCommand.KEY, id.run().text())
-                .<Share>ask(replyTo -> new RunCommand.Shares(id.name(), replyTo), TIMEOUT));
+    var run = sharding.entityRefFor(RunCommand.KEY, id.run().text());
+    return withRetries(() -> run.<Share>ask(to -> new RunCommand.Shares(id.name(), to), TIMEOUT));
   }
 
   /** Retries a request, because it is lost if its target node fails. */

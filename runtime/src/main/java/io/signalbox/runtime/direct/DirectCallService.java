@@ -225,12 +225,8 @@ public record DirectCallService(
 
     /** Commits the end. If the executor broke off after sending, that attempt counts as lost. */
     void end(CallEnd end) {
-      log.end(
-          start,
-          end,
-          attempts.size() < ifLost.size() ? ifLost : attempts,
-          response,
-          account.charges());
+      var reported = attempts.size() < ifLost.size() ? ifLost : attempts;
+      log.end(start, end, reported, response, account.charges());
     }
 
     /** Commits that the call was not sent and is left to a run. */

@@ -1,5 +1,6 @@
 package io.signalbox.runtime.erasure;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Refusal;
@@ -32,11 +33,9 @@ record RunContentEraser(
 
   /** Adds each run and session to the list {@code erased} or {@code refused} of the result. */
   void erase(RunId run, Requester requester, ObjectNode result) {
+    JsonNode listed = result.path("erased");
     boolean isListed =
-        result
-            .path("erased")
-            .valueStream()
-            .anyMatch(it -> it.path("run").asText().equals(run.id()));
+        listed.valueStream().anyMatch(it -> it.path("run").asText().equals(run.id()));
     if (isListed) {
       return; // The request selected both this run and one of its ancestors.
     }

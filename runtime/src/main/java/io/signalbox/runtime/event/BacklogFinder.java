@@ -107,11 +107,8 @@ record BacklogFinder(Database database, EventSettings settings) {
       return;
     }
     List<Subscription> subscriptions = requests.stream().map(Request::subscription).toList();
-    long upTo =
-        database.callBlocking(
-            connection ->
-                EventInbox.awaitPublications(
-                    connection, subscriptions.stream().map(it -> it.run().tenant())));
+    var tenants = subscriptions.stream().map(it -> it.run().tenant()).toList();
+    long upTo = database.callBlocking(it -> EventInbox.awaitPublications(it, tenants.stream()));
     List<Lookup> lookups = new ArrayList<>();
     Map<Shape, Instant> shapes = new HashMap<>();
     for (Request request : requests) {
@@ -252,10 +249,8 @@ record BacklogFinder(Database database, EventSettings settings) {
   /** Returns whether the event is routed to a subscription with these filters. */
   static boolean matches(List<EventFilter> filters, JsonNode event) {
     return filters.stream()
-        .anyMatch(
-            it ->
-                EventMatcher.mayMatch(it, event)
-                    && EventMatcher.correlate(it, event, Map.of()).isPresent());
+        .filter(it -> EventMatcher.mayMatch(it, event))
+        .anyMatch(it -> EventMatcher.correlate(it, event, Map.of()).isPresent());
   }
 
   private void enqueue(Connection connection, Lane lane, Set<EventKey> events) throws SQLException {

@@ -146,12 +146,11 @@ public final class AffectedRunMonitor {
   }
 
   private static AuditNote note(RunLoss loss) {
+    RunId run = loss.run();
+    String why = loss.details().explanation();
+    String target = "run:" + run.id();
     return AuditNote.failed(
-            loss.run().tenant(),
-            LostCommitDetector.ACTOR,
-            "database.run-affected",
-            "run:" + loss.run().id(),
-            loss.details().explanation())
-        .withRun(loss.run().id());
+            run.tenant(), LostCommitDetector.ACTOR, "database.run-affected", target, why)
+        .withRun(run.id());
   }
 }

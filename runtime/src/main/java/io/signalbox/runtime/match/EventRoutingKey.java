@@ -39,14 +39,12 @@ public record EventRoutingKey(String type, String shape, List<String> extractors
 
   public static EventRoutingKey of(EventFilter filter) {
     Map<String, String> exactValues = new TreeMap<>();
-    filter
-        .with()
-        .forEach(
-            (name, expected) -> {
-              if (!name.equals("data") && !name.equals("time") && !name.equals("type")) {
-                singleValue(expected).ifPresent(value -> exactValues.put("a:" + name, value));
-              }
-            });
+    for (var attribute : filter.with().entrySet()) {
+      String name = attribute.getKey();
+      if (!name.equals("data") && !name.equals("time") && !name.equals("type")) {
+        singleValue(attribute.getValue()).ifPresent(value -> exactValues.put("a:" + name, value));
+      }
+    }
     for (var it : filter.correlations().values()) {
       it.expect()
           .flatMap(EventFilterLiterals::canonical)

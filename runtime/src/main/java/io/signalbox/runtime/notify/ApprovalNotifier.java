@@ -278,6 +278,7 @@ public final class ApprovalNotifier implements ApprovalLinkService {
               links.create(
                   connection, due.tenant(), due.id(), channel.name(), person.get(), approval, now));
     }
+    String encodedId = URLEncoder.encode(approval.id(), StandardCharsets.UTF_8);
     return Optional.of(
         new NotificationRequest(
             due.id(),
@@ -287,9 +288,7 @@ public final class ApprovalNotifier implements ApprovalLinkService {
             topic,
             approval,
             summarize(approval, channel),
-            settings.publicUrl()
-                + "/approvals/"
-                + URLEncoder.encode(approval.id(), StandardCharsets.UTF_8),
+            settings.publicUrl() + "/approvals/" + encodedId,
             link,
             due.asked(),
             now.plus(settings.lease())));

@@ -29,11 +29,10 @@ final class OidcClaimMapper {
   static Principal principal(OidcIssuer issuer, JsonNode claims) throws TokenRejectedException {
     String id = claimValue(claims, issuer.principalClaim()).asText();
     if (!ID.matcher(id).matches()) {
+      String claim = issuer.principalClaim();
       throw new TokenRejectedException(
           "principal",
-          "its claim "
-              + issuer.principalClaim()
-              + " must have 1 to 255 characters of ASCII, without spaces");
+          "its claim " + claim + " must have 1 to 255 characters of ASCII, without spaces");
     }
     if (Set.of("email", "/email").contains(issuer.principalClaim())
         && claims.path("email_verified").asText().equalsIgnoreCase("false")) {

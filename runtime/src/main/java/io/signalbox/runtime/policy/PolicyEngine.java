@@ -84,11 +84,8 @@ public final class PolicyEngine {
   }
 
   private static List<RuleEvaluation> findings(PolicyRequest request, String namespace) {
-    return request
-        .rules()
-        .accessRules()
-        .policies()
-        .evaluate(request::isNamedBy, () -> PolicyVariables.of(request, namespace));
+    var policies = request.rules().accessRules().policies();
+    return policies.evaluate(request::isNamedBy, () -> PolicyVariables.of(request, namespace));
   }
 
   static PolicyDecision decide(PolicyRequest request, List<PolicyCheck> checks) {
@@ -351,13 +348,11 @@ public final class PolicyEngine {
           .isEmpty()) {
         return PolicyCheckResult.NONE;
       }
-      return refuse(
+      var denied =
           caller
               .behalf()
-              .filter(it -> !isPermitted(it.rights(tenantRoles), request, permission, direct))
-              .map(Caller.Behalf::id)
-              .orElse(caller.id()),
-          permission);
+              .filter(it -> !isPermitted(it.rights(tenantRoles), request, permission, direct));
+      return refuse(denied.map(Caller.Behalf::id).orElse(caller.id()), permission);
     }
 
     /** A team that shares an agent lets other teams use its own tools through that agent. */

@@ -1,5 +1,6 @@
 package io.signalbox.runtime.policy;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.Timestamp;
 import io.signalbox.analysis.shell.LocalCallViews;
 import io.signalbox.protocol.access.Caller;
@@ -23,19 +24,15 @@ final class PolicyVariables {
   static Map<String, Object> of(PolicyRequest request, String namespace) {
     Map<String, Object> variables = new HashMap<>();
     variables.put("principal", principal(request));
-    variables.put(
-        "agent",
-        Map.of(
-            "name",
-            request.requester() instanceof PolicyRequest.Requester.Agent(String name) ? name : ""));
+    String agent =
+        request.requester() instanceof PolicyRequest.Requester.Agent(String name) ? name : "";
+    variables.put("agent", Map.of("name", agent));
     variables.put("run", run(request.run(), namespace));
     variables.put("tool", tool(request));
-    variables.put(
-        "arguments",
-        CelValues.of(
-            request.requester() instanceof PolicyRequest.Requester.Task
-                ? TaskCallView.arguments(request.tool(), request.arguments())
-                : request.arguments()));
+    boolean isTask = request.requester() instanceof PolicyRequest.Requester.Task;
+    JsonNode arguments =
+        isTask ? TaskCallView.arguments(request.tool(), request.arguments()) : request.arguments();
+    variables.put("arguments", CelValues.of(arguments));
     variables.put(
         CallAmount.NAME,
         CallAmount.of(request.definition().flatMap(ToolDefinition::action), request.arguments()));
@@ -44,11 +41,8 @@ final class PolicyVariables {
     variables.put("job", Map.of("changed", !request.earlierCalls().isEmpty(), "earlier", earlier));
     variables.put("history", request.history());
     variables.put("taint", new TaintVariables(request));
-    LocalCallViews views =
-        LocalCallViews.of(
-            request.tool(),
-            request.arguments(),
-            request.local().flatMap(it -> it.call().workingDirectory()));
+    var directory = request.local().flatMap(it -> it.call().workingDirectory());
+    LocalCallViews views = LocalCallViews.of(request.tool(), request.arguments(), directory);
     variables.put("shell", views.shell());
     variables.put("edit", views.edit());
     Instant at = request.at();
@@ -99,13 +93,9 @@ final class PolicyVariables {
 
   private static Map<String, Object> tool(PolicyRequest request) {
     Optional<ToolDefinition> tool = request.definition();
-    return Map.of(
-        "name",
-        request.tool(),
-        "kind",
-        tool.map(ToolDefinition::kind).orElse(""),
-        "risk",
-        tool.map(it -> it.risk().text()).orElse(""));
+    String kind = tool.map(ToolDefinition::kind).orElse("");
+    String risk = tool.map(it -> it.risk().text()).orElse("");
+    return Map.of("name", request.tool(), "kind", kind, "risk", risk);
   }
 
   private static Map<String, Object> usage(PolicyRequest request) {

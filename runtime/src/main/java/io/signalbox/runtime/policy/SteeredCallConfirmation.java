@@ -43,12 +43,12 @@ public record SteeredCallConfirmation(
         || !(request.requester() instanceof PolicyRequest.Requester.Agent(String agent))) {
       return false;
     }
+    var run = request.run();
     TaintPolicy.EffectivePolicy terms =
         request
             .rules()
             .taint()
-            .resolve(
-                tool.get(), request.run().workflow().namespace(), request.run().ancestors(), agent);
+            .resolve(tool.get(), run.workflow().namespace(), run.ancestors(), agent);
     TaintPolicy.Action action =
         switch (rule) {
           case TaintCheck.RULE -> terms.onSteered();
@@ -76,12 +76,9 @@ public record SteeredCallConfirmation(
             "the user has already declined this, and would have to state its values in a new message",
             held.notes());
       }
-      due.add(
-          new RequireApproval(
-              SteeredValue.RULE_PREFIX + approval.rule(),
-              approval.approvers(),
-              open.getFirst().why(),
-              Optional.of(Json.tree(shorten(open)))));
+      String rule = SteeredValue.RULE_PREFIX + approval.rule();
+      Optional<JsonNode> detail = Optional.of(Json.tree(shorten(open)));
+      due.add(new RequireApproval(rule, approval.approvers(), open.getFirst().why(), detail));
     }
     return due.isEmpty()
         ? new PolicyDecision.Allowed("taint-confirmed", held.tool(), held.notes())

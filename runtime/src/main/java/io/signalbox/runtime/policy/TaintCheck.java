@@ -64,12 +64,9 @@ final class TaintCheck implements PolicyCheck {
       return it;
     }
     List<TaintEvidence.Finding> steered = new ArrayList<>(it.steered());
-    steered.add(
-        new TaintEvidence.Finding(
-            "",
-            it.untrusted(),
-            "the planning model gave no valid plan, so nothing shows that this call was requested",
-            Optional.empty()));
+    String why =
+        "the planning model gave no valid plan, so nothing shows that this call was requested";
+    steered.add(new TaintEvidence.Finding("", it.untrusted(), why, Optional.empty()));
     return new TaintEvidence(
         it.known(),
         it.gatewayTool(),

@@ -44,11 +44,10 @@ public final class TaintFacts {
     if (request.evidence().isPresent()) {
       return request.evidence();
     }
+    var definition = request.definition();
     return request
         .taintContext()
-        .flatMap(
-            context ->
-                request.definition().map(tool -> analyze(context, tool, request.arguments())));
+        .flatMap(context -> definition.map(tool -> analyze(context, tool, request.arguments())));
   }
 
   /** Returns whether the taint rules skip the analysis of an agent's call of a known tool. */
@@ -67,12 +66,9 @@ public final class TaintFacts {
 
   /** Returns the request of one of the gateway's own agents with the judgement of its plans. */
   public static PolicyRequest withReview(PolicyRequest request, PlanReview review) {
-    return request.withEvidence(
-        evidence(
-                request.taintContext().orElseThrow(),
-                request.definition().orElseThrow(),
-                review.finding())
-            .withPlans(review.reports()));
+    TaintContext context = request.taintContext().orElseThrow();
+    var evidence = evidence(context, request.definition().orElseThrow(), review.finding());
+    return request.withEvidence(evidence.withPlans(review.reports()));
   }
 
   /** Assumes that the agent was asked for nothing and may have read anything. */
@@ -81,19 +77,10 @@ public final class TaintFacts {
         tool.risk() == ToolRisk.READ
             && !tool.trust().outside()
             && analyze(UNKNOWN_CONTEXT, tool, arguments).steered().isEmpty();
-    TaintEvidence.Finding finding =
-        new TaintEvidence.Finding(
-            "",
-            List.of(UNKNOWN_SOURCE),
-            "the gateway has no readable transcript in which a model requested this call",
-            Optional.empty());
-    return new TaintEvidence(
-        false,
-        Optional.empty(),
-        !isHarmless,
-        isHarmless ? List.of() : List.of(finding),
-        List.of(),
-        List.of());
+    String why = "the gateway has no readable transcript in which a model requested this call";
+    var finding = new TaintEvidence.Finding("", List.of(UNKNOWN_SOURCE), why, Optional.empty());
+    List<TaintEvidence.Finding> findings = isHarmless ? List.of() : List.of(finding);
+    return new TaintEvidence(false, Optional.empty(), !isHarmless, findings, List.of(), List.of());
   }
 
   private static TaintEvidence analyze(

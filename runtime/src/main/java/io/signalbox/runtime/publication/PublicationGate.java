@@ -208,11 +208,9 @@ public record PublicationGate(Connection connection, DefinitionKey key) {
     }
     DefinitionOwners owners = finder.owners();
     Ownership own = owners.ownershipOf(new ResourceId(key.kind(), key.name()));
+    var guarded = new ResourceId(guard.key().kind(), guard.key().name());
     return !own.isOfAdministrators()
-        && owners.accessOf(
-                Visibility.ofTeam(own.owner()),
-                new ResourceId(guard.key().kind(), guard.key().name()))
-            != AccessLevel.FULL;
+        && owners.accessOf(Visibility.ofTeam(own.owner()), guarded) != AccessLevel.FULL;
   }
 
   private String describeForeign() {

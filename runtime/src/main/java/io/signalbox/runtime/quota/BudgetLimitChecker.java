@@ -107,17 +107,15 @@ final class BudgetLimitChecker {
 
   /** Refuses a model without a price if the budget limits its cost and asks for that. */
   static Optional<Violation> checkPrice(Budget budget, Bill bill) {
-    return bill.unpricedModel()
-        .filter(_ -> budget.refusesUnpriced(bill))
-        .map(
-            model ->
-                new Violation(
-                    ErrorCode.MODEL_NOT_PRICED,
-                    ("budget %s refuses the model %s because it has no price; run `signalbox prices import`, or add its price to"
-                            + " the provider (`signalbox providers add NAME --price MODEL=IN/OUT`) or to"
-                            + " signalbox.agents.models.prices. Also check that a provider of this name exists")
-                        .formatted(budget.name(), model),
-                    Optional.empty()));
+    if (bill.unpricedModel().isEmpty() || !budget.refusesUnpriced(bill)) {
+      return Optional.empty();
+    }
+    String reason =
+        ("budget %s refuses the model %s because it has no price; run `signalbox prices import`, or add its price to"
+                + " the provider (`signalbox providers add NAME --price MODEL=IN/OUT`) or to"
+                + " signalbox.agents.models.prices. Also check that a provider of this name exists")
+            .formatted(budget.name(), bill.unpricedModel().get());
+    return Optional.of(new Violation(ErrorCode.MODEL_NOT_PRICED, reason, Optional.empty()));
   }
 
   private static Optional<Violation> checkTotal(
@@ -195,12 +193,11 @@ final class BudgetLimitChecker {
         // Comparing the size first avoids counting permits while the limit is not reached.
         .filter(
             max -> counter.places().size() + leased >= max && counter.inFlight(now) + leased >= max)
+        .map(max -> QuotaAmountFormat.count(max, "call"))
+        .map(calls -> "budget %s allows %s at once".formatted(budget.name(), calls))
         .map(
-            max ->
+            it ->
                 new Violation(
-                    ErrorCode.RATE_LIMIT_EXCEEDED,
-                    "budget %s allows %s at once"
-                        .formatted(budget.name(), QuotaAmountFormat.count(max, "call")),
-                    Optional.of(CONCURRENCY_RETRY_AFTER)));
+                    ErrorCode.RATE_LIMIT_EXCEEDED, it, Optional.of(CONCURRENCY_RETRY_AFTER)));
   }
 }

@@ -93,12 +93,11 @@ public record QuotaState(
       case QuotaEvent.Leased leased -> lease(leased.lease(), leased.recovered());
       case QuotaEvent.LeaseEnded ended ->
           new QuotaState(counters, calls, made, leases.without(ended.counter(), ended.share()));
-      case QuotaEvent.Corrected it ->
-          new QuotaState(
-              persistent(counters).plus(it.counter(), counter(it.counter()).withUsed(it.used())),
-              calls,
-              made,
-              leases);
+      case QuotaEvent.Corrected it -> {
+        QuotaCounter corrected = counter(it.counter()).withUsed(it.used());
+        yield new QuotaState(
+            persistent(counters).plus(it.counter(), corrected), calls, made, leases);
+      }
       case QuotaEvent.CarriedOver it -> {
         QuotaState carried = Json.fromTree(it.state(), QuotaState.class);
         yield new QuotaState(carried.counters, carried.calls, made, carried.leases);

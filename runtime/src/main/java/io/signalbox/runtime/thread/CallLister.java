@@ -73,13 +73,10 @@ record CallLister(Connection connection, CallLog.Visibility reader, CallLog.Page
     filter
         .value(CallLog.CallFilter.THREAD_NAME)
         .ifPresent(it -> where.and("name = ?", it).and(CallOwnerColumns.SQL.readable(owners)));
+    Set<String> special = Set.of("model", CallLog.CallFilter.THREAD_NAME);
     Map<String, String> ofCalls =
         Maps.filterKeys(
-            filter.values(),
-            it ->
-                !OWNER_DIMENSIONS.contains(it)
-                    && !it.equals("model")
-                    && !it.equals(CallLog.CallFilter.THREAD_NAME));
+            filter.values(), it -> !OWNER_DIMENSIONS.contains(it) && !special.contains(it));
     SqlConditions calls = new SqlConditions(reader.tenant());
     addCallConditions(calls, filter, ofCalls);
     filter.value("model").ifPresent(it -> calls.and("? in (model, requested_model)", it));
@@ -88,12 +85,11 @@ record CallLister(Connection connection, CallLog.Visibility reader, CallLog.Page
           "select from model_call where thread = model_thread.id and %s",
           calls.and(CallOwnerColumns.SQL.listed(owners)));
     }
-    cursor()
-        .ifPresent(
-            it -> {
-              UUID id = ThreadDigests.parse(it.id()).orElseThrow(CallLogPages::invalidCursor);
-              where.and("(created_at, id) < (?, ?)", it.at(), id);
-            });
+    var after = cursor();
+    if (after.isPresent()) {
+      UUID id = ThreadDigests.parse(after.get().id()).orElseThrow(CallLogPages::invalidCursor);
+      where.and("(created_at, id) < (?, ?)", after.get().at(), id);
+    }
     String sql =
         ThreadRow.SELECT + " order by created_at desc, id desc limit " + (page.limit() + 1);
     List<ThreadRow> threads =

@@ -91,13 +91,12 @@ record PastCallFinder(Database database, ContentKeyStore keys) {
 
   /** Looks again after a miss, because the call log may not have applied the call yet. */
   private <T> Optional<T> findRecent(Database.Work<Optional<T>> search) {
-    return database
-        .callOrRefuse(search)
-        .or(
-            () -> {
-              CallLogBarrier.await(database);
-              return database.callOrRefuse(search);
-            });
+    var found = database.callOrRefuse(search);
+    if (found.isPresent()) {
+      return found;
+    }
+    CallLogBarrier.await(database);
+    return database.callOrRefuse(search);
   }
 
   List<String> findUnknownClientIds(String tenant, Owner owner, List<String> clientIds) {

@@ -159,11 +159,10 @@ record ThreadContentReader(Connection connection, ThreadVersion thread) {
         call.flatMap(ModelCallRecord::request).flatMap(it -> ThreadDigests.parse(it.thread()));
     Optional<ThreadContentReader> reader =
         thread.isEmpty() ? Optional.empty() : open(connection, keys, thread.get());
-    return reader.isEmpty()
-        ? Optional.empty()
-        : reader
-            .get()
-            .loadResponse(call.orElseThrow(), includeHeld)
-            .map(it -> new CallLog.PastResponse(call.orElseThrow(), it.parse()));
+    if (reader.isEmpty()) {
+      return Optional.empty();
+    }
+    var response = reader.get().loadResponse(call.orElseThrow(), includeHeld);
+    return response.map(it -> new CallLog.PastResponse(call.orElseThrow(), it.parse()));
   }
 }

@@ -335,14 +335,12 @@ final class PreparedTranscript {
 
     private void addResult(Result result) {
       isUsersTurn = false;
-      Optional<NumberedCall> answered =
-          openCalls.stream()
-              .filter(
-                  it ->
-                      result.id().isEmpty()
-                          ? it.call().name().equals(result.name())
-                          : it.call().id().equals(result.id()))
-              .findFirst();
+      Predicate<NumberedCall> isAnswered =
+          it ->
+              result.id().isEmpty()
+                  ? it.call().name().equals(result.name())
+                  : it.call().id().equals(result.id());
+      Optional<NumberedCall> answered = openCalls.stream().filter(isAnswered).findFirst();
       if (answered.isEmpty()) {
         contents.add(untrusted("a tool result without a call", result.value()));
         return;

@@ -61,11 +61,8 @@ public record PostgresViews(
   public static Views create(Database database, ContentKeyStore keys, ViewSettings settings) {
     int max = settings.maxConcurrentQueries();
     Duration timeout = settings.statementTimeout();
-    return new PostgresViews(
-        new ViewQueryExecutor(database, timeout, new FairConcurrencyLimiter(max)),
-        keys,
-        settings.traceRows(),
-        ClientPolicy.STANDARD);
+    var queries = new ViewQueryExecutor(database, timeout, new FairConcurrencyLimiter(max));
+    return new PostgresViews(queries, keys, settings.traceRows(), ClientPolicy.STANDARD);
   }
 
   @Override

@@ -182,12 +182,10 @@ public record RunProjection(
               it.id(),
               new Hold(ConsentWait.KIND, it.task(), rule, Optional.of(it.target()), agent));
         }
-        case RunEvent.CallHeld it ->
-            hold(
-                it.id(),
-                RunEvent.CallHeld.kind(it.rule(), it.until()),
-                it.task(),
-                Optional.of(it.rule()));
+        case RunEvent.CallHeld it -> {
+          String kind = RunEvent.CallHeld.kind(it.rule(), it.until());
+          hold(it.id(), kind, it.task(), Optional.of(it.rule()));
+        }
         case RunEvent.RunFrozen _, RunEvent.RunThawed _ -> {}
         case RunEvent.ChildPinned it -> hold(it.id(), "run", it.task(), Optional.empty());
         case RunEvent.ApprovalDecided it when it.settled() -> release(it.id());
@@ -263,12 +261,10 @@ public record RunProjection(
     private void onUnknownOutcome(RunEvent.CallUnknown it) {
       hasAbandoned |= !open.containsKey(it.id());
       switch (it.policy()) {
-        case ASK ->
-            hold(
-                it.id(),
-                "outcome",
-                it.task(),
-                Optional.of(ABANDONED + it.key()).filter(_ -> !open.containsKey(it.id())));
+        case ASK -> {
+          var abandoned = Optional.of(ABANDONED + it.key()).filter(_ -> !open.containsKey(it.id()));
+          hold(it.id(), "outcome", it.task(), abandoned);
+        }
         case IDEMPOTENT, PROBE, FAIL -> release(it.id());
       }
     }

@@ -524,11 +524,10 @@ final class RunTraceBuilder {
       ObjectNode node = Json.object();
       node.put("id", id).put("kind", kind).put("name", name).put("task", task);
       node.put("status", status).put("start", start.toString());
-      end.ifPresent(
-          at -> {
-            node.put("end", at.toString());
-            node.put("duration", Duration.between(start, at).toString());
-          });
+      if (end.isPresent()) {
+        node.put("end", end.get().toString());
+        node.put("duration", Duration.between(start, end.get()).toString());
+      }
       if (attempts > 0) {
         node.put("attempts", attempts);
       }

@@ -252,11 +252,8 @@ public final class ActionLedger {
     var query = new ActionQuery.Owed(call);
     for (ActionRow row : earlier) {
       ActionRow.Delivery delivery = row.delivery();
-      ActionNews news =
-          ActionNews.of(
-              query.isOwnSession(row),
-              query.isEqual(row),
-              row.hasEnded() && !facts.isInFlight(row));
+      boolean hasEnded = row.hasEnded() && !facts.isInFlight(row);
+      ActionNews news = ActionNews.of(query.isOwnSession(row), query.isEqual(row), hasEnded);
       boolean isLeftToRequester =
           delivery.report() == Report.PENDING && delivery.receipt().offer().isEmpty();
       if (delivery.report() == Report.REPORTED || isLeftToRequester) {

@@ -117,11 +117,8 @@ public sealed interface ActionQuery {
     }
 
     private boolean wasToldLater(ActionRow row) {
-      return row.delivery()
-          .receipt()
-          .toldAt()
-          .flatMap(it -> knownUntil.filter(it::isAfter))
-          .isPresent();
+      Optional<Instant> toldAt = row.delivery().receipt().toldAt();
+      return toldAt.flatMap(it -> knownUntil.filter(it::isAfter)).isPresent();
     }
 
     /** Only its own session rewords a call, and another identity names another effect. */

@@ -213,17 +213,10 @@ public record ActionRow(Call call, Progress progress, Delivery delivery) {
       RunEvent.CallDispatched sent,
       Optional<Content> inherited,
       Instant at) {
+    Content content = inherited.orElse(Content.NONE);
     var call =
         new Call(
-            run,
-            sent.id(),
-            sent.target(),
-            "",
-            owner,
-            run,
-            Optional.empty(),
-            List.of(),
-            inherited.orElse(Content.NONE));
+            run, sent.id(), sent.target(), "", owner, run, Optional.empty(), List.of(), content);
     return new ActionRow(
         call,
         new Progress(Optional.empty(), at, inherited.isPresent(), false),
@@ -254,15 +247,9 @@ public record ActionRow(Call call, Progress progress, Delivery delivery) {
               && !(it.outcome() instanceof Outcome.Succeeded);
     }
     Instant since = cleared == progress.cleared() && !isReleased ? progress.at() : at;
+    Optional<ActionCorrection> correction = hasChanged ? Optional.empty() : progress.correction();
     return new ActionRow(
-        call,
-        new Progress(
-            state,
-            since,
-            cleared,
-            abandoned,
-            hasChanged ? Optional.empty() : progress.correction()),
-        delivery);
+        call, new Progress(state, since, cleared, abandoned, correction), delivery);
   }
 
   private static boolean isUnsent(Optional<CallState> state) {
@@ -378,13 +365,10 @@ public record ActionRow(Call call, Progress progress, Delivery delivery) {
   }
 
   private boolean hasEnded(boolean runEnded) {
+    boolean isCorrected = progress.correction().isPresent();
     return progress
         .state()
-        .filter(
-            it ->
-                it.isFinal()
-                    || (it == CallState.UNKNOWN && runEnded)
-                    || progress.correction().isPresent())
+        .filter(it -> it.isFinal() || (it == CallState.UNKNOWN && runEnded) || isCorrected)
         .isPresent();
   }
 

@@ -30,6 +30,7 @@ import io.signalbox.runtime.run.state.RunViews;
 import io.signalbox.runtime.run.state.TaskExecution;
 import io.signalbox.runtime.run.state.TaskState;
 import io.signalbox.runtime.run.state.UnsettledCall;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -81,15 +82,10 @@ final class ChildRunEffects {
     ChildRunCall child = ChildRunCall.read(work.arguments());
     RunStartInfo startInfo =
         state.begun().orElseThrow(() -> new IllegalStateException("The run has not started."));
+    var caller = WaitNotices.findCaller(run, state, execution).filter(_ -> child.awaited());
+    var scope = ActionScopes.of(run, state, execution);
     ParentRun parent =
-        parent(
-            run,
-            startInfo,
-            execution.task(),
-            work.key(),
-            child.awaited(),
-            WaitNotices.findCaller(run, state, execution).filter(_ -> child.awaited()),
-            ActionScopes.of(run, state, execution));
+        parent(run, startInfo, execution.task(), work.key(), child.awaited(), caller, scope);
     boolean continues = ChildRunCall.continuesChild(work);
     boolean isRepair =
         (retry || continues)
@@ -195,20 +191,19 @@ final class ChildRunEffects {
 
   /** Reports the end of the run to a waiting parent. */
   static Stream<RunEffect> reportToParent(RunId run, RunState before, RunState after) {
-    return after.begun().flatMap(RunStartInfo::parent).filter(ParentRun::awaited).stream()
-        .flatMap(
-            parent ->
-                ChildRunEventApplier.outcome(RunViews.view(run, after)).stream()
-                    .map(
-                        outcome ->
-                            new RunEffect.ReportToParent(
-                                new RunId(run.tenant(), parent.run()),
-                                parent.key(),
-                                after.startInfo().parentAttempt(),
-                                outcome instanceof Outcome.Failed failed
-                                        && holdsAgentWork(failed, before, after)
-                                    ? failed.asContinuable()
-                                    : withSensitiveMark(outcome, after))));
+    Optional<ParentRun> parent =
+        after.begun().flatMap(RunStartInfo::parent).filter(ParentRun::awaited);
+    var outcome = parent.flatMap(_ -> ChildRunEventApplier.outcome(RunViews.view(run, after)));
+    if (outcome.isEmpty()) {
+      return Stream.empty();
+    }
+    Outcome reported =
+        outcome.get() instanceof Outcome.Failed failed && holdsAgentWork(failed, before, after)
+            ? failed.asContinuable()
+            : withSensitiveMark(outcome.get(), after);
+    RunId to = new RunId(run.tenant(), parent.get().run());
+    int attempt = after.startInfo().parentAttempt();
+    return Stream.of(new RunEffect.ReportToParent(to, parent.get().key(), attempt, reported));
   }
 
   /** The later turns of a crew's chat are other runs, which get this result as history. */
@@ -227,15 +222,12 @@ final class ChildRunEffects {
    */
   private static boolean holdsAgentWork(Outcome.Failed failure, RunState before, RunState after) {
     Optional<String> task = failure.error().map(WorkflowError::instance);
-    List<CallKind> failedCalls =
-        before.live().values().stream()
-            .filter(it -> task.equals(Optional.of(it.task())))
-            .flatMap(
-                it ->
-                    it.work() instanceof TaskState.Calling call
-                        ? Stream.of(call.kind())
-                        : Stream.empty())
-            .toList();
+    List<CallKind> failedCalls = new ArrayList<>();
+    for (TaskExecution it : before.live().values()) {
+      if (task.equals(Optional.of(it.task())) && it.work() instanceof TaskState.Calling call) {
+        failedCalls.add(call.kind());
+      }
+    }
     boolean timedOut = task.isPresent() && failure.status() == 408;
     return failedCalls.contains(CallKind.AGENT)
         || ((timedOut || !failedCalls.isEmpty())

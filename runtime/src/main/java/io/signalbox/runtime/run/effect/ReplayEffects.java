@@ -8,6 +8,7 @@ import io.signalbox.protocol.recording.ReplayedCall;
 import io.signalbox.protocol.run.Perform;
 import io.signalbox.protocol.run.ReplayMode;
 import io.signalbox.protocol.tool.InternalTools;
+import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.protocol.tool.ToolRisk;
 import io.signalbox.runtime.run.state.CallEventApplier;
 import io.signalbox.runtime.run.state.RunEffect;
@@ -15,6 +16,7 @@ import io.signalbox.runtime.run.state.RunState;
 import io.signalbox.runtime.run.state.TaskState;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -35,15 +37,12 @@ final class ReplayEffects {
       case RunEffect.SendCall(Perform call) -> Stream.of(confine(state, mode, call));
       case RunEffect.Publish it -> Stream.of(new RunEffect.SkipPublication(it.key()));
       case RunEffect.Subscribe _, RunEffect.Unsubscribe _ -> Stream.empty();
-      case RunEffect.StartChild it ->
-          Stream.of(
-              new RunEffect.StartChild(
-                  it.child(),
-                  it.key(),
-                  it.order().inReplay(mode),
-                  it.retry(),
-                  it.attempt(),
-                  it.parentDigest()));
+      case RunEffect.StartChild it -> {
+        var order = it.order().inReplay(mode);
+        yield Stream.of(
+            new RunEffect.StartChild(
+                it.child(), it.key(), order, it.retry(), it.attempt(), it.parentDigest()));
+      }
       // The session belongs to the replay, and its tool calls come back to the run.
       case RunEffect.SendToSession _, RunEffect.LoadInput _ -> Stream.of(effect);
       case RunEffect.FindChild it -> {
@@ -79,15 +78,13 @@ final class ReplayEffects {
             .filter(it -> it.startsWith(ReplayMode.APPROVAL_PREFIX))
             .map(it -> it.substring(ReplayMode.APPROVAL_PREFIX.length()));
     boolean isGoverned = call.tool().filter(it -> it.kind().equals(ReplayMode.TOOL_KIND)).isEmpty();
+    Predicate<ToolDefinition> isPlainRead =
+        it -> it.risk() == ToolRisk.READ && !it.confirm() && !ClientTool.runsInClient(it);
     boolean mayRunLive =
         mode.liveReads()
             && isGoverned
             && work.filter(it -> it.cleared().isEmpty()).isPresent()
-            && call.tool()
-                .filter(
-                    it ->
-                        it.risk() == ToolRisk.READ && !it.confirm() && !ClientTool.runsInClient(it))
-                .isPresent();
+            && call.tool().filter(isPlainRead).isPresent();
     return new RunEffect.AnswerFromRecording(
         new RunId(call.run().tenant(), mode.id()),
         call.key(),
@@ -103,10 +100,9 @@ final class ReplayEffects {
 
   /** The embedding of a search is billed outside the run, and must not send a budget warning. */
   private static Perform markSearch(Perform call) {
-    return call.tool()
-                .filter(
-                    it -> InternalTools.isInternal(it) && it.name().equals(InternalTools.SEARCH))
-                .isPresent()
+    Predicate<ToolDefinition> isSearch =
+        it -> InternalTools.isInternal(it) && it.name().equals(InternalTools.SEARCH);
+    return call.tool().filter(isSearch).isPresent()
             && call.arguments() instanceof ObjectNode arguments
         ? call.withArguments(arguments.deepCopy().put(InternalTools.IN_REPLAY, true))
         : call;

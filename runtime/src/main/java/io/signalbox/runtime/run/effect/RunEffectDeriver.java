@@ -236,20 +236,16 @@ public final class RunEffectDeriver {
 
   private static Optional<Perform.EarlierCalls> earlierCalls(
       RunId run, RunEvent.CallDispatched call, RunState state) {
-    return toolOf(call, state)
-        .flatMap(McpToolMetadata::serverOf)
-        .filter(
-            _ ->
-                state.live().containsKey(call.id())
-                    && !ActionScopes.isDirectCall(state.startInfo()))
-        .map(
-            server ->
-                new Perform.EarlierCalls(
-                    state.startInfo().hasCalled(server),
-                    ActionScopes.of(run, state, state.get(state.get(call.id()).parent()))
-                        .filter(ActionScope::isSession),
-                    state.get(call.id()).asked().isEmpty()
-                        && !ActionScopes.isJob(state.startInfo())));
+    var server = toolOf(call, state).flatMap(McpToolMetadata::serverOf);
+    TaskExecution execution = state.live().get(call.id());
+    if (server.isEmpty() || execution == null || ActionScopes.isDirectCall(state.startInfo())) {
+      return Optional.empty();
+    }
+    boolean hasCalled = state.startInfo().hasCalled(server.get());
+    var session =
+        ActionScopes.of(run, state, state.get(execution.parent())).filter(ActionScope::isSession);
+    boolean isWorkflowCall = execution.asked().isEmpty() && !ActionScopes.isJob(state.startInfo());
+    return Optional.of(new Perform.EarlierCalls(hasCalled, session, isWorkflowCall));
   }
 
   /** Returns the idempotent effect that sends a tool call's outcome to the agent's session. */
@@ -265,14 +261,10 @@ public final class RunEffectDeriver {
       return Optional.empty();
     }
     TaskExecution.ToolCallOrigin asked = execution.asked().get();
-    return Optional.of(
-        new RunEffect.SendToSession(
-            asked.session(),
-            new SessionCommand.ToolSettled(
-                run.id() + "-" + execution.parent(),
-                asked.callId(),
-                EndUserOutcomes.of(state.startInfo(), asked.tool(), returned.outcome()),
-                asked.edited())));
+    String key = run.id() + "-" + execution.parent();
+    Outcome outcome = EndUserOutcomes.of(state.startInfo(), asked.tool(), returned.outcome());
+    var settled = new SessionCommand.ToolSettled(key, asked.callId(), outcome, asked.edited());
+    return Optional.of(new RunEffect.SendToSession(asked.session(), settled));
   }
 
   private static Optional<RunEffect> abandon(RunId run, long id, RunState before) {
@@ -362,11 +354,8 @@ public final class RunEffectDeriver {
     if (PlanningCalls.isPlanning(execution)) {
       // The requests that waited for the plan are not journalled, so the sessions repeat them.
       return PlanningCalls.openAgentCalls(after, execution.parent())
-          .map(
-              it ->
-                  new RunEffect.SendToSession(
-                      AgentMessageTree.session(run, it.id(), (TaskState.Calling) it.work()),
-                      new SessionCommand.Wake(Long.MAX_VALUE)));
+          .map(it -> AgentMessageTree.session(run, it.id(), (TaskState.Calling) it.work()))
+          .map(to -> new RunEffect.SendToSession(to, new SessionCommand.Wake(Long.MAX_VALUE)));
     }
     List<RunEffect> effects = new ArrayList<>();
     if (event.settledBy().equals("deadline")) {
@@ -415,14 +404,13 @@ public final class RunEffectDeriver {
   private static final class AgentSearchArguments {
     /** Returns the arguments of any other call unchanged. */
     static JsonNode of(RunEvent.CallDispatched call, RunState state) {
-      boolean isAgentSearch =
+      ToolDefinition tool = state.tools().get(call.target());
+      TaskExecution execution = state.live().get(call.id());
+      boolean isSearch =
           call.target().equals(InternalTools.SEARCH)
-              && Optional.ofNullable(state.tools().get(call.target()))
-                  .filter(InternalTools::isInternal)
-                  .isPresent()
-              && Optional.ofNullable(state.live().get(call.id()))
-                  .flatMap(TaskExecution::asked)
-                  .isPresent();
+              && tool != null
+              && InternalTools.isInternal(tool);
+      boolean isAgentSearch = isSearch && execution != null && execution.asked().isPresent();
       return isAgentSearch && call.arguments() instanceof ObjectNode it
           ? it.deepCopy().put(InternalTools.ANSWERS_FIRST, true)
           : call.arguments();

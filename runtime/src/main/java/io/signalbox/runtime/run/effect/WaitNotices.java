@@ -170,13 +170,8 @@ public final class WaitNotices {
   }
 
   private static Optional<RunEffect> currentOfChild(RunId run, RunState before, RunState state) {
-    return notice(
-        run,
-        before,
-        state,
-        state.live().values().stream()
-            .filter(it -> it.asked().isPresent())
-            .flatMap(it -> RunWaits.withdrawn(run, state, it)));
+    var requested = state.live().values().stream().filter(it -> it.asked().isPresent());
+    return notice(run, before, state, requested.flatMap(it -> RunWaits.withdrawn(run, state, it)));
   }
 
   private static Optional<RunEffect> notice(

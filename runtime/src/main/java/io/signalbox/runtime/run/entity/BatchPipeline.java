@@ -23,7 +23,6 @@ import io.signalbox.runtime.run.entity.RunEntity.PersistedRun;
 import io.signalbox.runtime.run.interpreter.decision.RunInput;
 import io.signalbox.runtime.run.state.DueTimes;
 import io.signalbox.runtime.run.state.RunEffect;
-import io.signalbox.runtime.run.state.RunStartInfo;
 import io.signalbox.runtime.run.state.RunState;
 import io.signalbox.runtime.run.state.RunViews;
 import io.signalbox.runtime.storage.RecentRowCache;
@@ -131,29 +130,22 @@ final class BatchPipeline {
   }
 
   private Optional<String> digest(RunState state) {
-    return state
-        .begun()
-        .map(RunStartInfo::digest)
-        .or(
-            () ->
-                entity.queue.inputs().stream()
-                    .flatMap(it -> it.order().stream())
-                    .findFirst()
-                    .map(StartRun::digest));
+    if (state.begun().isPresent()) {
+      return Optional.of(state.startInfo().digest());
+    }
+    var orders = entity.queue.inputs().stream().flatMap(it -> it.order().stream());
+    return orders.findFirst().map(StartRun::digest);
   }
 
   private ReplyEffect<JournalRow<RunEventBatch>, PersistedRun> load(
       PersistedRun persisted, String digest) {
     // A new run must see everything that was deployed before it started, on any node.
+    var loadingDefinition = dependencies.definitions().byDigest(run.tenant(), digest);
+    long minVersion = entity.queue.requiredCatalogVersion();
+    var loadingRules = dependencies.tenantRules().loadRecent(run.tenant(), minVersion);
     CompletableFuture<InternalRunCommand.DependenciesLoaded> needed =
-        dependencies
-            .definitions()
-            .byDigest(run.tenant(), digest)
-            .thenCombine(
-                dependencies
-                    .tenantRules()
-                    .loadRecent(run.tenant(), entity.queue.requiredCatalogVersion()),
-                InternalRunCommand.DependenciesLoaded::new)
+        loadingDefinition
+            .thenCombine(loadingRules, InternalRunCommand.DependenciesLoaded::new)
             .toCompletableFuture();
     if (needed.state() == Future.State.SUCCESS) {
       // The node has it cached, which is the usual case.

@@ -5,6 +5,7 @@ import io.signalbox.protocol.definition.WorkflowDefinition;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunEventBatch;
 import io.signalbox.protocol.run.RunReply;
+import io.signalbox.protocol.run.RunStatus;
 import io.signalbox.runtime.action.ActionStore;
 import io.signalbox.runtime.catalog.TenantRules;
 import io.signalbox.runtime.run.action.ActionLedger;
@@ -20,6 +21,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
@@ -54,12 +56,8 @@ record BatchProcessor(RunId run, RunDependencies dependencies, RunBlobCache blob
 
   DecidedBatch decide(
       RunEntity.PersistedRun persisted, WorkflowDefinition definition, List<PendingInput> queue) {
-    return decide(
-        persisted,
-        definition,
-        queue,
-        dependencies.actions().firstLedger(run),
-        dependencies.clock().instant());
+    ActionLedger actions = dependencies.actions().firstLedger(run);
+    return decide(persisted, definition, queue, actions, dependencies.clock().instant());
   }
 
   /**
@@ -72,15 +70,12 @@ record BatchProcessor(RunId run, RunDependencies dependencies, RunBlobCache blob
       List<PendingInput> queue,
       DecidedBatch first,
       long row) {
-    return first.actions().size() == 0
-        ? CompletableFuture.completedStage(first)
-        : dependencies
-            .actions()
-            .claim(
-                run,
-                row,
-                first.actions(),
-                it -> decide(persisted, definition, queue, it, first.at()));
+    if (first.actions().size() == 0) {
+      return CompletableFuture.completedStage(first);
+    }
+    Function<ActionLedger, DecidedBatch> decideAgain =
+        it -> decide(persisted, definition, queue, it, first.at());
+    return dependencies.actions().claim(run, row, first.actions(), decideAgain);
   }
 
   private DecidedBatch decide(
@@ -158,12 +153,9 @@ record BatchProcessor(RunId run, RunDependencies dependencies, RunBlobCache blob
 
   RunEventBatch newBatch(
       RunEntity.PersistedRun persisted, List<RunEvent> events, RunState state, Instant now) {
+    RunStatus status = RunViews.status(state);
+    Optional<Instant> due = RunViews.nextWakeUp(state, now, dependencies.settings().lookAgain());
     return new RunEventBatch(
-        persisted.state().nextSeq(),
-        now,
-        persisted.head(),
-        events,
-        RunViews.status(state),
-        RunViews.nextWakeUp(state, now, dependencies.settings().lookAgain()));
+        persisted.state().nextSeq(), now, persisted.head(), events, status, due);
   }
 }

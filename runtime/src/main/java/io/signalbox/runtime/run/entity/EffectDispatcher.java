@@ -110,12 +110,10 @@ final class EffectDispatcher {
   void execute(RunEffect resolved, RunEffect effect) {
     switch (resolved) {
       case RunEffect.AnswerFromRecording answer -> answerFromRecording(answer, effect);
-      case RunEffect.SkipPublication skipped ->
-          context
-              .getSelf()
-              .tell(
-                  new RunCommand.Performed(
-                      skipped.key(), 1, new Outcome.Succeeded(Json.object(), Usage.NONE)));
+      case RunEffect.SkipPublication skipped -> {
+        var outcome = new Outcome.Succeeded(Json.object(), Usage.NONE);
+        context.getSelf().tell(new RunCommand.Performed(skipped.key(), 1, outcome));
+      }
       case RunEffect.SendCall send -> {
         var outcome = dependencies.inlineExecutor().apply(send.perform());
         if (outcome.isPresent()) {
@@ -154,12 +152,10 @@ final class EffectDispatcher {
             return new InternalRunCommand.EffectBlobsUnavailable(effect);
           }
           if (answer.isPresent()) {
+            var recorded = answer.get();
+            var note = Optional.of(recorded.note());
             return new RunCommand.Performed(
-                asked.key(),
-                asked.attempt(),
-                answer.get().outcome(),
-                Optional.empty(),
-                Optional.of(answer.get().note()));
+                asked.key(), asked.attempt(), recorded.outcome(), Optional.empty(), note);
           }
           RunEffect live = new RunEffect.SendCall(asked.live().orElseThrow());
           return new InternalRunCommand.ExecuteEffect(live, live);
@@ -176,6 +172,7 @@ final class EffectDispatcher {
   }
 
   private void publish(RunEffect.Publish publish, RunEffect effect) {
+    var published = new Outcome.Succeeded(Json.object(), Usage.NONE);
     context.ask(
         EventCommand.Reply.class,
         dependencies.events(),
@@ -183,8 +180,7 @@ final class EffectDispatcher {
         replyTo -> new EventCommand.Publish(run.tenant(), List.of(publish.event()), replyTo),
         (reply, failure) ->
             reply instanceof EventCommand.Reply.Accepted
-                ? new RunCommand.Performed(
-                    publish.key(), 1, new Outcome.Succeeded(Json.object(), Usage.NONE))
+                ? new RunCommand.Performed(publish.key(), 1, published)
                 : ChildRunClient.retryLater(publish.key(), effect));
   }
 

@@ -162,10 +162,7 @@ final class InFlightCallTracker {
   }
 
   private void handOver(RunState state, Set<String> inFlight, List<RunCommand.Performed> outcomes) {
-    RunHandover.continueElsewhere(
-        context.getSystem(),
-        run,
-        new RunCommand.GoOn(inFlight, Optional.of(executors.executing(state, inFlight))),
-        outcomes);
+    var goOn = new RunCommand.GoOn(inFlight, Optional.of(executors.executing(state, inFlight)));
+    RunHandover.continueElsewhere(context.getSystem(), run, goOn, outcomes);
   }
 }

@@ -20,6 +20,7 @@ import io.signalbox.runtime.run.entity.RunEntity.PersistedRun;
 import io.signalbox.runtime.run.interpreter.LoggedCallHistory;
 import io.signalbox.runtime.run.state.RunState;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -132,14 +133,9 @@ record LoggedCallHandler(RunEntityComponents entity) {
   ReplyEffect<JournalRow<RunEventBatch>, PersistedRun> adopt(AdoptCall request) {
     RunEventBatch first = LoggedCallHistory.started(request.start());
     // The due time wakes the run if this node is lost before the answer is journalled.
+    Instant at = first.at();
     RunEventBatch batch =
-        new RunEventBatch(
-            first.firstSeq(),
-            first.at(),
-            "",
-            first.facts(),
-            first.status(),
-            Optional.of(first.at()));
+        new RunEventBatch(first.firstSeq(), at, "", first.facts(), first.status(), Optional.of(at));
     return EFFECTS
         .persist(entity.cipher.encrypt(batch, true))
         .thenRun(
@@ -156,11 +152,9 @@ record LoggedCallHandler(RunEntityComponents entity) {
     List<JournalRow<RunEventBatch>> rows = new ArrayList<>();
     for (RunEventBatch it : history) {
       String previous = rows.isEmpty() ? "" : rows.getLast().digest();
-      rows.add(
-          entity.cipher.encrypt(
-              new RunEventBatch(
-                  it.firstSeq(), it.at(), previous, it.facts(), it.status(), it.due()),
-              rows.isEmpty()));
+      var chained =
+          new RunEventBatch(it.firstSeq(), it.at(), previous, it.facts(), it.status(), it.due());
+      rows.add(entity.cipher.encrypt(chained, rows.isEmpty()));
     }
     return EFFECTS
         .persist(rows)

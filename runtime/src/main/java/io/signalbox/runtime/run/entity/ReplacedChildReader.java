@@ -49,6 +49,7 @@ record ReplacedChildReader(RunId run, RunDependencies dependencies) {
       return CompletableFuture.completedStage(new Predecessor(true, Optional.empty()));
     }
     var replay = new ChildReplay();
+    var delayed = CompletableFuture.delayedExecutor(READ_DELAY_MILLIS, TimeUnit.MILLISECONDS);
     return dependencies
         .journal()
         .read(new RunId(run.tenant(), ids.getFirst()), 1, replay::apply)
@@ -59,10 +60,7 @@ record ReplacedChildReader(RunId run, RunDependencies dependencies) {
                 return read(ids.subList(1, ids.size()), order, reads);
               }
               return !found.get().ended() && reads < MAX_READS
-                  ? CompletableFuture.runAsync(
-                          () -> {},
-                          CompletableFuture.delayedExecutor(
-                              READ_DELAY_MILLIS, TimeUnit.MILLISECONDS))
+                  ? CompletableFuture.runAsync(() -> {}, delayed)
                       .thenCompose(_ -> read(ids, order, reads + 1))
                   : CompletableFuture.completedStage(found.get());
             });
@@ -152,12 +150,10 @@ record ReplacedChildReader(RunId run, RunDependencies dependencies) {
         return Optional.empty();
       }
       boolean ended = RunViews.status(state).ended();
-      return Optional.of(
-          new Predecessor(
-              ended,
-              ended && !(state.phase() instanceof RunPhase.Erased)
-                  ? Optional.of(ReplacedChildRuns.export(id, last))
-                  : Optional.empty()));
+      boolean isReadable = ended && !(state.phase() instanceof RunPhase.Erased);
+      Optional<InheritedCalls> exported =
+          isReadable ? Optional.of(ReplacedChildRuns.export(id, last)) : Optional.empty();
+      return Optional.of(new Predecessor(ended, exported));
     }
   }
 }

@@ -240,11 +240,10 @@ public final class RunEntity
     if (command instanceof RunCommand.Control request
         && request.verb() == Verb.DELETE
         && head.isPresent()) {
+      var now = dependencies.clock().instant();
+      var deletion = UnreadableRunCommands.deletion(persisted.state(), head.get(), request, now);
       return Effect()
-          .persist(
-              JournalRow.of(
-                  UnreadableRunCommands.deletion(
-                      persisted.state(), head.get(), request, dependencies.clock().instant())))
+          .persist(JournalRow.of(deletion))
           .thenRun((PersistedRun _) -> recoveryGuard.onHistoryDiscarded())
           .thenReply(request.replyTo(), (PersistedRun _) -> new RunReply.Done());
     }
@@ -445,12 +444,11 @@ public final class RunEntity
   private ReplyEffect<JournalRow<RunEventBatch>, PersistedRun> onPredecessorRead(
       PersistedRun persisted, InternalRunCommand.PredecessorRead read) {
     entity.responder.onReadEnded(read.command().replyTo());
-    return read.found().ended()
-        ? start(persisted, read.command(), read.found().calls())
-        : refuseAsBusy(
-            read.command().replyTo(),
-            "The run that this run replaces has not ended. Retry shortly.",
-            2);
+    if (read.found().ended()) {
+      return start(persisted, read.command(), read.found().calls());
+    }
+    String reason = "The run that this run replaces has not ended. Retry shortly.";
+    return refuseAsBusy(read.command().replyTo(), reason, 2);
   }
 
   private ReplyEffect<JournalRow<RunEventBatch>, PersistedRun> onReadFailed(
@@ -468,11 +466,9 @@ public final class RunEntity
   private ReplyEffect<JournalRow<RunEventBatch>, PersistedRun> planRetry(
       RunCommand.Control request, RunState state) {
     var planner = new RetryPlanner(request.task());
+    var startInfo = state.startInfo();
     var parent =
-        state
-            .startInfo()
-            .parent()
-            .filter(it -> it.awaited() && !request.by().endsWith(":" + it.run()));
+        startInfo.parent().filter(it -> it.awaited() && !request.by().endsWith(":" + it.run()));
     return entity.read(
         request.replyTo(),
         dependencies
@@ -610,13 +606,9 @@ public final class RunEntity
         RunState readable, String head, RunCommand.Control request, Instant now) {
       RunStatus status =
           RunViews.status(readable).ended() ? RunViews.status(readable) : RunStatus.CANCELLED;
-      return new RunEventBatch(
-          readable.nextSeq() + 1,
-          now,
-          head,
-          List.of(new RunEvent.RunDeleted(request.by(), request.reason(), status)),
-          status,
-          Optional.empty());
+      List<RunEvent> events =
+          List.of(new RunEvent.RunDeleted(request.by(), request.reason(), status));
+      return new RunEventBatch(readable.nextSeq() + 1, now, head, events, status, Optional.empty());
     }
   }
 }

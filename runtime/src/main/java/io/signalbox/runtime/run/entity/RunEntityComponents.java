@@ -74,12 +74,9 @@ final class RunEntityComponents {
     var system = Adapter.toClassic(context.getSystem());
     UnjournalledCalls.RunCalls unjournalled = UnjournalledCalls.of(system).open(run);
     this.dispatcher = new EffectDispatcher(run, dependencies, context, timers, unjournalled);
+    int maxListed = dependencies.interpreter().bounds().limits().maxListedItems();
     this.responder =
-        new RunResponder(
-            run,
-            dispatcher,
-            dependencies.settings().maxWaiters(),
-            dependencies.interpreter().bounds().limits().maxListedItems());
+        new RunResponder(run, dispatcher, dependencies.settings().maxWaiters(), maxListed);
     EntityEncryption cipher = new EntityEncryption(system, persistenceId);
     this.cipher = cipher;
     ActorRef<RunCommand> self = context.getSelf();

@@ -30,7 +30,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.stream.Stream;
 import org.apache.pekko.persistence.typed.javadsl.ReplyEffect;
 
 /**
@@ -87,12 +86,10 @@ record RunForker(
     RunInput forked = toInput(request.order(), source.prefix(), source.approvedTask());
     Set<BlobReference> missing = entity.blobCache.missing(copy, List.of(forked));
     if (!missing.isEmpty()) {
+      var fetched = entity.blobCache.fetch(missing);
       return entity.read(
           request.replyTo(),
-          entity
-              .blobCache
-              .fetch(missing)
-              .thenApply(values -> new InternalRunCommand.ForkBlobsFetched(source, values)));
+          fetched.thenApply(values -> new InternalRunCommand.ForkBlobsFetched(source, values)));
     }
     RunState state = entity.blobCache.resolve(copy);
     RunInput input = entity.blobCache.resolve(forked);
@@ -259,13 +256,12 @@ record RunForker(
           new Refusal.Invalid("The run has too much history to copy.", errors)
               .withCode(ErrorCode.LIMIT_EXCEEDED));
     }
-    return request.order().atSeq() < 1 || request.order().atSeq() >= state.nextSeq()
-        ? Optional.of(
-            new Refusal.Invalid(
-                "The run's history has no such number.",
-                List.of(
-                    new ValidationError("/atSeq", "must be from 1 to " + (state.nextSeq() - 1)))))
-        : Optional.empty();
+    if (request.order().atSeq() >= 1 && request.order().atSeq() < state.nextSeq()) {
+      return Optional.empty();
+    }
+    var error = new ValidationError("/atSeq", "must be from 1 to " + (state.nextSeq() - 1));
+    return Optional.of(
+        new Refusal.Invalid("The run's history has no such number.", List.of(error)));
   }
 
   /** Returns the last CloudEvents that these batches emit, oldest first. */
@@ -283,11 +279,8 @@ record RunForker(
   private static Optional<String> exportingTask(List<RunEventBatch> batches) {
     return batches.stream()
         .flatMap(it -> it.facts().stream())
-        .flatMap(
-            it ->
-                it instanceof RunEvent.TaskCompleted done && done.context().isPresent()
-                    ? Stream.of(done.task())
-                    : Stream.empty())
+        .filter(it -> it instanceof RunEvent.TaskCompleted done && done.context().isPresent())
+        .map(it -> ((RunEvent.TaskCompleted) it).task())
         .reduce((_, later) -> later);
   }
 }

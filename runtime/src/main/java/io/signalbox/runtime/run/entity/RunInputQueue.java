@@ -59,14 +59,9 @@ final class RunInputQueue {
     if (replyTo.isPresent() && queue.size() >= (stops(input) ? 2L * maxSize : maxSize)) {
       // Only requests that can be retried are refused. Call outcomes are bounded by the calls in
       // flight.
-      replyTo
-          .get()
-          .tell(
-              new RunReply.Refused(
-                  new Refusal.TooBusy(
-                          "The run has too many pending requests. Retry shortly.",
-                          Duration.ofSeconds(1))
-                      .withCode(ErrorCode.OVERLOADED)));
+      String detail = "The run has too many pending requests. Retry shortly.";
+      var busy = new Refusal.TooBusy(detail, Duration.ofSeconds(1)).withCode(ErrorCode.OVERLOADED);
+      replyTo.get().tell(new RunReply.Refused(busy));
       return;
     }
     queue.add(new PendingInput(input, replyTo));

@@ -41,13 +41,10 @@ record RunLifecycle(RunEntityComponents entity, BatchPipeline pipeline) {
   }
 
   private static RunInput suspendAfterCrashes() {
-    return new RunInput.Control(
-        Verb.SUSPEND,
-        "system:runs",
-        Optional.of(
-            "Twice the node that hosted this run stopped while the run was deciding its next step,"
-                + " so the run may be the cause. Resume it to try again, or cancel it."),
-        Optional.empty());
+    String reason =
+        "Twice the node that hosted this run stopped while the run was deciding its next step,"
+            + " so the run may be the cause. Resume it to try again, or cancel it.";
+    return new RunInput.Control(Verb.SUSPEND, "system:runs", Optional.of(reason), Optional.empty());
   }
 
   /** Handles a wake-up from the table of due times, unless the run has written a row since. */

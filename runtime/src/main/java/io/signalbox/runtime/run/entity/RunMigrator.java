@@ -75,13 +75,11 @@ record RunMigrator(
     RunStartInfo startInfo = state.startInfo();
     if (!request.by().equals(startInfo.owner().principal())
         && mayActAsOwner(replay.definition(), dependencies.tenantRules().current(run.tenant()))) {
-      return refuse(
-          request.replyTo(),
-          new Refusal.NotAllowed(
-                  "Version %s could call tools under the account of the run's owner. Ask the owner to migrate the run, or fork it."
-                      .formatted(request.workflow().version()),
-                  "owner-account")
-              .withCode(ErrorCode.PERMISSION_DENIED));
+      String detail =
+          "Version %s could call tools under the account of the run's owner. Ask the owner to migrate the run, or fork it."
+              .formatted(request.workflow().version());
+      var denied = new Refusal.NotAllowed(detail, "owner-account");
+      return refuse(request.replyTo(), denied.withCode(ErrorCode.PERMISSION_DENIED));
     }
     RunEvent.RunMigrated event = replay.toEvent(request.by());
     if (!event.fromDigest().equals(startInfo.digest())) {

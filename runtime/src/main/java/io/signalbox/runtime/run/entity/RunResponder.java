@@ -64,13 +64,12 @@ final class RunResponder {
   }
 
   RunReply approval(RunState state, String id) {
-    return RunViews.approval(run, state, id)
-        .<RunReply>map(RunReply.IsApproval::new)
-        .orElseGet(
-            () ->
-                new RunReply.Refused(
-                    new Refusal.NotFound("Approval " + id + " is not open.")
-                        .withCode(ErrorCode.APPROVAL_NOT_FOUND)));
+    var approval = RunViews.approval(run, state, id);
+    if (approval.isPresent()) {
+      return new RunReply.IsApproval(approval.get());
+    }
+    var missing = new Refusal.NotFound("Approval " + id + " is not open.");
+    return new RunReply.Refused(missing.withCode(ErrorCode.APPROVAL_NOT_FOUND));
   }
 
   /** Replies to the inputs that an event batch has handled. */

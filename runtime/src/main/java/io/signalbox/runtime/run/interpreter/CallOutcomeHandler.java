@@ -126,12 +126,9 @@ record CallOutcomeHandler(
   }
 
   private static boolean isSessionNameTaken(TaskState.Calling call, Outcome.Failed failure) {
+    String rule = failure.error().flatMap(WorkflowError::rule).orElse("");
     return call.kind() == CallKind.AGENT
-        && failure
-            .error()
-            .flatMap(WorkflowError::rule)
-            .orElse("")
-            .equals(SessionOwners.TAKEN_NAME_RULE)
+        && rule.equals(SessionOwners.TAKEN_NAME_RULE)
         && AgentCall.of(call).session().filter(it -> OwnedNames.findKey(it).isEmpty()).isPresent();
   }
 

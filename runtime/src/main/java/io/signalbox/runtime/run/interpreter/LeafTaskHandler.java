@@ -228,18 +228,17 @@ record LeafTaskHandler(
 
   private void beginAgentCall(TaskExecution execution, JsonNode given) {
     JsonNode with = AgentMessageBuilder.withInputAttachments(context.state().startInfo(), given);
-    Optional.ofNullable(with.get(Attachment.FIELD))
-        .filter(it -> !it.isNull())
-        .flatMap(Attachment::findError)
-        .ifPresent(
-            it -> {
-              throw new IllegalArgumentException("The argument attachments " + it + ".");
-            });
-    SenderTools.findError(context.rules(), context.state().startInfo())
-        .ifPresent(
-            it -> {
-              throw new IllegalArgumentException(it);
-            });
+    if (with.hasNonNull(Attachment.FIELD)) {
+      Optional<String> error = Attachment.findError(with.get(Attachment.FIELD));
+      if (error.isPresent()) {
+        throw new IllegalArgumentException("The argument attachments " + error.get() + ".");
+      }
+    }
+    Optional<String> toolError =
+        SenderTools.findError(context.rules(), context.state().startInfo());
+    if (toolError.isPresent()) {
+      throw new IllegalArgumentException(toolError.get());
+    }
     String name = with.path("agent").asText();
     if (with.has("conversation")
         && !with.get("conversation").asText().matches(ConversationId.NAME_PATTERN)) {
@@ -247,11 +246,8 @@ record LeafTaskHandler(
           "The name of a conversation must match " + ConversationId.NAME_PATTERN + ".");
     }
     if (!reachesAgent(execution, name)) {
-      refuser.fail(
-          execution,
-          "validation",
-          404,
-          new PolicyDecision.Refused("agent-known", "there is no agent named " + name));
+      var refusal = new PolicyDecision.Refused("agent-known", "there is no agent named " + name);
+      refuser.fail(execution, "validation", 404, refusal);
       return;
     }
 

@@ -125,13 +125,9 @@ public final class LoggedCallHistory {
   }
 
   private static List<RunEvent> cancellation(String key, RunEvent.RunCancelled cancelled) {
+    String reason = CANCELLED + " while the call was in flight";
     return List.of(
-        new RunEvent.CallUnknown(
-            EXECUTION,
-            TASK,
-            key,
-            OnUnknownOutcome.IDEMPOTENT,
-            CANCELLED + " while the call was in flight"),
+        new RunEvent.CallUnknown(EXECUTION, TASK, key, OnUnknownOutcome.IDEMPOTENT, reason),
         new RunEvent.TaskCancelled(EXECUTION, TASK, CANCELLED),
         cancelled);
   }

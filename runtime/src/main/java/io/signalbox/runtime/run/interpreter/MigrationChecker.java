@@ -65,13 +65,11 @@ public final class MigrationChecker {
 
   /** Checks the run's input, with its large values loaded, against the new definition. */
   public MigrationChecker withInput(JsonNode input) {
+    String before = "the run started with its input";
     found =
         RunInputValidator.checkInput(now, input)
             .filter(_ -> !was.digest().equals(now.digest()))
-            .map(
-                it ->
-                    new MigrationDifference(
-                        "/input", "the run started with its input", it.detail()));
+            .map(it -> new MigrationDifference("/input", before, it.detail()));
     return this;
   }
 
@@ -107,24 +105,15 @@ public final class MigrationChecker {
 
   /** Returns the event that migrates a run which has no {@link #difference}. */
   public RunEvent.RunMigrated toEvent(String by) {
-    return new RunEvent.RunMigrated(
-        by,
-        was.ref(),
-        was.digest(),
-        now.ref(),
-        now.digest(),
-        Optional.of(renewals.plan(state)).filter(it -> !it.isEmpty()));
+    var planned = Optional.of(renewals.plan(state)).filter(it -> !it.isEmpty());
+    return new RunEvent.RunMigrated(by, was.ref(), was.digest(), now.ref(), now.digest(), planned);
   }
 
   private Optional<MigrationDifference> checkApprovals() {
-    return approvals
-        .findReused(was, now)
-        .map(
-            it ->
-                new MigrationDifference(
-                    it,
-                    "an approval for the tasks of version " + was.ref().version(),
-                    "other tasks would use it. Fork the run from before this task, so that it asks again"));
+    String before = "an approval for the tasks of version " + was.ref().version();
+    String after =
+        "other tasks would use it. Fork the run from before this task, so that it asks again";
+    return approvals.findReused(was, now).map(it -> new MigrationDifference(it, before, after));
   }
 
   private Optional<MigrationDifference> check(RunEvent event) {
@@ -204,12 +193,9 @@ public final class MigrationChecker {
     }
     try {
       boolean runs = controlFlow.conditionHolds(state, state.get(parent), step);
-      return runs == ran
-          ? Optional.empty()
-          : differs(
-              step.pointer(),
-              ran ? "this task began" : "this task was skipped",
-              runs ? "its condition holds" : "its condition does not hold");
+      String recorded = ran ? "this task began" : "this task was skipped";
+      String replayed = runs ? "its condition holds" : "its condition does not hold";
+      return runs == ran ? Optional.empty() : differs(step.pointer(), recorded, replayed);
     } catch (ExpressionException e) {
       return differs(step.pointer(), "its condition was evaluated", "it fails: " + e.getMessage());
     }

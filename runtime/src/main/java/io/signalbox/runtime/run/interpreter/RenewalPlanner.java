@@ -48,12 +48,9 @@ record RenewalPlanner(ApprovalHistory approvals, WorkflowDefinition was, Workflo
             "another expression decides who approves. Fork the run from before this task");
       }
     }
-    return plan(state).size() > MAX_RENEWALS
-        ? differs(
-            "/do",
-            "more than " + MAX_RENEWALS + " different approvals",
-            "each would be requested again. Start a new run")
-        : Optional.empty();
+    String before = "more than " + MAX_RENEWALS + " different approvals";
+    String after = "each would be requested again. Start a new run";
+    return plan(state).size() > MAX_RENEWALS ? differs("/do", before, after) : Optional.empty();
   }
 
   /** Returns all renewals after the migration, including those of earlier migrations. */
@@ -79,12 +76,8 @@ record RenewalPlanner(ApprovalHistory approvals, WorkflowDefinition was, Workflo
   }
 
   private static boolean showsCall(RunEvent.ApprovalRequested request) {
-    return request
-        .terms()
-        .flatMap(ApprovalPreview::read)
-        .flatMap(ApprovalPreview::data)
-        .filter(it -> it.has("plannedCall"))
-        .isPresent();
+    var data = request.terms().flatMap(ApprovalPreview::read).flatMap(ApprovalPreview::data);
+    return data.filter(it -> it.has("plannedCall")).isPresent();
   }
 
   /** Returns the request as it was made, with the values that the new version writes out. */

@@ -135,17 +135,14 @@ public final class RetryPlanner {
   }
 
   private void onStarted(RunState state, RunEvent.TaskStarted event) {
-    subtasksOf(event.parent())
-        .computeIfAbsent(
-            event.task(),
-            _ ->
-                new Start(
-                    event.id(),
-                    event.parent(),
-                    event.task(),
-                    AgentCallHistory.path(state, state.get(event.id())),
-                    state.get(event.parent()).work().stepCursor(),
-                    state.context()));
+    var subtasks = subtasksOf(event.parent());
+    if (!subtasks.containsKey(event.task())) {
+      String path = AgentCallHistory.path(state, state.get(event.id()));
+      var cursor = state.get(event.parent()).work().stepCursor();
+      var start =
+          new Start(event.id(), event.parent(), event.task(), path, cursor, state.context());
+      subtasks.put(event.task(), start);
+    }
     if (task.equals(Optional.of(event.task()))) {
       lineage(state, event.id())
           .flatMap(it -> Stream.ofNullable(subtasksOf(it.parent()).get(it.task())))
@@ -183,16 +180,12 @@ public final class RetryPlanner {
     Optional<Start> chosen =
         from.map(NamedTask::start).filter(it -> !continuesListening(state, it));
     List<Long> cancelled = chosen.map(it -> findRestarted(state, it)).orElse(List.of());
-    List<Start> starts =
-        Stream.concat(
-                chosen.stream(),
-                unfinished.values().stream()
-                    .flatMap(it -> it.values().stream())
-                    .filter(
-                        it ->
-                            state.live().containsKey(it.parent())
-                                && findRestarted(state, it).isEmpty()))
-            .toList();
+    Stream<Start> remaining =
+        unfinished.values().stream()
+            .flatMap(it -> it.values().stream())
+            .filter(it -> state.live().containsKey(it.parent()))
+            .filter(it -> findRestarted(state, it).isEmpty());
+    List<Start> starts = Stream.concat(chosen.stream(), remaining).toList();
     Optional<String> conflict =
         task.flatMap(it -> findConflict(state, it, from, cancelled)).or(() -> checkSize(starts));
     if (conflict.isPresent()) {
@@ -205,10 +198,9 @@ public final class RetryPlanner {
             .filter(KeptCall::onlyReceived)
             .map(KeptCall::key)
             .collect(Collectors.toSet());
+    var reached = starts.stream().flatMap(it -> writes.reachedSince(it.id(), scopeOf(it)));
     List<KeptCall> calls =
-        writes
-            .withUnused(starts.stream().flatMap(it -> writes.reachedSince(it.id(), scopeOf(it))))
-            .stream()
+        writes.withUnused(reached).stream()
             .filter(it -> !outdated.contains(it.key()) && !continuesUnderItsKey(state, it))
             .toList();
     Optional<RetryPlan.Rewind> rewind =

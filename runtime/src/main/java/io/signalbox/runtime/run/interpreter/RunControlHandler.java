@@ -174,12 +174,9 @@ record RunControlHandler(
         .restarted()
         .forEach(
             id -> canceller.cancel(context.state().get(id), "the retry starts at an earlier task"));
-    context.record(
-        new RunEvent.RunRetried(
-            control.by(),
-            control.task(),
-            Optional.of(restartedDeadlines()),
-            Optional.of(planned.plan()).filter(_ -> context.formatAtLeast(9))));
+    var deadlines = Optional.of(restartedDeadlines());
+    var plan = Optional.of(planned.plan()).filter(_ -> context.formatAtLeast(9));
+    context.record(new RunEvent.RunRetried(control.by(), control.task(), deadlines, plan));
   }
 
   /** Returns the reason that a compensating or compensated run refuses the command, if it does. */
@@ -256,12 +253,8 @@ record RunControlHandler(
     if (control.unstarted().isEmpty() || !(context.state().phase() instanceof RunPhase.Unstarted)) {
       return false;
     }
-    recordStart(
-        control.unstarted().get(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty());
+    StartRun order = control.unstarted().get();
+    recordStart(order, Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
     context.record(new RunEvent.RunCancelled(control.by(), control.reason()));
     return true;
   }
@@ -283,18 +276,13 @@ record RunControlHandler(
       context.validateSchema("", "input", request.input());
       AgentMessageBuilder.validateCrewInput(request.workflow().namespace(), request.input());
       at = "/input/from";
-      value =
-          context
-              .definition()
-              .inputFrom()
-              .map(from -> Expressions.evaluateFilter(from, request.input(), variables));
+      var filter = context.definition().inputFrom();
+      value = filter.map(from -> Expressions.evaluateFilter(from, request.input(), variables));
       JsonNode input = value.orElse(request.input());
       at = "/timeout";
+      var limit = context.definition().timeout();
       deadline =
-          context
-              .definition()
-              .timeout()
-              .map(timeout -> context.now().plus(context.duration(timeout, input, variables)));
+          limit.map(timeout -> context.now().plus(context.duration(timeout, input, variables)));
     } catch (ExpressionException | IllegalArgumentException e) {
       error = Optional.of(WorkflowErrors.of(e, at));
     }

@@ -117,11 +117,9 @@ record RunForkHandler(
           .forEach(it -> listeners.deliverOwnEvent(it.id(), it.event()));
       renewAll(hasOtherData);
       // These events could be published before the new subscriptions exist.
-      input
-          .emitted()
-          .forEach(
-              it ->
-                  emitting(it.id()).ifPresent(event -> listeners.deliverOwnEvent(it.id(), event)));
+      for (var emitted : input.emitted()) {
+        emitting(emitted.id()).ifPresent(event -> listeners.deliverOwnEvent(emitted.id(), event));
+      }
     }
     context.scheduleAll();
     return Optional.empty();
@@ -151,22 +149,17 @@ record RunForkHandler(
    */
   private boolean isAtFirstTask() {
     TaskExecution root = context.state().get(RunState.ROOT);
-    return root.work()
-        .stepCursor()
-        .filter(cursor -> !cursor.settled() && cursor.value().equals(root.input()))
-        .map(StepCursor::current)
-        .map(
-            it ->
-                it.map(context.definition().root().list().getFirst().pointer()::equals)
-                    .orElse(true))
-        .orElse(false);
+    Optional<StepCursor> cursor = root.work().stepCursor();
+    if (cursor.isEmpty() || cursor.get().settled() || !cursor.get().value().equals(root.input())) {
+      return false;
+    }
+    String first = context.definition().root().list().getFirst().pointer();
+    return cursor.get().current().map(first::equals).orElse(true);
   }
 
   private JsonNode transformInput(JsonNode input) {
-    return context
-        .definition()
-        .inputFrom()
-        .map(from -> Expressions.evaluateFilter(from, input, Map.of("input", input)))
+    var from = context.definition().inputFrom();
+    return from.map(it -> Expressions.evaluateFilter(it, input, Map.of("input", input)))
         .orElse(input);
   }
 
@@ -193,12 +186,10 @@ record RunForkHandler(
               execution,
               new EventFilter(Map.of()),
               Optional.of(listening(execution, work.listening())));
-      case TaskState.Emitting work ->
-          context.record(
-              new RunEvent.EventEmitted(
-                  execution.id(),
-                  execution.task(),
-                  RunCallers.publish(context, event(execution, work.event()))));
+      case TaskState.Emitting work -> {
+        CloudEvent event = RunCallers.publish(context, event(execution, work.event()));
+        context.record(new RunEvent.EventEmitted(execution.id(), execution.task(), event));
+      }
       case TaskState.Approving work ->
           requestApprovalAgain(execution, work.approval(), hasOtherData);
       case TaskState.Calling work when work.kind().durable() -> restart(execution, work);

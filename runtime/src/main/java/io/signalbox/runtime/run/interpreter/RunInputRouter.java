@@ -219,12 +219,9 @@ record RunInputRouter(
       case RunInput.Performed it -> outcomes.onOutcome(it);
       case RunInput.GuardrailFindings it -> guards.onFindings(it);
       case RunInput.Withdrawn it when heldCalls.endsRun(it) -> {
+        var reason = Optional.of("The request was withdrawn while it waited for a person.");
         return controls.decide(
-            new RunInput.Control(
-                RunCommand.Verb.CANCEL,
-                it.by(),
-                Optional.of("The request was withdrawn while it waited for a person."),
-                Optional.empty()));
+            new RunInput.Control(RunCommand.Verb.CANCEL, it.by(), reason, Optional.empty()));
       }
       case RunInput.Withdrawn it -> heldCalls.onWithdrawal(it);
       case RunInput.ChildFound it -> children.onWorkflowFound(it);

@@ -84,12 +84,9 @@ public final class RunInputValidator {
    */
   public static Optional<Refusal> checkApprovedCalls(RunState state, Stream<RunEvent> history) {
     return history
-        .flatMap(
-            it ->
-                it instanceof RunEvent.ApprovalDecided decided
-                    ? Stream.ofNullable(state.live().get(decided.id()))
-                    : Stream.empty())
-        .filter(it -> it.asked().isEmpty())
+        .filter(RunEvent.ApprovalDecided.class::isInstance)
+        .map(it -> state.live().get(((RunEvent.ApprovalDecided) it).id()))
+        .filter(it -> it != null && it.asked().isEmpty())
         .filter(it -> it.work() instanceof TaskState.Calling || it.work() instanceof TaskState.Held)
         .findFirst()
         .map(it -> secondUseRefusal(it.task()));
@@ -115,15 +112,12 @@ public final class RunInputValidator {
                 ? author.team().equals(it.team())
                 : author.principal().equals(it.principal());
     boolean isOfAuthors = command.caller().map(Caller::owner).filter(isAuthor).isPresent();
+    boolean sharesOwner = isOfAuthors || !roles.teams().separated();
     return command
         .caller()
         .flatMap(it -> it.rights(roles))
         .filter(it -> it.allowsIn(context.definition().ref().namespace(), "workflow:write"))
-        .filter(
-            it ->
-                isOfAuthors
-                    || !roles.teams().separated()
-                    || it.allowsInAllNamespaces("admin:role:write"))
+        .filter(it -> sharesOwner || it.allowsInAllNamespaces("admin:role:write"))
         .isPresent();
   }
 

@@ -140,13 +140,9 @@ record TaskScheduler(
 
   private void fireDue(TaskExecution execution) {
     if (execution.deadline().map(this::hasPassed).orElse(false)) {
+      String detail = "the time for " + name(execution) + " is over";
       WorkflowError timeoutError =
-          WorkflowError.standard(
-              "timeout",
-              408,
-              "Timeout",
-              "the time for " + name(execution) + " is over",
-              execution.task());
+          WorkflowError.standard("timeout", 408, "Timeout", detail, execution.task());
       if (execution.id() == RunState.ROOT) {
         faults.faultRun(timeoutError);
       } else {

@@ -131,12 +131,10 @@ public final class WriteHistory {
           when ListenEventApplier.subscriptionFilters(it).stream()
               .anyMatch(EventRoutingKey::isCorrelated) ->
           correlatedListeners.add(it.id());
-      case RunEvent.EventEmitted it ->
-          add(
-              it.id(),
-              call(it.event().id() + "@" + it.id(), KeptCall.EMIT, it.event().toJson())
-                  .withResult(Optional.of(it.event().toJson())),
-              true);
+      case RunEvent.EventEmitted it -> {
+        KeptCall emit = call(it.event().id() + "@" + it.id(), KeptCall.EMIT, it.event().toJson());
+        add(it.id(), emit.withResult(Optional.of(it.event().toJson())), true);
+      }
       case RunEvent.CallDispatched it -> onDispatched(it);
       case RunEvent.ChildPinned it -> find(it.key()).ifPresent(entry -> onPinned(entry, it));
       case RunEvent.CallUnknown it
@@ -220,11 +218,8 @@ public final class WriteHistory {
     } else if (event.kind() == CallKind.PROCESS && !arguments.path("await").asBoolean(true)) {
       add(event.id(), call.withResult(Optional.of(execution.input())), true);
     } else {
-      add(
-          event.id(),
-          call,
-          AgentCallHistory.of(state, execution).stream()
-              .anyMatch(RetainedAgentCall::mayHaveTakenEffect));
+      var agentCalls = AgentCallHistory.of(state, execution);
+      add(event.id(), call, agentCalls.stream().anyMatch(RetainedAgentCall::mayHaveTakenEffect));
     }
   }
 
@@ -257,11 +252,8 @@ public final class WriteHistory {
   }
 
   private void addAnswer(long id, String target, String key, JsonNode result) {
-    add(
-        id,
-        call(key, target, RepairState.dataOf(state, state.get(id), target))
-            .withResult(Optional.of(result)),
-        true);
+    KeptCall answered = call(key, target, RepairState.dataOf(state, state.get(id), target));
+    add(id, answered.withResult(Optional.of(result)), true);
   }
 
   private static KeptCall call(String key, String target, JsonNode arguments) {

@@ -153,11 +153,10 @@ public final class JobCallMatcher {
     Optional<JobCall> beforeRestart =
         unexplained.stream().filter(it -> check.isEqual(it) && check.hasSameTask(it)).findFirst();
     if (beforeRestart.isPresent() && bindings.isEmpty()) {
-      return new JobCallMatch.Replayed(
-          beforeRestart.get(),
-          slots,
-          Optional.of(JobDelivery.Notice.LEADING)
-              .filter(_ -> !check.hasSameRoot(beforeRestart.get())));
+      JobCall earlierCall = beforeRestart.get();
+      var notice =
+          Optional.of(JobDelivery.Notice.LEADING).filter(_ -> !check.hasSameRoot(earlierCall));
+      return new JobCallMatch.Replayed(earlierCall, slots, notice);
     }
     // The same session has received this response again. That is a second conversation if the
     // first one has ended, and may otherwise be a new start of the first.
@@ -226,22 +225,17 @@ public final class JobCallMatcher {
                 && (owner.name().equals(reply.name()) || mayBeFromDifferentStarts(owner, reply));
     return equalCalls.stream()
         .filter(it -> !it.hasFailed() && !it.isFirstRequestHeld(request.now()))
-        .filter(
-            it ->
-                !history.hasContinued(reply)
-                    && check.ownersOf(it).stream().anyMatch(mayHaveReplaced))
+        .filter(it -> !history.hasContinued(reply))
+        .filter(it -> check.ownersOf(it).stream().anyMatch(mayHaveReplaced))
         .toList();
   }
 
   /** Returns whether a later conversation has the same task, as after a restart. */
   private boolean wasStartedAgain(JobCall reply) {
     return history.replies().stream()
-        .anyMatch(
-            it ->
-                it.lastSeq() > reply.lastSeq()
-                    && it.shares(JobModelDetails::task, reply)
-                    && !it.shares(JobModelDetails::opening, reply)
-                    && mayBeFromDifferentStarts(it, reply));
+        .filter(it -> it.lastSeq() > reply.lastSeq() && it.shares(JobModelDetails::task, reply))
+        .filter(it -> !it.shares(JobModelDetails::opening, reply))
+        .anyMatch(it -> mayBeFromDifferentStarts(it, reply));
   }
 
   /** The model requests of a client with sessions share only a connection, as behind a proxy. */
@@ -253,11 +247,10 @@ public final class JobCallMatcher {
   /** Matches a request that repeats one for a slot whose result the model has not received. */
   private Optional<JobCallMatch> poll(List<Slot> slots) {
     var bindings = slots.stream().flatMap(it -> history.latestBinding(it).stream()).toList();
+    Predicate<JobHistory.Binding> isOwn =
+        it -> it.claim().by().isFromSameProcess(sender) || sender.process().isEmpty();
     List<JobCall> calls =
-        prefer(
-                bindings,
-                it -> it.claim().by().isFromSameProcess(sender) || sender.process().isEmpty())
-            .stream()
+        prefer(bindings, isOwn).stream()
             .map(JobHistory.Binding::call)
             .sorted(Comparator.comparingLong(JobCall::id))
             .toList();
@@ -297,17 +290,14 @@ public final class JobCallMatcher {
       return Optional.empty();
     }
     // The client may have given up on this request, so it never starts a call.
-    return findOwedLike(taken)
-        .<JobCallMatch>map(JobCallMatch.Polled::new)
-        .or(
-            () ->
-                Optional.of(taken)
-                    .filter(it -> it.claims().isEmpty() && it.isDeliveredTo(sender))
-                    .map(_ -> new JobDirectCallMatcher(history, request, equalCalls).match())
-                    .filter(
-                        it ->
-                            it instanceof JobCallMatch.Replayed other
-                                && !other.call().isDeliveredTo(sender)));
+    Optional<JobCall> owed = findOwedLike(taken);
+    if (owed.isPresent() || !taken.claims().isEmpty() || !taken.isDeliveredTo(sender)) {
+      return owed.map(JobCallMatch.Polled::new);
+    }
+    JobCallMatch match = new JobDirectCallMatcher(history, request, equalCalls).match();
+    return match instanceof JobCallMatch.Replayed other && !other.call().isDeliveredTo(sender)
+        ? Optional.of(match)
+        : Optional.empty();
   }
 
   /** Returns whether a result that another request has taken must say so. */
@@ -372,12 +362,10 @@ public final class JobCallMatcher {
         lastSuccess = slot.reply();
         return;
       }
+      Predicate<JobCall> isOver = it -> it.hasFailed() || (readOnly && !it.isOpen());
       boolean failed =
           shown.kind() == TranscriptResult.FAILURE
-              && (shown.seen()
-                  || callOf(slot)
-                      .filter(it -> it.hasFailed() || (readOnly && !it.isOpen()))
-                      .isPresent());
+              && (shown.seen() || callOf(slot).filter(isOver).isPresent());
       if (!failed) {
         unseen.add(slot);
       }

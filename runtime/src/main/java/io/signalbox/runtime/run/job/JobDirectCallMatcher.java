@@ -1,6 +1,7 @@
 package io.signalbox.runtime.run.job;
 
 import io.signalbox.protocol.job.JobDelivery.Notice;
+import io.signalbox.protocol.job.JobRequest;
 import io.signalbox.runtime.run.state.JobCallRequests;
 import io.signalbox.runtime.run.state.JobCallRequests.Request;
 import java.util.Comparator;
@@ -46,13 +47,13 @@ record JobDirectCallMatcher(JobHistory history, JobToolRequest request, List<Job
   }
 
   private Optional<JobCallMatch> sameCallId() {
-    return equalCalls.stream()
-        .filter(
-            it ->
-                hasCallId()
-                    && (wasDeliveredForSameId(it) || (it.isOwed() && wasStartedForSameId(it))))
-        .findFirst()
-        .map(it -> it.isOwed() ? new JobCallMatch.Polled(it) : JobCallMatch.Replayed.of(it));
+    for (JobCall it : equalCalls) {
+      if (hasCallId() && (wasDeliveredForSameId(it) || (it.isOwed() && wasStartedForSameId(it)))) {
+        return Optional.of(
+            it.isOwed() ? new JobCallMatch.Polled(it) : JobCallMatch.Replayed.of(it));
+      }
+    }
+    return Optional.empty();
   }
 
   /** A model that asks in prose has just been replayed, so the call that followed it is too. */
@@ -79,23 +80,17 @@ record JobDirectCallMatcher(JobHistory history, JobToolRequest request, List<Job
             .filter(it -> !request.readOnly() || !isStale(it))
             .filter(it -> !hasCallId() || !it.hasFailed())
             .findFirst();
-    return next.filter(it -> it.lastRequest().isFromOtherProcess(request.sender()))
-        .filter(
-            it ->
-                it.delivery()
-                    .filter(last -> last.to().isFromSameProcess(request.sender()))
-                    .isEmpty())
+    var sender = request.sender();
+    return next.filter(it -> it.lastRequest().isFromOtherProcess(sender))
+        .filter(it -> it.delivery().filter(last -> last.to().isFromSameProcess(sender)).isEmpty())
         .map(it -> replay(it, Optional.of(Notice.LEADING).filter(_ -> hasCallId())));
   }
 
   /** Returns whether the sender has started a write since the read was made. */
   private boolean isStale(JobCall read) {
     return history.toolCalls().stream()
-        .anyMatch(
-            it ->
-                it.id() > read.id()
-                    && !it.tool().reads()
-                    && (hasCallId() || it.firstRequest().isFromSameProcess(request.sender())));
+        .filter(it -> it.id() > read.id() && !it.tool().reads())
+        .anyMatch(it -> hasCallId() || it.firstRequest().isFromSameProcess(request.sender()));
   }
 
   private Optional<JobCallMatch> owed() {
@@ -176,9 +171,8 @@ record JobDirectCallMatcher(JobHistory history, JobToolRequest request, List<Job
                     it -> it.isDeliveredTo(sender) || it.lastRequest().isFromSameProcess(sender)));
     long asked =
         isOwn.getOrDefault(true, List.of()).stream()
-            .filter(
-                it ->
-                    it.tool().repeats().confirmed() && it.firstRequest().isFromSameProcess(sender))
+            .filter(it -> it.tool().repeats().confirmed())
+            .filter(it -> it.firstRequest().isFromSameProcess(sender))
             .count();
     return isOwn.getOrDefault(false, List.of()).stream().skip(asked).toList();
   }
@@ -191,13 +185,10 @@ record JobDirectCallMatcher(JobHistory history, JobToolRequest request, List<Job
           List.of(),
           request.confirmedDetails(unaccounted));
     }
+    JobRequest.Tool tool = request.tool();
     JobRestartCheck check =
         new JobRestartCheck(
-            history,
-            request.tool().tool(),
-            request.tool().arguments(),
-            request.sender(),
-            Optional.empty());
+            history, tool.tool(), tool.arguments(), request.sender(), Optional.empty());
     // A call id comes from a model, which may have reworded a call that was reported as pending.
     List<JobCall> reworded =
         history.toolCalls().stream()

@@ -160,12 +160,9 @@ public record JobModelCallMatcher(JobHistory history, JobRequest.Model request, 
     long since = history.get(slot.reply()).lastSeq();
     Predicate<JobCall> isRecent =
         it -> it.isOwed() || it.delivery().filter(last -> last.to().seq() > since).isPresent();
-    return Stream.concat(
-            history.latestBinding(slot).stream().map(JobHistory.Binding::call),
-            history.toolCalls().stream()
-                .filter(isRecent)
-                .filter(it -> JobCallNames.answers(it, wanted)))
-        .toList();
+    var bound = history.latestBinding(slot).stream().map(JobHistory.Binding::call);
+    var recent = history.toolCalls().stream().filter(isRecent);
+    return Stream.concat(bound, recent.filter(it -> JobCallNames.answers(it, wanted))).toList();
   }
 
   private static Optional<JobCall> findShown(

@@ -111,15 +111,12 @@ public record JobNoticeCheck(JobHistory history, JobCall call) {
   /** Returns whether the earlier call is in this transcript, or its conversation is still alive. */
   private boolean isAccountedFor(JobCall earlier, List<JobCall> path) {
     Set<Slot> own = slots(call).collect(Collectors.toSet());
-    return slots(earlier).noneMatch(own::contains)
-        && slots(earlier)
-            .anyMatch(
-                slot ->
-                    path.stream().anyMatch(it -> it.id() == slot.reply())
-                        || (!history
-                                .get(slot.reply())
-                                .shares(JobModelDetails::task, path.getFirst())
-                            && isAlive(slot)));
+    Predicate<Slot> isExplained =
+        slot ->
+            path.stream().anyMatch(it -> it.id() == slot.reply())
+                || (!history.get(slot.reply()).shares(JobModelDetails::task, path.getFirst())
+                    && isAlive(slot));
+    return slots(earlier).noneMatch(own::contains) && slots(earlier).anyMatch(isExplained);
   }
 
   /** Every start begins with a first response, so only activity since the latest one counts. */

@@ -46,12 +46,9 @@ public final class JobRestartCheck {
 
   /** Creates the check for a call that the job has already accepted. */
   public static JobRestartCheck of(JobHistory history, JobCall call) {
+    Optional<JobCall> reply = history.find(call.tool().reply());
     return new JobRestartCheck(
-        history,
-        call.target(),
-        call.arguments(),
-        call.firstRequest(),
-        history.find(call.tool().reply()));
+        history, call.target(), call.arguments(), call.firstRequest(), reply);
   }
 
   /**
@@ -142,14 +139,13 @@ public final class JobRestartCheck {
         && ownersOf(polled).stream().anyMatch(this::hasContinuedWithResults)) {
       return true;
     }
-    return polled
-        .delivery()
-        .filter(
-            it ->
-                it.to().seq() < call.id()
-                    ? ownersOf(polled).stream().anyMatch(history::hasContinued)
-                    : it.requestId().isEmpty() || call.lastSeq() > it.to().seq())
-        .isPresent();
+    if (polled.delivery().isEmpty()) {
+      return false;
+    }
+    var last = polled.delivery().get();
+    return last.to().seq() < call.id()
+        ? ownersOf(polled).stream().anyMatch(history::hasContinued)
+        : last.requestId().isEmpty() || call.lastSeq() > last.to().seq();
   }
 
   private boolean hasContinuedWithResults(JobCall reply) {
@@ -181,10 +177,8 @@ public final class JobRestartCheck {
   private boolean isTwin(JobCall call) {
     return !path.isEmpty()
         && ownersOf(call).stream()
-            .anyMatch(
-                it ->
-                    it.shares(JobModelDetails::opening, path.getLast())
-                        && it.shares(JobModelDetails::task, path.getLast()));
+            .filter(it -> it.shares(JobModelDetails::opening, path.getLast()))
+            .anyMatch(it -> it.shares(JobModelDetails::task, path.getLast()));
   }
 
   private boolean sharesProcess(JobCall call) {
@@ -305,12 +299,8 @@ public final class JobRestartCheck {
       List<String> before =
           history
               .calls()
-              .flatMap(
-                  call ->
-                      call.received().requests().stream()
-                          .filter(it -> it.seq() < since)
-                          .flatMap(it -> identity.apply(it).stream())
-                          .distinct())
+              .map(call -> call.received().requests().stream().filter(it -> it.seq() < since))
+              .flatMap(requests -> requests.flatMap(it -> identity.apply(it).stream()).distinct())
               .toList();
       return before.stream().distinct().count() < before.size()
           && Stream.concat(Stream.of(sender), history.requests().filter(it -> it.seq() >= since))

@@ -72,16 +72,14 @@ public final class AbandonedCalls {
   }
 
   static RunState update(RunState state, String key, UnaryOperator<TaskState.Calling> change) {
-    return find(state, key)
-        .map(
-            execution -> {
-              TaskState.Abandoned it = of(execution);
-              return state.withTaskState(
-                  execution.id(),
-                  new TaskState.Abandoned(
-                      it.id(), change.apply(it.call()), it.agent(), it.caller()));
-            })
-        .orElse(state);
+    Optional<TaskExecution> found = find(state, key);
+    if (found.isEmpty()) {
+      return state;
+    }
+    TaskState.Abandoned it = of(found.get());
+    var changed =
+        new TaskState.Abandoned(it.id(), change.apply(it.call()), it.agent(), it.caller());
+    return state.withTaskState(found.get().id(), changed);
   }
 
   static RunState remove(RunState state, String key) {

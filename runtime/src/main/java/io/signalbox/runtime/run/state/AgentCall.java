@@ -43,11 +43,10 @@ public record AgentCall(
   }
 
   public static AgentCall read(JsonNode with) {
+    Optional<JsonNode> data = Optional.ofNullable(with.get("data"));
+    var handoffs = Optional.ofNullable(with.get("handoffs")).map(AgentCall::texts);
     return new AgentCall(
-        new Content(
-            with.path("message"),
-            Optional.ofNullable(with.get("data")),
-            value(with, Attachment.FIELD)),
+        new Content(with.path("message"), data, value(with, Attachment.FIELD)),
         Optional.ofNullable(with.get(VOUCHED)).map(JsonNode::asText),
         text(with, "session"),
         text(with, "whenBusy"),
@@ -62,9 +61,7 @@ public record AgentCall(
                         texts(with.path("mentions")))),
         value(with, "reply"),
         value(with, "finish"),
-        new Peers(
-            texts(with.path("members")),
-            Optional.ofNullable(with.get("handoffs")).map(AgentCall::texts)));
+        new Peers(texts(with.path("members")), handoffs));
   }
 
   /** Returns the part of the message that the workflow's author or the run's starter wrote. */

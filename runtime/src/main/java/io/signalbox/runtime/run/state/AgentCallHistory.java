@@ -1,5 +1,6 @@
 package io.signalbox.runtime.run.state;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.run.RunEvent;
 import java.util.ArrayList;
@@ -87,11 +88,8 @@ public final class AgentCallHistory {
   private static RunState putLimited(RunState state, String path, List<RetainedAgentCall> calls) {
     calls.sort(Comparator.comparingLong(RetainedAgentCall::id));
     if (calls.size() > MAX_CALLS) {
-      calls.remove(
-          calls.stream()
-              .filter(it -> !it.mayHaveTakenEffect())
-              .findFirst()
-              .orElse(calls.getFirst()));
+      var harmless = calls.stream().filter(it -> !it.mayHaveTakenEffect()).findFirst();
+      calls.remove(harmless.orElse(calls.getFirst()));
     }
     return put(state, path, calls);
   }
@@ -164,20 +162,15 @@ public final class AgentCallHistory {
   /** The new execution stands for the earlier call from now on, including an approver's edit. */
   private static RunState takeOver(
       RunState state, TaskExecution execution, Predicate<RetainedAgentCall> matches) {
-    return of(state, execution).stream()
-        .filter(matches)
-        .findFirst()
-        .map(
-            earlier ->
-                update(
-                    state.put(
-                        state
-                            .get(execution.id())
-                            .withEditedArguments(
-                                earlier.asked().edited().orElse(earlier.asked().arguments()))),
-                    path(state, execution),
-                    it -> Optional.of(it).filter(_ -> it.id() != earlier.id())))
-        .orElse(state);
+    for (RetainedAgentCall earlier : of(state, execution)) {
+      if (matches.test(earlier)) {
+        JsonNode arguments = earlier.asked().edited().orElse(earlier.asked().arguments());
+        RunState edited = state.put(state.get(execution.id()).withEditedArguments(arguments));
+        String path = path(state, execution);
+        return update(edited, path, it -> Optional.of(it).filter(_ -> it.id() != earlier.id()));
+      }
+    }
+    return state;
   }
 
   private static RunState update(
@@ -187,11 +180,8 @@ public final class AgentCallHistory {
     RunState next = state;
     for (var entry : all(state).entrySet()) {
       if (entry.getKey().startsWith(prefix)) {
-        next =
-            put(
-                next,
-                entry.getKey(),
-                entry.getValue().stream().flatMap(it -> change.apply(it).stream()).toList());
+        var changed = entry.getValue().stream().flatMap(it -> change.apply(it).stream()).toList();
+        next = put(next, entry.getKey(), changed);
       }
     }
     return next;

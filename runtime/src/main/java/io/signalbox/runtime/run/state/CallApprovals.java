@@ -160,11 +160,8 @@ public record CallApprovals(
    * Returns the voters if the rule named them, and otherwise all whom it asked before escalating.
    */
   public static List<String> reliedOn(ApprovalView approval) {
-    int added =
-        approval.escalate().stream()
-            .limit(approval.escalated())
-            .mapToInt(it -> it.to().size())
-            .sum();
+    var reached = approval.escalate().stream().limit(approval.escalated());
+    int added = reached.mapToInt(it -> it.to().size()).sum();
     List<String> asked =
         approval.approvers().subList(0, Math.max(0, approval.approvers().size() - added));
     List<String> voters =

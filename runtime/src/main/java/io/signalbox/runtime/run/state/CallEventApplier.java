@@ -28,60 +28,57 @@ public final class CallEventApplier {
         AbandonedCalls.remove(event.tool().map(state::withTool).orElse(state), event.key());
     Optional<TaskState.Calling> previous =
         previousAttempt(state, event.id(), event.key()).filter(work -> !provenAbsent(work));
-    RunState sent =
-        withTool.withTaskState(
-            event.id(),
-            new TaskState.Calling(
-                event.key(),
-                event.attempt(),
-                Stage.SENT,
-                event.kind(),
-                event.target(),
-                event.arguments(),
-                tool(withTool, event.kind(), event.target()),
-                event.onUnknownOutcome(),
-                event.leaseUntil(),
-                event.cleared(),
-                previous.map(TaskState.Calling::doubts).orElse(0),
-                Optional.of(event.leaseUntil()),
-                previous.flatMap(TaskState.Calling::unansweredUntil)));
+    var calling =
+        new TaskState.Calling(
+            event.key(),
+            event.attempt(),
+            Stage.SENT,
+            event.kind(),
+            event.target(),
+            event.arguments(),
+            tool(withTool, event.kind(), event.target()),
+            event.onUnknownOutcome(),
+            event.leaseUntil(),
+            event.cleared(),
+            previous.map(TaskState.Calling::doubts).orElse(0),
+            Optional.of(event.leaseUntil()),
+            previous.flatMap(TaskState.Calling::unansweredUntil));
+    RunState sent = withTool.withTaskState(event.id(), calling);
     // A fork sends an agent call that was in progress again.
     boolean restarted =
         event.kind() == CallKind.AGENT
             && state.get(event.id()).asked().isEmpty()
             && state.get(event.id()).work() instanceof TaskState.Calling;
-    return UnsettledCall.remove(
+    RunState next =
         restarted
             ? AgentCallHistory.onRetried(sent, event.id())
-            : ReplacedChildRuns.onContinued(sent, event),
-        event.id(),
-        Optional.of(event.key()));
+            : ReplacedChildRuns.onContinued(sent, event);
+    return UnsettledCall.remove(next, event.id(), Optional.of(event.key()));
   }
 
   static RunState held(RunState state, RunEvent.CallHeld event) {
     RunState withTool =
         AbandonedCalls.remove(event.tool().map(state::withTool).orElse(state), event.key());
     Optional<TaskState.Calling> previous = previousAttempt(state, event.id(), event.key());
-    RunState held =
-        withTool.withTaskState(
-            event.id(),
-            new TaskState.Held(
-                event.key(),
-                event.attempt(),
-                event.kind(),
-                event.target(),
-                event.arguments(),
-                tool(withTool, event.kind(), event.target()),
-                event.onUnknownOutcome(),
-                event.rule(),
-                event.why(),
-                event.until(),
-                event.granted(),
-                event.cleared(),
-                previous.map(TaskState.Calling::doubts).orElse(0),
-                previous.flatMap(TaskState.Calling::sentUntil),
-                previous.flatMap(TaskState.Calling::unansweredUntil),
-                event.approvals()));
+    var work =
+        new TaskState.Held(
+            event.key(),
+            event.attempt(),
+            event.kind(),
+            event.target(),
+            event.arguments(),
+            tool(withTool, event.kind(), event.target()),
+            event.onUnknownOutcome(),
+            event.rule(),
+            event.why(),
+            event.until(),
+            event.granted(),
+            event.cleared(),
+            previous.map(TaskState.Calling::doubts).orElse(0),
+            previous.flatMap(TaskState.Calling::sentUntil),
+            previous.flatMap(TaskState.Calling::unansweredUntil),
+            event.approvals());
+    RunState held = withTool.withTaskState(event.id(), work);
     return UnsettledCall.remove(held, event.id(), Optional.of(event.key()));
   }
 
@@ -246,12 +243,8 @@ public final class CallEventApplier {
 
   /** A replayed call keeps the recorded edit, so that its result names it as the original did. */
   static RunState replayed(RunState state, RunEvent.CallReplayed event) {
-    return event
-        .note()
-        .approval()
-        .flatMap(RecordedApproval::edited)
-        .map(it -> state.put(state.get(event.id()).withEditedArguments(it)))
-        .orElse(state);
+    var edited = event.note().approval().flatMap(RecordedApproval::edited);
+    return edited.map(it -> state.put(state.get(event.id()).withEditedArguments(it))).orElse(state);
   }
 
   /** Updates the approval that the task execution waits for. */

@@ -84,16 +84,14 @@ public record ConversationProgress(String key, String name, long position) {
   /** Returns the point of another session from which this one continues in a fork or a replay. */
   public static Optional<MessageContext.MessageRef> forkPoint(
       RunId run, RunState state, SessionId session) {
-    return state
-        .startInfo()
-        .forkedFrom()
-        .flatMap(_ -> find(state, sharedName(session.agent(), session.session(), run.id())))
-        .filter(it -> !it.run().equals(run.id()))
-        .map(
-            it ->
-                new MessageContext.MessageRef(
-                    new SessionId(run.tenant(), session.agent(), it.name), it.key))
-        .or(() -> state.replay().flatMap(it -> recordedHistory(run, it, session)));
+    if (state.startInfo().forkedFrom().isPresent()) {
+      var last = find(state, sharedName(session.agent(), session.session(), run.id()));
+      if (last.isPresent() && !last.get().run().equals(run.id())) {
+        var source = new SessionId(run.tenant(), session.agent(), last.get().name);
+        return Optional.of(new MessageContext.MessageRef(source, last.get().key));
+      }
+    }
+    return state.replay().flatMap(it -> recordedHistory(run, it, session));
   }
 
   private static Optional<MessageContext.MessageRef> recordedHistory(

@@ -59,11 +59,8 @@ public final class DueTimes {
   }
 
   private static Optional<Instant> dueTime(ApprovalView approval) {
-    return Stream.concat(
-            approval.escalate().stream()
-                .skip(approval.escalated())
-                .map(ApprovalView.Escalation::at),
-            approval.expires().stream())
+    var steps = approval.escalate().stream().skip(approval.escalated());
+    return Stream.concat(steps.map(ApprovalView.Escalation::at), approval.expires().stream())
         .min(Comparator.naturalOrder());
   }
 }

@@ -56,16 +56,15 @@ public record GuardrailHold(
     if (!(details.get(HeldResults.FIELD) instanceof ObjectNode held)) {
       return Optional.empty();
     }
+    String key = held.path("key").asText();
+    int attempt = held.path("attempt").asInt();
     return Optional.of(
         new GuardrailHold(
             CallKind.valueOf(held.path("kind").asText()),
             held.path("target").asText(),
             OnUnknownOutcome.valueOf(held.path("onUnknownOutcome").asText()),
             Optional.ofNullable(held.get("doubts"))
-                .map(
-                    it ->
-                        new Doubted(
-                            held.path("key").asText(), held.path("attempt").asInt(), it.asInt())),
+                .map(it -> new Doubted(key, attempt, it.asInt())),
             Optional.ofNullable(held.get("result"))
                 .map(it -> new Outcome.Succeeded(it, usage(held)))));
   }

@@ -93,11 +93,9 @@ public final class JobEventApplier {
 
   private static JobCallRequests.Request request(
       RunState state, Optional<String> process, String ticket, Optional<JobRequestFacts> facts) {
+    var connection = facts.flatMap(JobRequestFacts::connection);
     return new JobCallRequests.Request(
-        state.nextSeq(),
-        process.orElse(""),
-        facts.flatMap(JobRequestFacts::connection),
-        facts.map(_ -> ticket));
+        state.nextSeq(), process.orElse(""), connection, facts.map(_ -> ticket));
   }
 
   private static RunState track(
@@ -140,27 +138,18 @@ public final class JobEventApplier {
   public static RunReply.IsCall callStatus(RunId run, RunState state, long call, boolean recalled) {
     if (call == 0) {
       RunView view = RunViews.view(run, state, 1);
+      var ending = ChildRunEventApplier.outcome(view);
+      var wait = view.waitingFor().stream().findFirst();
       return new RunReply.IsCall(
-          call,
-          recalled,
-          "",
-          ChildRunEventApplier.outcome(view),
-          view.waitingFor().stream().findFirst(),
-          Optional.empty(),
-          Optional.empty());
+          call, recalled, "", ending, wait, Optional.empty(), Optional.empty());
     }
     TaskExecution execution = state.live().get(call);
     List<TaskExecution> holds =
         execution == null ? List.of() : LocalCallHolds.below(state, execution);
     if (!holds.isEmpty()) {
+      var wait = holds.stream().flatMap(RunViews::waitsOf).findFirst();
       return new RunReply.IsCall(
-          call,
-          recalled,
-          "",
-          Optional.empty(),
-          holds.stream().flatMap(RunViews::waitsOf).findFirst(),
-          Optional.empty(),
-          Optional.empty());
+          call, recalled, "", Optional.empty(), wait, Optional.empty(), Optional.empty());
     }
     Optional<Outcome> outcome =
         execution == null

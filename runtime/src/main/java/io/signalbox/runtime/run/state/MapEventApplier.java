@@ -18,13 +18,8 @@ public final class MapEventApplier {
   private MapEventApplier() {}
 
   static TaskState initialState(RunEvent.TaskStarted event) {
-    return new TaskState.Mapping(
-        event.items().orElse(NullNode.getInstance()),
-        event.shape() == Shape.COLLECT,
-        0,
-        Map.of(),
-        Map.of(),
-        0);
+    JsonNode items = event.items().orElse(NullNode.getInstance());
+    return new TaskState.Mapping(items, event.shape() == Shape.COLLECT, 0, Map.of(), Map.of(), 0);
   }
 
   static RunState start(RunState state, RunEvent.ItemStarted event, Instant at) {

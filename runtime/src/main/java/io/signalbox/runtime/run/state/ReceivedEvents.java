@@ -130,16 +130,10 @@ public record ReceivedEvents(Optional<Instant> since, List<Receipt> receipts) {
     calls
         .filter(it -> it.target().equals(KeptCall.LISTEN) && it.result().isPresent())
         .flatMap(it -> it.arguments().path(KEPT_FIELD).propertyStream())
-        .forEach(
-            it ->
-                kept.put(
-                    it.getKey(),
-                    new Receipt(it.getKey(), Instant.parse(it.getValue().asText()), id, id, use)));
-    return new ReceivedEvents(
-        since,
-        Stream.concat(
-                receipts.stream().filter(it -> !kept.containsKey(it.key)), kept.values().stream())
-            .toList());
+        .map(it -> new Receipt(it.getKey(), Instant.parse(it.getValue().asText()), id, id, use))
+        .forEach(receipt -> kept.put(receipt.key, receipt));
+    var others = receipts.stream().filter(it -> !kept.containsKey(it.key));
+    return new ReceivedEvents(since, Stream.concat(others, kept.values().stream()).toList());
   }
 
   private static Optional<TaskState.Consuming> listener(RunState state, long id) {

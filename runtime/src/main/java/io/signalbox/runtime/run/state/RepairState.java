@@ -150,12 +150,11 @@ public record RepairState(
   /** Forgets a kept call that this task execution has taken over. Each call serves one task. */
   private static RunState onTakenOver(RunState state, long id, String key) {
     RepairState repair = of(state);
-    return repair.calls.isEmpty()
-        ? state
-        : repair
-            .find(AgentCallHistory.path(state, state.get(id)), key)
-            .map(it -> repair.without(it).storeIn(state))
-            .orElse(state);
+    if (repair.calls.isEmpty()) {
+      return state;
+    }
+    String path = AgentCallHistory.path(state, state.get(id));
+    return repair.find(path, key).map(it -> repair.without(it).storeIn(state)).orElse(state);
   }
 
   private RepairState without(KeptCall call) {
@@ -165,13 +164,11 @@ public record RepairState(
             .filter(it -> !it.key().equals(call.key()))
             .toList();
     paths = rest.isEmpty() ? paths.minus(call.path()) : paths.plus(call.path(), rest);
-    return new RepairState(
+    var updated =
         paths.isEmpty()
             ? persistent(calls).minus(call.scope())
-            : persistent(calls).plus(call.scope(), paths),
-        permitted,
-        renewals,
-        retriedAt);
+            : persistent(calls).plus(call.scope(), paths);
+    return new RepairState(updated, permitted, renewals, retriedAt);
   }
 
   /** Forgets the calls within a task that completes, because a jump back to it means new work. */

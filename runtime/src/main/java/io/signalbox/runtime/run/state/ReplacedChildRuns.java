@@ -83,12 +83,10 @@ public final class ReplacedChildRuns {
       return state;
     }
     TaskExecution execution = state.get(event.id());
-    return AgentCallHistory.replace(
-        state,
-        execution,
-        AgentCallHistory.ofAllAttempts(state, execution).stream()
-            .map(it -> hasKey(it, event.key()) ? it.asCurrent() : it)
-            .toList());
+    var attempts = AgentCallHistory.ofAllAttempts(state, execution);
+    var updated =
+        attempts.stream().map(it -> hasKey(it, event.key()) ? it.asCurrent() : it).toList();
+    return AgentCallHistory.replace(state, execution, updated);
   }
 
   static boolean isChild(RetainedAgentCall entry) {
@@ -114,12 +112,8 @@ public final class ReplacedChildRuns {
             .map(it -> export(it.getKey(), it.getValue()))
             .toList();
     var called = calls.stream().map(InheritedCalls.Call::tool).collect(Collectors.toSet());
-    return new InheritedCalls(
-        run,
-        last.tools().values().stream().filter(it -> called.contains(it.name())).toList(),
-        calls,
-        Optional.empty(),
-        Optional.empty());
+    var tools = last.tools().values().stream().filter(it -> called.contains(it.name())).toList();
+    return new InheritedCalls(run, tools, calls, Optional.empty(), Optional.empty());
   }
 
   private static InheritedCalls.Call export(String path, RetainedAgentCall call) {
@@ -155,11 +149,10 @@ public final class ReplacedChildRuns {
 
   /** Adds the calls as those of an earlier attempt. Negative ids order them before all others. */
   static RunState inherit(RunState started, InheritedCalls inherited) {
-    RunState state =
-        inherited
-            .kept()
-            .map(it -> RepairState.keep(started, it, started.nextSeq()))
-            .orElse(started);
+    RunState state = started;
+    if (inherited.kept().isPresent()) {
+      state = RepairState.keep(started, inherited.kept().get(), started.nextSeq());
+    }
     for (ToolDefinition tool : inherited.tools()) {
       state = state.withTool(tool);
     }

@@ -204,12 +204,11 @@ public record RunState(
       case RunEvent.CompensationCompleted completed ->
           SagaEventApplier.complete(this, completed.id());
       case RunEvent.CompensationFaulted faulted -> SagaEventApplier.fail(this, faulted);
-      case RunEvent.RunMigrated migrated ->
-          migrated
-              .renewals()
-              .map(it -> RepairState.onMigrated(this, it))
-              .orElse(this)
-              .with(startInfo().migrated(migrated.workflow(), migrated.digest()));
+      case RunEvent.RunMigrated migrated -> {
+        RunState renewed =
+            migrated.renewals().map(it -> RepairState.onMigrated(this, it)).orElse(this);
+        yield renewed.with(startInfo().migrated(migrated.workflow(), migrated.digest()));
+      }
       case RunEvent.RunForked forked ->
           AgentCallHistory.onForked(RunForkEventApplier.fork(this, forked, at), forked);
       case RunEvent.ChildPinned pinned -> ChildRunEventApplier.pinned(this, pinned);

@@ -99,12 +99,9 @@ public final class RunViews {
       return Optional.empty();
     }
     int open = (int) running + (saga.cause().isPresent() ? saga.kept().size() : 0);
-    return Optional.of(
-        new RunView.Compensation(
-            saga.cause().map(reason -> reason.error().isPresent() ? "fault" : "cancel"),
-            open,
-            saga.completed(),
-            saga.failures()));
+    Optional<String> trigger =
+        saga.cause().map(reason -> reason.error().isPresent() ? "fault" : "cancel");
+    return Optional.of(new RunView.Compensation(trigger, open, saga.completed(), saga.failures()));
   }
 
   public static Optional<Instant> endTime(RunPhase phase) {
@@ -121,14 +118,11 @@ public final class RunViews {
 
   private static Stream<WaitingFor> pauseReasons(RunState state) {
     return switch (state.phase()) {
-      case RunPhase.Frozen phase ->
-          Stream.of(
-              new WaitingFor(
-                  "freeze",
-                  "",
-                  Optional.of(phase.rule()),
-                  Optional.empty(),
-                  phase.scope() + ": " + phase.reason()));
+      case RunPhase.Frozen phase -> {
+        String why = phase.scope() + ": " + phase.reason();
+        yield Stream.of(
+            new WaitingFor("freeze", "", Optional.of(phase.rule()), Optional.empty(), why));
+      }
       case RunPhase.Suspended suspended ->
           suspended.why().stream()
               .map(
@@ -147,19 +141,9 @@ public final class RunViews {
       case TaskState.Trying work when work.backoff().isPresent() ->
           waitingFor("timer", execution, Optional.empty(), work.backoff(), "the next try");
       case TaskState.Listening work ->
-          waitingFor(
-              "event",
-              execution,
-              Optional.of(work.subscription()),
-              execution.deadline(),
-              describe(work));
+          waitingForEvent(execution, work.subscription(), describe(work));
       case TaskState.Consuming work when !work.closed() ->
-          waitingFor(
-              "event",
-              execution,
-              Optional.of(work.subscription()),
-              execution.deadline(),
-              ListenEventApplier.describe(work));
+          waitingForEvent(execution, work.subscription(), ListenEventApplier.describe(work));
       case TaskState.Approving work when work.approval().status().equals("open") ->
           Stream.of(
               new WaitingFor(
@@ -169,23 +153,18 @@ public final class RunViews {
                   work.approval().expires(),
                   work.approval().title(),
                   LocalCallHolds.isHold(execution)));
-      case TaskState.Held work ->
-          waitingFor(
-              RunEvent.CallHeld.kind(work.rule(), work.until()),
-              execution,
-              Optional.of(work.rule()),
-              work.until(),
-              work.target() + ": " + work.why());
+      case TaskState.Held work -> {
+        String kind = RunEvent.CallHeld.kind(work.rule(), work.until());
+        String why = work.target() + ": " + work.why();
+        yield waitingFor(kind, execution, Optional.of(work.rule()), work.until(), why);
+      }
       case TaskState.Calling work when work.stage() == Stage.ASKING ->
           waitingFor(
               "outcome", execution, Optional.of(work.key()), Optional.empty(), work.target());
-      case TaskState.Calling work when ChildRunEventApplier.awaitedChild(work).isPresent() ->
-          waitingFor(
-              "run",
-              execution,
-              ChildRunEventApplier.awaitedChild(work),
-              execution.deadline(),
-              work.target());
+      case TaskState.Calling work when ChildRunEventApplier.awaitedChild(work).isPresent() -> {
+        Optional<String> child = ChildRunEventApplier.awaitedChild(work);
+        yield waitingFor("run", execution, child, execution.deadline(), work.target());
+      }
       case TaskState.Fresh _,
           TaskState.Sequence _,
           TaskState.Loop _,
@@ -199,6 +178,11 @@ public final class RunViews {
           Stream.of();
       case TaskState.Consuming _, TaskState.Leaving _ -> Stream.of();
     };
+  }
+
+  private static Stream<WaitingFor> waitingForEvent(
+      TaskExecution execution, String subscription, String detail) {
+    return waitingFor("event", execution, Optional.of(subscription), execution.deadline(), detail);
   }
 
   private static String describe(TaskState.Listening work) {
@@ -245,15 +229,12 @@ public final class RunViews {
   }
 
   public static Optional<ApprovalView> approval(RunId run, RunState state, String id) {
-    return state.live().values().stream()
-        .flatMap(
-            execution ->
-                execution.work() instanceof TaskState.Approving work
-                    ? Stream.of(work.approval())
-                    : Stream.of())
-        .filter(approval -> approval.id().equals(id))
-        .map(approval -> ApprovalEventApplier.withRun(approval, run.id()))
-        .findFirst();
+    for (TaskExecution execution : state.live().values()) {
+      if (execution.work() instanceof TaskState.Approving(ApprovalView it) && it.id().equals(id)) {
+        return Optional.of(ApprovalEventApplier.withRun(it, run.id()));
+      }
+    }
+    return Optional.empty();
   }
 
   /** Returns the approval as the events left it, even if the run has moved on. */

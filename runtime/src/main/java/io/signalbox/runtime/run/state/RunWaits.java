@@ -142,12 +142,8 @@ public final class RunWaits {
   }
 
   private static Stream<TaskExecution> awaited(RunState state, TaskExecution call) {
-    return Stream.concat(
-        Stream.of(call),
-        call.children().stream()
-            .map(state::get)
-            .filter(it -> !isOneWay(it))
-            .flatMap(it -> awaited(state, it)));
+    var children = call.children().stream().map(state::get).filter(it -> !isOneWay(it));
+    return Stream.concat(Stream.of(call), children.flatMap(it -> awaited(state, it)));
   }
 
   /** A call that only pauses between two attempts is still executing. */

@@ -16,16 +16,10 @@ public final class TaskEventApplier {
 
   static RunState begin(RunState state, RunEvent.RunStarted event, Instant at) {
     JsonNode value = event.value().orElse(event.input());
+    var work = new TaskState.Sequence(StepCursor.start("/do", value));
     TaskExecution root =
         TaskExecution.create(
-            RunState.ROOT,
-            0,
-            "",
-            value,
-            at,
-            event.deadline(),
-            Optional.empty(),
-            new TaskState.Sequence(StepCursor.start("/do", value)));
+            RunState.ROOT, 0, "", value, at, event.deadline(), Optional.empty(), work);
     RunStartInfo startInfo =
         new RunStartInfo(
             event.workflow(),
@@ -62,14 +56,11 @@ public final class TaskEventApplier {
           case FORK -> TaskState.Forking.NONE;
           case MAP, COLLECT -> MapEventApplier.initialState(event);
           case COMPENSATE -> new TaskState.Undoing(0, 0);
-          case TRY ->
-              new TaskState.Trying(
-                  0,
-                  Optional.empty(),
-                  Optional.empty(),
-                  at,
-                  StepCursor.start(event.task() + "/try", input),
-                  Optional.empty());
+          case TRY -> {
+            StepCursor cursor = StepCursor.start(event.task() + "/try", input);
+            yield new TaskState.Trying(
+                0, Optional.empty(), Optional.empty(), at, cursor, Optional.empty());
+          }
         };
     TaskExecution started =
         new TaskExecution(
@@ -98,11 +89,8 @@ public final class TaskEventApplier {
 
   static RunState moveCursor(RunState state, long parent, String step) {
     TaskExecution execution = state.get(parent);
-    return execution
-        .work()
-        .stepCursor()
-        .map(cursor -> state.put(execution.with(execution.work().withCursor(cursor.at(step)))))
-        .orElse(state);
+    var moved = execution.work().stepCursor().map(it -> execution.work().withCursor(it.at(step)));
+    return moved.map(work -> state.put(execution.with(work))).orElse(state);
   }
 
   static RunState complete(RunState before, RunEvent.TaskCompleted event) {
@@ -111,18 +99,13 @@ public final class TaskEventApplier {
             AgentCallHistory.onTaskEnded(before, event.id()), event.id(), Optional.empty());
     TaskExecution execution = state.get(event.id());
     JsonNode output = event.output().orElseGet(() -> storedOutput(execution));
-    RunState registered =
-        event
-            .compensable()
-            .map(variables -> SagaEventApplier.register(state, execution, output, variables))
-            .orElse(state);
+    RunState registered = state;
+    if (event.compensable().isPresent()) {
+      registered = SagaEventApplier.register(state, execution, output, event.compensable().get());
+    }
+    RunState removed = registered.without(event.id());
     RunState next =
-        completeStep(
-            registered.without(event.id()),
-            execution.parent(),
-            event.task(),
-            Optional.of(output),
-            event.then());
+        completeStep(removed, execution.parent(), event.task(), Optional.of(output), event.then());
     return event.context().map(next::with).orElse(next);
   }
 
@@ -222,12 +205,9 @@ public final class TaskEventApplier {
   static RunState returned(RunState state, RunEvent.TaskReturned event) {
     TaskExecution execution = state.get(event.id());
     JsonNode output = event.result().orElseGet(() -> storedOutput(execution));
-    return state.put(
-        execution.with(
-            new TaskState.Extending(
-                new TaskState.Fresh(),
-                Optional.of(new TaskState.Extending.Result(output, event.then())),
-                StepCursor.start("", output))));
+    var result = Optional.of(new TaskState.Extending.Result(output, event.then()));
+    var work = new TaskState.Extending(new TaskState.Fresh(), result, StepCursor.start("", output));
+    return state.put(execution.with(work));
   }
 
   /** Returns the raw output that the state already holds, which events therefore omit. */

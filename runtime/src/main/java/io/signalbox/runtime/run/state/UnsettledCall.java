@@ -172,12 +172,11 @@ public record UnsettledCall(
     TaskExecution execution = state.live().get(id);
     if (execution != null && execution.asked().isPresent() && key.isPresent()) {
       TaskExecution agent = state.get(execution.parent());
-      return AgentCallHistory.onResumed(
+      RunState next =
           agent.unsettled().isEmpty()
               ? state
-              : state.put(agent.withUnsettledCalls(agent.unsettledCalls().minus(key.get()))),
-          execution,
-          key.get());
+              : state.put(agent.withUnsettledCalls(agent.unsettledCalls().minus(key.get())));
+      return AgentCallHistory.onResumed(next, execution, key.get());
     }
     TaskExecution owner = execution == null ? null : findOwner(state, execution);
     if (execution == null || owner == null) {
@@ -227,19 +226,13 @@ public record UnsettledCall(
    */
   static RunState onRunRetried(RunState state, RunEvent.RunRetried event) {
     Set<String> inFlight = event.plan().isPresent() ? AbandonedCalls.inFlight(state) : Set.of();
-    return updateAll(
-        state,
-        _ -> true,
+    Predicate<TaskState.Calling> asks =
+        it -> it.onUnknownOutcome() == OnUnknownOutcome.ASK && !inFlight.contains(it.key());
+    UnaryOperator<UnsettledCall> reset =
         it ->
-            it.call().onUnknownOutcome() == OnUnknownOutcome.ASK
-                    && !inFlight.contains(it.call().key())
-                ? new UnsettledCall(
-                    it.id(),
-                    it.task(),
-                    it.call().withUnknownAttempts(0),
-                    it.result(),
-                    it.continuable())
-                : it);
+            new UnsettledCall(
+                it.id, it.task, it.call.withUnknownAttempts(0), it.result, it.continuable);
+    return updateAll(state, _ -> true, it -> asks.test(it.call) ? reset.apply(it) : it);
   }
 
   /**

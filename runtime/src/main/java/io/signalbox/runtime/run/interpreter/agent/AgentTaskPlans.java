@@ -80,16 +80,14 @@ public record AgentTaskPlans(TenantRules rules, RunState state, TaskExecution ca
 
   /** Returns the model that must have stated a plan before the request can be decided. */
   public Optional<String> requiredPlanner(PolicyRequest request) {
-    return planRules(request).stream()
-        .flatMap(it -> it.planModel().stream())
-        .findFirst()
-        .filter(_ -> !TaintFacts.isIgnored(request))
-        .filter(_ -> planningCall().filter(it -> !AgentMessageTree.isOpen(it)).isEmpty())
-        .filter(
-            _ ->
-                PlanReview.applies(
-                    prepare(request.taintContext().orElseThrow()),
-                    request.definition().orElseThrow()));
+    var planner = planRules(request).stream().flatMap(it -> it.planModel().stream()).findFirst();
+    if (planner.isEmpty()
+        || TaintFacts.isIgnored(request)
+        || planningCall().filter(it -> !AgentMessageTree.isOpen(it)).isPresent()) {
+      return Optional.empty();
+    }
+    var prepared = prepare(request.taintContext().orElseThrow());
+    return planner.filter(_ -> PlanReview.applies(prepared, request.definition().orElseThrow()));
   }
 
   public TaskExecution rootTask() {

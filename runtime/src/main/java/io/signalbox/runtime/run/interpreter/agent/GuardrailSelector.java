@@ -59,12 +59,8 @@ public final class GuardrailSelector {
           String model = replayModel(state).filter(_ -> api.isConversation()).orElse(call.target());
           return modelNames(rules, api, model).toList();
         };
-    return select(
-            rules,
-            state,
-            location(rules, state, agent(state, call.id()), ""),
-            models,
-            call.cleared().isPresent())
+    var where = location(rules, state, agent(state, call.id()), "");
+    return select(rules, state, where, models, call.cleared().isPresent())
         .map(it -> limitToReviewed(it, state, call.id()));
   }
 
@@ -137,14 +133,14 @@ public final class GuardrailSelector {
 
   private static Guardrail.Location location(
       TenantRules rules, RunState state, String agent, String target) {
+    Optional<RunStartInfo> begun = state.begun();
     return new Guardrail.Location(
-        state.begun().map(it -> it.workflow().namespace()).orElse(""),
+        begun.map(it -> it.workflow().namespace()).orElse(""),
         agent,
         target,
-        state.begun().flatMap(RunStartInfo::ancestorNamespaces),
+        begun.flatMap(RunStartInfo::ancestorNamespaces),
         state.replay().isPresent(),
-        state
-            .begun()
+        begun
             .map(RunStartInfo::owner)
             .filter(_ -> rules.accessRules().roles().teams().separated()));
   }
@@ -190,10 +186,8 @@ public final class GuardrailSelector {
         .map(state.live()::get)
         .filter(Objects::nonNull)
         .flatMap(child -> child.asked().stream())
-        .filter(
-            asked ->
-                asked.tool().equals(toolCall.tool())
-                    && asked.arguments().equals(toolCall.arguments()))
+        .filter(it -> it.tool().equals(toolCall.tool()))
+        .filter(it -> it.arguments().equals(toolCall.arguments()))
         .count();
   }
 

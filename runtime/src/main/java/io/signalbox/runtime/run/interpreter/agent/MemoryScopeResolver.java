@@ -72,11 +72,8 @@ public final class MemoryScopeResolver {
     if (startInfo.owner().endUser().isPresent()) {
       return MemoryScope.personOf(startInfo.owner());
     }
-    return startInfo
-        .caller()
-        .flatMap(Caller::behalf)
-        .map(Caller.Behalf::id)
-        .orElse(startInfo.startedBy());
+    var behalf = startInfo.caller().flatMap(Caller::behalf);
+    return behalf.map(Caller.Behalf::id).orElse(startInfo.startedBy());
   }
 
   /**
@@ -95,13 +92,11 @@ public final class MemoryScopeResolver {
         return List.of();
       }
       String name = requested.get();
+      String action = writes ? "write" : "read";
       boolean isAllowed =
           knowledgeOf(name).map(id -> RunCallers.reaches(context, execution, id)).orElse(true)
               && isPermitted(
-                  context,
-                  execution,
-                  new MemoryScope(context.run().tenant(), name),
-                  writes ? "write" : "read");
+                  context, execution, new MemoryScope(context.run().tenant(), name), action);
       return isAllowed ? List.of(name) : List.of();
     }
     Caller caller = RunCallers.of(context, execution);

@@ -94,11 +94,10 @@ public record PeerDescriptions(TenantRules rules, JsonNode arguments) {
 
   private static String nameOf(JsonNode member) {
     String person = member.path("person").asText();
+    String personName = person.substring(person.indexOf(':') + 1);
     return member.isTextual()
         ? member.asText()
-        : member
-            .path("agent")
-            .asText(member.path("crew").asText(person.substring(person.indexOf(':') + 1)));
+        : member.path("agent").asText(member.path("crew").asText(personName));
   }
 
   /** Returns the agent with the crew's members in its instructions, if it leads a crew. */

@@ -134,10 +134,7 @@ public final class SenderTools {
     return tools.stream()
         .filter(it -> isGatewayTool(rules, it.name()))
         .findFirst()
-        .map(
-            it ->
-                "The client tool %s has the name of a gateway tool. Rename it."
-                    .formatted(it.name()));
+        .map(it -> "The client tool " + it.name() + " has the name of a gateway tool. Rename it.");
   }
 
   private static Stream<ClientTool> all(TenantRules rules, RunStartInfo startInfo, String agent) {

@@ -67,13 +67,8 @@ public final class TaintSources {
       TaskExecution caller,
       TaskState.Calling call,
       List<ShownContent> recalled) {
-    return taintContext(
-        context.rules(),
-        context.state(),
-        caller,
-        call,
-        recalled,
-        message(context, caller, call.arguments()));
+    var message = message(context, caller, call.arguments());
+    return taintContext(context.rules(), context.state(), caller, call, recalled, message);
   }
 
   private static TaintContext taintContext(
@@ -115,11 +110,8 @@ public final class TaintSources {
     }
     JsonNode replies = state.startInfo().chatTexts(CrewAgent.SENSITIVE_TEXTS);
     replies.forEach(it -> read.add(content("an earlier reply of the crew", it, true)));
-    AgentCall.of(call)
-        .content()
-        .data()
-        .filter(it -> !it.isEmpty())
-        .ifPresent(it -> read.add(content("data given with the message", it, false)));
+    var data = AgentCall.of(call).content().data().filter(it -> !it.isEmpty());
+    data.ifPresent(it -> read.add(content("data given with the message", it, false)));
     int number = 0;
     for (RetainedAgentCall earlier : retainedCalls(state, caller)) {
       number++;

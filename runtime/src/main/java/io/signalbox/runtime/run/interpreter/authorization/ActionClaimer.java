@@ -170,12 +170,10 @@ public record ActionClaimer(DecisionContext context) {
     Optional<String> key =
         execution
             .flatMap(it -> CallEventApplier.currentCall(context.state(), it.id()))
-            .map(TaskState.Calling::key)
-            .or(
-                () ->
-                    execution
-                        .flatMap(it -> CallApprovals.of(it).interrupted())
-                        .map(CallApprovals.Attempt::key));
+            .map(TaskState.Calling::key);
+    if (key.isEmpty() && execution.isPresent()) {
+      key = CallApprovals.of(execution.get()).interrupted().map(CallApprovals.Attempt::key);
+    }
     if (key.isPresent()) {
       return !key.get().equals(context.keyOf(execution.orElseThrow()));
     }

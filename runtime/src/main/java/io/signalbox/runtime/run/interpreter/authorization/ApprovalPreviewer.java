@@ -46,12 +46,9 @@ public record ApprovalPreviewer(DecisionContext context) {
         step.source().path("with").has("details") || terms.schema().isPresent()
             ? Optional.empty()
             : Optional.of(data(execution, step, later)).filter(it -> !it.isEmpty());
-    return new ApprovalPreview(
-            declared(step, "ifApproved").orElseGet(() -> ifApproved(later))
-                + earlierRejection(step),
-            ifRejected(step, flow),
-            data)
-        .storeIn(terms);
+    String ifApproved =
+        declared(step, "ifApproved").orElseGet(() -> ifApproved(later)) + earlierRejection(step);
+    return new ApprovalPreview(ifApproved, ifRejected(step, flow), data).storeIn(terms);
   }
 
   /** Only its author knows what a decision means to a workflow. */

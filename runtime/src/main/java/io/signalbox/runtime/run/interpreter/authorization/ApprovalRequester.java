@@ -33,12 +33,9 @@ import java.util.stream.Stream;
 public record ApprovalRequester(DecisionContext context) {
   /** Starts a {@code call: approval} task. */
   public void requestForTask(TaskExecution execution, JsonNode with) {
-    request(
-        execution,
-        with,
-        EditableData.read(with),
-        "workflow-definition",
-        it -> new ApprovalPreviewer(context).addTo(it, execution));
+    UnaryOperator<ApprovalTerms> addPreview =
+        it -> new ApprovalPreviewer(context).addTo(it, execution);
+    request(execution, with, EditableData.read(with), "workflow-definition", addPreview);
   }
 
   /** Asks whether the task of a repaired run may write, with the arguments of an approval task. */
@@ -64,6 +61,7 @@ public record ApprovalRequester(DecisionContext context) {
               withOwnerLeads(texts(step.path("to"))),
               Optional.of(texts(step.path("notify")))));
     }
+    List<String> neverBy = texts(with.path("neverBy"));
     context.record(
         new RunEvent.ApprovalRequested(
             execution.id(),
@@ -89,9 +87,7 @@ public record ApprovalRequester(DecisionContext context) {
                         List.of(rule),
                         List.of(),
                         with.path("reasonRequired").asBoolean(isQuestion),
-                        isQuestion
-                            ? texts(with.path("neverBy"))
-                            : excludedApprovers(texts(with.path("neverBy"))),
+                        isQuestion ? neverBy : excludedApprovers(neverBy),
                         with.path("delegable").asBoolean(true),
                         Optional.empty(),
                         editable.map(EditableData::schema))))));
@@ -118,13 +114,9 @@ public record ApprovalRequester(DecisionContext context) {
       return named;
     }
     Teams teams = context.rules().accessRules().roles().teams();
+    Optional<String> team = context.state().startInfo().owner().team();
     String role =
-        context
-            .state()
-            .startInfo()
-            .owner()
-            .team()
-            .map(teams.defined()::get)
+        team.map(teams.defined()::get)
             .filter(it -> !it.leads().isEmpty())
             .map(it -> Teams.leadRoleOf(it.name()))
             .orElse(Role.ADMIN);
@@ -138,10 +130,8 @@ public record ApprovalRequester(DecisionContext context) {
    * Returns the excluded approvers. A principal that the caller acts for counts as a requester too.
    */
   private List<String> excludedApprovers(List<String> others) {
-    return Stream.concat(
-            others.stream(),
-            context.state().begun().flatMap(RunStartInfo::caller).flatMap(Caller::behalf).stream()
-                .map(Caller.Behalf::id))
+    var behalf = context.state().begun().flatMap(RunStartInfo::caller).flatMap(Caller::behalf);
+    return Stream.concat(others.stream(), behalf.stream().map(Caller.Behalf::id))
         .distinct()
         .toList();
   }
@@ -166,15 +156,14 @@ public record ApprovalRequester(DecisionContext context) {
       HeldArgumentCheck.describeErrors(tool.parameters(), arguments)
           .ifPresent(it -> details.put(ApprovalView.ARGUMENT_ERRORS_FIELD, it));
     }
+    String target =
+        TaskCall.find(Optional.of(tool.name()), details).map(TaskCall::target).orElse(tool.name());
     context.record(
         new RunEvent.ApprovalRequested(
             execution.id(),
             execution.task(),
             context.keyOf(execution),
-            "Call "
-                + TaskCall.find(Optional.of(tool.name()), details)
-                    .map(TaskCall::target)
-                    .orElse(tool.name()),
+            "Call " + target,
             details,
             Optional.of(tool.name()),
             Optional.of(arguments),

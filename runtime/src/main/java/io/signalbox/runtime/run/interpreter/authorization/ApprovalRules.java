@@ -67,12 +67,9 @@ public final class ApprovalRules {
     }
     if (approval.approvers().stream().noneMatch(principal::matches)
         && delegator(approval, principal).isEmpty()) {
-      return notAllowed(
-          principal.id()
-              + " is not one of the approvers "
-              + String.join(", ", approval.approvers())
-              + ".",
-          "approval-approvers");
+      String approvers = String.join(", ", approval.approvers());
+      String detail = principal.id() + " is not one of the approvers " + approvers + ".";
+      return notAllowed(detail, "approval-approvers");
     }
     return Optional.empty();
   }

@@ -48,14 +48,12 @@ public final class ApprovedTools {
   /** Returns the refusal of a call whose approval named another account than the current one. */
   public static Optional<PolicyDecision.Refused> checkAccount(
       Optional<ActingAccount> approved, Optional<ActingAccount> current) {
-    return approved
-        .filter(it -> current.filter(now -> !now.continues(it)).isPresent())
-        .map(
-            it ->
-                new PolicyDecision.Refused(
-                    "account-changed",
-                    "the call was approved for "
-                        + it.describe()
-                        + ", but that connection has ended or changed, so it was not sent; request the call again"));
+    if (approved.isEmpty() || current.isEmpty() || current.get().continues(approved.get())) {
+      return Optional.empty();
+    }
+    String reason =
+        "the call was approved for %s, but that connection has ended or changed, so it was not sent; request the call again"
+            .formatted(approved.get().describe());
+    return Optional.of(new PolicyDecision.Refused("account-changed", reason));
   }
 }

@@ -181,12 +181,9 @@ final class LocalCallAuthorizer {
           case PolicyDecision.Held it ->
               LocalCallDecision.deny(call.id(), it.rule(), "its reply has too many tool calls");
         };
-    return new LocalReply.Entry(
-        result,
-        Optional.of(call.withTaint(Optional.empty()).withSchema(Optional.empty()))
-            .filter(_ -> result.allowed()),
-        Set.of(),
-        false);
+    var stripped = call.withTaint(Optional.empty()).withSchema(Optional.empty());
+    var allowed = Optional.of(stripped).filter(_ -> result.allowed());
+    return new LocalReply.Entry(result, allowed, Set.of(), false);
   }
 
   /** Returns whether the decision on a call that was allowed or frozen may be another one now. */
@@ -207,11 +204,8 @@ final class LocalCallAuthorizer {
   /** Denies a call for good. */
   LocalReply.Entry refuse(Candidate candidate, long id, PolicyDecision.Refused refusal) {
     recorder.refused(id, candidate.index(), candidate.call(), refusal);
-    return new LocalReply.Entry(
-        LocalCallDecision.deny(candidate.call().id(), refusal.rule(), refusal.reason()),
-        Optional.empty(),
-        Set.of(),
-        false);
+    var denial = LocalCallDecision.deny(candidate.call().id(), refusal.rule(), refusal.reason());
+    return new LocalReply.Entry(denial, Optional.empty(), Set.of(), false);
   }
 
   /** Returns the policy engine's decision, without recording it. */
@@ -322,15 +316,10 @@ final class LocalCallAuthorizer {
           new PolicyCheckResult.RequireApproval(
               first.rule(), first.approvers(), reason, first.detail()));
     }
+    String name = LocalCallRecorder.printable(call.name());
+    ToolDefinition tool = LocalTarget.definition(name).withApproval(Optional.of(terms));
     approvalRequests.requestForCall(
-        hold,
-        LocalTarget.definition(LocalCallRecorder.printable(call.name()))
-            .withApproval(Optional.of(terms)),
-        call.arguments(),
-        "",
-        approvals,
-        candidate.granted(),
-        details);
+        hold, tool, call.arguments(), "", approvals, candidate.granted(), details);
     return new LocalReply.Entry(
         LocalCallDecision.deny(call.id(), PENDING_RULE, "the call has not been approved"),
         Optional.of(call),
@@ -347,13 +336,8 @@ final class LocalCallAuthorizer {
   }
 
   private ApprovalPolicy terms(PolicyCheckResult.RequireApproval ask) {
-    return context
-        .rules()
-        .accessRules()
-        .policies()
-        .findRule(ask.rule())
-        .flatMap(Policy.Rule::approval)
-        .orElse(ApprovalPolicy.PLAIN)
-        .expiringByDefault(EXPIRY);
+    var rule = context.rules().accessRules().policies().findRule(ask.rule());
+    ApprovalPolicy policy = rule.flatMap(Policy.Rule::approval).orElse(ApprovalPolicy.PLAIN);
+    return policy.expiringByDefault(EXPIRY);
   }
 }

@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /**
  * Decides the local tool calls of a model's reply in the batch that settles the model call, and
@@ -67,12 +68,9 @@ public record LocalCallHandler(
 
   /** The job has its own record of the results of gateway tools. */
   private void recordResults(LocalCallRecorder recorder, List<LocalToolResult> all, boolean inJob) {
-    List<LocalToolResult> results =
-        all.stream()
-            .filter(
-                it ->
-                    !inJob || !LocalTarget.namesGatewayTool(it.name().orElse(""), context.rules()))
-            .toList();
+    Predicate<LocalToolResult> isLocal =
+        it -> !inJob || !LocalTarget.namesGatewayTool(it.name().orElse(""), context.rules());
+    List<LocalToolResult> results = all.stream().filter(isLocal).toList();
     results.stream().limit(MAX_CALLS).forEach(recorder::result);
     if (results.size() > MAX_CALLS) {
       recorder.omitted(results.size() - MAX_CALLS, "results");
@@ -255,11 +253,7 @@ public record LocalCallHandler(
   }
 
   private LocalToolCall heldCall(TaskExecution hold) {
-    return findReply(context.state().get(hold.parent()))
-        .orElseThrow()
-        .entries()
-        .get(LocalCallHolds.index(hold))
-        .call()
-        .orElseThrow();
+    LocalReply reply = findReply(context.state().get(hold.parent())).orElseThrow();
+    return reply.entries().get(LocalCallHolds.index(hold)).call().orElseThrow();
   }
 }

@@ -97,16 +97,11 @@ record LocalCallRecorder(
 
   private void report(
       String tool, String verdict, List<String> notes, Optional<LocalCallFacts> facts) {
+    long id = context.nextSeq();
+    String name = printable(tool);
     context.record(
         new RunEvent.CallJudged(
-            context.nextSeq(),
-            modelCall.task(),
-            printable(tool),
-            verdict,
-            REPORTED_RULE,
-            notes,
-            Optional.empty(),
-            facts));
+            id, modelCall.task(), name, verdict, REPORTED_RULE, notes, Optional.empty(), facts));
   }
 
   private void notes(long id, LocalToolCall call, String verdict, PolicyDecision decision) {
@@ -121,16 +116,12 @@ record LocalCallRecorder(
       String verdict,
       PolicyDecision decision,
       Optional<JsonNode> arguments) {
+    String name = printable(call.name());
+    List<String> notes = decision.notes().stream().map(it -> it.rule() + " " + it.text()).toList();
+    var facts = Optional.of(facts(call));
     context.record(
         new RunEvent.CallJudged(
-            id,
-            modelCall.task(),
-            printable(call.name()),
-            verdict,
-            decision.rule(),
-            decision.notes().stream().map(it -> it.rule() + " " + it.text()).toList(),
-            arguments,
-            Optional.of(facts(call))));
+            id, modelCall.task(), name, verdict, decision.rule(), notes, arguments, facts));
   }
 
   private LocalCallFacts facts(LocalToolCall call) {

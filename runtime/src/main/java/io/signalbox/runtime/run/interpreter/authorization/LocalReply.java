@@ -140,12 +140,10 @@ record LocalReply(long version, List<Entry> entries) {
     List<Entry> entries = new ArrayList<>();
     for (StoredCheck check : checks.calls()) {
       Optional<JsonNode> arguments = check.slot().map(it -> written.get(it).arguments());
-      entries.add(
-          new Entry(
-              decisions.get(entries.size()),
-              check.call().map(it -> arguments.map(it::withArguments).orElse(it)),
-              Set.copyOf(check.granted().orElse(List.of())),
-              check.edited().orElse(false)));
+      var call = check.call().map(it -> arguments.map(it::withArguments).orElse(it));
+      Set<String> granted = Set.copyOf(check.granted().orElse(List.of()));
+      boolean edited = check.edited().orElse(false);
+      entries.add(new Entry(decisions.get(entries.size()), call, granted, edited));
     }
     return Optional.of(new LocalReply(checks.version(), entries));
   }
@@ -162,12 +160,8 @@ record LocalReply(long version, List<Entry> entries) {
               it.path("id").asText(),
               it.at("/function/name").asText(),
               it.at("/function/arguments").asText());
-      entries.add(
-          new Entry(
-              LocalCallDecision.allow(call.id(), LocalToolCheck.RULE),
-              Optional.of(call),
-              Set.of(),
-              false));
+      var allowed = LocalCallDecision.allow(call.id(), LocalToolCheck.RULE);
+      entries.add(new Entry(allowed, Optional.of(call), Set.of(), false));
     }
     return Optional.of(new LocalReply(NEVER_DECIDED, entries)).filter(_ -> !entries.isEmpty());
   }

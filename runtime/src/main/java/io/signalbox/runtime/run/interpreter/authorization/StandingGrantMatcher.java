@@ -28,15 +28,11 @@ public final class StandingGrantMatcher {
       ToolDefinition tool,
       JsonNode arguments,
       String rule) {
+    long id = execution.id();
+    String hash = JsonHashes.of(arguments);
+    String task = execution.task();
     context.record(
         new RunEvent.GrantUsed(
-            execution.id(),
-            execution.task(),
-            grant.id(),
-            tool.name(),
-            JsonHashes.of(arguments),
-            rule,
-            grant.grantedBy(),
-            grant.until()));
+            id, task, grant.id(), tool.name(), hash, rule, grant.grantedBy(), grant.until()));
   }
 }

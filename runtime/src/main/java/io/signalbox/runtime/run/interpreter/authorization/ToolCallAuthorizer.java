@@ -226,14 +226,8 @@ public record ToolCallAuthorizer(DecisionContext context) {
     }
     JobHistory history = JobHistory.of(context.state());
     JobCall call = history.get(execution.id());
-    return decideJobCall(
-        execution.id(),
-        tool,
-        arguments,
-        details,
-        JobRestartCheck.of(history, call).remainingFor(call),
-        granted,
-        evidence);
+    var earlier = JobRestartCheck.of(history, call).remainingFor(call);
+    return decideJobCall(execution.id(), tool, arguments, details, earlier, granted, evidence);
   }
 
   /**

@@ -20,6 +20,7 @@ import io.signalbox.runtime.run.state.TaskExecution;
 import io.signalbox.runtime.run.state.TaskState;
 import io.signalbox.runtime.run.state.TaskState.Stage;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Optional;
 
 /**
@@ -43,12 +44,10 @@ public record AbandonedCallHandler(DecisionContext context) {
     boolean isProbe = isCurrent && call.stage() == Stage.PROBING;
     boolean isOnlyAttempt = isCurrent && call.doubts() == 0;
     switch (answer.outcome()) {
-      case Outcome.Succeeded _ ->
-          recordAnswer(
-              AbandonedCalls.of(execution).id(),
-              execution.task(),
-              answer,
-              isProbe ? "probe" : "answer");
+      case Outcome.Succeeded _ -> {
+        String settledBy = isProbe ? "probe" : "answer";
+        recordAnswer(AbandonedCalls.of(execution).id(), execution.task(), answer, settledBy);
+      }
       case Outcome.Absent _ when isProbe ->
           settle(execution, noEffect("The probe found no trace of the call."), "probe");
       case Outcome.Failed _, Outcome.Unknown _ when isProbe ->
@@ -115,13 +114,10 @@ public record AbandonedCallHandler(DecisionContext context) {
     TaskState.Abandoned it = AbandonedCalls.of(execution);
     String reason = "the call's task ended early, and " + detail;
     if (canProbe(execution)) {
+      Instant until = context.now().plus(PROBE_LEASE);
       context.record(
           new RunEvent.CallProbed(
-              it.id(),
-              execution.task(),
-              it.call().key(),
-              it.call().attempt() + 1,
-              context.now().plus(PROBE_LEASE)));
+              it.id(), execution.task(), it.call().key(), it.call().attempt() + 1, until));
     } else if (it.call().onUnknownOutcome() == OnUnknownOutcome.FAIL) {
       settle(execution, new Outcome.Unknown("the outcome is unknown: " + reason), "policy");
     } else {

@@ -44,12 +44,10 @@ public record AnswerRequester(DecisionContext context, CallRefuser refuser) {
       return false;
     }
     if (!SenderTools.canAskSender(context.state().startInfo()) || execution.asked().isEmpty()) {
-      refuser.refuse(
-          execution,
-          new PolicyDecision.Refused(
-              CallHeld.CONFIRMATION_RULE,
-              "the tool %s needs an end user's confirmation, so only an agent can call it, in a chat session"
-                  .formatted(tool.name())));
+      String reason =
+          "the tool %s needs an end user's confirmation, so only an agent can call it, in a chat session"
+              .formatted(tool.name());
+      refuser.refuse(execution, new PolicyDecision.Refused(CallHeld.CONFIRMATION_RULE, reason));
       return true;
     }
     if (failIfInvalid(execution, tool, arguments)) {

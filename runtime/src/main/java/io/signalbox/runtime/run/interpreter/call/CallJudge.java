@@ -192,12 +192,11 @@ public record CallJudge(
         context.state().startInfo().workflow().namespace().equals(MessageOrigin.SYSTEM_NAMESPACE)
             ? RunCallers.of(context, execution).rights(context.rules().accessRules().roles())
             : context.definition().delegated();
-    return rights
-        .map(
-            it ->
-                ModelCallPermissionCheck.check(
-                    it, context.rules().modelRoutes().keySet(), model, with.path("request")))
-        .orElseGet(() -> new ModelCallPermissionCheck.Result.Allowed(model));
+    if (rights.isEmpty()) {
+      return new ModelCallPermissionCheck.Result.Allowed(model);
+    }
+    var routes = context.rules().modelRoutes().keySet();
+    return ModelCallPermissionCheck.check(rights.get(), routes, model, with.path("request"));
   }
 
   PolicyDecision.Refused modelRefusal(String permission, String model) {

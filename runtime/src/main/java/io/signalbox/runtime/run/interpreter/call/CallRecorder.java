@@ -27,6 +27,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * Journals the steps of a call between its authorization and its outcome: it is held or referred to
@@ -70,12 +71,10 @@ public record CallRecorder(DecisionContext context) {
       return true;
     }
     // An earlier attempt may have had no effect, so a freeze also holds the next one.
+    boolean runsElsewhere =
+        call.kind().durable() || call.tool().filter(ClientTool::runsInClient).isPresent();
     Optional<Freeze> freeze =
-        continues
-                && (call.kind().durable()
-                    || call.tool().filter(ClientTool::runsInClient).isPresent())
-            ? Optional.empty()
-            : findFreeze(execution, call);
+        continues && runsElsewhere ? Optional.empty() : findFreeze(execution, call);
     freeze.ifPresent(it -> holdUntilThaw(execution, call, it));
     return freeze.isPresent() || holdIfUnconnected(execution, call);
   }
@@ -129,12 +128,9 @@ public record CallRecorder(DecisionContext context) {
 
   /** Holds a replay's call until its wait is answered, and for a limited time. */
   public void holdInReplay(TaskExecution execution, TaskState.Calling call, String kind) {
-    hold(
-        execution,
-        call,
-        RunEvent.CallHeld.REPLAY_RULE_PREFIX + kind,
-        "the recorded call waited while later messages were answered",
-        MAX_REPLAYED_WAIT);
+    String rule = RunEvent.CallHeld.REPLAY_RULE_PREFIX + kind;
+    String why = "the recorded call waited while later messages were answered";
+    hold(execution, call, rule, why, MAX_REPLAYED_WAIT);
   }
 
   private void hold(
@@ -174,12 +170,8 @@ public record CallRecorder(DecisionContext context) {
 
   /** Holds a call until the end of a freeze. */
   public void holdUntilThaw(TaskExecution execution, TaskState.Calling call, Freeze freeze) {
-    hold(
-        execution,
-        call,
-        freeze.rule(),
-        freeze.scope() + " is frozen: " + freeze.reason(),
-        Optional.empty());
+    String why = freeze.scope() + " is frozen: " + freeze.reason();
+    hold(execution, call, freeze.rule(), why, Optional.empty());
   }
 
   /** Omits a definition that the run has already recorded, unless it differs from call to call. */
@@ -244,12 +236,8 @@ public record CallRecorder(DecisionContext context) {
   private void awaitConsent(
       TaskExecution execution, TaskState.Calling call, ActingAccount account) {
     var wait = new ConsentWait(account.server(), account.principal());
-    hold(
-        execution,
-        call,
-        wait.rule(),
-        wait.remedy(context.run().tenant(), ""),
-        Optional.of(consentDeadline()));
+    String why = wait.remedy(context.run().tenant(), "");
+    hold(execution, call, wait.rule(), why, Optional.of(consentDeadline()));
   }
 
   /** Holds a call that its executor returned for want of consent, and returns whether it did. */
@@ -267,14 +255,11 @@ public record CallRecorder(DecisionContext context) {
   /** Holds a call that cannot be sent again under its account, and returns whether it did. */
   private boolean holdIfOutdated(TaskExecution execution, TaskState.Calling call) {
     var accounts = new AccountSelector(context, execution);
-    boolean isOutdated =
-        call.tool()
-            .filter(
-                it ->
-                    accounts.hasChanged(it)
-                        || accounts.select(it).filter(ActingAccount::needsConsent).isPresent())
-            .flatMap(ActingAccount::of)
-            .isPresent();
+    Predicate<ToolDefinition> needsNewAccount =
+        it ->
+            accounts.hasChanged(it)
+                || accounts.select(it).filter(ActingAccount::needsConsent).isPresent();
+    boolean isOutdated = call.tool().filter(needsNewAccount).flatMap(ActingAccount::of).isPresent();
     if (isOutdated) {
       holdForConsent(execution, call);
     }

@@ -82,13 +82,9 @@ public record CallRefuser(DecisionContext context, TaskCompleter completer, Call
   /** Fails the task with an error of this kind that names the refusal's rule. */
   public void fail(
       TaskExecution execution, String kind, int status, PolicyDecision.Refused refusal) {
+    String title = kind.equals("authorization") ? "Not allowed" : "Not found";
     WorkflowError error =
-        WorkflowError.standard(
-            kind,
-            status,
-            kind.equals("authorization") ? "Not allowed" : "Not found",
-            refusal.reason(),
-            execution.task());
+        WorkflowError.standard(kind, status, title, refusal.reason(), execution.task());
     completer.fail(execution, error.withRule(refusal.rule()));
   }
 

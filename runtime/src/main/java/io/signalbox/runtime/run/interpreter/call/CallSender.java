@@ -39,26 +39,23 @@ public record CallSender(
   public void send(
       TaskExecution execution, OutgoingCall request, CallGate.Preparation preparation) {
     boolean isFirst = request.continuation().isEmpty();
-    gate.send(
-        execution,
-        request,
+    CallGate.Preparation unlessResumed =
         (call, awaitsRecording) ->
             preparation
                 .prepare(call, awaitsRecording)
                 .filter(
                     it ->
                         !(isFirst
-                            && resumedCalls.tryResume(execution, call.kind(), call.target(), it))));
+                            && resumedCalls.tryResume(execution, call.kind(), call.target(), it)));
+    gate.send(execution, request, unlessResumed);
     TaskExecution sent = context.state().live().get(execution.id());
     if (sent == null || !(sent.work() instanceof TaskState.Calling call)) {
       return;
     }
     if (request.kind() == CallKind.AGENT && isFirst) {
-      MemoryScopeResolver.recordingRefusal(
-              context,
-              sent,
-              AgentMessageTree.session(context.run(), sent.id(), call),
-              AgentMessageBuilder.capabilities(context.rules(), call.target()))
+      var session = AgentMessageTree.session(context.run(), sent.id(), call);
+      var abilities = AgentMessageBuilder.capabilities(context.rules(), call.target());
+      MemoryScopeResolver.recordingRefusal(context, sent, session, abilities)
           .ifPresent(context::record);
     } else if (call.kind() == CallKind.PROCESS && !call.arguments().path("await").asBoolean(true)) {
       completer.complete(sent, sent.input());

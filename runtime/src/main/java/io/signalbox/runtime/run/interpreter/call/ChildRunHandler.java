@@ -56,14 +56,12 @@ public record ChildRunHandler(
       return;
     }
     WorkflowRef workflow = ChildRunCall.read(with).workflow();
-    calls.dispatch(
-        execution,
-        CallKind.WORKFLOW,
-        "%s/%s:%s".formatted(workflow.namespace(), workflow.name(), workflow.version()),
+    String target = "%s/%s:%s".formatted(workflow.namespace(), workflow.name(), workflow.version());
+    JsonNode arguments =
         execution.asked().isPresent()
             ? with
-            : AgentMessageBuilder.withCrewAttachments(context.state().startInfo(), with),
-        OnUnknownOutcome.IDEMPOTENT);
+            : AgentMessageBuilder.withCrewAttachments(context.state().startInfo(), with);
+    calls.dispatch(execution, CallKind.WORKFLOW, target, arguments, OnUnknownOutcome.IDEMPOTENT);
   }
 
   public void onWorkflowFound(RunInput.ChildFound input) {
@@ -144,13 +142,9 @@ public record ChildRunHandler(
   }
 
   private void settle(TaskExecution execution, TaskState.Calling call, Outcome outcome) {
+    String settledBy = ChildRunEventApplier.SETTLED_BY_CHILD;
     context.record(
-        new RunEvent.CallSettled(
-            execution.id(),
-            execution.task(),
-            call.key(),
-            outcome,
-            ChildRunEventApplier.SETTLED_BY_CHILD));
+        new RunEvent.CallSettled(execution.id(), execution.task(), call.key(), outcome, settledBy));
     context.schedule(execution.id());
   }
 

@@ -51,14 +51,12 @@ public record HttpCallHandler(DecisionContext context, CallSender calls) {
         task.kind() == CallKind.A2A
             ? arguments.path("method").asText()
             : CallSideEffects.httpMethod(arguments);
-    calls.dispatch(
-        execution,
-        task.kind(),
+    String target =
         http
             ? method + " " + recordedAddress(uri(task.with()), uri(arguments))
-            : arguments.path("operationId").asText(),
-        arguments,
-        unknownOutcomePolicy(execution, http, method));
+            : arguments.path("operationId").asText();
+    var policy = unknownOutcomePolicy(execution, http, method);
+    calls.dispatch(execution, task.kind(), target, arguments, policy);
   }
 
   /**

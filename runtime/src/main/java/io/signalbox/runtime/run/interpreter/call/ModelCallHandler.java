@@ -76,12 +76,8 @@ public record ModelCallHandler(DecisionContext context, CallRefuser refuser, Cal
     }
     Set<String> listing = teams.of(owner.principal(), Set.of());
     Set<String> memberOf = new LinkedHashSet<>();
-    startInfo
-        .caller()
-        .filter(it -> it.id().equals(owner.principal()))
-        .flatMap(Caller::roles)
-        .orElse(Set.of())
-        .stream()
+    var caller = startInfo.caller().filter(it -> it.id().equals(owner.principal()));
+    caller.flatMap(Caller::roles).orElse(Set.of()).stream()
         .sorted()
         .forEach(role -> teams.findByRole(role).ifPresent(it -> memberOf.add(it.name())));
     // The teams that only a group gives come first.

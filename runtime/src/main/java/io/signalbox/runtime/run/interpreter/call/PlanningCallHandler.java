@@ -68,12 +68,9 @@ public record PlanningCallHandler(
     for (ProposedCall lookup : directories.findMissing(wanted, read)) {
       String tool = lookup.tool().name();
       if (policies.decideLookup(call.target(), lookup) instanceof PolicyDecision.Allowed allowed) {
-        var origin =
-            new TaskExecution.ToolCallOrigin(
-                PlanningCalls.lookupSession(call.target()),
-                PlanningCalls.LOOKUP_ID + context.nextSeq(),
-                tool,
-                lookup.arguments());
+        var session = PlanningCalls.lookupSession(call.target());
+        String callId = PlanningCalls.LOOKUP_ID + context.nextSeq();
+        var origin = new TaskExecution.ToolCallOrigin(session, callId, tool, lookup.arguments());
         long id = context.recordRequest(caller, origin, "taint-directory", Optional.empty());
         gate.send(
             context.state().get(id),

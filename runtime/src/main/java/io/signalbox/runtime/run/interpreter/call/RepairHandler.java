@@ -265,12 +265,9 @@ public record RepairHandler(DecisionContext context) {
         Json.object().put("title", "Repeat the write of " + context.step(execution.task()).name());
     List<String> approvers = findTool(target).map(ToolDefinition::approvers).orElse(List.of());
     // While teams are separated, a request that names nobody asks the team's leads.
-    request.set(
-        "approvers",
-        Json.tree(
-            approvers.isEmpty() && !context.rules().separatesTeams()
-                ? List.of("role:" + Role.APPROVER, "role:" + Role.ADMIN)
-                : approvers));
+    boolean usesDefault = approvers.isEmpty() && !context.rules().separatesTeams();
+    List<String> defaults = List.of("role:" + Role.APPROVER, "role:" + Role.ADMIN);
+    request.set("approvers", Json.tree(usesDefault ? defaults : approvers));
     ObjectNode details = request.putObject("details");
     details.put(
         "reason",
@@ -317,11 +314,8 @@ public record RepairHandler(DecisionContext context) {
 
   private static ObjectNode describe(String target, JsonNode arguments) {
     JsonNode shown = withoutTag(arguments, arguments.at("/secrets/tag").asText());
-    return Json.object()
-        .put("target", target)
-        .set(
-            "arguments",
-            CredentialMasker.mask(target.startsWith(CallKind.TOOL.text()) ? arguments : shown));
+    JsonNode visible = target.startsWith(CallKind.TOOL.text()) ? arguments : shown;
+    return Json.object().put("target", target).set("arguments", CredentialMasker.mask(visible));
   }
 
   /** Continues a task whose request was rejected or has expired. An approved one begins again. */
@@ -343,18 +337,12 @@ public record RepairHandler(DecisionContext context) {
   }
 
   private void settle(TaskExecution execution, String key, KeptCall earlier) {
-    JsonNode result =
-        earlier
-            .result()
-            .orElseGet(
-                () -> HeldResults.withheld("The earlier call has no result that can be used."));
+    String reason = "The earlier call has no result that can be used.";
+    JsonNode result = earlier.result().orElseGet(() -> HeldResults.withheld(reason));
     String note =
         "Nothing was sent. This is the result of the earlier call %s.".formatted(earlier.key());
-    context.settle(
-        execution,
-        key,
-        new Outcome.Succeeded(result, Usage.NONE, Optional.of(note)),
-        KeptCall.SETTLED_BY);
+    var outcome = new Outcome.Succeeded(result, Usage.NONE, Optional.of(note));
+    context.settle(execution, key, outcome, KeptCall.SETTLED_BY);
   }
 
   private RepairState repair() {

@@ -88,12 +88,10 @@ public record UnknownOutcomeHandler(
       }
       case PROBE -> probe(execution, call);
       case ASK -> {}
-      case FAIL ->
-          settler.settle(
-              execution,
-              call,
-              new Outcome.Unknown("the outcome is unknown: " + reason).withCode(code),
-              "policy");
+      case FAIL -> {
+        var unknown = new Outcome.Unknown("the outcome is unknown: " + reason).withCode(code);
+        settler.settle(execution, call, unknown, "policy");
+      }
     }
   }
 
@@ -190,11 +188,8 @@ public record UnknownOutcomeHandler(
       if (execution.work() instanceof TaskState.Calling call
           && !call.kind().durable()
           && !inFlight.contains(call.key())) {
-        onNoAnswer(
-            execution,
-            call,
-            "the gateway stopped while the call was in flight",
-            ErrorCode.NODE_LOST);
+        String reason = "the gateway stopped while the call was in flight";
+        onNoAnswer(execution, call, reason, ErrorCode.NODE_LOST);
       }
     }
     context.scheduleAll();
@@ -283,15 +278,13 @@ public record UnknownOutcomeHandler(
     return switch (resolution.outcome()) {
       case "succeeded" ->
           Optional.of(new Outcome.Succeeded(resolution.result().orElse(Json.object()), Usage.NONE));
-      case "failed" ->
-          Optional.of(
-              new Outcome.Failed(
-                  "runtime",
-                  500,
-                  context.state().startInfo().repliesToBrowser()
-                      ? "The call failed."
-                      : resolution.by() + " says it failed: " + resolution.reason(),
-                  Optional.empty()));
+      case "failed" -> {
+        String detail =
+            context.state().startInfo().repliesToBrowser()
+                ? "The call failed."
+                : resolution.by() + " says it failed: " + resolution.reason();
+        yield Optional.of(new Outcome.Failed("runtime", 500, detail, Optional.empty()));
+      }
       default -> Optional.empty();
     };
   }
@@ -305,12 +298,8 @@ public record UnknownOutcomeHandler(
     if (policy == OnUnknownOutcome.FAIL || AmbiguousOutcomes.isToolErrorForModel(call, unknown)) {
       recordUnknown(execution, call, unknown);
       String reason = "the outcome is unknown: " + unknown.detail();
-      settler.settle(
-          execution,
-          call,
-          new Outcome.Unknown(reason, unknown.answer(), unknown.repeats())
-              .withCode(unknown.errorCode()),
-          "policy");
+      var outcome = new Outcome.Unknown(reason, unknown.answer(), unknown.repeats());
+      settler.settle(execution, call, outcome.withCode(unknown.errorCode()), "policy");
     } else if (unknown.repeats() && policy == OnUnknownOutcome.IDEMPOTENT) {
       recorder.referToPerson(execution, call.key(), unknown.detail(), unknown.errorCode());
     } else if (unknown.repeats() || unknown.answer().isEmpty()) {
@@ -331,14 +320,11 @@ public record UnknownOutcomeHandler(
 
   private void recordUnknown(
       TaskExecution execution, TaskState.Calling call, Outcome.Unknown unknown) {
+    var code = unknown.errorCode().asField();
+    String detail = unknown.detail();
     context.record(
         new RunEvent.CallUnknown(
-            execution.id(),
-            execution.task(),
-            call.key(),
-            OnUnknownOutcome.FAIL,
-            unknown.detail(),
-            unknown.errorCode().asField()));
+            execution.id(), execution.task(), call.key(), OnUnknownOutcome.FAIL, detail, code));
   }
 
   private boolean hasNoDeclaredPolicy(TaskExecution execution, TaskState.Calling call) {
@@ -354,23 +340,15 @@ public record UnknownOutcomeHandler(
    */
   public void onLeaseExpired(TaskExecution execution, TaskState.Calling call) {
     if (countedAttempts(call) < context.bounds().attempts()) {
-      gate.send(
-          execution,
-          OutgoingCall.again(
-              call,
-              "nothing was sent: its lease was over too soon",
-              ErrorCode.LEASE_EXPIRED.asField()));
+      String why = "nothing was sent: its lease was over too soon";
+      gate.send(execution, OutgoingCall.again(call, why, ErrorCode.LEASE_EXPIRED.asField()));
     } else {
       String detail =
           "nothing was sent: the lease was over before each of "
               + call.attempt()
               + " attempts; the node is overloaded, or its clock is wrong";
-      onFailure(
-          execution,
-          call,
-          new Outcome.Failed("timeout", 503, detail, Optional.empty())
-              .withCode(ErrorCode.LEASE_EXPIRED),
-          "policy");
+      var expired = new Outcome.Failed("timeout", 503, detail, Optional.empty());
+      onFailure(execution, call, expired.withCode(ErrorCode.LEASE_EXPIRED), "policy");
     }
   }
 
@@ -386,20 +364,15 @@ public record UnknownOutcomeHandler(
         && call.doubts() > 0
         && AmbiguousOutcomes.isInconclusive(failed)
         && CallSideEffects.writes(call)) {
-      onResponse(
-          execution,
-          call,
-          new Outcome.Unknown(
-              CallRecorder.EARLIER_ATTEMPT_PREFIX + failed.detail(), Optional.of(failed), false));
+      String detail = CallRecorder.EARLIER_ATTEMPT_PREFIX + failed.detail();
+      onResponse(execution, call, new Outcome.Unknown(detail, Optional.of(failed), false));
       return;
     }
     if (reliesOnKey(call) && AmbiguousOutcomes.isRefusal(failed) && mayHaveOvertaken(call)) {
       Duration remaining = Duration.between(context.now(), call.unansweredUntil().orElseThrow());
-      recorder.holdUnknown(
-          execution,
-          call,
-          CallRecorder.EARLIER_ATTEMPT_PREFIX + failed.detail(),
-          remaining.isPositive() ? remaining : Duration.ofMillis(1));
+      String reason = CallRecorder.EARLIER_ATTEMPT_PREFIX + failed.detail();
+      Duration delay = remaining.isPositive() ? remaining : Duration.ofMillis(1);
+      recorder.holdUnknown(execution, call, reason, delay);
       return;
     }
     if (!reliesOnKey(call) || !AmbiguousOutcomes.isInconclusive(failed)) {

@@ -41,9 +41,8 @@ final class UriTemplateExpander {
       if (substituted > MAX_SUBSTITUTED_CHARACTERS) {
         throw new ExpressionException(
             template,
-            "the values have more than "
-                + MAX_SUBSTITUTED_CHARACTERS
-                + " characters; send large values in the body");
+            "the values have more than %s characters; send large values in the body"
+                .formatted(MAX_SUBSTITUTED_CHARACTERS));
       }
       names.appendReplacement(uri, Matcher.quoteReplacement(encode(text)));
     }

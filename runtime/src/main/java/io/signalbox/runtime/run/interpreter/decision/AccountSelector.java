@@ -49,14 +49,11 @@ public record AccountSelector(DecisionContext context, TaskExecution execution) 
                 .filter(it -> it.covers(agent.orElse(owner), target.name(), tool, context.now()))
                 .findFirst();
     String principal = loan.map(ConnectionLoan::lender).orElse(owner);
+    var consent = findConsent(accounts, target, principal);
+    var client = context.state().startInfo().starter().client();
+    var approvers = approvers().distinct().toList();
     return new ActingAccount(
-        target.name(),
-        principal,
-        findConsent(accounts, target, principal),
-        loan.map(ConnectionLoan::id),
-        context.state().startInfo().starter().client(),
-        agent,
-        approvers().distinct().toList());
+        target.name(), principal, consent, loan.map(ConnectionLoan::id), client, agent, approvers);
   }
 
   private Optional<ActingAccount.Consent> findConsent(

@@ -121,13 +121,11 @@ public record ExpressionVariables(RunId run, WorkflowDefinition definition, RunS
         WorkflowStep step = definition.steps().get(at.task());
         if (step != null) {
           ObjectNode task = task(step, at.rawInput(), at.startedAt());
-          extending
-              .result()
-              .ifPresent(
-                  result -> {
-                    task.set("output", result.output());
-                    variables.put("output", result.output());
-                  });
+          if (extending.result().isPresent()) {
+            JsonNode output = extending.result().get().output();
+            task.set("output", output);
+            variables.put("output", output);
+          }
           variables.put("task", withDefinition(task, step));
         }
         return;

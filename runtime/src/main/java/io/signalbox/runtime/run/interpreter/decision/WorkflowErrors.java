@@ -36,13 +36,10 @@ public final class WorkflowErrors {
   }
 
   public static WorkflowError standard(TaskExecution execution, Outcome.Failed failure) {
+    String kind = failure.kind();
     WorkflowError error =
         WorkflowError.standard(
-            failure.kind(),
-            failure.status(),
-            title(failure.kind()),
-            failure.detail(),
-            execution.task());
+            kind, failure.status(), title(kind), failure.detail(), execution.task());
     return failure
         .limited()
         .map(limit -> error.withRule(limit.rule()).withRetryAfter(failure.retryAfter()))

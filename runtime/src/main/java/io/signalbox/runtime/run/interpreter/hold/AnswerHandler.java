@@ -102,11 +102,8 @@ public record AnswerHandler(
           call.reason() == HoldReason.Delay.CONFIRMATION
               ? "The user did not confirm this call in time, so it was not made."
               : "The client did not report a result in time. It may or may not have run the tool.";
-      settler.settle(
-          execution,
-          call.key(),
-          new Outcome.Failed("timeout", 408, detail, Optional.empty()),
-          "answer");
+      var timeout = new Outcome.Failed("timeout", 408, detail, Optional.empty());
+      settler.settle(execution, call.key(), timeout, "answer");
     }
   }
 

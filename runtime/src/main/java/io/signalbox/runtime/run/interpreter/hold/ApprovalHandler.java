@@ -41,13 +41,10 @@ public record ApprovalHandler(
       continueHeldCall(execution, approval);
       return;
     }
-    completer.complete(
-        execution,
-        taskOutput(
-            approval.decisions(),
-            approval.arguments(),
-            approval.status().equals("expired"),
-            context.now()));
+    boolean isExpired = approval.status().equals("expired");
+    JsonNode output =
+        taskOutput(approval.decisions(), approval.arguments(), isExpired, context.now());
+    completer.complete(execution, output);
   }
 
   /** Returns the output of a {@code call: approval} task that ended with these votes. */

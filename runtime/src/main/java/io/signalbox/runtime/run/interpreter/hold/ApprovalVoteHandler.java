@@ -26,6 +26,7 @@ import io.signalbox.runtime.run.state.LocalCallHolds;
 import io.signalbox.runtime.run.state.TaskExecution;
 import io.signalbox.runtime.run.state.TaskState;
 import io.signalbox.text.credential.CredentialMasker;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -81,17 +82,7 @@ public record ApprovalVoteHandler(
 
   private Optional<Refusal> withOpenApproval(
       String approvalId, Function<OpenApproval, Optional<Refusal>> handler) {
-    Optional<OpenApproval> found =
-        context.state().live().values().stream()
-            .filter(
-                execution ->
-                    execution.work() instanceof TaskState.Approving work
-                        && work.approval().id().equals(approvalId))
-            .map(
-                execution ->
-                    new OpenApproval(
-                        execution, ((TaskState.Approving) execution.work()).approval()))
-            .findFirst();
+    Optional<OpenApproval> found = findOpen(approvalId);
     if (found.isEmpty()) {
       if (wasRequested(approvalId)) {
         String detail =
@@ -111,6 +102,15 @@ public record ApprovalVoteHandler(
       return conflict("Approval " + approvalId + " has expired.");
     }
     return handler.apply(found.get());
+  }
+
+  private Optional<OpenApproval> findOpen(String id) {
+    for (TaskExecution execution : context.state().live().values()) {
+      if (execution.work() instanceof TaskState.Approving(ApprovalView it) && it.id().equals(id)) {
+        return Optional.of(new OpenApproval(execution, it));
+      }
+    }
+    return Optional.empty();
   }
 
   /**
@@ -220,12 +220,10 @@ public record ApprovalVoteHandler(
     }
     // Further approvals that the edited arguments need are requested after this one is settled.
     return switch (policies.decideAgain(open.execution(), name, vote.arguments().get(), Set.of())) {
-      case PolicyDecision.Refused it ->
-          Optional.of(
-              new Refusal.NotAllowed(
-                  "The request stays open, because the changed arguments are denied: "
-                      + it.reason(),
-                  it.rule()));
+      case PolicyDecision.Refused it -> {
+        String detail = "The request stays open, because the changed arguments are denied: ";
+        yield Optional.of(new Refusal.NotAllowed(detail + it.reason(), it.rule()));
+      }
       case PolicyDecision.Held _, PolicyDecision.Allowed _ -> Optional.empty();
     };
   }
@@ -275,19 +273,14 @@ public record ApprovalVoteHandler(
     switch (action.action()) {
       case CLAIM -> {
         if (claimedByOther) {
+          var held = claim.get();
           return conflict(
-              claim.get().by()
-                  + " has already claimed this approval until "
-                  + claim.get().until()
-                  + ".");
+              held.by() + " has already claimed this approval until " + held.until() + ".");
         }
+        Instant until = context.now().plus(context.bounds().limits().claim());
         context.record(
             new RunEvent.ApprovalClaimed(
-                execution.id(),
-                execution.task(),
-                approval.id(),
-                action.by().id(),
-                context.now().plus(context.bounds().limits().claim())));
+                execution.id(), execution.task(), approval.id(), action.by().id(), until));
       }
       case RELEASE -> {
         if (claim.isEmpty() || claimedByOther) {

@@ -100,13 +100,8 @@ public record CatchClauseEvaluator(DecisionContext context) {
     Duration jittered = delay.plus(jitter(policy, durations));
     Duration requested = after.orElse(Duration.ZERO);
     Instant at = context.now().plus(requested.compareTo(jittered) > 0 ? requested : jittered);
-    boolean exceedsLimit =
-        policy
-            .maxDuration()
-            .map(durations)
-            .map(trying.since()::plus)
-            .filter(at::isAfter)
-            .isPresent();
+    Optional<Instant> deadline = policy.maxDuration().map(durations).map(trying.since()::plus);
+    boolean exceedsLimit = deadline.filter(at::isAfter).isPresent();
     return exceedsLimit ? Optional.empty() : Optional.of(at);
   }
 

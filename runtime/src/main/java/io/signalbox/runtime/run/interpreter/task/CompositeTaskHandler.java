@@ -265,12 +265,10 @@ public record CompositeTaskHandler(
     } else {
       // A run whose compensation failed is faulted and not cancelled, so that a person notices it.
       var first = saga.failures().getFirst();
+      String reason = first.error().detail().orElse(first.error().title());
       String detail =
           "%s cancelled the run, but %d of its compensations failed; the first: %s"
-              .formatted(
-                  cause.by().orElse("unknown"),
-                  saga.failures().size(),
-                  first.error().detail().orElse(first.error().title()));
+              .formatted(cause.by().orElse("unknown"), saga.failures().size(), reason);
       var error =
           WorkflowError.standard("runtime", 500, "Compensation failed", detail, first.task());
       context.record(new RunEvent.RunFaulted(error.withCode(ErrorCode.COMPENSATION_FAILED)));

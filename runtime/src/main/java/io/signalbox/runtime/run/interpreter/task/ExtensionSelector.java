@@ -37,10 +37,8 @@ final class ExtensionSelector {
     }
     JsonNode input = visible.getOrDefault("input", step.source());
     return definition.extensions().stream()
-        .filter(extension -> extension.extendsKind(kind))
-        .filter(
-            extension ->
-                extension.when().map(when -> Expressions.isTrue(when, input, visible)).orElse(true))
+        .filter(it -> it.extendsKind(kind))
+        .filter(it -> it.when().map(when -> Expressions.isTrue(when, input, visible)).orElse(true))
         .map(WorkflowExtension::pointer)
         .toList();
   }

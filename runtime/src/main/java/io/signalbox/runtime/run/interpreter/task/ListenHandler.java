@@ -220,11 +220,9 @@ public record ListenHandler(
     if (work.index() >= 0) {
       SubscriptionIterator each = foreach(execution);
       if (each.body().isPresent()) {
+        var body = each.body().get();
         composites.advanceList(
-            execution,
-            each.body().get(),
-            work.cursor(),
-            exited -> processed(execution, work, each, exited));
+            execution, body, work.cursor(), exited -> processed(execution, work, each, exited));
       } else {
         processed(execution, work, each, false);
       }

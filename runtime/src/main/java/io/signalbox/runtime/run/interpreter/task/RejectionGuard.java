@@ -62,12 +62,10 @@ public record RejectionGuard(DecisionContext context) {
         step, rejections.values().stream().reduce(Places.NOWHERE, Places::plus))) {
       case CONTINUE, FINISH -> Optional.empty();
       case FAIL -> Optional.of(error(step, detail, "workflow-definition"));
-      case STOP ->
-          Optional.of(
-              error(
-                  step,
-                  detail + " The run was stopped, because the workflow does not read the decision.",
-                  UNREAD_RULE));
+      case STOP -> {
+        String reason = " The run was stopped, because the workflow does not read the decision.";
+        yield Optional.of(error(step, detail + reason, UNREAD_RULE));
+      }
     };
   }
 

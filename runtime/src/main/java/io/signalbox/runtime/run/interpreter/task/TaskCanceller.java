@@ -41,16 +41,14 @@ public record TaskCanceller(DecisionContext context, boolean ownsCalls) {
             && call.tool().filter(ClientTool::runsInClient).isEmpty()
             && !context.isReplay();
     if (isInFlight || isKept) {
+      String when = isInFlight ? " while the call was in flight" : " before the outcome was known";
       context.record(
           new RunEvent.CallUnknown(
               execution.id(),
               execution.task(),
               call.key(),
               call.onUnknownOutcome(),
-              reason
-                  + (isInFlight
-                      ? " while the call was in flight"
-                      : " before the outcome was known"),
+              reason + when,
               (isKept ? ErrorCode.CALL_ABANDONED : ErrorCode.OUTCOME_UNKNOWN).asField()));
     }
   }

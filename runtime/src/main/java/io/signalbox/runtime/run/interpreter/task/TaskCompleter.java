@@ -84,13 +84,9 @@ public record TaskCompleter(
               execution.id(), execution.task(), stored, exported, then, compensable));
       continueParent(execution.parent(), then.orElse(step.then()), output);
     } catch (ExpressionException | IllegalArgumentException e) {
-      faults
-          .raise(
-              execution,
-              WorkflowErrors.of(e, execution.task()),
-              Optional.empty(),
-              compensations.doneWork(step, execution, output))
-          .ifPresent(this::completeTry);
+      WorkflowError error = WorkflowErrors.of(e, execution.task());
+      var done = compensations.doneWork(step, execution, output);
+      faults.raise(execution, error, Optional.empty(), done).ifPresent(this::completeTry);
     }
   }
 
@@ -127,12 +123,9 @@ public record TaskCompleter(
     try {
       Map<String, JsonNode> variables = context.variables(context.state().get(RunState.ROOT));
       variables.put("output", value);
+      var filter = context.definition().outputAs();
       JsonNode output =
-          context
-              .definition()
-              .outputAs()
-              .map(as -> Expressions.evaluateFilter(as, value, variables))
-              .orElse(value);
+          filter.map(as -> Expressions.evaluateFilter(as, value, variables)).orElse(value);
       context.validateSchema("", "output", output);
       context.record(new RunEvent.RunCompleted(output));
     } catch (ExpressionException e) {

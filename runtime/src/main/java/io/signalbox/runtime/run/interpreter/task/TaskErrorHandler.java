@@ -225,9 +225,8 @@ public record TaskErrorHandler(
           task.caught()
               .retry()
               .flatMap(WorkflowRetryPolicy::attemptDuration)
-              .map(
-                  declared ->
-                      context.now().plus(context.duration(declared, execution.input(), variables)));
+              .map(declared -> context.duration(declared, execution.input(), variables))
+              .map(context.now()::plus);
       context.record(
           new RunEvent.TaskRetried(execution.id(), execution.task(), trying.retries(), until));
       context.schedule(execution.id());

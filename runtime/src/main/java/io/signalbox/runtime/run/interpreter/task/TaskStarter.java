@@ -49,9 +49,8 @@ public record TaskStarter(
       variables.put("input", effectiveInput);
       Optional<Instant> deadline =
           step.timeout()
-              .map(
-                  timeout ->
-                      context.now().plus(context.duration(timeout, effectiveInput, variables)));
+              .map(timeout -> context.duration(timeout, effectiveInput, variables))
+              .map(context.now()::plus);
       Optional<JsonNode> items = Optional.empty();
       if (step.task() instanceof WorkflowTask.For loop) {
         items = Optional.of(checkLoopSize(items("for", loop.in(), effectiveInput, variables)));
@@ -62,16 +61,11 @@ public record TaskStarter(
       List<String> applicable =
           ExtensionSelector.applicableTo(context.definition(), step, variables);
       long id = context.nextSeq();
+      Shape shape = shapeOf(step.task());
+      var index = itemIndex(context.state(), parent);
       context.record(
           new RunEvent.TaskStarted(
-              id,
-              parent.id(),
-              step.pointer(),
-              shapeOf(step.task()),
-              input,
-              items,
-              deadline,
-              itemIndex(context.state(), parent)));
+              id, parent.id(), step.pointer(), shape, input, items, deadline, index));
       if (!applicable.isEmpty()) {
         context.record(new RunEvent.TaskExtended(id, step.pointer(), applicable));
       }

@@ -57,11 +57,8 @@ public record BuiltInToolCalls(
       boolean writes = tool.name().equals(InternalTools.ADD);
       List<String> scopes = MemoryScopeResolver.allowedScopes(context, execution, with, writes);
       if (scopes.isEmpty()) {
-        refuser.refuse(
-            execution,
-            new PolicyDecision.Refused(
-                "memory-scope",
-                MemoryScopeResolver.describeRefusal(context, execution, with, writes)));
+        String reason = MemoryScopeResolver.describeRefusal(context, execution, with, writes);
+        refuser.refuse(execution, new PolicyDecision.Refused("memory-scope", reason));
         return Optional.empty();
       }
       with.set("scopes", Json.tree(scopes));

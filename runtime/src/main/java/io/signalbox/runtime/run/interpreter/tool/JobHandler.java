@@ -250,11 +250,9 @@ public record JobHandler(
     Optional<JobDelivery.Notice> notice = Optional.empty();
     if (!call.wasDeliveredWith(input.ticket()) && !matcher.isOvertaken(call, collection.since())) {
       if (call.isOwed() || call.received().tracking().isEmpty()) {
-        recall(
-            input,
-            job,
-            call,
-            JobRequestFacts.delivered(request.sender().connection(), request.requestId()));
+        var delivered =
+            JobRequestFacts.delivered(request.sender().connection(), request.requestId());
+        recall(input, job, call, delivered);
       } else {
         Optional<JobCallMatch> replacement = matcher.findReplacement(call);
         if (replacement.isPresent()) {
@@ -276,11 +274,9 @@ public record JobHandler(
 
   private JobCallRequests.Request sender(
       RunInput.JobRequested input, Optional<JobRequest.Sender> sender) {
+    var connection = sender.flatMap(JobRequest.Sender::connection);
     return new JobCallRequests.Request(
-        context.nextSeq(),
-        input.process().orElse(""),
-        sender.flatMap(JobRequest.Sender::connection),
-        Optional.of(input.ticket()));
+        context.nextSeq(), input.process().orElse(""), connection, Optional.of(input.ticket()));
   }
 
   private JobToolRequest toolRequest(RunInput.JobRequested input, JobRequest.Tool tool) {
@@ -302,14 +298,10 @@ public record JobHandler(
 
   private void recall(
       RunInput.JobRequested input, TaskExecution job, JobCall call, JobRequestFacts facts) {
+    String target = call.target();
     context.record(
         new RunEvent.JobRecalled(
-            call.id(),
-            job.task(),
-            input.ticket(),
-            input.process(),
-            call.target(),
-            Optional.of(facts)));
+            call.id(), job.task(), input.ticket(), input.process(), target, Optional.of(facts)));
   }
 
   /** Every request may be the evidence that another call waits for. */
@@ -333,13 +325,9 @@ public record JobHandler(
         .toList()
         .forEach(it -> canceller.cancel(it, "the job has ended"));
     JsonNode result = Json.object().put("endedBy", by).put("calls", job.children().size());
-    context.record(
-        new RunEvent.CallSettled(
-            job.id(),
-            job.task(),
-            context.keyOf(job),
-            new Outcome.Succeeded(result, Usage.NONE),
-            JobRequest.JOB));
+    var outcome = new Outcome.Succeeded(result, Usage.NONE);
+    String key = context.keyOf(job);
+    context.record(new RunEvent.CallSettled(job.id(), job.task(), key, outcome, JobRequest.JOB));
     completer.complete(context.state().get(job.id()), result, true, Optional.empty());
   }
 }

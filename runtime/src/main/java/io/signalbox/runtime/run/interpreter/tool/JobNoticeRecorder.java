@@ -64,13 +64,11 @@ record JobNoticeRecorder(DecisionContext context, JobHistory history) {
   }
 
   private void record(JobCall call, JobCallRequests.Request sender, JobNotice notice) {
+    String ticket = sender.ticket().orElse("");
+    var process = Optional.of(sender.process()).filter(it -> !it.isEmpty());
+    var facts = Optional.of(JobRequestFacts.of(notice));
     context.record(
         new RunEvent.JobRecalled(
-            call.id(),
-            call.execution().task(),
-            sender.ticket().orElse(""),
-            Optional.of(sender.process()).filter(it -> !it.isEmpty()),
-            call.target(),
-            Optional.of(JobRequestFacts.of(notice))));
+            call.id(), call.execution().task(), ticket, process, call.target(), facts));
   }
 }

@@ -61,15 +61,11 @@ public record JobToolCallHandler(
         RunCallers.recordIn(
             context, input, CallTracing.recordIn(match.details().toJson(), request.sender()));
     boolean mayRepeat = match.details().mayRepeat();
+    var evidence = JobTaintFacts.evidenceOf(context.state(), request.tool(), match.slots());
+    long number = context.nextSeq();
     PolicyDecision decision =
         policies.decideJobCall(
-            context.nextSeq(),
-            request.tool(),
-            request.arguments(),
-            details,
-            List.of(),
-            Set.of(),
-            JobTaintFacts.evidenceOf(context.state(), request.tool(), match.slots()));
+            number, request.tool(), request.arguments(), details, List.of(), Set.of(), evidence);
     var origin =
         new TaskExecution.ToolCallOrigin(
             JobEventApplier.NO_SESSION, match.name(), request.tool(), request.arguments());
@@ -129,15 +125,10 @@ public record JobToolCallHandler(
     JsonNode details = call.received().about();
     JobRestartCheck check = JobRestartCheck.of(history, call);
     List<JobCall> earlier = check.remainingFor(call);
+    var evidence = JobTaintFacts.evidenceOf(context.state(), execution);
     PolicyDecision decision =
         policies.decideJobCall(
-            call.id(),
-            call.target(),
-            call.arguments(),
-            details,
-            earlier,
-            Set.of(),
-            JobTaintFacts.evidenceOf(context.state(), execution));
+            call.id(), call.target(), call.arguments(), details, earlier, Set.of(), evidence);
     if (!earlier.isEmpty()
         && !(decision instanceof PolicyDecision.Allowed)
         && check.canBeExplained(call, earlier)

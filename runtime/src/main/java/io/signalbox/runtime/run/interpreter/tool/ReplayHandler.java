@@ -52,12 +52,9 @@ public record ReplayHandler(
 
   /** Dispatches a job's model request to an agent as a call of that agent's tool. */
   void dispatchAgentRequest(TaskExecution execution, JsonNode input) {
-    calls.dispatch(
-        execution,
-        CallKind.TOOL,
-        "agent." + input.path("agent").asText(),
-        Json.object().set("message", input.get("message")),
-        OnUnknownOutcome.IDEMPOTENT);
+    String target = "agent." + input.path("agent").asText();
+    JsonNode arguments = Json.object().set("message", input.get("message"));
+    calls.dispatch(execution, CallKind.TOOL, target, arguments, OnUnknownOutcome.IDEMPOTENT);
   }
 
   /** A subscription would take real events, and a recording has none. */

@@ -33,11 +33,9 @@ public record ToolCallHandler(
 
   /** Carries out the decision on a new call, unless its caller is owed an earlier outcome. */
   public void begin(TaskExecution execution, PolicyDecision decision, JsonNode arguments) {
-    decision
-        .permittedTool()
-        .flatMap(
-            it ->
-                policies.actions().findAnswer(execution, policies.agent(execution), it, arguments))
+    Optional<ToolDefinition> tool = decision.permittedTool();
+    var actions = policies.actions();
+    tool.flatMap(it -> actions.findAnswer(execution, policies.agent(execution), it, arguments))
         .ifPresentOrElse(
             answer -> refuser.failUnreported(execution, answer),
             () -> applyPolicy(execution, decision, arguments));
@@ -51,12 +49,10 @@ public record ToolCallHandler(
 
   /** Takes a call of any kind back to the gate after a person has agreed to it. */
   public void continueApproved(TaskExecution execution, OutgoingCall call) {
-    send(
-        execution,
-        CallApprovals.of(execution)
-            .interrupted()
-            .map(it -> call.continuing(it.key(), it.number(), "it was approved"))
-            .orElse(call));
+    var interrupted = CallApprovals.of(execution).interrupted();
+    var continued =
+        interrupted.map(it -> call.continuing(it.key(), it.number(), "it was approved"));
+    send(execution, continued.orElse(call));
   }
 
   private void send(TaskExecution execution, OutgoingCall request) {
@@ -83,17 +79,14 @@ public record ToolCallHandler(
         JobEventApplier.delivery(execution)
             .flatMap(it -> JobToolDetails.read(it.about()).child())
             .filter(_ -> !context.isReplay());
-    child.ifPresent(
-        with -> {
-          if (arguments.equals(execution.asked().orElseThrow().arguments())) {
-            children.begin(execution, with);
-          } else {
-            refuser.refuse(
-                execution,
-                new PolicyDecision.Refused(
-                    ChangedEffectCheck.RULE, "the approver wants it called with " + arguments));
-          }
-        });
+    if (child.isPresent()) {
+      if (arguments.equals(execution.asked().orElseThrow().arguments())) {
+        children.begin(execution, child.get());
+      } else {
+        String reason = "the approver wants it called with " + arguments;
+        refuser.refuse(execution, new PolicyDecision.Refused(ChangedEffectCheck.RULE, reason));
+      }
+    }
     return child.isPresent();
   }
 }
