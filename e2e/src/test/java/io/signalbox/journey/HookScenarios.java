@@ -103,12 +103,29 @@ record HookScenarios(LiveGateway gateway, Client admin) {
     other.get(path).problem(404);
     other.send("DELETE", path, "").problem(404);
 
+    // An administrator's event keeps its ID, as a delivery does.
+    String event =
+        "{\"specversion\": \"1.0\", \"id\": \"9\", \"type\": \"t\", \"source\": \"urn:signalbox:hook:shop\"}";
+    for (Client sender : List.of(other, admin)) {
+      for (int fresh : List.of(1, 0)) {
+        var receipt =
+            sender.send(
+                "POST", "/v1/events", event, "Content-Type", "application/cloudevents+json");
+        assertThat(receipt.expect(202).json().path("fresh").asInt()).isEqualTo(fresh);
+      }
+    }
+
     deliver(own, "1", "star").expect(202);
     lead.put("/v1/secrets/" + own, "{value: rotated}").expect(201);
     deliver(own, "2", "star").problem(401);
     lead.put("/v1/secrets/" + own, "{value: 'whsec_?'}").expect(201);
     assertThat(lead.get(path).json().path("notice").asText()).contains("Base64");
-    lead.send("DELETE", "/v1/secrets/" + own, "").problem(409);
+    assertThat(
+            lead.send("DELETE", "/v1/secrets/" + own, "")
+                .problem(409)
+                .at("/usedBy/0/name")
+                .asText())
+        .isEqualTo(own);
     lead.send("DELETE", "/v1/secrets/" + own + "?confirm=true", "").expect(200);
     deliver(own, "2", "star").problem(503);
     assertThat(lead.get(path).json().path("notice").asText()).contains("is not configured");

@@ -152,4 +152,52 @@ interface ReferenceScenarios {
     }
     assertThat(admin().get("/v1/runs?q=ask-model").json().path("items")).isEmpty();
   }
+
+  @Test
+  default void anMcpServerIsAUserOfItsSecret() throws Exception {
+    try (var outside = RecordingService.open()) {
+      admin().put("/v1/secrets/wiki-key", "{value: hunter22}").expect(201);
+      admin()
+          .put(
+              "/v1/mcp-servers/wiki",
+              "{transport: http, url: '%s/mcp', authentication: {bearer: {use: wiki-key}}}"
+                  .formatted(outside.url()));
+      assertThat(
+              admin()
+                  .get("/v1/references?kind=secret&name=wiki-key")
+                  .json()
+                  .at("/items/0/name")
+                  .asText())
+          .isEqualTo("wiki");
+      assertThat(
+              admin()
+                  .send("DELETE", "/v1/secrets/wiki-key", "")
+                  .expect(204)
+                  .header("Signalbox-Used-By"))
+          .contains("wiki");
+      admin().send("DELETE", "/v1/mcp-servers/wiki", "").expect(204);
+    }
+    assertThat(
+            admin()
+                .put("/v1/roles/prompter", "{permissions: ['tool:wiki.get-prompt:call']}")
+                .expect(201)
+                .json()
+                .get("warnings"))
+        .isNull();
+  }
+
+  @Test
+  default void aModelShowsWhatItsProviderDeclares() throws Exception {
+    try (var outside = RecordingService.open()) {
+      String provider =
+          "{kind: openai, baseUrl: '%s', prices: {m: {input: 1, output: 1}}, modelInfo: {m: %s}}";
+      admin().put("/v1/providers/told", provider.formatted(outside.url(), "1")).problem(422);
+      admin()
+          .put("/v1/providers/told", provider.formatted(outside.url(), "{max_input_tokens: 32123}"))
+          .expect(201);
+      assertThat(admin().get("/v1/model/info").json().findValuesAsText("max_input_tokens"))
+          .contains("32123");
+      admin().send("DELETE", "/v1/providers/told", "").expect(204);
+    }
+  }
 }

@@ -89,7 +89,7 @@ class UpstreamAuthenticationJourney {
     storeClient(kind, "/token", Map.of("secret", "right-secret"));
     store(kind + "-tls", pem(signer), "https://localhost");
     assertThat(assertServed(call)).containsAnyOf("may be sent only to", "judge");
-    // The graph of references has no MCP servers.
+    // An MCP server does not prevent a deletion.
     if (!kind.equals("mcp")) {
       admin.send("DELETE", "/v1/secrets/" + kind + "-tls", "").expect(409);
     }

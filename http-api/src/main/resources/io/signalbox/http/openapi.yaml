@@ -5007,6 +5007,7 @@ components:
           properties: {tenant: {type: string}, clientId: {type: string}, clientSecret: {type: string}, authority: {type: string}, scope: {type: string}}
         identity: {type: string, enum: [cloud, caller], description: "With `cloud`, the provider uses the gateway's own cloud identity, if the operator allows the tenant to do so. With `caller`, it uses each caller's own key or subscription."}
         models: {type: object, description: "The model behind each ARN or deployment, for its price and its abilities.", additionalProperties: {type: string}}
+        modelInfo: {type: object, description: "The fields that `GET /v1/model/info` shows for each model, such as `mode` and `supports_vision`.", additionalProperties: {type: object, additionalProperties: true}}
         apis: {type: array, description: The APIs that the server speaks. The default is those of the kind., items: {type: string, enum: [chat, responses, anthropic, gemini, bedrock, ollama]}}
         prices: {type: object, description: "The prices by the provider's name for a model, or by `*` for all its models.", additionalProperties: {$ref: "#/components/schemas/ProviderPrice"}}
         digest: {type: string}

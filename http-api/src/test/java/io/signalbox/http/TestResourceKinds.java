@@ -1,5 +1,6 @@
 package io.signalbox.http;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.http.rest.ResourceKindRegistry;
 import io.signalbox.protocol.connection.ConnectionDirectory;
 import io.signalbox.protocol.guardrail.DetectorCatalog;
@@ -21,6 +22,11 @@ public final class TestResourceKinds {
       new ModelDirectory() {
         @Override
         public Optional<ModelFacts.Abilities> findAbilities(String tenant, String model) {
+          return Optional.empty();
+        }
+
+        @Override
+        public Optional<JsonNode> findModelInfo(String tenant, String model) {
           return Optional.empty();
         }
 

@@ -269,7 +269,17 @@ final class DeploymentImporter {
           }
         }
       }
+      List<Setting> abilities =
+          deployment.entry().get("model_info").children().stream()
+              .filter(it -> it.name().matches("mode|supports_\\w+|max_(input_|output_)?tokens"))
+              .filter(it -> it.isSet() && it.value().isValueNode() && it.variable().isEmpty())
+              .toList();
+      ObjectNode declared = CliJson.object();
+      abilities.forEach(it -> declared.set(it.name(), it.value()));
       return () -> {
+        if (!declared.isEmpty()) {
+          put(called, "modelInfo", declared, abilities);
+        }
         if (!price.isEmpty()) {
           put(called, "prices", price, List.copyOf(parts.values()));
         }

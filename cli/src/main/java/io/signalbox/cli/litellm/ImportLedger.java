@@ -51,7 +51,9 @@ final class ImportLedger {
           new Hint(
               "environment_variables",
               "The import reads addresses from these variables. Set those that hold secrets before you run apply."),
-          new Hint("mode|supports_\\w+", "Signalbox needs no declaration of what a model can do."),
+          new Hint("mode|supports_\\w+", "Declare this in the provider's modelInfo."),
+          new Hint("ssl_verify", "Name your authority's file in SIGNALBOX_OUTBOUND_CA_FILE."),
+          new Hint("ssl_certificate", "Store it as a secret. Give providers tls: {use: SECRET}."),
           new Hint(
               "(request_)?timeout",
               "A route has one timeout, which comes from the most specific setting."),

@@ -14,7 +14,7 @@ record McpServerImporter(ImportLedger ledger, SecretImporter secrets) {
   private static final String KNOWN_FIELDS =
       "url|transport|command|args|env|description|alias|server_id|auth_type|auth_value|timeout"
           + "|authentication_token|static_headers|(dis)?allowed_tools|access_groups|allow_all_keys"
-          + "|spec_version|mcp_info|instructions";
+          + "|spec_version|mcp_info|instructions|oauth2_flow|client_(id|secret)|token_url|scopes";
 
   /**
    * An imported server.
@@ -64,7 +64,11 @@ record McpServerImporter(ImportLedger ledger, SecretImporter secrets) {
     }
     List.of("alias", "transport", "description", "timeout", "server_id", "disallowed_tools")
         .forEach(it -> entry.get(it).copyTo(resource));
-    List.of("allowed_tools", "access_groups", "allow_all_keys")
+    if (!written.equals(key)) {
+      entry.get("alias").change("Clients must use /%s/mcp, not /%s/mcp.".formatted(alias, key));
+    }
+    entry.get("access_groups").change("A group selects keys' tools, but has no /GROUP/mcp.");
+    List.of("allowed_tools", "allow_all_keys")
         .forEach(it -> entry.get(it).change("This selects only the tools of imported keys."));
     return new ImportedServer(
         name,
@@ -97,10 +101,14 @@ record McpServerImporter(ImportLedger ledger, SecretImporter secrets) {
     if (scheme.equals("none")) {
       return;
     }
+    if (scheme.equals("oauth2")) {
+      spec.putObject("authentication").putObject("oauth2").put("use", addOAuthSecret(entry));
+      return;
+    }
     Setting value = entry.get("authentication_token").or(entry.get("auth_value"));
     type.require(
         value.isSet() && scheme.matches("bearer_token|api_key|authorization"),
-        "must be bearer_token, api_key or authorization, with a value. Define this mcp-server yourself");
+        "must be oauth2, or bearer_token, api_key or authorization, with a value. Define this mcp-server yourself");
     String secret = secrets.of(value, "MCP_TOKEN");
     if (scheme.equals("bearer_token")) {
       spec.putObject("authentication").putObject("bearer").put("use", secret);
@@ -108,6 +116,24 @@ record McpServerImporter(ImportLedger ledger, SecretImporter secrets) {
       spec.withObjectProperty("secrets")
           .put(scheme.equals("api_key") ? "X-API-Key" : "Authorization", secret);
     }
+  }
+
+  /** One secret holds the whole client, so the report shows the value to put together. */
+  private String addOAuthSecret(Setting entry) {
+    entry.require(
+        entry.cell("oauth2_flow").equals("client_credentials"),
+        "needs oauth2_flow: client_credentials for authentication.oauth2. If each person signs in, define this mcp-server with authentication.user");
+    String variable =
+        "IMPORTED_OAUTH_" + entry.name().replaceAll("\\W", "_").toUpperCase(Locale.ROOT);
+    String url = plainText(entry.get("token_url"), variable);
+    ObjectNode value = CliJson.object().put("grant", "client_credentials").put("authority", url);
+    value.putObject("endpoints").put("token", url);
+    value.putObject("client").put("id", "CLIENT_ID").put("secret", "CLIENT_SECRET");
+    entry.get("scopes").texts().forEach(it -> value.withArray("scopes").add(it));
+    List.of("oauth2_flow", "scopes", "client_id").forEach(it -> entry.get(it).copyTo(variable));
+    entry.get("auth_type").change("Set the environment variable " + variable + " to " + value);
+    entry.get("client_secret").change("Put this value and client_id into " + variable + ".");
+    return secrets.of(entry.absent(), variable);
   }
 
   private void addValues(Setting values, ObjectNode spec, String field, String resource) {

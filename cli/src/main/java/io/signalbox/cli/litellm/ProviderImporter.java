@@ -88,7 +88,7 @@ final class ProviderImporter {
     for (Map.Entry<KindAndName, ObjectNode> other : ledger.resources().entrySet()) {
       if (other.getKey().kind().equals(KIND)) {
         ObjectNode connection = CliJson.object().setAll(other.getValue());
-        if (connection.without(List.of("prices", "models")).equals(spec)) {
+        if (connection.without(List.of("prices", "models", "modelInfo")).equals(spec)) {
           return other;
         }
       }

@@ -249,4 +249,15 @@ class LiteLlmImportTest extends ImportFixture {
     assertThat(read(models + "litellm_settings: {max_budget: 5}").unpricedModels())
         .containsExactly("imported-ollama/c", "imported-openai-2/*");
   }
+
+  @Test
+  void aModelKeepsItsDeclaredAbilities() throws Exception {
+    String info = "{supports_vision: true, mode: chat, max_input_tokens: 32000}";
+    LiteLlmImport result =
+        read(
+            "model_list: [{model_name: a, litellm_params: {model: openai/m}, model_info: "
+                + info
+                + "}]");
+    assertYaml(spec(result, "provider", "imported-openai").at("/modelInfo/m"), info);
+  }
 }

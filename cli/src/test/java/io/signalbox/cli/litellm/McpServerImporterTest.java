@@ -92,4 +92,23 @@ class McpServerImporterTest extends ImportFixture {
                 .collect(Collectors.joining(" ")))
         .isEqualTo(tools);
   }
+
+  @Test
+  void aCompanyNetworksSettingsAreImportedOrExplained() throws Exception {
+    LiteLlmImport result =
+        read(
+            """
+    litellm_settings: {ssl_verify: ca.crt, ssl_certificate: own.pem}
+    mcp_servers:
+      erp: {url: "https://a.example/mcp", alias: books, auth_type: oauth2, oauth2_flow: client_credentials, client_id: a, client_secret: hunter2, token_url: "https://idp.example/token", scopes: [a]}
+      own: {url: "https://a.example/mcp", auth_type: oauth2}
+    """);
+    assertYaml(
+        spec(result, "mcp-server", "books").path("authentication"),
+        "{oauth2: {use: imported_oauth_erp}}");
+    assertThat(paths(result, Status.SKIPPED)).hasSize(3).contains("/mcp_servers/own");
+    assertThat(result.toString())
+        .doesNotContain("hunter2")
+        .contains("https://idp.example/token", "OUTBOUND_CA_FILE", "tls: {use", "not /erp/mcp");
+  }
 }

@@ -1,12 +1,17 @@
 package io.signalbox.openapi;
 
 import io.signalbox.agents.tool.ToolSettings;
+import io.signalbox.agents.tool.auth.OAuthTokenCache;
+import io.signalbox.agents.tool.auth.UpstreamAuthorizer;
 import io.signalbox.agents.tool.http.DocumentFetcher;
 import io.signalbox.agents.tool.http.RequestAuthorization;
+import io.signalbox.agents.tool.secrets.SecretMasker;
+import io.signalbox.agents.tool.secrets.SecretStore;
 import io.signalbox.agents.tool.support.CallException;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.ValidationError;
+import io.signalbox.protocol.connection.UpstreamAccess;
 import io.signalbox.protocol.outage.NodeClock;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.support.concurrent.ComputePool;
@@ -39,16 +44,20 @@ public final class OpenApiDocumentImporter {
   }
 
   /** Downloads a document under the egress rules. */
-  String download(URI address) {
+  String download(URI address, String tenant, UpstreamAccess access) {
+    var secrets = new SecretStore(tools.secrets(), NodeClock.SOURCE);
+    RequestAuthorization authorization = RequestAuthorization.NONE;
     try (var transport = tools.openTransport()) {
       var scope = transport.scope(TIME_LIMIT).withMaxBytes(maxBytes);
-      var bytes =
-          DocumentFetcher.get(scope, address, RequestAuthorization.NONE, "the OpenAPI document");
+      var tokens = new OAuthTokenCache(tools.tokens());
+      authorization = new UpstreamAuthorizer(transport, secrets, tokens).authorize(tenant, access);
+      var bytes = DocumentFetcher.get(scope, address, authorization, "the OpenAPI document");
       boolean isUtf16 = bytes.size() > 1 && (bytes.apply(0) & 0xFE) == 0xFE;
       var decoder = (isUtf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8).newDecoder();
       return decoder.decode(bytes.asByteBuffer()).toString();
     } catch (CallException e) {
-      throw refusal("/url", e);
+      var masker = authorization.addTo(SecretMasker.empty(secrets));
+      throw refusal("/url", new CallException(masker.mask(e.outcome())));
     } catch (CharacterCodingException _) {
       throw refusal("/url", OpenApiDocument.unusable("it is not text in UTF-8 or UTF-16"));
     }

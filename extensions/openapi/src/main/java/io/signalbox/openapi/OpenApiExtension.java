@@ -188,17 +188,13 @@ public final class OpenApiExtension implements Extension {
       var endpoint = call.arguments().at("/document/endpoint");
       var access = UpstreamAccess.of(endpoint);
       var tenant = call.run().tenant();
-      return documents.operation(
-          masker.containsMarker(endpoint) || access.authentication().isPresent()
-              ? http.boundBy(masker)
-              : http,
-          parseAddress(
-              masker.resolveAddress(
-                  (endpoint.isTextual() ? endpoint : endpoint.path("uri")).asText())),
-          tenant,
-          access.toString(),
-          authorizations.resolveEndpoint(endpoint, tenant, masker),
-          call.arguments().path("operationId").asText());
+      boolean sendsSecret = masker.containsMarker(endpoint) || access.authentication().isPresent();
+      var scope = sendsSecret ? http.boundBy(masker) : http;
+      String written = (endpoint.isTextual() ? endpoint : endpoint.path("uri")).asText();
+      URI address = parseAddress(masker.resolveAddress(written));
+      var authorization = authorizations.resolveEndpoint(endpoint, tenant, masker);
+      String id = call.arguments().path("operationId").asText();
+      return documents.operation(scope, address, tenant, access.toString(), authorization, id);
     }
 
     private static URI parseAddress(String text) throws CallException {

@@ -13,6 +13,8 @@ import io.signalbox.protocol.ValidationError;
 import io.signalbox.protocol.access.SimilarNames;
 import io.signalbox.protocol.account.UserAuthentication;
 import io.signalbox.protocol.catalog.Catalog;
+import io.signalbox.protocol.connection.SecretOrigins;
+import io.signalbox.protocol.connection.UpstreamAccess;
 import io.signalbox.protocol.mcp.McpToolNames;
 import io.signalbox.protocol.openapi.OpenApiService;
 import io.signalbox.protocol.openapi.OpenApiToolRule;
@@ -40,6 +42,7 @@ import java.util.Set;
  */
 record OpenApiImport(
     OpenApiDocumentImporter importer,
+    String tenant,
     OpenApiService service,
     JsonNode request,
     Optional<Catalog.PinnedService> pinned) {
@@ -85,9 +88,8 @@ record OpenApiImport(
     baseUrl(imported).ifPresent(it -> json.put("baseUrl", it));
     imported.baseUrl().ifPresent(it -> json.put("serverUrl", it));
     Set<String> chosen = new HashSet<>(service.operations());
-    if (chosen.isEmpty()) {
-      pinned.ifPresent(
-          it -> it.resource().body().path("operations").forEach(id -> chosen.add(id.asText())));
+    if (chosen.isEmpty() && pinned.isPresent()) {
+      pinned.get().resource().body().path("operations").forEach(id -> chosen.add(id.asText()));
     }
     ArrayNode operations = json.putArray("operations");
     imported.operations().forEach(it -> operations.add(toJson(it, chosen.contains(it.id()))));
@@ -128,17 +130,27 @@ record OpenApiImport(
       return pinned.get().document();
     }
     String url = service.url().orElseThrow(() -> invalid("document", "or url is required"));
-    return TextNode.valueOf(importer.download(URI.create(url)));
+    URI address = URI.create(url);
+    // A document is often published elsewhere, and that host must not get the service's token.
+    var origin =
+        service.baseUrl().or(() -> stored("baseUrl")).map(URI::create).map(SecretOrigins::of);
+    boolean isOwn = origin.equals(Optional.of(SecretOrigins.of(address)));
+    var access = isOwn ? service.access() : UpstreamAccess.NONE;
+    try {
+      return TextNode.valueOf(importer.download(address, tenant, access));
+    } catch (RefusalException e) {
+      String hint = "is required to download with authentication or tls. " + e.getMessage();
+      throw origin.isEmpty() && !service.access().secrets().isEmpty()
+          ? invalid("baseUrl", hint)
+          : e;
+    }
   }
 
   private ImportedDocument read(JsonNode document) {
     // The authentication decides where the credential goes, whatever the document says.
-    var placement =
-        service
-            .access()
-            .authentication()
-            .map(UserAuthentication::of)
-            .map(it -> it.map(UserAuthentication::placement).orElse(CredentialPlacement.BEARER));
+    var policy = service.access().authentication();
+    var ofUser = policy.flatMap(UserAuthentication::of).map(UserAuthentication::placement);
+    var placement = policy.map(_ -> ofUser.orElse(CredentialPlacement.BEARER));
     return importer.read(
         text(document), service.url().map(URI::create), placement.or(service::placement));
   }

@@ -101,8 +101,9 @@ public record OpenApiServiceKind(OpenApiDocumentImporter importer, SecretUseChec
     secrets.require(context.call(), spec.service().secret().stream().toList());
     secrets.require(context.call(), spec.service().access().secrets());
     spec.service().access().requireSupport(context.formatLevel());
+    var pinned = findPinned(context, name);
     OpenApiImport.Prepared it =
-        new OpenApiImport(importer, spec.service(), spec.source(), findPinned(context, name))
+        new OpenApiImport(importer, context.tenant(), spec.service(), spec.source(), pinned)
             .prepare();
     ConnectionTarget.of(it.tools().getFirst())
         .ifPresent(target -> UserAuthenticationCheck.require(context, secrets, target));
@@ -148,7 +149,9 @@ public record OpenApiServiceKind(OpenApiDocumentImporter importer, SecretUseChec
     OpenApiService service = readService(name.orElse("service"), fields);
     fields.validate();
     Optional<PinnedService> pinned = name.flatMap(it -> findPinned(context, it));
-    return ApiResponse.ok(new OpenApiImport(importer, service, body, pinned).preview());
+    secrets.require(context.call(), service.access().secrets());
+    return ApiResponse.ok(
+        new OpenApiImport(importer, context.tenant(), service, body, pinned).preview());
   }
 
   private static Optional<PinnedService> findPinned(ResourceContext context, String name) {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.signalbox.agents.tool.StubHttpService;
 import io.signalbox.agents.tool.ToolExecutionHarness;
 import io.signalbox.openapi.OpenApiImport.OpenApiChanges;
+import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.connection.UpstreamAccess;
 import io.signalbox.protocol.openapi.OpenApiService;
@@ -303,5 +304,47 @@ final class OpenApiImportTest {
           .endsWith("Install the extension openapi.");
       assertThat(bare.probe(tool, "{}")).isInstanceOf(Outcome.Unknown.class);
     }
+  }
+
+  @Test
+  void onlyTheServicesOwnOriginGetsItsCredentialForTheDocument() {
+    assertThatThrownBy(() -> download(Optional.of(shop.url() + "/v2")))
+        .hasMessageContaining("502")
+        .hasMessageNotContaining("the-token");
+    assertThat(shop.received().getLast().header("Authorization")).contains("Bearer the-token");
+    for (var other : List.of(Optional.of("https://shop.example"), Optional.<String>empty())) {
+      assertThatThrownBy(() -> download(other))
+          .hasMessageContaining(other.isEmpty() ? "baseUrl" : "502");
+      assertThat("" + shop.received().getLast().header("Authorization"))
+          .doesNotContain("the-token");
+    }
+  }
+
+  private void download(Optional<String> baseUrl) {
+    var settings =
+        ToolExecutionHarness.settings("secrets.values.shop = the-token", Optional.empty());
+    var access =
+        new UpstreamAccess(
+            Optional.of(Json.tree(Map.of("bearer", Map.of("use", "shop")))), Optional.empty());
+    var service =
+        new OpenApiService(
+            "shop",
+            Optional.empty(),
+            Optional.of(shop.url() + "/broken"),
+            baseUrl,
+            List.of(),
+            Optional.empty(),
+            Optional.empty(),
+            "shop.",
+            Duration.ofSeconds(20),
+            Map.of(),
+            access);
+    new OpenApiImport(
+            new OpenApiDocumentImporter(1 << 20, settings),
+            "acme",
+            service,
+            Json.object(),
+            Optional.empty())
+        .preview();
   }
 }

@@ -8,6 +8,7 @@ import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.core.RequestBodyReader;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.event.CloudEvent;
+import io.signalbox.protocol.event.EventAudience;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Map;
@@ -52,7 +53,7 @@ final class WebhookEventMapper {
     JsonNode payload = call.json();
     String type = text(payload.path("type")).orElse("webhook." + hook);
     String id = requiredHeader(call, "webhook-id");
-    return event(id, "urn:signalbox:hook:" + hook, type, Optional.empty(), now, payload);
+    return event(id, EventAudience.HOOK_SOURCE + hook, type, Optional.empty(), now, payload);
   }
 
   /**

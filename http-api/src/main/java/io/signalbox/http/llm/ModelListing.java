@@ -36,21 +36,14 @@ import java.util.stream.Stream;
  */
 record ModelListing(ModuleClients modules, ModelAuthorizer authorizer) {
   private static final Map<String, String> LITELLM_FIELDS =
-      ImmutableMap.of(
-          "max_tokens",
-          "/max_tokens",
-          "max_input_tokens",
-          "/max_input_tokens",
-          "max_output_tokens",
-          "/max_tokens",
-          "input_cost_per_token",
-          "/pricing/input",
-          "output_cost_per_token",
-          "/pricing/output",
-          "cache_read_input_token_cost",
-          "/pricing/cachedInput",
-          "cache_creation_input_token_cost",
-          "/pricing/cacheWrite");
+      ImmutableMap.ofEntries(
+          Map.entry("max_tokens", "/max_tokens"),
+          Map.entry("max_input_tokens", "/max_input_tokens"),
+          Map.entry("max_output_tokens", "/max_tokens"),
+          Map.entry("input_cost_per_token", "/pricing/input"),
+          Map.entry("output_cost_per_token", "/pricing/output"),
+          Map.entry("cache_read_input_token_cost", "/pricing/cachedInput"),
+          Map.entry("cache_creation_input_token_cost", "/pricing/cacheWrite"));
   private static final Pattern VERSION =
       Pattern.compile("(-\\d{4}-\\d\\d-\\d\\d|[-@]\\d{8}|[-:]latest)$");
 
@@ -86,6 +79,8 @@ record ModelListing(ModuleClients modules, ModelAuthorizer authorizer) {
             int scale = pointer.startsWith("/pricing") ? 6 : 0;
             info.put(field, value.isNumber() ? value.decimalValue().movePointLeft(scale) : null);
           });
+      var declared = authorizer.directory().findModelInfo(call.tenant(), qualified);
+      declared.ifPresent(it -> it.forEachEntry(info::set));
     }
     return ApiResponse.ok(list);
   }

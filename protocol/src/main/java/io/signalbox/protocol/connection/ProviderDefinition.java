@@ -1,6 +1,9 @@
 package io.signalbox.protocol.connection;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.collect.ImmutableSortedMap;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +20,7 @@ import java.util.stream.Stream;
  * @param apis the APIs that the server speaks, or none for those of the kind
  * @param prices the prices by the provider's name for a model, or by {@code *} for all its models
  * @param models the real model behind each ARN or deployment that does not show it in its name
+ * @param modelInfo the fields that LiteLLM's clients are shown for each model
  */
 public record ProviderDefinition(
     String name,
@@ -26,6 +30,7 @@ public record ProviderDefinition(
     List<String> apis,
     Map<String, Price> prices,
     Map<String, String> models,
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, JsonNode> modelInfo,
     @JsonUnwrapped CloudAccess cloud,
     @JsonUnwrapped UpstreamAccess access) {
   /** The kind in the resource table. */
@@ -33,6 +38,7 @@ public record ProviderDefinition(
 
   public ProviderDefinition {
     apis = List.copyOf(apis);
+    modelInfo = ImmutableSortedMap.copyOf(Objects.requireNonNullElse(modelInfo, Map.of()));
     prices = Collections.unmodifiableMap(new TreeMap<>(prices));
     models =
         Collections.unmodifiableMap(new TreeMap<>(Objects.requireNonNullElse(models, Map.of())));

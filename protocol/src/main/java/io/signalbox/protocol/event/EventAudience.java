@@ -23,6 +23,9 @@ public record EventAudience(Optional<Owner> owner) {
    */
   public static final String ATTRIBUTE = "signalboxaudience";
 
+  /** Precedes the name of a standard webhook in the source of its events. */
+  public static final String HOOK_SOURCE = "urn:signalbox:hook:";
+
   private static final String TEAMS = "team:";
 
   public static final EventAudience EVERYBODY = new EventAudience(Optional.empty());
@@ -63,9 +66,12 @@ public record EventAudience(Optional<Owner> owner) {
       return event;
     }
     Map<String, String> extensions = new HashMap<>(event.extensions());
-    extensions.put(ATTRIBUTE, team().orElse(owner.get().principal()));
+    String audience = team().orElse(owner.get().principal());
+    extensions.put(ATTRIBUTE, audience);
+    // Duplicates are detected per tenant, so an imitation would displace the hook's own delivery.
+    String prefix = event.source().startsWith(HOOK_SOURCE) ? audience + ":" : "";
     return new CloudEvent(
-        event.id(),
+        event.id().startsWith(prefix) ? event.id() : prefix + event.id(),
         event.source(),
         event.type(),
         event.subject(),

@@ -1,5 +1,6 @@
 package io.signalbox.protocol.quota;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.llm.ModelApi;
 import java.util.Optional;
 import java.util.Set;
@@ -27,4 +28,7 @@ public interface ModelDirectory {
 
   /** Returns what a model can do, if that is known. */
   Optional<ModelFacts.Abilities> findAbilities(String tenant, String model);
+
+  /** Returns the fields that the provider declares for a model. It may block. */
+  Optional<JsonNode> findModelInfo(String tenant, String model);
 }

@@ -186,7 +186,11 @@ public final class ReferenceExtractor {
     if (parts.matches()) {
       Place name = grant.part(parts.group(2));
       switch (parts.group(1)) {
-        case "tool" -> found.tools(name, Relation.NEEDS);
+        // An MCP server has these two tools only while it offers prompts or resources.
+        case "tool" -> {
+          boolean isOptional = name.text().matches(".+\\.(get-prompt|read-resource)");
+          found.tools(name, isOptional ? Relation.MENTIONS : Relation.NEEDS);
+        }
         case "agent" -> found.needs(ResourceId.AGENT, name);
         case "model" -> found.callableModels(name);
         default -> found.needs(ResourceId.KNOWLEDGE, name);

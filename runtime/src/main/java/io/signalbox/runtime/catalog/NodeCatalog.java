@@ -449,6 +449,12 @@ public final class NodeCatalog {
           }
         }
       }
+      String servers = "select body from mcp_server where tenant = ?";
+      Sql.RowMapper<JsonNode> body = row -> Sql.json(row, "body", JsonNode.class);
+      for (JsonNode server : Sql.query(connection, servers, body, tenant)) {
+        var id = new ResourceId(ResourceId.MCP_SERVER, server.path("name").asText());
+        resources.put(id, ReferenceExtractor.extract(id.kind(), server));
+      }
       return new ReferenceGraph(resources, versions);
     }
 

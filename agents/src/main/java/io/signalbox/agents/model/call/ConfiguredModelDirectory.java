@@ -1,5 +1,6 @@
 package io.signalbox.agents.model.call;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.agents.model.provider.ModelDispatcher;
 import io.signalbox.agents.tool.quota.ModelCallRulesSource;
 import io.signalbox.protocol.llm.ModelApi;
@@ -16,6 +17,11 @@ import java.util.concurrent.CompletionStage;
  */
 public record ConfiguredModelDirectory(ModelDispatcher models, ModelCallRulesSource rulesSource)
     implements ModelDirectory {
+
+  @Override
+  public Optional<JsonNode> findModelInfo(String tenant, String model) {
+    return models.providers().findModelInfo(tenant, model);
+  }
 
   @Override
   public String qualify(String tenant, ModelApi api, String name) {

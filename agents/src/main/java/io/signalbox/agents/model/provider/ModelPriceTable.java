@@ -185,6 +185,12 @@ public final class ModelPriceTable implements TenantPrices {
         || List.of(CAUTIOUS, CAUTIOUS_EMBEDDING).contains(after.prices().getFirst())) {
       return false;
     }
+    // Azure answers gpt-4 for gpt-4-turbo. Such a name yields to a declared or a known model.
+    boolean isDeclared = !requested.endsWith("/" + realName(requested));
+    boolean isVaguer = realName(requested).startsWith(answering + "-");
+    if (isVaguer && (isDeclared || (after.isEstimate() && find(requested).isPresent()))) {
+      return !before.hasPrice();
+    }
     // A response omits what only the request states, such as the region in eu.anthropic.claude.
     String kind = billing(providerOf(requested)).kind();
     String plain = ShippedModelPrices.namesOf(kind, answering).getLast();

@@ -11,6 +11,8 @@ import io.signalbox.agents.model.provider.descriptor.ProviderDefaults;
 import io.signalbox.agents.model.provider.descriptor.ProviderDescriptor;
 import io.signalbox.agents.model.provider.descriptor.ProviderRegistry;
 import io.signalbox.agents.tool.egress.EgressSettings;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.connection.UpstreamAccess;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -27,6 +29,7 @@ import java.util.stream.Collectors;
  * @param maxStreamDelay how long a busy node may collect a stream's tokens before it sends them
  * @param configured the kind of each provider that the operator has set up, by name; a stored
  *     provider cannot replace these
+ * @param access the fields {@code authentication} and {@code tls} of the providers that have them
  */
 public record ModelsSettings(
     int maxInFlight,
@@ -34,12 +37,14 @@ public record ModelsSettings(
     Duration maxStreamDelay,
     Map<String, ProviderConfig> providers,
     Map<String, String> configured,
+    Map<String, UpstreamAccess> access,
     Set<String> publicHosts,
     StoredProviderConfigurer stored,
     ModelPriceTable prices) {
   public ModelsSettings {
     providers = Map.copyOf(providers);
     configured = Map.copyOf(configured);
+    access = Map.copyOf(access);
     publicHosts = Set.copyOf(publicHosts);
     checkArgument(maxInFlight >= 1, "max-in-flight must be at least 1, not %s", maxInFlight);
     checkArgument(
@@ -85,6 +90,10 @@ public record ModelsSettings(
     Set<String> publicHosts = new TreeSet<>();
     Map<String, ProviderConfig> providers = providers(config, registry, environment, publicHosts);
     Map<String, String> configured = findConfigured(config, registry, providers);
+    Map<String, UpstreamAccess> access = new TreeMap<>();
+    providers.forEach((name, it) -> access.put(name, readAccess(config, name, it)));
+    access.values().removeIf(UpstreamAccess.NONE::equals);
+    access.keySet().forEach(it -> configured.putIfAbsent(it, it));
     Map<String, ProviderBilling> billing =
         Maps.transformEntries(
             providers,
@@ -96,10 +105,25 @@ public record ModelsSettings(
         config.getDuration("max-stream-delay"),
         providers,
         configured,
+        access,
         publicHosts,
         StoredProviderConfigurer.from(config.getConfig("stored-identity"), registry),
         new ModelPriceTable(ModelPrice.readAll(config.getConfig("prices")))
             .plus(Map.of(), Map.of(), billing));
+  }
+
+  private static UpstreamAccess readAccess(Config config, String name, ProviderConfig provider) {
+    String path = config.hasPath("providers." + name) ? "providers." + name : name;
+    Map<String, Object> own = config.hasPath(path) ? config.getObject(path).unwrapped() : Map.of();
+    var access = UpstreamAccess.of(Json.tree(Maps.filterValues(own, it -> !Map.of().equals(it))));
+    access.validate(
+        provider.settings().displayAddress(),
+        (at, error) -> {
+          throw new IllegalArgumentException(path + at.replace('/', '.') + " " + error);
+        });
+    boolean hasBoth = access.authentication().isPresent() && provider.hasCredentials();
+    checkArgument(!hasBoth, "%s has both authentication and a key or identity. Remove one.", path);
+    return access;
   }
 
   /** A built-in provider is set up if it has credentials, or needs none and has another address. */
@@ -120,10 +144,8 @@ public record ModelsSettings(
   }
 
   private static boolean hasDefaultAddress(ProviderDescriptor descriptor, ProviderConfig provider) {
-    return descriptor
-        .configure(descriptor.defaults())
-        .filter(it -> it.settings().baseUrl().equals(provider.settings().baseUrl()))
-        .isPresent();
+    var standard = descriptor.configure(descriptor.defaults()).map(it -> it.settings().baseUrl());
+    return standard.equals(Optional.of(provider.settings().baseUrl()));
   }
 
   private static String kindOf(Config provider) {
@@ -172,11 +194,9 @@ public record ModelsSettings(
           registry.find(kind).orElseThrow(() -> new IllegalArgumentException(unknown));
       Config defaults = settingsOf(descriptor, config, environment);
       Config own = providerConfig.withoutPath("kind").withoutPath("models").withoutPath("identity");
-      for (var setting : own.entrySet()) {
-        if (!defaults.hasPath(setting.getKey())) {
-          throw new IllegalArgumentException(
-              "providers." + name + "." + setting.getKey() + ": unknown key");
-        }
+      for (var setting : own.withoutPath("authentication").withoutPath("tls").entrySet()) {
+        String key = setting.getKey();
+        checkArgument(defaults.hasPath(key), "providers.%s.%s: unknown key", name, key);
       }
       Config settings =
           providerConfig

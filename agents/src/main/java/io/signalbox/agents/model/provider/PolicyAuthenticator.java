@@ -17,7 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.apache.pekko.util.ByteString;
 
-/** Authenticates to a stored provider as its field {@code authentication} says. */
+/** Authenticates to a provider as its field {@code authentication} says. */
 record PolicyAuthenticator(UpstreamAuthorizer upstreams, String tenant, UpstreamAccess access)
     implements ProviderAuthenticator {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);

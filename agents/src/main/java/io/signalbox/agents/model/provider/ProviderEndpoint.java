@@ -47,6 +47,11 @@ record ProviderEndpoint(
         name, kind, config, transport, table, maxAnswerBytes, betas, isLlamaCpp, headers);
   }
 
+  ProviderEndpoint withAccess(ProviderConfig other, ProviderHttpClient client) {
+    return new ProviderEndpoint(
+        name, kind, other, client, prices, maxAnswerBytes, betas, isLlamaCpp, headers);
+  }
+
   Optional<URI> address() {
     return Optional.of(config.settings().baseUrl());
   }

@@ -1,5 +1,6 @@
 package io.signalbox.agents.model.provider;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.base.Suppliers;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
@@ -19,6 +20,7 @@ import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.agent.ModelAnswer;
 import io.signalbox.protocol.connection.ProviderDefinition;
 import io.signalbox.protocol.connection.TenantConnections;
+import io.signalbox.protocol.connection.UpstreamAccess;
 import io.signalbox.protocol.model.ModelRoute;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.support.concurrent.Blocking;
@@ -114,8 +116,21 @@ public final class ProviderResolver {
         return Optional.of(build(tenant, stored, connections));
       }
     }
-    return Optional.ofNullable(fromSettings.get(name))
+    ProviderEndpoint found = fromSettings.get(name);
+    UpstreamAccess access = settings.access().get(name);
+    if (found != null && access != null) {
+      var transport = withCertificate(found.transport(), tenant, access, found.config());
+      found = found.withAccess(withPolicy(found.config(), tenant, access), transport);
+    }
+    return Optional.ofNullable(found)
         .map(it -> it.withPrices(prices.of(secrets.source().current(tenant))));
+  }
+
+  /** Returns the fields that a stored provider declares for {@code provider/model}. */
+  public Optional<JsonNode> findModelInfo(String tenant, String model) {
+    String[] parts = model.split("/", 2);
+    return Optional.ofNullable(load(tenant).providers().get(parts[0]))
+        .map(it -> it.modelInfo().get(parts[parts.length - 1]));
   }
 
   /**
@@ -143,6 +158,7 @@ public final class ProviderResolver {
   boolean isSetUp(String tenant, String name) {
     ProviderEndpoint configured = fromSettings.get(name);
     return (configured != null && configured.config().hasCredentials())
+        || settings.access().containsKey(name)
         || load(tenant).providers().containsKey(name);
   }
 
@@ -163,20 +179,17 @@ public final class ProviderResolver {
       if (isConfigured || isSetUp(tenant, name)) {
         Optional<ProviderDefinition> stored =
             Optional.ofNullable(load(tenant).providers().get(name)).filter(_ -> !isConfigured);
-        lists.put(
-            name,
-            offered.get(
-                new OfferedModelCache.Key(tenant, name, stored),
-                () -> table.callsListedNames(name) ? requestModels(tenant, name) : List.of()));
+        var key = new OfferedModelCache.Key(tenant, name, stored);
+        boolean asks = table.callsListedNames(name);
+        lists.put(name, offered.get(key, () -> asks ? requestModels(tenant, name) : List.of()));
       }
     }
     Set<String> offers = new HashSet<>();
-    lists.forEach(
-        (name, list) -> {
-          List<String> listed = Blocking.await(list);
-          offers.addAll(
-              listed.isEmpty() && isSetUp(tenant, name) ? table.listedModels(name) : listed);
-        });
+    for (var list : lists.entrySet()) {
+      String name = list.getKey();
+      List<String> listed = Blocking.await(list.getValue());
+      offers.addAll(listed.isEmpty() && isSetUp(tenant, name) ? table.listedModels(name) : listed);
+    }
     Comparator<String> order = Comparator.comparingInt(table::rank).thenComparing(it -> it);
     return Stream.concat(
             offers.stream().sorted(order), table.byModel().keySet().stream().sorted(order))
@@ -211,7 +224,8 @@ public final class ProviderResolver {
     }
     ProviderConfig config =
         last == null ? configure(tenant, stored, values) : last.endpoint().config();
-    ProviderHttpClient transport = transportFor(stored, connections, config);
+    requireOrigins(stored, connections, config);
+    var transport = withCertificate(untrustedTransport.get(), tenant, stored.access(), config);
     if (last != null && last.endpoint().transport() == transport) {
       return last.endpoint();
     }
@@ -237,41 +251,52 @@ public final class ProviderResolver {
                 .formatted(stored.kind(), stored.name());
         throw failure(422, ErrorCode.CONFIGURATION_INVALID, detail);
       }
-      ProviderConfig config = configured.get();
-      var policy = new PolicyAuthenticator(upstreams, tenant, stored.access());
-      return stored.access().sharedPolicy().isEmpty()
-          ? config
-          : new ProviderConfig(config.settings(), config.adapter(), false, Optional.of(policy));
+      return withPolicy(configured.get(), tenant, stored.access());
     } catch (IllegalArgumentException e) {
       throw failure(422, ErrorCode.SECRET_INVALID, stored.name() + ": " + e.getMessage());
     }
   }
 
-  /**
-   * Returns the client with the provider's certificate, if its secrets may be sent. A secret's
-   * origins cover the provider, which gets its tokens, and Entra ID, which gets it.
-   */
-  private ProviderHttpClient transportFor(
+  private ProviderConfig withPolicy(ProviderConfig config, String tenant, UpstreamAccess access) {
+    var policy = new PolicyAuthenticator(upstreams, tenant, access);
+    return access.sharedPolicy().isEmpty()
+        ? config
+        : new ProviderConfig(config.settings(), config.adapter(), false, Optional.of(policy));
+  }
+
+  private ProviderHttpClient withCertificate(
+      ProviderHttpClient client, String tenant, UpstreamAccess access, ProviderConfig config)
+      throws ProviderCallException {
+    if (access.tls().isEmpty()) {
+      return client;
+    }
+    try {
+      var certificate =
+          ClientCertificate.load(secrets.forTenant(tenant), access.certificateSecret())
+              .orElseThrow();
+      for (URI address : config.addresses().toList()) {
+        certificate.requireFor(address);
+      }
+      return client.presenting(certificate.identity());
+    } catch (CallException e) {
+      String reason = e.outcome() instanceof Outcome.Failed it ? it.detail() : "";
+      throw failure(502, ErrorCode.SECRET_INVALID, "The provider cannot be called. " + reason);
+    }
+  }
+
+  /** A secret's origins cover the provider, which gets its tokens, and Entra ID, which gets it. */
+  private void requireOrigins(
       ProviderDefinition stored, TenantConnections connections, ProviderConfig config)
       throws ProviderCallException {
     try {
       SecretStore store = secrets.with(connections);
+      boolean usesEntra = stored.cloud().entra().isPresent();
+      var targets = usesEntra ? config.addresses().toList() : List.of(config.settings().baseUrl());
       for (String reference : stored.secrets()) {
-        for (URI address :
-            stored.cloud().entra().isPresent()
-                ? config.addresses().toList()
-                : List.of(config.settings().baseUrl())) {
+        for (URI address : targets) {
           store.requireOrigin(reference, address);
         }
       }
-      var certificate = ClientCertificate.load(store, stored.access().certificateSecret());
-      if (certificate.isEmpty()) {
-        return untrustedTransport.get();
-      }
-      for (URI address : config.addresses().toList()) {
-        certificate.get().requireFor(address);
-      }
-      return untrustedTransport.get().presenting(certificate.get().identity());
     } catch (CallException e) {
       String reason = e.outcome() instanceof Outcome.Failed it ? it.detail() : "";
       throw failure(422, ErrorCode.SECRET_INVALID, stored.name() + " cannot be called. " + reason);
@@ -286,9 +311,8 @@ public final class ProviderResolver {
       for (var secret : StoredProviderConfigurer.secretReferences(stored).entrySet()) {
         // A private key has line breaks, and is never sent.
         boolean isPrivateKey = secret.getKey().endsWith("private-key");
-        values.put(
-            secret.getKey(),
-            isPrivateKey ? store.value(secret.getValue()) : store.headerValue(secret.getValue()));
+        String name = secret.getValue();
+        values.put(secret.getKey(), isPrivateKey ? store.value(name) : store.headerValue(name));
       }
       return values;
     } catch (CallException e) {
@@ -304,16 +328,11 @@ public final class ProviderResolver {
       ProviderConfig config,
       ProviderHttpClient transport,
       ModelPriceTable table) {
+    long maxBytes = settings.maxAnswerBytes();
+    var betas = new BetaNegotiator();
+    var isLlamaCpp = new AtomicBoolean();
     return new ProviderEndpoint(
-        name,
-        kind,
-        config,
-        transport,
-        table,
-        settings.maxAnswerBytes(),
-        new BetaNegotiator(),
-        new AtomicBoolean(),
-        DeploymentHeaders.NONE);
+        name, kind, config, transport, table, maxBytes, betas, isLlamaCpp, DeploymentHeaders.NONE);
   }
 
   private static ProviderCallException failure(int status, ErrorCode code, String detail) {

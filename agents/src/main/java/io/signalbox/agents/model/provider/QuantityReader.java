@@ -163,7 +163,9 @@ public final class QuantityReader {
         String quality = item.path("quality").asText(tool.path("quality").asText());
         String size = item.path("size").asText(tool.path("size").asText());
         String model = findModel(tool).orElse("gpt-image-1");
-        add(Quantity.of("image", quality + "/" + size, 1).withModel(model));
+        Quantity image = Quantity.of("image", quality + "/" + size, 1).withModel(model);
+        boolean isStated = Stream.of(quality, size).noneMatch(it -> it.matches("|auto|null"));
+        add(isStated ? image : image.asAssumed());
       }
       default -> addFee(type);
     }

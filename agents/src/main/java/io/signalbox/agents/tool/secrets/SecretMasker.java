@@ -111,8 +111,9 @@ public final class SecretMasker {
 
   /** Adds a value that only this call knows and that must also be masked, such as a token. */
   public void addSensitiveValue(String value, String label) {
-    // The name of a standard OAuth grant is public, and errors must be able to show it.
-    if (!label.endsWith(".grant") || !GRANT_TYPE.matcher(value).matches()) {
+    // A standard OAuth grant and an issuer's origin are public, and errors must show them.
+    boolean isIssuer = label.endsWith(".authority") && value.matches("https?://[^/?#@]+");
+    if (!isIssuer && !(label.endsWith(".grant") && GRANT_TYPE.matcher(value).matches())) {
       replacer.add(value, "__secret." + label + "__");
     }
   }

@@ -96,10 +96,8 @@ public final class SecretStore {
 
   private static boolean isPermitted(Perform call, String name) {
     if (call.tool().isEmpty()) {
-      return call.arguments()
-          .at("/secrets/stored")
-          .valueStream()
-          .anyMatch(it -> name.equals(it.textValue()));
+      JsonNode permitted = call.arguments().at("/secrets/stored");
+      return permitted.valueStream().anyMatch(it -> name.equals(it.textValue()));
     }
     JsonNode config = call.tool().get().config();
     return name.equals(config.at("/credential/secret").textValue())

@@ -30,6 +30,7 @@ class ModelTariffTest {
                       providers {
                         bedrock-us { kind = bedrock, region = us-west-2
                                      models { "arn:aws:bedrock:us-west-2:1:application-inference-profile/a" = "us.anthropic.claude-opus-5-5" } }
+                        cloud { kind = azure, base-url = "https://a.example.com", models.turbo = gpt-4-turbo }
                         europe { base-url = "https://eu.api.openai.com/v1" }
                         reseller { base-url = "https://api.example.com/v1" }
                         own { base-url = "http://vllm.models.svc:8000/v1" }
@@ -220,6 +221,7 @@ class ModelTariffTest {
           gpt-5 | `shell`,`environment`:{`type`:`local`} | shell | 0.0
           gpt-5 | `code_interpreter`,`container`:{`memory_limit`:`4g`} | code_interpreter | 0.12?
           gpt-5 | `file_search` | file_search | 0.0025
+          gpt-5 | `image_generation` | image_generation | 0.25?
           gpt-5 | `novel` | novel | 0.0?
           gpt-5 | `function` | function | 0.0
           """)
@@ -330,5 +332,17 @@ class ModelTariffTest {
     assertThat(
             PriceOptionReader.asksForLongCache(json("{`ttl`:`1h`,`cache_control`:{`ttl`:`5m`}}")))
         .isFalse();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "turbo, gpt-4, gpt-4-turbo",
+    "gpt-4-turbo, gpt-4, gpt-4-turbo",
+    "turbo, gpt-4o, gpt-4o"
+  })
+  void aVaguerNameInTheResponseKeepsTheKnownPrice(String called, String answering, String priced) {
+    assertThat(
+            describe(PRICES.charge("cloud/" + called, MILLION.withModel(Optional.of(answering)))))
+        .isEqualTo(describe(PRICES.charge("cloud/" + priced, MILLION)));
   }
 }

@@ -1,6 +1,7 @@
 package io.signalbox.agents.model.provider;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.agents.tool.egress.EgressGuard;
@@ -64,6 +65,7 @@ class StoredProvidersTest {
         Optional.of(server.at(path).toString()),
         Optional.of(secret).filter(it -> !it.isEmpty()),
         List.of(),
+        Map.of(),
         Map.of(),
         Map.of(),
         CloudAccess.NONE,
@@ -239,6 +241,7 @@ class StoredProvidersTest {
                         List.of(),
                         Map.of(),
                         Map.of(),
+                        Map.of(),
                         CloudAccess.NONE,
                         UpstreamAccess.NONE))
                 .stream()
@@ -292,5 +295,37 @@ class StoredProvidersTest {
     assertThat(probe.run(Optional.empty()).message()).contains("did not answer within");
     server.close();
     assertThat(probe("openai", "/v1").message()).contains("cannot be reached", "is running");
+  }
+
+  @Test
+  void aProviderInTheSettingsAuthenticatesAndPassesNothingOn() {
+    store(provider("other", "openai", "/v1", ""), "the-token");
+    String settings =
+        "openai { base-url = \"%s\", authentication.bearer.use = key }, providers { own.authentication.bearer.use = key, plain {} }"
+            .formatted(server.at("/v1"));
+    ModelDispatcher models = dispatcher(settings, LOCAL);
+    for (String name : List.of("openai", "own", "plain")) {
+      server.willAnswer(200, ANSWER);
+      ProviderCalls.answered(ask(models, "acme", name + "/m"));
+      assertThat(server.got.remove().headers().toString().contains("Bearer the-token"))
+          .as(name)
+          .isEqualTo(!name.equals("plain"));
+    }
+    failure(ask(models, "globex", "own/m"));
+    assertThat(server.got).isEmpty();
+    assertThatThrownBy(() -> dispatcher(settings + ", openai.api-key = a-key", LOCAL))
+        .hasMessageContaining("both authentication and a key");
+    assertThatThrownBy(() -> dispatcher(settings + ", providers.own.tls.use = key", LOCAL))
+        .hasMessage("providers.own.tls needs an https address");
+  }
+
+  @Test
+  void anUnusableCertificateIsNotTheCallersFault() {
+    store(provider("other", "openai", "/v1", ""), "not a certificate");
+    String url = server.at("/v1").toString().replace("http:", "https:");
+    var models = dispatcher("providers.own { base-url = \"" + url + "\", tls.use = key }", LOCAL);
+    var failed = failure(ask(models, "acme", "own/m"));
+    assertThat(failed.status()).isEqualTo(502);
+    assertThat(failed.toString()).contains("The secret 'key' holds no");
   }
 }

@@ -42,4 +42,13 @@ class SecretReplacerTest {
     assertThat(replacer.replaceIn("long-value, word, long-value"))
         .isEqualTo("[word word], [other], [word word]");
   }
+
+  @Test
+  void anIssuersOriginIsShownButNotALoginInIt() {
+    var masker = SecretMasker.empty(TestSecrets.none());
+    masker.addSensitiveValue("https://idp.example", "a.authority");
+    masker.addSensitiveValue("https://ann:pw@idp.example", "b.authority");
+    assertThat(masker.mask("https://idp.example https://ann:pw@idp.example"))
+        .isEqualTo("https://idp.example __secret.b.authority__");
+  }
 }

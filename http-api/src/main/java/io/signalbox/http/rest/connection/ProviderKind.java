@@ -1,5 +1,6 @@
 package io.signalbox.http.rest.connection;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ApiResponse;
@@ -30,11 +31,10 @@ import io.signalbox.protocol.support.json.JsonFieldReader;
 import io.signalbox.text.credential.PlainCredentials;
 import java.net.URI;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.regex.Pattern;
@@ -82,18 +82,16 @@ public record ProviderKind(ConnectionDirectory directory)
     }
     provider.access().requireSupport(context.formatLevel());
     new SecretUseCheck(directory).require(context.call(), provider.secrets());
-    directory
-        .findIdentityRefusal(context.call().tenant(), provider)
-        .ifPresent(ProviderKind::refuseIdentity);
+    var refusal = directory.findIdentityRefusal(context.call().tenant(), provider);
+    if (refusal.isPresent()) {
+      String reason = refusal.get();
+      throw ProblemException.invalid(reason, List.of(new ValidationError("/identity", reason)));
+    }
     Blocking.runOnVirtualThread(() -> directory.findEgressRefusal(provider))
         .completeOnTimeout(Optional.empty(), LOOKUP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
         .join()
         .ifPresent(ProviderKind::refuseAddress);
     return ResourceKind.super.store(context, name, provider);
-  }
-
-  private static void refuseIdentity(String reason) {
-    throw ProblemException.invalid(reason, List.of(new ValidationError("/identity", reason)));
   }
 
   private static void refuseAddress(String reason) {
@@ -120,15 +118,12 @@ public record ProviderKind(ConnectionDirectory directory)
   @Override
   public List<HttpEndpoint> extraEndpoints(ModuleClients modules) {
     return List.of(
-        HttpEndpoint.getAsync("/v1/provider-kinds", this::listKinds)
+        HttpEndpoint.get(
+                "/v1/provider-kinds",
+                _ -> QueryParameters.pageOf(directory.kinds(), Optional.empty()))
             .requires("provider:read", OwnerRule.NONE),
         HttpEndpoint.post(path() + "/{name}/test", Urgency.ORDINARY, this::test)
             .requires("admin:provider:test", OwnerRule.NONE));
-  }
-
-  private CompletionStage<ApiResponse> listKinds(ApiCall call) {
-    return CompletableFuture.completedStage(
-        QueryParameters.pageOf(directory.kinds(), Optional.empty()));
   }
 
   private ApiResponse test(ApiCall call) {
@@ -162,11 +157,17 @@ public record ProviderKind(ConnectionDirectory directory)
         Stream.of(kindError, urlError, secretError, apiError).flatMap(Optional::stream).toList();
     var prices = PriceParser.parseAll(fields, MAX_PRICES);
     var models = parseModels(fields);
+    Map<String, JsonNode> info = new HashMap<>();
+    fields.object("modelInfo").ifPresent(it -> it.forEachEntry(info::put));
+    if (info.size() > MAX_PRICES || !info.values().stream().allMatch(JsonNode::isObject)) {
+      fields.addError("modelInfo", "must map at most " + MAX_PRICES + " models to objects");
+    }
+    var cloud = parseCloudAccess(fields);
     var access = UpstreamAccess.read(fields);
     access.validate(baseUrl.orElse(""), fields::addErrorAt);
     var provider =
         new ProviderDefinition(
-            name, kind, baseUrl, secret, apis, prices, models, parseCloudAccess(fields), access);
+            name, kind, baseUrl, secret, apis, prices, models, info, cloud, access);
     (errors.isEmpty() ? directory.validate(provider) : errors)
         .forEach(it -> fields.addErrorAt(it.pointer(), it.message()));
     return provider;
@@ -284,10 +285,8 @@ public record ProviderKind(ConnectionDirectory directory)
 
   private static Optional<String> matching(
       JsonFieldReader fields, String name, Pattern pattern, String expected) {
-    return checked(
-        fields,
-        name,
-        text -> Optional.of("must be " + expected).filter(_ -> !pattern.matcher(text).matches()));
+    Optional<String> error = Optional.of("must be " + expected);
+    return checked(fields, name, text -> error.filter(_ -> !pattern.matcher(text).matches()));
   }
 
   private static Optional<String> checked(

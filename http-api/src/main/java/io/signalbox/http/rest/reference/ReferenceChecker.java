@@ -73,11 +73,9 @@ public record ReferenceChecker(
             .map(it -> it.getValue().path("prefix").asText(it.getKey().name() + "."))
             .toList();
     UnknownReferenceFinder finder = finder(call, graph, given.keySet(), prefixes);
-    return given.entrySet().stream()
-        .collect(
-            Collectors.toMap(
-                Map.Entry::getKey,
-                it -> withContentWarnings(finder.find(it.getKey()), it.getKey(), it.getValue())));
+    Map<ResourceId, List<ValidationError>> warnings = new HashMap<>();
+    given.forEach((id, body) -> warnings.put(id, withContentWarnings(finder.find(id), id, body)));
+    return warnings;
   }
 
   /** Adds the warnings about a policy's conditions and about the schemas of replies. */
@@ -111,6 +109,13 @@ public record ReferenceChecker(
         : loadCatalog(call).resources().containsKey(id);
   }
 
+  /** Returns whether the resource is used only by MCP servers. */
+  boolean servesOnlyMcp(ApiCall call, ResourceId id) {
+    var uses = withKeys(call, loadCatalog(call)).findUses(id);
+    return !uses.isEmpty()
+        && uses.stream().allMatch(it -> it.user().kind().equals(ResourceId.MCP_SERVER));
+  }
+
   /** Returns the users of a resource, or of one version of a workflow. */
   ResourceUsers findUsers(ApiCall call, ResourceId id, Optional<String> version) {
     // Deleting a secret or a provider must not go unconfirmed because its users are hidden.
@@ -120,7 +125,9 @@ public record ReferenceChecker(
     return ResourceUsers.of(
         version.map(it -> graph.findUses(id, it)).orElseGet(() -> graph.findUses(id)),
         it ->
-            visibility.mayRead(call.caller().rights(), it) && access.apply(it) == AccessLevel.FULL);
+            (visibility.mayRead(call.caller().rights(), it) && access.apply(it) == AccessLevel.FULL)
+                || (it.kind().equals(ResourceId.HOOK)
+                    && Teams.leadsTeamOfSecret(it.name(), call.caller())));
   }
 
   /**
@@ -182,9 +189,8 @@ public record ReferenceChecker(
             Optional.empty(),
             Optional.empty(),
             Integer.MAX_VALUE);
-    return Stream.concat(
-        Stream.of(call.caller().id()),
-        people.list(call.tenant(), Teams.NONE, all).stream().map(Person::id));
+    var recorded = people.list(call.tenant(), Teams.NONE, all).stream().map(Person::id);
+    return Stream.concat(Stream.of(call.caller().id()), recorded);
   }
 
   private static boolean isToolSource(ResourceId id) {

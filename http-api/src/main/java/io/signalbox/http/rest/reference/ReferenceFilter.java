@@ -136,6 +136,12 @@ public record ReferenceFilter(ReferenceChecker checker) {
     // Released clients expect 204, so only a request that they cannot have sent gets a body.
     boolean wantsBody = PROTECTED_KINDS.contains(kind) || call.query("ifUnused").isPresent();
     ResourceUsers users = checker.findUsers(call, id, version);
+    // Released programs delete MCP servers, and what only these use, without a confirmation.
+    if (!users.isEmpty()
+        && (kind.equals(ResourceId.MCP_SERVER) || checker.servesOnlyMcp(call, id))) {
+      ApiResponse response = join(inner.handle(call));
+      return call.query("ifUnused").isPresent() ? deleted(id, users) : withUsers(response, users);
+    }
     if (!users.isEmpty() && (ifUnused || needsConfirmation) && checker.isStored(call, id)) {
       throw inUse(id, users, ifUnused ? "without ?ifUnused=true" : "with ?confirm=true");
     }
