@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import picocli.CommandLine.Option;
 
@@ -50,7 +51,11 @@ public final class ConnectionOptions {
 
   private static void installNetwork(URI gateway) throws CliException {
     try {
-      network(gateway, System.getenv()).install(Optional.empty());
+      network(
+              gateway,
+              System.getenv(),
+              it -> TerminalWriter.standardError().println("warning: " + it))
+          .install(Optional.empty());
     } catch (IOException | IllegalArgumentException e) {
       String message = "The proxy or the authorities cannot be set up: " + e.getMessage();
       throw CliException.local(message, "Correct or unset the variable.");
@@ -58,14 +63,17 @@ public final class ConnectionOptions {
   }
 
   /** Reads only the variables that apply to the gateway, so that no other one fails a command. */
-  static OutboundNetwork network(URI gateway, Map<String, String> environment) {
+  static OutboundNetwork network(
+      URI gateway, Map<String, String> environment, Consumer<String> warnings) {
     boolean isTls = "https".equalsIgnoreCase(gateway.getScheme());
     String name = isTls ? "HTTPS_PROXY" : "HTTP_PROXY";
     boolean isLocal = ProxyBypassList.parse("", "NO_PROXY").contains(gateway);
     String address = isLocal ? "" : read(environment, name);
     String exempt = address.isBlank() ? "" : read(environment, "NO_PROXY");
     var noProxy = ProxyBypassList.parse(exempt, "NO_PROXY");
-    var proxy = ProxyServer.parseIfSet(noProxy.contains(gateway) ? "" : address, name);
+    String usable =
+        noProxy.contains(gateway) ? "" : ProxyServer.keepUsable(address, name, warnings);
+    var proxy = ProxyServer.parseIfSet(usable, name);
     var trusted = OutboundNetwork.readAuthorities(isTls ? read(environment, CA_FILE) : "", CA_FILE);
     return new OutboundNetwork(proxy, proxy, noProxy, trusted);
   }

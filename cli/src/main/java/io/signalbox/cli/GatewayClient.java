@@ -36,7 +36,7 @@ public final class GatewayClient implements AutoCloseable {
     this.baseUri = baseUri;
     this.key = key;
     var http1 = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1);
-    this.http = new OutboundClient(http1.connectTimeout(Duration.ofSeconds(5)));
+    this.http = new OutboundClient(http1.connectTimeout(Duration.ofSeconds(10)));
   }
 
   /** A read that a busy gateway has not answered is repeated twice. */

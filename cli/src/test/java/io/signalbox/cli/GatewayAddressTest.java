@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.signalbox.protocol.support.net.ProxyServer;
 import java.net.URI;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -20,21 +21,28 @@ class GatewayAddressTest {
   private static Optional<String> proxy(String gateway, String noProxy) {
     return ConnectionOptions.network(
             URI.create(gateway),
-            Map.of("https_proxy", "http://proxy.test:3128", "NO_PROXY", noProxy))
+            Map.of("https_proxy", "http://proxy.test:3128", "NO_PROXY", noProxy),
+            _ -> {})
         .httpsProxy()
         .map(ProxyServer::toString);
   }
 
   @Test
-  void aVariableFailsACommandOnlyIfItAppliesToTheGateway() {
+  void anUnusableProxyIsReportedOnlyIfItAppliesAndNeverFailsACommand() {
     var unusable =
         Map.of("HTTP_PROXY", "socks5://a:hidden@p:1", "SIGNALBOX_OUTBOUND_CA_FILE", "/missing");
-    assertThat(ConnectionOptions.network(URI.create("http://127.0.0.1:7420"), unusable).httpProxy())
-        .isEmpty();
-    assertThatThrownBy(() -> ConnectionOptions.network(URI.create("http://a.test"), unusable))
-        .hasMessageStartingWith("HTTP_PROXY")
-        .hasMessageNotContaining("hidden");
-    assertThatThrownBy(() -> ConnectionOptions.network(URI.create("https://a.test"), unusable))
+    List<String> warnings = new ArrayList<>();
+    for (String url : List.of("http://127.0.0.1:7420", "http://a.test")) {
+      assertThat(ConnectionOptions.network(URI.create(url), unusable, warnings::add).httpProxy())
+          .isEmpty();
+    }
+    assertThat(warnings)
+        .singleElement()
+        .asString()
+        .startsWith("HTTP_PROXY")
+        .doesNotContain("hidden");
+    assertThatThrownBy(
+            () -> ConnectionOptions.network(URI.create("https://a.test"), unusable, _ -> {}))
         .hasMessageStartingWith("SIGNALBOX_OUTBOUND_CA_FILE");
   }
 

@@ -384,6 +384,9 @@ class OutboundProxyJourney {
     command.addAll(List.of(arguments));
     var builder = new ProcessBuilder(command).redirectErrorStream(true);
     builder.environment().putAll(network.environment());
+    if (program.contains("connector")) {
+      builder.environment().put("HTTP_PROXY", "socks5://127.0.0.1:1"); // It must only warn.
+    }
     return builder.redirectOutput(data.resolve(output).toFile()).start();
   }
 

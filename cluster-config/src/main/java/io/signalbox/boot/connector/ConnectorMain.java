@@ -8,6 +8,7 @@ import io.signalbox.boot.config.LogSettings;
 import io.signalbox.boot.telemetry.LoggingSetup;
 import io.signalbox.protocol.support.net.OutboundNetwork;
 import io.signalbox.protocol.support.net.OutboundProxy;
+import io.signalbox.protocol.support.net.ProxyServer;
 import io.signalbox.protocol.support.settings.SettingsBinder;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
@@ -19,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.UnaryOperator;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -64,7 +66,17 @@ public final class ConnectorMain {
     LoggingSetup.hide(config);
     ConnectorSettings settings = ConnectorSettings.from(config.getConfig("signalbox.connector"));
     ProxySelector platform = ProxySelector.getDefault();
-    OutboundNetwork network = OutboundNetwork.from(config::getString);
+    UnaryOperator<String> usable =
+        key ->
+            key.matches(".*https?-proxy")
+                ? ProxyServer.keepUsable(config.getString(key), key, warnings::add)
+                : config.getString(key);
+    OutboundNetwork network = OutboundNetwork.from(usable);
+    boolean isShared = settings.proxy().equals(config.getString("signalbox.outbound.https-proxy"));
+    var proxy =
+        isShared
+            ? network.httpsProxy()
+            : ProxyServer.parseIfSet(settings.proxy(), "signalbox.connector.proxy");
     network.install(Optional.empty());
     ToolSettings executorSettings = ConnectorOptions.toolSettings(config).forRemoteControl();
     LoggingSetup.toConsole(
@@ -82,7 +94,6 @@ public final class ConnectorMain {
             });
     Runtime.getRuntime()
         .addShutdownHook(Thread.ofPlatform().name("stop").unstarted(connector::close));
-    connector.run(
-        new OutboundProxy(settings.proxy(), Optional.empty(), network.noProxy(), platform));
+    connector.run(new OutboundProxy(proxy, Optional.empty(), network.noProxy(), platform));
   }
 }

@@ -2,12 +2,10 @@ package io.signalbox.boot.connector;
 
 import com.typesafe.config.Config;
 import io.signalbox.http.tls.TlsFiles;
-import io.signalbox.protocol.support.net.ProxyServer;
 import io.signalbox.protocol.support.settings.SettingsBinder;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 
 /**
  * The connector's settings, from {@code signalbox.connector}. Each key is described in
@@ -18,7 +16,7 @@ record ConnectorSettings(
     TlsFiles tls,
     List<String> tools,
     int maxConcurrentCalls,
-    Optional<ProxyServer> proxy,
+    String proxy,
     Duration maxConnectionAge,
     Duration minBackoff,
     Duration maxBackoff) {
@@ -35,13 +33,12 @@ record ConnectorSettings(
   }
 
   static ConnectorSettings from(Config config) {
-    var proxy = ProxyServer.parseIfSet(config.getString("proxy"), "signalbox.connector.proxy");
+
     return new SettingsBinder(config)
         .with(
             "gateways",
             config.getStringList("gateways").stream().map(ConnectorSettings::gateway).toList())
         .with("tls", tls(config))
-        .with("proxy", proxy)
         .bind(ConnectorSettings.class);
   }
 

@@ -47,7 +47,9 @@ public record NetworkFailure(Throwable failure, Optional<ProxyServer> proxy) {
     // In TLS 1.3, a client writes before the server has checked its certificate. A server that
     // refuses the certificate ends the handshake, and so never decrypts the request.
     if (writes == 0 || (writes == 1 && (lacksKeys || isClientRefused()))) {
-      return new RequestNotSentException(findCause().orElseGet(this::rootMessage), failure);
+      String way = proxy.map(it -> " through the proxy " + it).orElse("");
+      String other = "the connection" + way + " failed (" + rootMessage() + "). Check the network.";
+      return new RequestNotSentException(findCause().orElse(other), failure);
     }
     boolean isClear = findCause().isEmpty() || failure.getClass() == HttpTimeoutException.class;
     return isClear && failure instanceof IOException it

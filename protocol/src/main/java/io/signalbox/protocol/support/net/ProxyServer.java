@@ -6,6 +6,7 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * An HTTP proxy. Its string form omits the login.
@@ -43,6 +44,16 @@ public record ProxyServer(String host, int port, Optional<String> login) {
   /** Like {@link #parse}, for a setting that may be blank. */
   public static Optional<ProxyServer> parseIfSet(String text, String setting) {
     return text.isBlank() ? Optional.empty() : Optional.of(parse(text.strip(), setting));
+  }
+
+  /** Returns the text, or warns and returns a blank if it is meant for others, such as SOCKS. */
+  public static String keepUsable(String text, String setting, Consumer<String> warnings) {
+    try {
+      return parseIfSet(text, setting).isPresent() ? text : "";
+    } catch (IllegalArgumentException e) {
+      warnings.accept(e.getMessage() + ". It is ignored, so connections are direct.");
+      return "";
+    }
   }
 
   /** Returns the address with its login. */

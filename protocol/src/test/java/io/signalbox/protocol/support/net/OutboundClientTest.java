@@ -98,6 +98,13 @@ class OutboundClientTest {
   }
 
   @Test
+  void aProxyThatHangsUpIsNamed() {
+    var proxy = Optional.of(ProxyServer.parse("ada:hidden@proxy.test:1", "proxy"));
+    assertThat(new NetworkFailure(new IOException("EOF"), proxy).toException(0))
+        .hasMessageContaining("through the proxy proxy.test:1 failed (EOF)");
+  }
+
+  @Test
   void onlyAProxysOwnChallengeMeansNotSent() throws Exception {
     try (var proxied =
         new OutboundClient(HttpClient.newBuilder().proxy(ProxySelector.of(server.getAddress())))) {
