@@ -139,8 +139,7 @@ public record ReferenceFilter(ReferenceChecker checker) {
     // Released programs delete MCP servers, and what only these use, without a confirmation.
     if (!users.isEmpty()
         && (kind.equals(ResourceId.MCP_SERVER) || checker.servesOnlyMcp(call, id))) {
-      ApiResponse response = join(inner.handle(call));
-      return call.query("ifUnused").isPresent() ? deleted(id, users) : withUsers(response, users);
+      return withUsers(join(inner.handle(call)), users);
     }
     if (!users.isEmpty() && (ifUnused || needsConfirmation) && checker.isStored(call, id)) {
       throw inUse(id, users, ifUnused ? "without ?ifUnused=true" : "with ?confirm=true");
