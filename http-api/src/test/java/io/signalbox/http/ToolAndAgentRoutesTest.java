@@ -123,7 +123,7 @@ class ToolAndAgentRoutesTest {
     assertThat(TestHttpServer.get("/v1/agents/anna").body().at("/limits/modelCalls").asInt())
         .isEqualTo(12);
     Told told = TestHttpServer.post("/v1/agents/anna/sessions/s1/messages", "{\"content\":\"hi\"}");
-    assertThat(told.status()).isEqualTo(200);
+    assertThat(told.status()).as(told.body().toString()).isEqualTo(200);
     assertThat(told.body().at("/reply/ok").asBoolean()).isTrue();
     Told held =
         TestHttpServer.post(

@@ -19,7 +19,9 @@ import io.signalbox.protocol.thread.CallLog;
 import io.signalbox.protocol.thread.HeldReplyStore;
 import io.signalbox.protocol.thread.ThreadStore;
 import java.lang.reflect.Proxy;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
 /** Reports conversations and memory as unavailable, for tests without a database. */
 public final class UnavailableAgentServices {
@@ -52,8 +54,8 @@ public final class UnavailableAgentServices {
               if (type == PersonDirectory.class && method.getName().equals("find")) {
                 return Optional.empty();
               }
-              if (type == SessionJournalReader.class && method.getName().equals("findOwner")) {
-                return Optional.empty();
+              if (type == SessionJournalReader.class && method.getName().equals("loadOwners")) {
+                return CompletableFuture.completedStage(Map.of());
               }
               if (method.getReturnType() == HeldReplyStore.class) {
                 return away(HeldReplyStore.class);
