@@ -216,7 +216,7 @@ class AgentMessagesJourney implements HandoffScenarios {
       client
           .put(
               "/v1/policies/told",
-              "rules: [{effect: ask, approvers: [admin], tools: ['%s']}]"
+              "rules: [{effect: ask, approvers: ['role:admin'], tools: ['%s']}]"
                   .formatted(InternalTools.TELL))
           .expect(201);
       assertThat(retry(run).at("/error/detail").asText()).contains("needs an approval");
