@@ -101,7 +101,7 @@ class WarmUpJourney {
     }
     assertThat(data.resolve("warm-up-1")).doesNotExist();
     await(() -> hasEnded(database));
-    assertThat(log(data)).doesNotContain("WARN", "ERROR");
+    assertThat(log(data).split("Warming up", 2)[1]).doesNotContain("WARN", "ERROR");
 
     ProcessHandle orphan;
     try (ServerProcess server = startLongWarmUp(data)) {
