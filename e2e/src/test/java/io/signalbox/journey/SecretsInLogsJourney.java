@@ -60,10 +60,11 @@ class SecretsInLogsJourney {
   private static final Set<String> PUBLIC =
       Set.of(
           """
-          access-key-id authorities authority base-url bind-host ca-file certificate claim client
+          access-key-id authentication authorities authority base-url bind-host ca-file certificate
+          claim client
           client-id container default email endpoint folder folders hub-model id identity keys label
           local map model models namespace namespaces no-proxy prices project region resource
-          revoked schema site-url tenant user\
+          revoked schema site-url tenant tls user\
           """
               .split("\\s"));
 
