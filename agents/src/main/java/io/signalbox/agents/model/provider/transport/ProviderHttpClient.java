@@ -5,6 +5,7 @@ import io.signalbox.agents.tool.egress.EgressGuard;
 import io.signalbox.agents.tool.support.CallException;
 import io.signalbox.protocol.support.net.OutboundProxy;
 import io.signalbox.protocol.support.net.ProxyServer;
+import io.signalbox.protocol.support.net.RequestNotSentException;
 import io.signalbox.protocol.support.tls.TlsIdentity;
 import io.signalbox.protocol.trace.Traces;
 import java.io.IOException;
@@ -197,7 +198,8 @@ public final class ProviderHttpClient {
     Optional<ProxyServer> proxy = OutboundProxy.serverFor(target);
     CloseableHttpClient http = proxy.isEmpty() ? direct : proxied;
     try (EgressGuard.Permit _ = egress.permit(target)) {
-      for (boolean first = true; ; first = false) {
+      Optional<IOException> earlier = Optional.empty();
+      while (true) {
         HttpUriRequestBase request = newRequest(method, target, headers);
         var exchange = new ProviderExchange(request, proxy, body, until, watchdog, pacing);
         HttpClientContext context = HttpClientContext.create();
@@ -218,9 +220,16 @@ public final class ProviderHttpClient {
             throw denial.get();
           }
           boolean wasAnswered = exchange.status() > 0;
-          if (!first || wasAnswered || exchange.isAborted() || !wasStale(context, startedAt)) {
-            throw exchange.explain(e instanceof IOException it ? it : new IOException(e));
+          IOException failure =
+              exchange.explain(e instanceof IOException it ? it : new IOException(e));
+          if (earlier.isPresent()
+              || wasAnswered
+              || exchange.isAborted()
+              || !wasStale(context, startedAt)) {
+            // The provider may have read the first attempt, even if the second never left.
+            throw failure instanceof RequestNotSentException ? earlier.orElse(failure) : failure;
           }
+          earlier = Optional.of(failure);
           // The other idle connections have probably been closed as well.
           pool.closeIdle(TimeValue.ZERO_MILLISECONDS);
         } catch (RuntimeException e) {
