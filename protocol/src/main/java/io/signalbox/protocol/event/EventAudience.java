@@ -1,5 +1,6 @@
 package io.signalbox.protocol.event;
 
+import io.signalbox.protocol.Sha256;
 import io.signalbox.protocol.access.Caller;
 import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.access.Principal;
@@ -68,10 +69,26 @@ public record EventAudience(Optional<Owner> owner) {
     Map<String, String> extensions = new HashMap<>(event.extensions());
     String audience = team().orElse(owner.get().principal());
     extensions.put(ATTRIBUTE, audience);
-    // Duplicates are detected per tenant, so an imitation would displace the hook's own delivery.
+    // A run's ID derives from its event's, so an imitation must never take a delivery's ID.
     String prefix = event.source().startsWith(HOOK_SOURCE) ? audience + ":" : "";
+    return copy(
+        event, event.id().startsWith(prefix) ? event.id() : prefix + event.id(), extensions);
+  }
+
+  /** Returns the audience to which an event is addressed, or the empty text for everybody. */
+  public static String nameOf(CloudEvent event) {
+    return event.extensions().getOrDefault(ATTRIBUTE, "");
+  }
+
+  /** Returns the event with the ID that it gets if another audience has taken its own. */
+  public static CloudEvent rename(CloudEvent event) {
+    String suffix = Sha256.hexOfLines(nameOf(event)).substring(0, 12);
+    return copy(event, event.id() + "~" + suffix, event.extensions());
+  }
+
+  private static CloudEvent copy(CloudEvent event, String id, Map<String, String> extensions) {
     return new CloudEvent(
-        event.id().startsWith(prefix) ? event.id() : prefix + event.id(),
+        id,
         event.source(),
         event.type(),
         event.subject(),

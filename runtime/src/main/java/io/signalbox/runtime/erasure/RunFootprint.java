@@ -5,6 +5,7 @@ import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.agent.SessionOwners;
 import io.signalbox.protocol.conversation.ConversationId;
 import io.signalbox.protocol.definition.CallKind;
+import io.signalbox.protocol.event.EventAudience;
 import io.signalbox.protocol.journal.UnreadableRows;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunEventBatch;
@@ -105,6 +106,7 @@ record RunFootprint(
       children.add(new RunId(run.tenant(), child.run()));
     } else if (event instanceof RunEvent.EventEmitted emitted) {
       events.add(new EventId(emitted.event().source(), emitted.event().id()));
+      events.add(new EventId(emitted.event().source(), EventAudience.rename(emitted.event()).id()));
     } else if (event instanceof RunEvent.CallDispatched call) {
       boolean isMessage = call.kind() == CallKind.AGENT;
       if ((isMessage || call.target().equals(InternalTools.SAY))

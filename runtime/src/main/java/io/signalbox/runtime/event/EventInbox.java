@@ -7,6 +7,7 @@ import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -24,6 +25,10 @@ final class EventInbox {
     EventKey key() {
       return new EventKey(tenant, event.source(), event.id());
     }
+
+    Arrival renamed() {
+      return new Arrival(tenant, EventAudience.rename(event));
+    }
   }
 
   /** The unique identity of an event. */
@@ -31,6 +36,36 @@ final class EventInbox {
     static EventKey read(ResultSet row) throws SQLException {
       return new EventKey(row.getString("tenant"), row.getString("source"), row.getString("id"));
     }
+  }
+
+  /**
+   * Renames each event whose source and ID were used for another audience, because it is no
+   * duplicate. Its repetitions get the same new ID, also after the other event has expired.
+   */
+  static List<Arrival> separateAudiences(Connection connection, List<Arrival> arrivals)
+      throws SQLException {
+    var keys = arrivals.stream().flatMap(it -> Stream.of(it.key(), it.renamed().key())).toList();
+    Map<EventKey, String> audiences = new HashMap<>();
+    Sql.forEach(
+        connection,
+        """
+        select k.*, i.audience from unnest(?, ?, ?) as k (tenant, source, id), lateral (
+          select audience from inbox where (tenant, source, id) = (k.tenant, k.source, k.id) offset 0) i
+        """,
+        row -> audiences.put(EventKey.read(row), row.getString("audience")),
+        Sql.column(keys, EventKey::tenant),
+        Sql.column(keys, EventKey::source),
+        Sql.column(keys, EventKey::id));
+    List<Arrival> named = new ArrayList<>();
+    for (Arrival it : arrivals) {
+      String own = EventAudience.nameOf(it.event());
+      boolean wasRenamed = own.equals(audiences.get(it.renamed().key()));
+      // An earlier event for everybody has reached this audience too.
+      boolean keepsId =
+          !wasRenamed && List.of("", own).contains(audiences.computeIfAbsent(it.key(), _ -> own));
+      named.add(keepsId ? it : it.renamed());
+    }
+    return named.equals(arrivals) ? arrivals : separateAudiences(connection, named);
   }
 
   /**
@@ -71,8 +106,7 @@ final class EventInbox {
         Sql.column(ordered, it -> it.event().id()),
         Sql.column(ordered, it -> it.event().type()),
         Sql.column(ordered, it -> Json.tree(it.event()).toString()),
-        Sql.column(
-            ordered, it -> it.event().extensions().getOrDefault(EventAudience.ATTRIBUTE, "")),
+        Sql.column(ordered, it -> EventAudience.nameOf(it.event())),
         ordered.stream().map(it -> places.get(it.key())).toArray(Integer[]::new),
         keeps);
     return distinct.values().stream().filter(it -> fresh.contains(it.key())).toList();

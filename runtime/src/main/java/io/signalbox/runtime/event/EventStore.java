@@ -29,6 +29,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -290,23 +291,31 @@ final class EventStore {
         publication.events().forEach(it -> arrivals.add(new Arrival(publication.tenant(), it)));
       }
 
-      List<Arrival> inserted = EventInbox.insertNew(connection, arrivals, keeps);
+      List<Arrival> named = EventInbox.separateAudiences(connection, arrivals);
+      List<Arrival> inserted = EventInbox.insertNew(connection, named, keeps);
+      if (inserted.size() < named.size()
+          && !EventInbox.separateAudiences(connection, named).equals(named)) {
+        // A concurrent publication has taken an ID. Starting again keeps the events in order.
+        connection.rollback();
+        return publish(connection, publications, scheduled, settings, keeps);
+      }
       DeliveryCollector collector = new DeliveryCollector(connection, settings);
       collector.add(TriggerMatcher.find(connection, inserted, scheduled));
       SubscriberFinder.find(connection, inserted, collector::add);
-      return new Published(countNew(publications, inserted), collector.immediate, collector.more);
+      return new Published(
+          countNew(publications, named.iterator(), inserted), collector.immediate, collector.more);
     }
 
     private static List<Integer> countNew(
-        List<EventCommand.Publish> publications, List<Arrival> inserted) {
+        List<EventCommand.Publish> publications, Iterator<Arrival> named, List<Arrival> inserted) {
       Set<EventKey> names = new HashSet<>();
       inserted.forEach(it -> names.add(it.key()));
       List<Integer> fresh = new ArrayList<>();
       for (EventCommand.Publish publication : publications) {
         int count = 0;
-        for (CloudEvent event : publication.events()) {
+        for (CloudEvent _ : publication.events()) {
           // An event counts as new only for the first publication that contains it.
-          count += names.remove(new Arrival(publication.tenant(), event).key()) ? 1 : 0;
+          count += names.remove(named.next().key()) ? 1 : 0;
         }
         fresh.add(count);
       }
