@@ -192,6 +192,32 @@ class CredentialPermissionJourney {
   }
 
   @Test
+  void fieldsThatAnEarlierReleaseIgnoredTakeEffectOnlyWithAPermittedAuthor() throws Exception {
+    Client ida = admin.keyFor("user:ida", "");
+    admin.put("/v1/secrets/dormant", "{value: {token: made-up-dormant}}").expect(201);
+    String definition = "{kind: http, description: d, risk: read, config: {url: '%s/dormant', %s}}";
+    String bearer = definition.formatted(SHOP.url(), "authentication: {bearer: {use: dormant}}");
+    admin.put("/v1/tools/dormant", bearer).expect(201);
+    admin.put("/v1/tools/dormant-tls", definition.formatted(SHOP.url(), "method: get")).expect(201);
+    for (String asReleased :
+        List.of(
+            "update resource set author = null where name = 'dormant'",
+            "update resource set body = jsonb_set(body::jsonb, '{config,tls}', '{\"use\": \"dormant\"}')::json where name = 'dormant-tls'",
+            "update catalog_version set version = version + 1")) {
+      GATEWAY.database().database().callBlocking(it -> Sql.update(it, asReleased));
+    }
+
+    ida.put("/v1/tools/dormant", bearer).expect(200);
+    call(ida, "dormant").expect(200);
+    call(ida, "dormant-tls").expect(200);
+    assertThat(SHOP.received("/dormant")).hasSize(2).asString().doesNotContain("made-up-dormant");
+
+    admin.put("/v1/tools/dormant", bearer).expect(200);
+    call(ida, "dormant").expect(200);
+    assertThat(SHOP.received("/dormant")).asString().contains("Bearer made-up-dormant");
+  }
+
+  @Test
   void everyOtherKindNeedsThePermissionAndIsListedWhileItsAuthorIsUnknown() throws Exception {
     Map<String, String> kinds =
         Map.of(

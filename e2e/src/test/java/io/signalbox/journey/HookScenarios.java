@@ -2,9 +2,12 @@ package io.signalbox.journey;
 
 import static io.signalbox.journey.TeamSpendingJourney.column;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.runtime.storage.Sql;
 import java.util.List;
+import java.util.concurrent.FutureTask;
 
 /** What teams do with inbound webhooks in {@link TeamSpendingJourney}, where they are separated. */
 record HookScenarios(LiveGateway gateway, Client admin) {
@@ -131,6 +134,78 @@ record HookScenarios(LiveGateway gateway, Client admin) {
     assertThat(lead.get(path).json().path("notice").asText()).contains("is not configured");
     lead.send("DELETE", path, "").expect(204);
     deliver(own, "2", "star").problem(404);
+  }
+
+  void equalIds() throws Exception {
+    Client box = team("box");
+    Client gum = team("gum");
+    String ofBox = listen(box, "box-listens");
+    String ofGum = listen(gum, "gum-listens");
+    for (int fresh : List.of(1, 0)) {
+      assertThat(publish(box, "push", "1")).isEqualTo(fresh);
+      assertThat(publish(gum, "push", "1")).isEqualTo(fresh);
+    }
+    assertThat(publish(admin, "ping", "1")).isOne();
+    assertThat(heard(box, ofBox)).containsExactly("1");
+    List<String> renamed = heard(gum, ofGum);
+    assertThat(renamed).singleElement().asString().startsWith("1~");
+
+    var database = gateway.database().database();
+    database.callBlocking(
+        it -> Sql.update(it, "delete from inbox where (source, id) = ('/erp', '1')"));
+    assertThat(publish(gum, "push", "1")).as("after the other event has expired").isZero();
+    assertThat(publish(admin, "star", "2")).isOne();
+    assertThat(publish(gum, "star", "2")).as("after an event for everybody").isZero();
+    publish(box, "star", "3");
+    publish(box, "star", "3" + renamed.getFirst().substring(1));
+    assertThat(publish(gum, "star", "3")).as("if the new ID is taken too").isOne();
+
+    var racing = new FutureTask<>(() -> publish(gum, "star", "4"));
+    String waiting =
+        "select count(*) from pg_locks where not granted and pg_backend_pid() = any (pg_blocking_pids(pid))";
+    database.callBlocking(
+        it -> {
+          Sql.update(it, "update inbox set id = '4' where (source, id) = ('/erp', '3')");
+          Thread.startVirtualThread(racing);
+          return assertDoesNotThrow(
+              () ->
+                  Eventually.get(
+                      "the waiting publication",
+                      () -> Sql.single(it, waiting, row -> row.getInt("count")),
+                      count -> count > 0));
+        });
+    assertThat(racing.get()).as("beside another team's open transaction").isOne();
+  }
+
+  /** Returns the number of new events. */
+  private static int publish(Client sender, String type, String id) throws Exception {
+    String event =
+        "{\"specversion\": \"1.0\", \"id\": \"%s\", \"type\": \"com.github.%s\", \"source\": \"/erp\"}"
+            .formatted(id, type);
+    var receipt =
+        sender.send("POST", "/v1/events", event, "Content-Type", "application/cloudevents+json");
+    return receipt.expect(202).json().path("fresh").asInt();
+  }
+
+  void signingSecret(RecordingService outside) throws Exception {
+    Client lead = team("bay");
+    Client member = admin.keyFor("user:bay-dev", "");
+    outside.on("/bay", _ -> RecordingService.Said.json(200, "{}"));
+    String tool =
+        "{kind: http, description: d, risk: read, config: {url: '%s/bay', credential: {secret: team-bay--git}}}"
+            .formatted(outside.url());
+    member.put("/v1/tools/bay.look", tool).expect(201);
+    assertThat(member.post("/v1/tools/bay.look/call", "{arguments: {}}").json().toString())
+        .contains("only to the hook");
+    assertThat(outside.received("/bay")).isEmpty();
+    deliver("team-bay--git", "1", "star").expect(202);
+
+    lead.put(
+            "/v1/secrets/team-bay--git",
+            "{value: shared, origins: ['%s']}".formatted(outside.url()))
+        .expect(201);
+    member.post("/v1/tools/bay.look/call", "{arguments: {}}").expect(200);
+    assertThat(outside.received("/bay")).hasSize(1);
   }
 
   void approvals(RecordingService outside) throws Exception {

@@ -273,6 +273,16 @@ class TeamSpendingJourney {
   }
 
   @Test
+  void anEventIsNoDuplicateOfAnotherTeamsEvent() throws Exception {
+    new HookScenarios(GATEWAY, admin).equalIds();
+  }
+
+  @Test
+  void aHooksSecretIsSentOnlyToOriginsThatItNames() throws Exception {
+    new HookScenarios(GATEWAY, admin).signingSecret(MODEL);
+  }
+
+  @Test
   void theLeadWhoStoredAHooksSecretCannotApproveItsRuns() throws Exception {
     new HookScenarios(GATEWAY, admin).approvals(MODEL);
   }

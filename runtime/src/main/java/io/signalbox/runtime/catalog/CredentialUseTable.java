@@ -1,5 +1,6 @@
 package io.signalbox.runtime.catalog;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.access.Caller;
 import io.signalbox.protocol.access.CredentialRules;
 import io.signalbox.protocol.access.Principal;
@@ -7,8 +8,10 @@ import io.signalbox.protocol.access.WorkflowAuthor;
 import io.signalbox.protocol.catalog.CatalogResource;
 import io.signalbox.protocol.catalog.CredentialUse;
 import io.signalbox.protocol.connection.StoredSecret;
+import io.signalbox.protocol.connection.UpstreamAccess;
 import io.signalbox.protocol.reference.ReferenceExtractor;
 import io.signalbox.protocol.reference.ResourceId;
+import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -32,10 +35,11 @@ record CredentialUseTable(CatalogOperation operation, TenantRules rules) {
   /** A body is searched as text, because the JSON operators fail on one with a null character. */
   private static final String DEFINITIONS =
       """
-      select ordinal, kind, namespace, name, version, digest, body, '' as source, created_at, author
+      select ordinal, kind, namespace, name, version, digest, body, '' as source, created_at, author,
+        author is not null as has_author
         from resource r where tenant = ? and deleted_at is null
         and ((kind = 'workflow' and strpos(body::text, '"secrets"') > 0) or (kind = any (?) %s))
-      union all select 0, 'mcp-server', '', name, '', digest, body, '', now(), author
+      union all select 0, 'mcp-server', '', name, '', digest, body, '', now(), author, author is not null
         from mcp_server where tenant = ?
       order by kind, namespace, name, ordinal
       """
@@ -50,7 +54,26 @@ record CredentialUseTable(CatalogOperation operation, TenantRules rules) {
     if (!names.isEmpty()
         && names.stream().allMatch(it -> CredentialRules.mayUse(by.rights(), by.roles(), it))) {
       WorkflowAuthorTable.record(connection, by, saved);
+      if (!UpstreamAccess.of(saved.body().path("config")).secrets().isEmpty()) {
+        // An unchanged tool is no new version, but its author puts these fields into effect.
+        ResourceRepository.incrementRevision(connection, by.tenant());
+      }
     }
+  }
+
+  /**
+   * Earlier releases stored a tool's {@code tls} and shared {@code authentication} unchecked, and
+   * ignored them. They stay without effect until a permitted author saves the tool.
+   */
+  static ToolDefinition withoutUncheckedAccess(ToolDefinition tool, boolean hasAuthor) {
+    var access = UpstreamAccess.of(tool.config());
+    // An imported tool has its fields from its service, whose author was checked.
+    if (hasAuthor || access.secrets().isEmpty() || tool.kind().equals("openapi")) {
+      return tool;
+    }
+    ObjectNode config = tool.config().deepCopy();
+    access.sharedPolicy().ifPresent(_ -> config.remove("authentication"));
+    return tool.withConfig(config.without("tls"));
   }
 
   List<CredentialUse> read(Connection connection, String tenant) throws SQLException {

@@ -14,13 +14,13 @@ import java.util.Optional;
 /** Runs queries on the resource table and maps their rows. */
 final class ResourceRows {
   static final String COLUMNS =
-      " r.ordinal, r.kind, r.namespace, r.name, r.version, r.digest, r.body, r.source, r.created_at ";
+      " r.ordinal, r.kind, r.namespace, r.name, r.version, r.digest, r.body, r.source, r.created_at, r.author is not null as has_author ";
 
   /** The start of a query, up to its conditions. */
   static final String SELECT_WHERE = "select" + COLUMNS + "from resource r where ";
 
   /** A resource and its position in the order of creation. */
-  record Row(long ordinal, CatalogResource resource) {}
+  record Row(long ordinal, CatalogResource resource, boolean hasAuthor) {}
 
   static List<Row> query(Connection connection, String sql, Object... values) throws SQLException {
     return Sql.query(connection, sql, ResourceRows::readRow, values);
@@ -42,7 +42,8 @@ final class ResourceRows {
             result.getString("digest"),
             StoredPolicyConditions.fromStored(result.getString("kind"), readBody(result)),
             result.getString("source"),
-            Sql.instant(result, "created_at")));
+            Sql.instant(result, "created_at")),
+        result.getBoolean("has_author"));
   }
 
   /** An unreadable body is not an object, so that no reader takes it for a definition. */

@@ -85,7 +85,8 @@ final class SecretTable {
       Connection connection,
       ContentKeyStore keys,
       String tenant,
-      Map<String, CatalogResource> versions)
+      Map<String, CatalogResource> versions,
+      List<String> signingSecrets)
       throws SQLException {
     if (versions.isEmpty()) {
       return Map.of();
@@ -95,7 +96,10 @@ final class SecretTable {
     for (CatalogResource it : versions.values()) {
       var value = Optional.ofNullable(values.get(it.name()));
       var storedBy = Optional.ofNullable(it.body().path("storedBy").textValue());
-      secrets.put(it.name(), new StoredSecret(it.version(), value, originsOf(it), storedBy));
+      // A member could otherwise send a hook's secret to their own server, and forge deliveries.
+      boolean staysHere = originsOf(it).isEmpty() && signingSecrets.contains(it.name());
+      List<String> origins = staysHere ? List.of("the hook that uses it") : originsOf(it);
+      secrets.put(it.name(), new StoredSecret(it.version(), value, origins, storedBy));
     }
     return secrets;
   }

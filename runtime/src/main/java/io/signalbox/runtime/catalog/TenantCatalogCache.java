@@ -288,6 +288,7 @@ final class TenantCatalogCache {
     Map<String, ModelRoute> routes = new HashMap<>();
     Map<String, CatalogResource> secretVersions = new HashMap<>();
     Map<String, ProviderDefinition> providers = new HashMap<>();
+    List<String> signingSecrets = new ArrayList<>();
     List<PriceList> priceLists = new ArrayList<>();
     List<CredentialReservation> reservations = new ArrayList<>();
     String sql =
@@ -306,7 +307,12 @@ final class TenantCatalogCache {
       Runnable add =
           () -> {
             switch (it.kind()) {
-              case "tool" -> put(tools, parse(it, ToolDefinition.class), ToolDefinition::name);
+              case "tool" ->
+                  put(
+                      tools,
+                      CredentialUseTable.withoutUncheckedAccess(
+                          parse(it, ToolDefinition.class), row.hasAuthor()),
+                      ToolDefinition::name);
               case "agent" -> put(agents, parse(it, AgentDefinition.class), AgentDefinition::name);
               case "budget" -> budgets.add(parse(it, Budget.class));
               case "freeze" -> freezes.add(parse(it, Freeze.class));
@@ -321,6 +327,7 @@ final class TenantCatalogCache {
                   put(providers, parse(it, ProviderDefinition.class), ProviderDefinition::name);
               case CredentialReservation.KIND ->
                   reservations.add(parse(it, CredentialReservation.class));
+              case "hook" -> signingSecrets.add(it.body().path("secret").asText());
               case PriceList.KIND -> priceLists.add(parse(it, PriceList.class));
               case "workflow" -> parseDefinition(it).ifPresent(scheduled::add);
               default -> {} // Other kinds, such as channels, are read when they are needed.
@@ -346,7 +353,7 @@ final class TenantCatalogCache {
         new AccessRules(roles.with(owners::grantsOf), new PolicySet(policies), owners);
     roles.teams().defined().values().forEach(it -> budgets.addAll(TeamBudgets.of(it)));
     budgets.addAll(budgets.stream().flatMap(it -> it.tokenWindow().stream()).toList());
-    var secrets = SecretTable.load(connection, keys, tenant, secretVersions);
+    var secrets = SecretTable.load(connection, keys, tenant, secretVersions, signingSecrets);
     var rules =
         new TenantRules(
             version,
