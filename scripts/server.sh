@@ -122,7 +122,7 @@ find_missing() { # ARGUMENT...: sets $missing to the requested nodes that are no
   alike="io.signalbox.boot.Main --port $port $*"
   case ${missing:+$others} in
     '' | *"${alike% *} "[2-9]" --node-index "*) ;;
-    *) fail "The running nodes were started with other options." "Use the same options, or run \`signalbox stop\` first. $SECOND_SERVER" ;;
+    *) fail "The running nodes were started with other options." "Use the same options, or run \`signalbox server stop\` first. $SECOND_SERVER" ;;
   esac
 }
 
@@ -146,7 +146,7 @@ check_applied() { # Fails if `start` was given an option that the running nodes 
       config) [ "$(running_value --config '')" -ef "$config" ] || ignored="$ignored --config $config" ;;
     esac
   done
-  remedy="Run \`signalbox stop\`, and then run this command again."
+  remedy="Run \`signalbox server stop\`, and then run this command again."
   [ -z "$ignored" ] || fail "The server is already running with other options, so this was not applied:$ignored." "$remedy $SECOND_SERVER"
   file=$(running_value --config '')
   if [ -f "$file" ] && [ -n "$(find -H "$file" -newer "$started" 2>/dev/null)" ]; then
@@ -192,7 +192,7 @@ await_node() { # INDEX: waits until the node is ready
     fi
     taken=$(($(date +%s) - begun))
     [ "$taken" -lt "${SIGNALBOX_START_TIMEOUT:-120}" ] || fail "The server is not ready after $taken s and is still starting." \
-      "Run \`signalbox logs\` to see why, or \`signalbox stop\` to stop it."
+      "Run \`signalbox server logs\` to see why, or \`signalbox server stop\` to stop it."
     [ "$taken" -lt 1 ] || progress "Starting ($taken s)"
     sleep 0.1
   done
@@ -232,7 +232,7 @@ stop() {
   if [ "$index" = 1 ] && is_server "$data/node-1.pid" && has_database; then
     for node in 2 3 4 5 6 7 8 9; do
       ! is_server "$data/node-$node.pid" || fail "Node 1 runs the embedded database, which node $node needs." \
-        "Stop all nodes with \`signalbox stop\`. With an external database (\`start --db-url URL\`), any node can be stopped alone."
+        "Stop all nodes with \`signalbox server stop\`. With an external database (\`server start --db-url URL\`), any node can be stopped alone."
     done
   fi
   [ -n "$index" ] || cancel_background_cache

@@ -1,4 +1,4 @@
-"""Records 20 jobs in each of four real frameworks, and evaluates unchanged and changed agents on them with `signalbox eval`."""
+"""Records 20 jobs in each of four real frameworks, and evaluates unchanged and changed agents on them with `signalbox suites eval`."""
 
 import json
 import os

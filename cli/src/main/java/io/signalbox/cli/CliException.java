@@ -107,25 +107,25 @@ public final class CliException extends Exception {
 
   private static String hint(int status, String code, String requestLine) {
     if (status == 404 && requestLine.matches("\\w+ /v1/(?:agents|crews)/[^/]+/(?:draft|publish)")) {
-      return "Check the name, or save a draft with `signalbox drafts save`.";
+      return "Check the name, or save a draft with `signalbox agents drafts save`.";
     }
     if (status == 404 && requestLine.matches("POST /v1/suites/[^/]+/evaluations")) {
-      return "Check the names with `signalbox suites` and `drafts list`. --agent and --crew"
-          + " evaluate a draft, so save one with `signalbox drafts save`, or add --published.";
+      return "Check the names with `signalbox suites` and `agents drafts list`. --agent and --crew"
+          + " evaluate a draft, so save one with `signalbox agents drafts save`, or add --published.";
     }
     if (status == 404 && code.equals("not_found") && requestLine.contains(" /v1/suites/")) {
       return "Check the name. `signalbox suites` lists the suites, and `suites show` their cases.";
     }
     return switch (code) {
-      case "workflow_not_found" -> "Deploy it with `signalbox deploy FILE`.";
-      case "agent_not_found" -> "Check the name, or deploy the agent with `signalbox deploy FILE`.";
+      case "workflow_not_found" -> "Deploy it with `signalbox resources deploy FILE`.";
+      case "agent_not_found" -> "Check the name, or deploy the agent with `signalbox resources deploy FILE`.";
       case "tool_not_found" ->
-          "Check the name with `signalbox list tools`. The tools of an MCP server exist only"
-              + " after it has connected, which `signalbox list mcp-servers` shows.";
+          "Check the name with `signalbox resources list tools`. The tools of an MCP server exist only"
+              + " after it has connected, which `signalbox resources list mcp-servers` shows.";
       case "suite_not_passed" ->
-          "Save the definition with `signalbox drafts save`, and run the suite with"
-              + " `signalbox eval SUITE --agent NAME` or `--crew NAME`. For the draft of a member, add"
-              + " `--member KIND/NAME`.";
+          "Save the definition with `signalbox agents drafts save`, and run the suite with"
+              + " `signalbox suites eval SUITE --agent NAME` or `--crew NAME`. For the draft of a member, add"
+              + " `--member KIND/NAME`. Before 0.6, that command was `signalbox eval`.";
       case "policy_denied" ->
           "Change the call, or ask an administrator about the policy that denies it.";
       case "arguments_invalid" ->
@@ -146,7 +146,7 @@ public final class CliException extends Exception {
       case 400, 422 -> "Fix the errors listed above and send the request again.";
       case 413 -> "Send a smaller request.";
       case 429, 503 -> "Try again in a moment.";
-      default -> "See the server log with `signalbox logs`.";
+      default -> "See the server log with `signalbox server logs`.";
     };
   }
 }

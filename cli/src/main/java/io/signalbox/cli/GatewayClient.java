@@ -84,7 +84,7 @@ public final class GatewayClient implements AutoCloseable {
       if (!page.path("unreadable").isEmpty()) {
         throw CliException.local(
             "The gateway cannot read some items of " + path + ": " + page.path("unreadable"),
-            "See the server log with `signalbox logs`.");
+            "See the server log with `signalbox server logs`.");
       }
       page.path("items").forEach(items::add);
       next =
@@ -239,7 +239,7 @@ public final class GatewayClient implements AutoCloseable {
     return CliException.local(
         "No server is reachable at " + baseUri + ".",
         isStopped
-            ? "Start a server with `signalbox start`, or set SIGNALBOX_URL to the URL of a running one."
+            ? "Start a server with `signalbox server start`, or set SIGNALBOX_URL to the URL of a running one."
             : "Cause: " + cause.getMessage());
   }
 

@@ -33,7 +33,7 @@ public final class InputReader {
       throw CliException.local(
           "Cannot read \"" + name + "\": " + e.getMessage(),
           Files.isDirectory(file)
-              ? "Name a file. `signalbox apply` takes a folder of resource files."
+              ? "Name a file. `signalbox resources apply` takes a folder of resource files."
               : "Check that the file is readable.");
     }
   }

@@ -51,7 +51,7 @@ final class ProblemsCommand extends PageCommand {
         .at("/customers/items")
         .forEach(it -> out.printFields(it, "customer  {endUser}, last in run {lastRun}"));
     if (problem.has("failedRun")) {
-      out.printFields(problem, "example   signalbox why {failedRun}");
+      out.printFields(problem, "example   signalbox runs why {failedRun}");
     }
   }
 

@@ -89,8 +89,8 @@ final class StatusCommand extends ServerCommand {
       throw runningPids.isEmpty()
           ? CliException.local(
               "No server is running with the data directory " + connection().dataDirectory() + ".",
-              "Start it with `signalbox start`.")
-          : CliException.local("The server is running but is not ready.", "See `signalbox logs`.");
+              "Start it with `signalbox server start`.")
+          : CliException.local("The server is running but is not ready.", "See `signalbox server logs`.");
     }
     return 0;
   }

@@ -25,7 +25,7 @@ class MainTest {
     var result = CliHarness.plain("runs", "--url", "http://127.0.0.1:1");
     assertThat(result.exit()).isEqualTo(1);
     assertThat(result.out()).isEmpty();
-    assertThat(result.err()).contains("No server is reachable").contains("signalbox start");
+    assertThat(result.err()).contains("No server is reachable").contains("signalbox server start");
   }
 
   @Test
@@ -58,7 +58,7 @@ class MainTest {
     try (CliHarness server = new CliHarness().at("/v1/runs", 404, problem)) {
       assertThat(server.run("runs").err())
           .contains("(404 workflow_not_found, GET /v1/runs")
-          .contains("hint: Deploy it with `signalbox deploy FILE`.");
+          .contains("hint: Deploy it with `signalbox resources deploy FILE`.");
     }
   }
 

@@ -2,6 +2,10 @@ package io.signalbox.architecture;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.HashSet;
+import java.util.Set;
+import java.util.ArrayList;
+import java.nio.file.Path;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.Arrays;
@@ -22,6 +26,52 @@ final class CliReferencePageTest {
 
   /** Matches the patterns of a shell {@code case} branch, such as {@code --follow | -f)}. */
   private static final String CASE_LABEL = "(?m)^ +([-\\w=*]+(?: \\| [-\\w=*]+)*)\\)";
+
+  /** Scripts read what released commands print, so these files keep an alias in that output. */
+  private static final String RELEASED_OUTPUT =
+      """
+      BudgetImporter.java correct-budget
+      CallToolCommand.java approve watch
+      CallsCommand.java calls
+      CliException.java eval
+      ComparisonPrinter.java review
+      DraftsCommand.java drafts
+      ExportFolder.java export
+      ImportLiteLlmCommand.java prices apply
+      ImportOpenApiCommand.java call
+      McpConnectionStatus.java list
+      PricesCommand.java prices
+      ProvidersCommand.java providers providers
+      RetentionCommand.java retention
+      RunsCommand.java call
+      StatusCommand.java separation
+      UpgradeCommand.java upgrade
+      UsageCommand.java prices
+      move-from-litellm.md apply
+      openapi.md call
+      """;
+
+  @Test
+  void adviceNamesTheCommandsThatTheHelpShows() throws Exception {
+    Set<String> aliases = new HashSet<>(Set.of("serve", "try", "events", "review", "compare-models"));
+    Map<String, CommandLine> nouns = commands().getSubcommands();
+    nouns.values().forEach(it -> aliases.addAll(it.getSubcommands().keySet()));
+    aliases.removeAll(nouns.keySet());
+    aliases.remove("test"); // The launcher has a command of this name too.
+    Path root = CompiledClasses.repository();
+    List<String> found = new ArrayList<>();
+    for (Path file : SourceFiles.files(root, "java", "md", "conf", "yaml", "sh", "py", "ts", "tsx")) {
+      if (root.relativize(file).toString().matches("CHANGELOG.md|.*/tests?/.*")) {
+        continue;
+      }
+      List<String> words = matches("signalbox ([a-z][\\w/-]*)", Files.readString(file));
+      List<String> used = words.stream().filter(aliases::contains).toList();
+      if (!used.isEmpty()) {
+        found.add(file.getFileName() + " " + String.join(" ", used));
+      }
+    }
+    assertThat(found).containsExactlyInAnyOrderElementsOf(RELEASED_OUTPUT.lines().toList());
+  }
 
   @Test
   void everyCommandIsDocumentedWithItsOptions() throws Exception {

@@ -184,7 +184,7 @@ class LauncherJourney {
     Said refused = launch("start", "--config", other, "--port", "1", "--db-url", "u:secret@db");
     assertThat(refused.code()).isEqualTo(1);
     assertThat(refused.text())
-        .contains("not applied: --config " + other + " --port 1 --db-url.", "signalbox stop")
+        .contains("not applied: --config " + other + " --port 1 --db-url.", "signalbox server stop")
         .doesNotContain("secret")
         .doesNotContainPattern("(?m)^ready ");
 

@@ -328,7 +328,7 @@ class OutboundProxyJourney {
       }
       if (!cause.isEmpty()) {
         String told = await(report, cause);
-        assertThat(told).as(name()).doesNotContain(WAITS, "open-sesame", "signalbox start");
+        assertThat(told).as(name()).doesNotContain(WAITS, "open-sesame", "signalbox server start");
         assertThat(network.arrivals(host())).as(name()).isEmpty();
         assertThat(!kind.isWrite() || told.contains("service_unreachable")).as(told).isTrue();
         return told;

@@ -76,7 +76,7 @@ class RequiredSuitesJourney {
     CliSession cli = CliSession.of(admin, folder.resolve("data"));
 
     assertThat(admin.put(payer, agent(400, "Done.")).problem(409).path("detail").asText())
-        .contains("crew 'desk'", "signalbox eval desk --crew desk --member agent/payer");
+        .contains("crew 'desk'", "signalbox suites eval desk --crew desk --member agent/payer");
     assertNotPassed(admin.post(payer + "/rollback", "version: 1"));
     assertNotPassed(admin.send("DELETE", payer, ""));
     Path file = folder.resolve("payer.yaml");

@@ -1326,7 +1326,7 @@ paths:
       summary: Get the latest signed checkpoint
       description: >-
         `with=heads` adds the last row of every entity that the checkpoint covers. `with=rows` also adds the whole journal, which
-        is the input for `./signalbox verify`. A checkpoint covers all tenants, so only the gateway's own admin key can read it.
+        is the input for `./signalbox audit verify`. A checkpoint covers all tenants, so only the gateway's own admin key can read it.
       tags: [audit]
       parameters:
         - {name: with, in: query, schema: {enum: [heads, rows]}}
@@ -3778,7 +3778,7 @@ paths:
     get:
       operationId: getResourceSchema
       summary: Get the JSON Schema of resource files
-      description: Returns the schema of the files that `signalbox export` writes and `signalbox apply` reads. It is derived from the request bodies in this document.
+      description: Returns the schema of the files that `signalbox resources export` writes and `signalbox resources apply` reads. It is derived from the request bodies in this document.
       tags: [operations]
       security: []
       responses:
@@ -5544,7 +5544,7 @@ components:
         problem: {$ref: "#/components/schemas/Problem"}
     SecretSource:
       type: object
-      description: The spec of a secret in a resource file. `signalbox apply` reads the value only if the gateway lacks the secret.
+      description: The spec of a secret in a resource file. `signalbox resources apply` reads the value only if the gateway lacks the secret.
       additionalProperties: false
       minProperties: 1
       maxProperties: 1

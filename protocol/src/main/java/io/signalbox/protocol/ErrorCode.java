@@ -103,7 +103,7 @@ public enum ErrorCode {
   MODEL_NOT_PRICED(
       Category.ACCESS,
       "The model has no price, and a money budget that covers the call refuses such models.",
-      "Run `signalbox prices import`, add the model's price to its provider or to `signalbox.agents.models.prices`, or call another model."),
+      "Run `signalbox models prices import`, add the model's price to its provider or to `signalbox.agents.models.prices`, or call another model."),
   RATE_LIMIT_EXCEEDED(
       Category.ACCESS,
       "The call would exceed a budget's rate of calls or tokens, or its concurrency limit.",
@@ -440,7 +440,7 @@ public enum ErrorCode {
   UPGRADE_NOT_FINALIZED(
       Category.AVAILABILITY,
       "The feature needs a format level that the cluster has not reached.",
-      "Ask the gateway's operator to run `signalbox upgrade finalize`."),
+      "Ask the gateway's operator to run `signalbox server upgrade finalize`."),
   OLDER_NODES_RUNNING(
       Category.AVAILABILITY,
       "An upgrade cannot be finalized, because a node cannot read the new format level or is still starting.",

@@ -129,7 +129,7 @@ final class AddProviderCommand extends ServerCommand {
       String cause = result.path("message").asText().replace(trial, name);
       throw CliException.local(
           "The provider " + name + " is unchanged, because the test failed: " + cause,
-          "To change it without a test, use `signalbox secrets set` or `signalbox apply`.");
+          "To change it without a test, use `signalbox secrets set` or `signalbox resources apply`.");
     }
   }
 

@@ -73,14 +73,14 @@ public final class CallsCommand extends PageCommand {
 
   private int showConversation(GatewayClient client, JsonNode call) throws CliException {
     if (call.isMissingNode()) {
-      throw CliException.local("No model call matches.", "`signalbox calls` lists the calls.");
+      throw CliException.local("No model call matches.", "`signalbox models calls` lists the calls.");
     }
     if (!call.hasNonNull("thread")) {
       throw CliException.local(
           "The call " + call.path("id").asText() + " belongs to no thread.",
           call.hasNonNull("run")
-              ? "`signalbox watch " + call.path("run").asText() + "` shows its run."
-              : "The console shows the conversations of agents.");
+              ? "`signalbox runs watch " + call.path("run").asText() + "` shows its run."
+              : "The console shows the sessions of agents.");
     }
     List<JsonNode> calls =
         client.getAll("/v1/threads/" + CliPathEncoder.encode(call.path("thread").asText()));

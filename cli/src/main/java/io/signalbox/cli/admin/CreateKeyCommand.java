@@ -181,7 +181,7 @@ final class CreateKeyCommand extends ServerCommand {
       if (stored.path("name").asText().equals(budgetName)) {
         throw CliException.local(
             "The budget \"" + budgetName + "\" exists with other limits, so no key was created.",
-            "Leave out --budget to share that budget, or change it in the console or with `signalbox apply`.");
+            "Leave out --budget to share that budget, or change it in the console or with `signalbox resources apply`.");
       }
     }
     // A model without a price would otherwise not count against the budget.

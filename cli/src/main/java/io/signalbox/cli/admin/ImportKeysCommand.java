@@ -43,7 +43,7 @@ public final class ImportKeysCommand extends ServerCommand {
     if (!input.path("keys").isArray() || !input.path("keys").valueStream().allMatch(isComplete)) {
       throw CliException.local(
           file + " must have a list keys, in which each key has a principal and a secretHash.",
-          "Name the file .keys.json that `signalbox import-litellm` wrote.");
+          "Name the file .keys.json that `signalbox resources import-litellm` wrote.");
     }
     List<ObjectNode> keys = new ArrayList<>();
     for (JsonNode key : input.path("keys")) {
@@ -110,7 +110,7 @@ public final class ImportKeysCommand extends ServerCommand {
       if (!stored.contains(id)) {
         throw CliException.local(
             "The gateway lacks the %s, so no key was imported.".formatted(id),
-            "Run `signalbox apply` with the folder first. If you removed that resource on purpose, remove it from the file too.");
+            "Run `signalbox resources apply` with the folder first. If you removed that resource on purpose, remove it from the file too.");
       }
     }
   }

@@ -91,7 +91,7 @@ public final class PeopleCommand extends ServerCommand {
     if (person.has("disabledAt") && !owned.path("schedules").isEmpty()) {
       command.out.println(
           owned.path("schedules").findValuesAsText("status").contains("paused")
-              ? "A lead continues a paused schedule with `signalbox schedules adopt NAMESPACE/NAME`."
+              ? "A lead continues a paused schedule with `signalbox workflows schedules adopt NAMESPACE/NAME`."
               : "These schedules still start runs. To pause them, offboard the person with --schedules pause.");
     }
     if (owned.path("truncated").asBoolean()) {

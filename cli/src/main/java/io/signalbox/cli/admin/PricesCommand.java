@@ -123,7 +123,7 @@ public final class PricesCommand extends ServerCommand {
         String source = ListedPrices.kindOf(it.getValue());
         if (!names.contains(it.getKey())) {
           String message = "The gateway has no provider \"" + it.getKey() + "\".";
-          throw CliException.local(message, "`signalbox providers` lists them.");
+          throw CliException.local(message, "`signalbox models providers` lists them.");
         }
         if (!listed.prices().containsKey(source)) {
           throw CliException.local(

@@ -30,7 +30,7 @@ public final class SeparationCommand extends ServerCommand {
   protected int execute(GatewayClient client) throws CliException {
     if (dryRun && setting.isEmpty()) {
       throw CliException.local(
-          "--dry-run needs a setting to try.", "Run `signalbox separation teams --dry-run`.");
+          "--dry-run needs a setting to try.", "Run `signalbox teams separation teams --dry-run`.");
     }
     String path = PATH + (dryRun ? "?dryRun=true" : "");
     Optional<ObjectNode> change = setting.map(it -> CliJson.object().put("separation", it));
@@ -54,7 +54,7 @@ public final class SeparationCommand extends ServerCommand {
       return;
     }
     String risk = "Separation is off, so members of different teams can read each other's content.";
-    String later = "Turn it on with `signalbox separation teams`.";
+    String later = "Turn it on with `signalbox teams separation teams`.";
     Optional<Console> console = Optional.ofNullable(System.console()).filter(Console::isTerminal);
     if (console.isEmpty()) {
       TerminalWriter.warn(risk + " " + later);

@@ -177,7 +177,7 @@ public final class EvalCommand extends ServerCommand {
     if (command.isEmpty() && options.model().filter(it -> !it.equals("recorded")).isPresent()) {
       throw usage(
           "--model needs a command, --agent or --crew. To try a model without an agent, use"
-              + " `signalbox compare-models`.");
+              + " `signalbox models compare`.");
     }
     return CliJson.object().put("kind", command.isEmpty() ? "recording" : "external");
   }

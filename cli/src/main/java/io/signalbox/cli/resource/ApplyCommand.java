@@ -50,7 +50,7 @@ public final class ApplyCommand extends ResourceFilesCommand {
     if ((prune && folders().isEmpty()) || (!prune && !alsoPrune.isEmpty())) {
       throw CliException.local(
           prune ? "--prune needs a folder, not only files." : "--also-prune needs --prune.",
-          "Run `signalbox apply DIR --prune` with the folder that holds the whole configuration.");
+          "Run `signalbox resources apply DIR --prune` with the folder that holds the whole configuration.");
     }
     GatewayKinds kinds = GatewayKinds.load(client);
     Set<String> keptKinds = keptKinds(kinds);

@@ -112,7 +112,7 @@ record DefinitionDeployer(GatewayClient client, String file) {
     CliException unknown =
         CliException.local(
             file + " is neither a workflow nor a definition whose fields show its kind.",
-            "Give it the fields kind, name and spec, as the files of `signalbox export` have.");
+            "Give it the fields kind, name and spec, as the files of `signalbox resources export` have.");
     JsonNode schema;
     try {
       schema = client.get("/v1/resources/schema");

@@ -28,7 +28,7 @@ abstract class ResourceFilesCommand extends ServerCommand {
     if (files.resources().isEmpty() && files.errors().isEmpty()) {
       throw CliException.local(
           "There is no resource in " + String.join(", ", paths) + ".",
-          "Check the path. `signalbox export DIR` writes a gateway's resources to a folder.");
+          "Check the path. `signalbox resources export DIR` writes a gateway's resources to a folder.");
     }
     return files;
   }

@@ -30,7 +30,7 @@ public record ResourceReader(GatewayClient client) {
         return it;
       }
     }
-    String hint = "`signalbox list " + kind.plural() + "` shows the names.";
+    String hint = "`signalbox resources list " + kind.plural() + "` shows the names.";
     throw CliException.local("There is no " + kind.name() + " '" + name + "'.", hint);
   }
 

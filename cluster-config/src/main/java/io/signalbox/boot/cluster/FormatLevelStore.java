@@ -77,7 +77,7 @@ public final class FormatLevelStore implements ClusterUpgrade {
     store.adopt(database.callBlocking(store::synchronize));
     if (store.isPending()) {
       log.warn(
-          "The upgrade is not finalized. Run `signalbox upgrade finalize` once you no longer need to roll back.");
+          "The upgrade is not finalized. Run `signalbox server upgrade finalize` once you no longer need to roll back.");
     }
     Thread.ofVirtual().name("format-level").start(store::follow);
     return store;

@@ -24,7 +24,7 @@ import java.util.function.UnaryOperator;
 import org.slf4j.LoggerFactory;
 
 /**
- * Implements {@code ./signalbox connector}. On the first connection it prints the line {@code
+ * Implements {@code ./signalbox tools connector}. On the first connection it prints the line {@code
  * connected TENANT/NAME GATEWAY} to standard output. Everything else is logged to standard error.
  * The exit code is 2 for a usage error and 1 for invalid settings.
  */

@@ -228,7 +228,7 @@ class DeploymentTest {
         .replaceAll("\\$\\{[A-Z_]+[^}]*}", "x");
   }
 
-  /** As {@code signalbox serve} reads it. */
+  /** As {@code signalbox server run} reads it. */
   private static Config configured(Map<String, String> environment, String... options)
       throws Exception {
     List<String> arguments = new ArrayList<>(List.of("--foreground"));

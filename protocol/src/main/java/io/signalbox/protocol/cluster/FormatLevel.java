@@ -69,7 +69,7 @@ public final class FormatLevel implements Extension {
   public void require(int required, String feature) {
     if (!atLeast(required)) {
       throw RefusalException.conflict(
-              "%s needs format level %d, but this cluster is at level %d. Ask the gateway's operator to run `signalbox upgrade finalize`."
+              "%s needs format level %d, but this cluster is at level %d. Ask the gateway's operator to run `signalbox server upgrade finalize`."
                   .formatted(feature, required, current()))
           .withCode(ErrorCode.UPGRADE_NOT_FINALIZED);
     }

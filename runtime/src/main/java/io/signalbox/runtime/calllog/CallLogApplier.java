@@ -207,7 +207,7 @@ record CallLogApplier(
     LOST.increment(lost);
     if (lost > 0) {
       log.warn(
-          "Model calls were lost with their node, and budgets count an estimate for each. `signalbox calls --failed` lists them. Lost calls: {}",
+          "Model calls were lost with their node, and budgets count an estimate for each. `signalbox models calls --failed` lists them. Lost calls: {}",
           lost);
     }
     return lost;

@@ -194,7 +194,7 @@ public final class LostCommitDetector implements Extension {
     String summary =
         "The database lacks %d journal row(s) that it had acknowledged to this node. They belong to %d run(s) and to other entities.%s"
             .formatted(lost.size(), runs, caveat);
-    log.error("{} List the runs with: signalbox affected", summary);
+    log.error("{} List the runs with: signalbox problems affected", summary);
     queue(
         AuditNote.failed(AuditNote.NO_TENANT, ACTOR, "database.commits-lost", "database", summary));
     for (Write write : lost) {

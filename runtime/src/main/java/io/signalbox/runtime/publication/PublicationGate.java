@@ -289,7 +289,7 @@ public record PublicationGate(Connection connection, DefinitionKey key) {
   private String command(Guard guard) {
     int repeats = guard.required().minRepeats();
     double rate = guard.required().minPassRate();
-    return "signalbox eval %s --%s %s%s%s%s"
+    return "signalbox suites eval %s --%s %s%s%s%s"
         .formatted(
             guard.required().suite(),
             guard.key().kind(),

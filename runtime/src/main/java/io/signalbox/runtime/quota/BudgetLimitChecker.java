@@ -111,8 +111,8 @@ final class BudgetLimitChecker {
       return Optional.empty();
     }
     String reason =
-        ("budget %s refuses the model %s because it has no price; run `signalbox prices import`, or add its price to"
-                + " the provider (`signalbox providers add NAME --price MODEL=IN/OUT`) or to"
+        ("budget %s refuses the model %s because it has no price; run `signalbox models prices import`, or add its price to"
+                + " the provider (`signalbox models providers add NAME --price MODEL=IN/OUT`) or to"
                 + " signalbox.agents.models.prices. Also check that a provider of this name exists")
             .formatted(budget.name(), bill.unpricedModel().get());
     return Optional.of(new Violation(ErrorCode.MODEL_NOT_PRICED, reason, Optional.empty()));

@@ -66,7 +66,7 @@ final class DiagnosisMessages {
       var child = execution.last(RunEvent.ChildPinned.class).map(it -> it.event().run());
       String retry = canRetry ? " Once the cause is removed, retry this run." : "";
       return child
-          .map(run -> "Run `signalbox why " + run + "` to see why the child run failed." + retry)
+          .map(run -> "Run `signalbox runs why " + run + "` to see why the child run failed." + retry)
           .orElseGet(code::remedy);
     }
     if (kind != Kind.TOOL_ERROR && kind != Kind.LIMIT) {
@@ -102,7 +102,7 @@ final class DiagnosisMessages {
           "Wait for the budget's next period or have it raised, then retry. If a token or money budget is not used up, a model call with a lower max_tokens may still fit.";
       case MODEL_REFUSAL -> "Rephrase the request to the agent, or use another model.";
       case EXPRESSION, RAISED ->
-          "Correct the workflow and deploy it as a new version. Then migrate the run to it and retry it with `signalbox retry RUN --migrate VERSION`, which repeats no completed write.";
+          "Correct the workflow and deploy it as a new version. Then migrate the run to it and retry it with `signalbox runs retry RUN --migrate VERSION`, which repeats no completed write.";
       case LOST_NODE, UNKNOWN_OUTCOME ->
           "Check in the other system whether the call took effect, then resolve the call.";
       case APPROVAL_EXPIRED -> "Retry to request approval again, and notify the approvers.";

@@ -49,13 +49,13 @@ record RetryAdvice(String text, Optional<String> from, boolean needsMigration) {
     boolean needsNewResult = isPassed || finding.cause().kind() == Kind.RESULT;
     if (needsNewResult && blamed.isPresent() && !history.canRetryFrom(task)) {
       String advice =
-          "A retry keeps the result of %s, because it cannot go back past a write. Deploy a version in which the failed task handles that result, then run `signalbox retry RUN --migrate VERSION`. Otherwise fork the run from before that task, which repeats its writes."
+          "A retry keeps the result of %s, because it cannot go back past a write. Deploy a version in which the failed task handles that result, then run `signalbox runs retry RUN --migrate VERSION`. Otherwise fork the run from before that task, which repeats its writes."
               .formatted(task);
       return new RetryAdvice(advice, Optional.empty(), true);
     }
     return isPassed
         ? new RetryAdvice(
-            "%s The retry must start at that task: `signalbox retry RUN --task %s`."
+            "%s The retry must start at that task: `signalbox runs retry RUN --task %s`."
                 .formatted(remedy, task),
             Optional.of(task))
         : new RetryAdvice(remedy, Optional.empty());

@@ -93,7 +93,7 @@ public final class RunDiagnoser {
                 ? "The whole run was lost. If it is started again under this ID, it begins suspended."
                 : "Resume or cancel the run if it is suspended.";
     String advice =
-        "Check in the external systems which calls took effect. `signalbox affected` lists them. "
+        "Check in the external systems which calls took effect. `signalbox problems affected` lists them. "
             + next;
     return diagnosis(State.STUCK, causes, advice);
   }

@@ -276,7 +276,7 @@ record KindAdapters(List<KindAdapter> all) {
       }
       if (named.version().isPresent() && isNew && latest.isPresent()) {
         throw conflict(
-            "Deploying %s would replace %s as the version that runs use. Deploy it with `signalbox deploy`, and then deploy a new version of the latter."
+            "Deploying %s would replace %s as the version that runs use. Deploy it with `signalbox resources deploy`, and then deploy a new version of the latter."
                 .formatted(deployed.text(), latest.get().text()));
       }
       ObjectNode spec =

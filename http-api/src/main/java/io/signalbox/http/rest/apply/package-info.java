@@ -1,5 +1,5 @@
 /**
- * Configuration as files: the routes behind {@code signalbox export}, {@code diff} and {@code
+ * Configuration as files: the routes behind {@code signalbox resources export}, {@code diff} and {@code
  * apply}. They call the other routes' handlers, so they have no rules of their own for any kind.
  */
 @NullMarked

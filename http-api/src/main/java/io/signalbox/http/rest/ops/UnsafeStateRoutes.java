@@ -47,7 +47,7 @@ public record UnsafeStateRoutes(
           UnsafeState.of(
               "teams_not_separated",
               "Separation is off, so members of different teams can read each other's content, and a team's lists of models and tools do not restrict its keys.",
-              "See the effect with `signalbox separation teams --dry-run`, and turn it on with `signalbox separation teams`.",
+              "See the effect with `signalbox teams separation teams --dry-run`, and turn it on with `signalbox teams separation teams`.",
               List.of()));
     }
     List<String> unpermitted =
@@ -60,14 +60,14 @@ public record UnsafeStateRoutes(
           UnsafeState.of(
               "credential_unpermitted",
               "These definitions keep running with a credential, although their authors are not known to have the permission for it.",
-              "Review each one. Then save it again as an administrator, grant its author admin:secret:NAME:use, or remove it with `signalbox delete KIND NAME`. A workflow needs a new version in place of the listed one.",
+              "Review each one. Then save it again as an administrator, grant its author admin:secret:NAME:use, or remove it with `signalbox resources delete KIND NAME`. A workflow needs a new version in place of the listed one.",
               unpermitted));
     }
     List<String> schedules = findSchedulesOfLeavers(call);
     if (!schedules.isEmpty()) {
       String problem = "These schedules still start runs for a person who was offboarded.";
       String remedy =
-          "Take each one over with `signalbox schedules adopt NAMESPACE/NAME`, or pause them with `signalbox people offboard PERSON --schedules pause`.";
+          "Take each one over with `signalbox workflows schedules adopt NAMESPACE/NAME`, or pause them with `signalbox people offboard PERSON --schedules pause`.";
       states.add(UnsafeState.of("schedule_of_offboarded_person", problem, remedy, schedules));
     }
     if (call.caller().operator()) {

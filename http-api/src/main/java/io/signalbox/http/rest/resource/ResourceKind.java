@@ -141,7 +141,7 @@ public interface ResourceKind<T> {
   }
 
   /**
-   * Converts a response to the form that {@code signalbox export} writes and {@link #parse} reads.
+   * Converts a response to the form that {@code signalbox resources export} writes and {@link #parse} reads.
    * The reserved fields {@code name}, {@code version}, {@code digest}, {@code createdAt}, {@code
    * warnings}, {@code notice}, {@code source} and {@code shadowed} are already removed.
    */

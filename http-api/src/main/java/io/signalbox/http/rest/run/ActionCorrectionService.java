@@ -53,7 +53,7 @@ record ActionCorrectionService(ModuleClients modules, ActionLog actions) {
   Action correct(ApiCall call, Action action, ActionCorrection.Verdict verdict, String reason) {
     if (action.state() == CallState.UNKNOWN && isFollowedByRun(call.tenant(), action)) {
       throw ProblemException.conflict(
-              "The run %s still waits for the outcome of this call. Resolve it on the run's page, or with `signalbox resolve`."
+              "The run %s still waits for the outcome of this call. Resolve it on the run's page, or with `signalbox runs resolve`."
                   .formatted(action.run()))
           .withCode(ErrorCode.RUN_STATE_CONFLICT);
     }

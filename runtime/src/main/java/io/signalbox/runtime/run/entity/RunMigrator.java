@@ -89,7 +89,7 @@ record RunMigrator(
       return refuse(
           request.replyTo(),
           new Refusal.Conflict(
-                  "This migration must request an approval again, which needs format level 9. Ask the gateway's operator to run `signalbox upgrade finalize`.")
+                  "This migration must request an approval again, which needs format level 9. Ask the gateway's operator to run `signalbox server upgrade finalize`.")
               .withCode(ErrorCode.UPGRADE_NOT_FINALIZED));
     }
     if (request.dryRun() || startInfo.digest().equals(request.digest())) {

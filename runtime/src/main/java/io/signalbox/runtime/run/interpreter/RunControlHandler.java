@@ -161,7 +161,7 @@ record RunControlHandler(
       return Optional.empty();
     }
     String reason =
-        "This retry must keep completed writes or go back to an earlier task, which needs format level 9. Ask the gateway's operator to run `signalbox upgrade finalize`.";
+        "This retry must keep completed writes or go back to an earlier task, which needs format level 9. Ask the gateway's operator to run `signalbox server upgrade finalize`.";
     // After a conflict, a parent would start another child. It waits for a busy one.
     return Optional.of(
         control.by().matches("(run|repair):.*")
