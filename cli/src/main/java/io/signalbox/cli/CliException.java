@@ -118,7 +118,8 @@ public final class CliException extends Exception {
     }
     return switch (code) {
       case "workflow_not_found" -> "Deploy it with `signalbox resources deploy FILE`.";
-      case "agent_not_found" -> "Check the name, or deploy the agent with `signalbox resources deploy FILE`.";
+      case "agent_not_found" ->
+          "Check the name, or deploy the agent with `signalbox resources deploy FILE`.";
       case "tool_not_found" ->
           "Check the name with `signalbox resources list tools`. The tools of an MCP server exist only"
               + " after it has connected, which `signalbox resources list mcp-servers` shows.";

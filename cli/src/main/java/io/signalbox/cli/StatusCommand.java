@@ -90,7 +90,8 @@ final class StatusCommand extends ServerCommand {
           ? CliException.local(
               "No server is running with the data directory " + connection().dataDirectory() + ".",
               "Start it with `signalbox server start`.")
-          : CliException.local("The server is running but is not ready.", "See `signalbox server logs`.");
+          : CliException.local(
+              "The server is running but is not ready.", "See `signalbox server logs`.");
     }
     return 0;
   }

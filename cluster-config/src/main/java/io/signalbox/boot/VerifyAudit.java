@@ -31,9 +31,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Implements {@code ./signalbox audit verify}, which verifies a journal against an exported checkpoint
- * without a running gateway. The exit code is 0 if the journal is intact, 1 if it is not, and 2 for
- * a usage error.
+ * Implements {@code ./signalbox audit verify}, which verifies a journal against an exported
+ * checkpoint without a running gateway. The exit code is 0 if the journal is intact, 1 if it is
+ * not, and 2 for a usage error.
  */
 public final class VerifyAudit {
   private static final String USAGE =

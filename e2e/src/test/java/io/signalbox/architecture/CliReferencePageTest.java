@@ -2,16 +2,16 @@ package io.signalbox.architecture;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.HashSet;
-import java.util.Set;
-import java.util.ArrayList;
-import java.nio.file.Path;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
@@ -53,14 +53,16 @@ final class CliReferencePageTest {
 
   @Test
   void adviceNamesTheCommandsThatTheHelpShows() throws Exception {
-    Set<String> aliases = new HashSet<>(Set.of("serve", "try", "events", "review", "compare-models"));
+    Set<String> aliases =
+        new HashSet<>(Set.of("serve", "try", "events", "review", "compare-models"));
     Map<String, CommandLine> nouns = commands().getSubcommands();
     nouns.values().forEach(it -> aliases.addAll(it.getSubcommands().keySet()));
     aliases.removeAll(nouns.keySet());
     aliases.remove("test"); // The launcher has a command of this name too.
     Path root = CompiledClasses.repository();
     List<String> found = new ArrayList<>();
-    for (Path file : SourceFiles.files(root, "java", "md", "conf", "yaml", "sh", "py", "ts", "tsx")) {
+    for (Path file :
+        SourceFiles.files(root, "java", "md", "conf", "yaml", "sh", "py", "ts", "tsx")) {
       if (root.relativize(file).toString().matches("CHANGELOG.md|.*/tests?/.*")) {
         continue;
       }

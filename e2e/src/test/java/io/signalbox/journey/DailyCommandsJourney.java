@@ -201,7 +201,8 @@ class DailyCommandsJourney {
               cli.run("get", "mcp-server", "crm").expect(0))) {
         assertThat(output).contains("not connected mcp-server crm", "names no secret");
       }
-      assertThat(cli.run("call", "crm.lookup").expect(1)).contains("signalbox resources list mcp-servers");
+      assertThat(cli.run("call", "crm.lookup").expect(1))
+          .contains("signalbox resources list mcp-servers");
       cli.run("delete", "mcp-server", "crm").expect(0);
     }
   }

@@ -38,7 +38,7 @@ class OutboundProxyJourney {
   @RegisterExtension static final TestDatabase DATABASE = new TestDatabase();
   @TempDir static Path data;
 
-  private static final Duration PATIENCE = Duration.ofSeconds(40);
+  private static final Duration TIMEOUT = Duration.ofSeconds(40);
   private static final String WAITS = "\"kind\":\"outcome\"";
   private static final String COMPLETED = "\"status\":\"completed\"";
 
@@ -218,7 +218,7 @@ class OutboundProxyJourney {
         "{transport: stdio, command: curl, args: ['https://stdio.corp.test/']}");
     Eventually.get(
         "the child's request",
-        PATIENCE,
+        TIMEOUT,
         () -> network.arrivals("stdio.corp.test"),
         it -> !it.isEmpty());
     admin.send("DELETE", "/v1/mcp-servers/child", "").expect(204);
@@ -335,7 +335,7 @@ class OutboundProxyJourney {
       }
       var arrivals =
           Eventually.get(
-              name() + " arrives", PATIENCE, () -> network.arrivals(host()), it -> !it.isEmpty());
+              name() + " arrives", TIMEOUT, () -> network.arrivals(host()), it -> !it.isEmpty());
       assertThat(arrivals.toString()).doesNotContainIgnoringCase("Proxy-Authorization");
       if (kind.isWrite()) {
         await(report, situation == Situation.SILENT_SERVER ? WAITS : COMPLETED);
@@ -348,7 +348,7 @@ class OutboundProxyJourney {
 
     private String await(Report report, String pattern) throws Exception {
       return Eventually.get(
-          name() + " reports " + pattern, PATIENCE, report, Pattern.compile(pattern).asPredicate());
+          name() + " reports " + pattern, TIMEOUT, report, Pattern.compile(pattern).asPredicate());
     }
 
     private void put(String collection, String definition) throws Exception {

@@ -137,12 +137,6 @@ public record GuardrailEvaluator(DetectorRegistry detectors, int maxCharacters, 
     }
   }
 
-  /** Inspects all texts in the content. */
-  public Evaluation evaluate(
-      RunId run, GuardrailStage stage, AppliedGuardrails guardrails, JsonNode content) {
-    return evaluate(run, stage, guardrails, content, false);
-  }
-
   /** Inspects all texts in content that may also have an unreadable part. */
   public Evaluation evaluate(
       RunId run,

@@ -104,9 +104,9 @@ public final class GatewayProcess implements AutoCloseable {
   }
 
   /**
-   * Starts the gateway with {@code ./signalbox server start}, so that it has a user's JVM options, the
-   * embedded database and encryption at rest. If the launcher did not start this benchmark, as in a
-   * test, the gateway gets the JVM options of the other benchmarks.
+   * Starts the gateway with {@code ./signalbox server start}, so that it has a user's JVM options,
+   * the embedded database and encryption at rest. If the launcher did not start this benchmark, as
+   * in a test, the gateway gets the JVM options of the other benchmarks.
    *
    * @param flags JVM flags in addition to the launcher's
    */

@@ -43,7 +43,7 @@ final class McpTheme implements Theme {
   private static final int CLIENTS = 4;
 
   private static final int MAX_ATTEMPTS = 12;
-  private static final Duration PATIENCE = Duration.ofMillis(1500);
+  private static final Duration RETRY_DELAY = Duration.ofMillis(1500);
   private static final Pattern RUN = Pattern.compile("mcp-[0-9a-f]{32}\\.\\d+");
   private static final Pattern OPEN =
       Pattern.compile("still waits|in progress|is (running|waiting|suspended)");
@@ -333,7 +333,7 @@ final class McpTheme implements Theme {
 
     private void retry(Write write) {
       if (write.attempts < MAX_ATTEMPTS) {
-        queue.after(PATIENCE, () -> attempt(write));
+        queue.after(RETRY_DELAY, () -> attempt(write));
       } else {
         finish(write);
       }

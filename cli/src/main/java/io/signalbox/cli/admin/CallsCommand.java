@@ -73,7 +73,8 @@ public final class CallsCommand extends PageCommand {
 
   private int showConversation(GatewayClient client, JsonNode call) throws CliException {
     if (call.isMissingNode()) {
-      throw CliException.local("No model call matches.", "`signalbox models calls` lists the calls.");
+      throw CliException.local(
+          "No model call matches.", "`signalbox models calls` lists the calls.");
     }
     if (!call.hasNonNull("thread")) {
       throw CliException.local(

@@ -66,7 +66,8 @@ public final class PolicyTemplatesCommand extends ServerCommand {
       Optional<JsonNode> found = client.getAll(PATH).stream().filter(this::hasName).findFirst();
       JsonNode template =
           found.orElseThrow(
-              () -> CliException.local(missing, "`signalbox resources templates` shows the names."));
+              () ->
+                  CliException.local(missing, "`signalbox resources templates` shows the names."));
       boolean isTaintRule = template.has("taintRule");
       if (isTaintRule ? agents.isEmpty() || shadow : !agents.isEmpty() || !model.isEmpty()) {
         throw CliException.local(

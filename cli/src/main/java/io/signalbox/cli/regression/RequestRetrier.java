@@ -8,7 +8,7 @@ import java.util.Set;
 
 /** Repeats a request while the gateway is unavailable, so that an evaluation outlasts a restart. */
 final class RequestRetrier {
-  private static final Duration PATIENCE = Duration.ofMinutes(1);
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
   private static final Set<Integer> TEMPORARY = Set.of(0, 502, 503, 504);
 
   /** A request that can be repeated safely. */
@@ -18,7 +18,7 @@ final class RequestRetrier {
   }
 
   static JsonNode send(RepeatableRequest request) throws CliException {
-    long deadline = System.nanoTime() + PATIENCE.toNanos();
+    long deadline = System.nanoTime() + TIMEOUT.toNanos();
     while (true) {
       try {
         return request.send();

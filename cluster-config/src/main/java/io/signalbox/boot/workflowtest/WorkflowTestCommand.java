@@ -15,8 +15,8 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * Implements {@code ./signalbox workflows test}. The exit code is 0 if every test passes, 1 if a test fails or
- * none is found, and 2 for a usage error.
+ * Implements {@code ./signalbox workflows test}. The exit code is 0 if every test passes, 1 if a
+ * test fails or none is found, and 2 for a usage error.
  */
 public final class WorkflowTestCommand {
   /** The result of one test, which has passed if it has no failures. */

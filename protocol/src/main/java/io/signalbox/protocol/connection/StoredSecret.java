@@ -19,11 +19,6 @@ public record StoredSecret(
     origins = List.copyOf(origins);
   }
 
-  /** Creates a secret that belongs to no team. */
-  public StoredSecret(String version, Optional<SecretValue> value, List<String> origins) {
-    this(version, value, origins, Optional.empty());
-  }
-
   /** The kind in the resource table. */
   public static final String KIND = "secret";
 

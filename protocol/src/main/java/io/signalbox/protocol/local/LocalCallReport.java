@@ -42,12 +42,6 @@ public record LocalCallReport(
     results = List.copyOf(results);
   }
 
-  /** Creates a report in which no guardrail denies a call. */
-  public LocalCallReport(
-      List<LocalToolCall> calls, List<LocalToolResult> results, boolean rewritable) {
-    this(calls, results, rewritable, Map.of(), Map.of());
-  }
-
   /** Adds the report to a result, unless it is empty, and returns that result. */
   public ObjectNode addTo(ObjectNode result) {
     return calls.isEmpty() && results.isEmpty() ? result : result.set(FIELD, Json.tree(this));

@@ -189,10 +189,6 @@ public sealed interface RunEvent {
       Optional<Map<Long, Instant>> deadlines,
       Optional<RetryPlan> plan)
       implements RunEvent {
-    public RunRetried(String by, Optional<String> task, Optional<Map<Long, Instant>> deadlines) {
-      this(by, task, deadlines, Optional.empty());
-    }
-
     @JsonCreator
     public RunRetried {
       deadlines = deadlines.map(Map::copyOf);

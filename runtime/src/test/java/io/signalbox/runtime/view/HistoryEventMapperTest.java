@@ -76,7 +76,7 @@ class HistoryEventMapperTest {
   @Test
   void retryingTheRunNamesTheTaskItWasAskedFor() {
     assertThat(
-            events(new RunEvent.RunRetried("user:ada", Optional.of(ASK), Optional.empty()))
+            events(new RunEvent.RunRetried("user:ada", Optional.of(ASK), Optional.empty(), Optional.empty()))
                 .getFirst()
                 .task())
         .isEqualTo(ASK);

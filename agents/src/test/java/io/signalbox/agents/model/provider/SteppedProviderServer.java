@@ -18,7 +18,7 @@ import java.util.regex.Pattern;
 
 /** A provider on loopback whose every byte the test writes, so that it controls the timing. */
 final class SteppedProviderServer implements AutoCloseable {
-  private static final int PATIENCE_MILLIS = 20_000;
+  private static final int TIMEOUT_MILLIS = 20_000;
 
   private final ServerSocket listener;
   private final List<Socket> connections = new ArrayList<>();
@@ -26,7 +26,7 @@ final class SteppedProviderServer implements AutoCloseable {
   SteppedProviderServer() {
     try {
       listener = new ServerSocket(0, 10, InetAddress.getLoopbackAddress());
-      listener.setSoTimeout(PATIENCE_MILLIS);
+      listener.setSoTimeout(TIMEOUT_MILLIS);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -39,7 +39,7 @@ final class SteppedProviderServer implements AutoCloseable {
   /** Waits for a new connection and reads its request. */
   SteppedProviderServer accept() throws IOException {
     connections.add(listener.accept());
-    connections.getLast().setSoTimeout(PATIENCE_MILLIS);
+    connections.getLast().setSoTimeout(TIMEOUT_MILLIS);
     connections.getLast().setTcpNoDelay(true);
     return readRequest();
   }

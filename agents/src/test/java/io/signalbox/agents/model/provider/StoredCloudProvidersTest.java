@@ -77,7 +77,7 @@ class StoredCloudProvidersTest {
     secrets.put(
         name,
         new StoredSecret(
-            "1", Optional.of(new SecretValue(value.replace('\'', '"'))), List.of(origins)));
+            "1", Optional.of(new SecretValue(value.replace('\'', '"'))), List.of(origins), Optional.empty()));
   }
 
   private ModelsSettings settings(String overrides) {

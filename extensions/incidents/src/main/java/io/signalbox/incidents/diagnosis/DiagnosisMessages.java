@@ -66,7 +66,9 @@ final class DiagnosisMessages {
       var child = execution.last(RunEvent.ChildPinned.class).map(it -> it.event().run());
       String retry = canRetry ? " Once the cause is removed, retry this run." : "";
       return child
-          .map(run -> "Run `signalbox runs why " + run + "` to see why the child run failed." + retry)
+          .map(
+              run ->
+                  "Run `signalbox runs why " + run + "` to see why the child run failed." + retry)
           .orElseGet(code::remedy);
     }
     if (kind != Kind.TOOL_ERROR && kind != Kind.LIMIT) {

@@ -141,9 +141,10 @@ public interface ResourceKind<T> {
   }
 
   /**
-   * Converts a response to the form that {@code signalbox resources export} writes and {@link #parse} reads.
-   * The reserved fields {@code name}, {@code version}, {@code digest}, {@code createdAt}, {@code
-   * warnings}, {@code notice}, {@code source} and {@code shadowed} are already removed.
+   * Converts a response to the form that {@code signalbox resources export} writes and {@link
+   * #parse} reads. The reserved fields {@code name}, {@code version}, {@code digest}, {@code
+   * createdAt}, {@code warnings}, {@code notice}, {@code source} and {@code shadowed} are already
+   * removed.
    */
   default ObjectNode toSpec(ObjectNode response) {
     return response;

@@ -97,10 +97,6 @@ public final class TaintAnalyzer {
    * Returns the recipients of the call that neither the user's words nor an address book confirm.
    * {@link #analyze} reports them too. A check that replaces it must still honour this finding.
    */
-  public static TaintFinding findUnconfirmedRecipients(TaintContext context, ProposedCall call) {
-    return new TaintAnalyzer(context, call).findUnconfirmedRecipients();
-  }
-
   TaintFinding findUnconfirmedRecipients() {
     List<ArgumentLeaf> values = ArgumentLeaf.flatten(call.arguments());
     if (!history.hasUntrusted() || values.size() >= ArgumentLeaf.MAX_LEAVES) {

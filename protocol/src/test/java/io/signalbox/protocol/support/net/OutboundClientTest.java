@@ -24,11 +24,11 @@ import org.junit.jupiter.api.Test;
 
 class OutboundClientTest {
   private static final InetAddress LOOPBACK = InetAddress.ofLiteral("127.0.0.1");
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   private final HttpServer server = HttpServer.create(new InetSocketAddress(LOOPBACK, 0), 0);
   private final String url = "http://127.0.0.1:" + server.getAddress().getPort();
-  private final OutboundClient direct = new OutboundClient(PATIENCE);
+  private final OutboundClient direct = new OutboundClient(TIMEOUT);
 
   OutboundClientTest() throws IOException {
     server.createContext(
@@ -60,12 +60,12 @@ class OutboundClientTest {
 
   @Test
   void aLostRequestOnAPooledConnectionWasSentAndARefusedConnectionWasNot() throws Exception {
-    post(direct, url, PATIENCE);
-    assertThatThrownBy(() -> post(direct, url + "/drop", PATIENCE))
+    post(direct, url, TIMEOUT);
+    assertThatThrownBy(() -> post(direct, url + "/drop", TIMEOUT))
         .isInstanceOf(IOException.class)
         .isNotInstanceOf(RequestNotSentException.class);
     server.stop(0);
-    assertThatThrownBy(() -> post(direct, url, PATIENCE))
+    assertThatThrownBy(() -> post(direct, url, TIMEOUT))
         .isInstanceOf(RequestNotSentException.class)
         .hasMessageContaining("does not accept connections");
   }
@@ -88,7 +88,7 @@ class OutboundClientTest {
       // The JDK reports this in several ways, depending on a race.
       for (int i = 0; i < 100; i++) {
         var call =
-            thread.submit(() -> post(direct, "https://127.0.0.1:" + rude.getLocalPort(), PATIENCE));
+            thread.submit(() -> post(direct, "https://127.0.0.1:" + rude.getLocalPort(), TIMEOUT));
         try (var socket = rude.accept()) {
           var _ = socket.getInputStream().read(new byte[List.of(0, 1, 8_192).get(i % 3)]);
         }
@@ -108,11 +108,11 @@ class OutboundClientTest {
   void onlyAProxysOwnChallengeMeansNotSent() throws Exception {
     try (var proxied =
         new OutboundClient(HttpClient.newBuilder().proxy(ProxySelector.of(server.getAddress())))) {
-      assertThatThrownBy(() -> post(proxied, url + "/challenge", PATIENCE))
+      assertThatThrownBy(() -> post(proxied, url + "/challenge", TIMEOUT))
           .isInstanceOf(RequestNotSentException.class)
           .hasMessageContaining("Check the login");
-      assertThat(post(proxied, url + "/relayed", PATIENCE)).isEqualTo(407);
-      assertThat(post(direct, url + "/challenge", PATIENCE)).isEqualTo(407);
+      assertThat(post(proxied, url + "/relayed", TIMEOUT)).isEqualTo(407);
+      assertThat(post(direct, url + "/challenge", TIMEOUT)).isEqualTo(407);
     }
   }
 

@@ -6,6 +6,7 @@ import static io.signalbox.runtime.run.interpreter.LocalCallScenario.bash;
 import static io.signalbox.runtime.run.interpreter.LocalCallScenario.rule;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.Map;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.freeze.Freeze;
 import io.signalbox.protocol.local.LocalCallReport;
@@ -135,7 +136,7 @@ class LocalCallDecisionsTest {
     LocalToolResult result = new LocalToolResult("c1", Optional.of("Bash"), true, "d1");
     LocalCallScenario it =
         new LocalCallScenario(false)
-            .reply(new LocalCallReport(List.of(), List.of(result), true), Optional.empty());
+            .reply(new LocalCallReport(List.of(), List.of(result), true, Map.of(), Map.of()), Optional.empty());
     HistoryEvent event = it.localHistory().getFirst();
     assertThat(event.type()).isEqualTo("tool.reported");
     assertThat(event.data().toString())
