@@ -20,44 +20,98 @@ export function ReservationList({ team, mayWrite }: { team?: string; mayWrite: b
   const all = useSuspenseQuery(wholeList('/v1/reservations')).data.filter(({ name }) => name.startsWith(prefix))
   const [saved, setSaved] = useState<Reservation>()
   const { search, rows, more } = useLongList(all, 'Search reservations', ({ name }) => name, ROWS_PER_PAGE)
-  const remove = (name: string) => () => unwrap(gateway.DELETE('/v1/reservations/{name}', { params: { path: { name } } }))
+  const remove = (name: string) => () =>
+    unwrap(gateway.DELETE('/v1/reservations/{name}', { params: { path: { name } } }))
   return (
     <>
       <SaveWarnings saved={saved} />
-      <Card title={countOf(all.length, 'reservation')} lead="Only the named tools can use a reserved credential, so a copy or a workflow cannot avoid their policies and approvers."
-        actions={mayWrite && <DialogButton button="New reservation …" look="plain"><ReservationForm prefix={prefix} done={setSaved} /></DialogButton>}>
-        {search}
-        <Table label="Reservations" rows={rows} of={({ name }) => name} more={more} empty={search ? 'No reservation matches this search.' : 'No credential is reserved.'} columns={[
-          { name: 'Credential', show: ({ name }) => name },
-          { name: 'Reserved for', wraps: true, show: ({ tools }) => tools.join(', ') },
-          { name: 'Actions', acts: true, show: (reservation) => mayWrite && <>
-            <DialogButton button="Edit …"><ReservationForm existing={reservation} done={setSaved} /></DialogButton>
-            <DialogButton button="Delete …">
-              <DialogForm title={`Delete the reservation of ${reservation.name}?`} act="Delete" stop send={remove(reservation.name)} done={() => setSaved(undefined)}>
-                <p>Other tools and workflows can then use the credential again.</p>
-              </DialogForm>
+      <Card
+        title={countOf(all.length, 'reservation')}
+        lead="Only the named tools can use a reserved credential, so a copy or a workflow cannot avoid their policies and approvers."
+        actions={
+          mayWrite && (
+            <DialogButton button="New reservation …" look="plain">
+              <ReservationForm prefix={prefix} done={setSaved} />
             </DialogButton>
-          </> },
-        ]} />
+          )
+        }
+      >
+        {search}
+        <Table
+          label="Reservations"
+          rows={rows}
+          of={({ name }) => name}
+          more={more}
+          empty={search ? 'No reservation matches this search.' : 'No credential is reserved.'}
+          columns={[
+            { name: 'Credential', show: ({ name }) => name },
+            { name: 'Reserved for', wraps: true, show: ({ tools }) => tools.join(', ') },
+            {
+              name: 'Actions',
+              acts: true,
+              show: (reservation) =>
+                mayWrite && (
+                  <>
+                    <DialogButton button="Edit …">
+                      <ReservationForm existing={reservation} done={setSaved} />
+                    </DialogButton>
+                    <DialogButton button="Delete …">
+                      <DialogForm
+                        title={`Delete the reservation of ${reservation.name}?`}
+                        act="Delete"
+                        stop
+                        send={remove(reservation.name)}
+                        done={() => setSaved(undefined)}
+                      >
+                        <p>Other tools and workflows can then use the credential again.</p>
+                      </DialogForm>
+                    </DialogButton>
+                  </>
+                ),
+            },
+          ]}
+        />
       </Card>
     </>
   )
 }
 
-function ReservationForm({ existing, prefix = '', done }: { existing?: Reservation; prefix?: string; done: (saved: Reservation) => void }) {
+function ReservationForm({
+  existing,
+  prefix = '',
+  done,
+}: {
+  existing?: Reservation
+  prefix?: string
+  done: (saved: Reservation) => void
+}) {
   const [typedName, setName] = useState(prefix)
   const [tools, setTools] = useState(existing?.tools.join(', ') ?? '')
 
   async function save() {
     const name = existing?.name ?? parseName('Credential', typedName)
     if (!existing) await requireNew('/v1/reservations', 'reservation', name)
-    return unwrap(gateway.PUT('/v1/reservations/{name}', { params: { path: { name } }, body: { tools: splitList(tools) } }))
+    return unwrap(
+      gateway.PUT('/v1/reservations/{name}', { params: { path: { name } }, body: { tools: splitList(tools) } }),
+    )
   }
 
   return (
     <DialogForm title={existing ? `Reserve ${existing.name}` : 'New reservation'} send={save} done={done}>
-      {!existing && <TextInput label="Credential" value={typedName} onChange={setName} hint="The name of a secret, of a credential in the settings, or of a data source" />}
-      <TextInput label="Tools" value={tools} onChange={setTools} hint="Separate them with commas. In a name, * matches any text." />
+      {!existing && (
+        <TextInput
+          label="Credential"
+          value={typedName}
+          onChange={setName}
+          hint="The name of a secret, of a credential in the settings, or of a data source"
+        />
+      )}
+      <TextInput
+        label="Tools"
+        value={tools}
+        onChange={setTools}
+        hint="Separate them with commas. In a name, * matches any text."
+      />
       <p>All other tools and all workflows lose the credential at once, even if they are already deployed.</p>
     </DialogForm>
   )

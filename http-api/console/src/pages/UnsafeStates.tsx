@@ -11,7 +11,8 @@ const SHOWN = 5
 const STALE_MS = 60_000
 
 /** Loads the ways in which the gateway is open, if the user may see them. */
-export const useUnsafeStates = () => useQuery({ ...read('/v1/unsafe-states'), enabled: usePermissions()('admin:role:read'), staleTime: STALE_MS })
+export const useUnsafeStates = () =>
+  useQuery({ ...read('/v1/unsafe-states'), enabled: usePermissions()('admin:role:read'), staleTime: STALE_MS })
 
 /** Lists each unsafe state with its remedy. */
 export function UnsafeStates() {
@@ -29,13 +30,23 @@ export function UnsafeStates() {
             {detail}
             {subjects.length > 0 && (
               <ul>
-                {subjects.slice(0, SHOWN).map((subject) => <li key={subject}>{subject}</li>)}
-                {subjects.length > SHOWN && <li>and {subjects.length - SHOWN + omitted} more; see <code>signalbox server status</code></li>}
+                {subjects.slice(0, SHOWN).map((subject) => (
+                  <li key={subject}>{subject}</li>
+                ))}
+                {subjects.length > SHOWN && (
+                  <li>
+                    and {subjects.length - SHOWN + omitted} more; see <code>signalbox server status</code>
+                  </li>
+                )}
               </ul>
             )}
             <p>{remedy.split('`').map((part, index) => (index % 2 ? <code key={index}>{part}</code> : part))}</p>
           </div>
-          {code === 'teams_not_separated' && may('admin:role:write') && <DialogButton button="Turn separation on …" look="plain"><SeparationForm /></DialogButton>}
+          {code === 'teams_not_separated' && may('admin:role:write') && (
+            <DialogButton button="Turn separation on …" look="plain">
+              <SeparationForm />
+            </DialogButton>
+          )}
         </div>
       ))}
     </section>

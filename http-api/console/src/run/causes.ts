@@ -5,5 +5,7 @@ const WAYS = { event: 'an event', schedule: 'a schedule', key: 'a service’s ke
 
 /** Names the people who caused a run without starting it themselves. It is empty if there are none. */
 export function describeCauses(people: Schemas['CausingPeople'] = []): string {
-  return people.flatMap(({ person, via }) => (via === 'request' ? [] : [`${formatRequester(person)} through ${WAYS[via]}`])).join(' and ')
+  return people
+    .flatMap(({ person, via }) => (via === 'request' ? [] : [`${formatRequester(person)} through ${WAYS[via]}`]))
+    .join(' and ')
 }
