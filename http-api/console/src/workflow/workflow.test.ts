@@ -1,6 +1,5 @@
 import { readdirSync, readFileSync, statSync } from 'node:fs'
 import { join } from 'node:path'
-import { parse } from 'yaml'
 import { describe, expect, it } from 'vitest'
 import { insert, move, put, EditError, remove, rename, thens } from './edit'
 import { begin, record, redo, TYPING, undo } from './history'
@@ -38,6 +37,8 @@ describe.each(corpus)('%s', (_, text) => {
   const workflow = read(text)
   const blocks = [...every(workflow.main)]
   const lists = [workflow.main!, ...blocks.flatMap((block) => block.lists)]
+  // The check of a move parses the whole text, so only the long tier checks every move of a long workflow.
+  const stride = text.length > 20_000 && process.env.SIGNALBOX_TIER !== 'long' ? 5 : 1
 
   it('is parsed completely', () => {
     expect(workflow.faults).toEqual([])
@@ -54,7 +55,7 @@ describe.each(corpus)('%s', (_, text) => {
       const oneLine = list.flow && list.blocks.length > 0
       if (oneLine) expect(() => insert(workflow, place, STEP)).toThrow('cannot hold comments')
       const longer = back(workflow, insert(workflow, place, oneLine ? STEP.replace(/ *#.*\n/, '') : STEP))
-      expect(stepsAt(longer.text, list)).toEqual(stepsAt(text, list).toSpliced(index, 0, { freshStep: { wait: { hours: 1 } } }))
+      expect(stepsAt(longer, list)).toEqual(stepsAt(workflow, list).toSpliced(index, 0, { freshStep: { wait: { hours: 1 } } }))
       expect(apply(longer.text, remove(longer, [...list.path, index, 'freshStep']))).toBe(text)
     }
   })
@@ -62,7 +63,7 @@ describe.each(corpus)('%s', (_, text) => {
   it('deletes a step and nothing else', () => {
     for (const list of lists) for (const [index, block] of list.blocks.entries()) {
       const shorter = back(workflow, remove(workflow, block.path))
-      expect(stepsAt(shorter.text, list)).toEqual(stepsAt(text, list).toSpliced(index, 1))
+      expect(stepsAt(shorter, list)).toEqual(stepsAt(workflow, list).toSpliced(index, 1))
     }
   })
 
@@ -75,13 +76,12 @@ describe.each(corpus)('%s', (_, text) => {
       const places = lists.length > 20 ? [0, 1, target.blocks.length] : [...target.blocks.keys(), target.blocks.length]
       for (const index of new Set(places)) {
         const changes = tried(() => move(workflow, block.path, { list: target.path, index }))
-        if (!changes) continue
+        if (!changes || moves++ % stride !== 0) continue
         const moved = back(workflow, changes)
         const there = blockAt(moved, [...positionAfter(list, i, target, index), block.name])!
         expect(JSON.stringify(there.task)).toBe(JSON.stringify(block.task))
         const home = homeAfter(list, i, target, index)
         expect(apply(moved.text, move(moved, there.path, home))).toBe(text)
-        moves++
       }
     }
     expect(moves).toBeGreaterThan(0)
@@ -132,8 +132,9 @@ function back(workflow: Workflow, changes: Changes): Workflow {
   return read(text)
 }
 
-function stepsAt(text: string, list: List): unknown[] {
-  return list.path.reduce((node, part) => (node as Record<string, unknown>)[part], parse(text) as unknown) as unknown[]
+function stepsAt({ document, faults }: Workflow, list: List): unknown[] {
+  expect(faults).toEqual([])
+  return list.path.reduce((node, part) => (node as Record<string, unknown>)[part], document.toJS() as unknown) as unknown[]
 }
 
 function tried(edit: () => Changes): Changes | null {

@@ -69,7 +69,12 @@ record AccessReply(int status, HttpHeaders headers, String body) {
   }
 
   boolean shows(String text) {
-    return body.contains(text) || headers.map().toString().contains(text);
+    return text().contains(text);
+  }
+
+  /** Returns everything that the caller can read. */
+  String text() {
+    return headers.map() + "\n" + body;
   }
 
   /** Returns the value at a JSON pointer, of a header, or of a regular expression's group. */

@@ -84,8 +84,9 @@ record AccessStep(
 
   /** Returns whether the request fits an operation such as {@code GET /v1/runs/{id}}. */
   boolean fits(String operation) {
-    return (method + " " + path.replaceFirst("\\?.*", ""))
-        .matches(operation.replaceAll("\\{\\w+}", "[^/]+"));
+    return operation.startsWith(method)
+        && (method + " " + path.replaceFirst("\\?.*", ""))
+            .matches(operation.replaceAll("\\{\\w+}", "[^/]+"));
   }
 
   @Override

@@ -164,12 +164,13 @@ final class AccessWalker {
   private AccessReply send(String caller, AccessStep step, String awaited) throws Exception {
     Key key = key(caller);
     AccessReply reply = AccessReply.fetch(key.client(), key.endUser(), step, awaited);
+    String text = reply.text();
     table
         .markers()
         .forEach(
             (marker, readers) -> {
               if (caller.equals(OPERATOR)
-                  || !reply.shows(marker)
+                  || !text.contains(marker)
                   || (step.path() + step.body()).contains(marker)) {
                 return;
               }
