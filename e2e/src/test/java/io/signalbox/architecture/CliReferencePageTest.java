@@ -58,7 +58,8 @@ final class CliReferencePageTest {
     Map<String, CommandLine> nouns = commands().getSubcommands();
     nouns.values().forEach(it -> aliases.addAll(it.getSubcommands().keySet()));
     aliases.removeAll(nouns.keySet());
-    aliases.remove("test"); // The launcher has a command of this name too.
+    // These follow "signalbox" in the launcher, in Python and in kubectl, and were never aliases.
+    aliases.removeAll(Set.of("test", "import", "create"));
     Path root = CompiledClasses.repository();
     List<String> found = new ArrayList<>();
     for (Path file :

@@ -24,7 +24,7 @@ import picocli.CommandLine.Parameters;
 /** The {@code calls} command, which lists model calls or shows the conversation of one. */
 @CommandLine.Command(
     name = "calls",
-    description = "List model calls, or show the conversation of one call.")
+    description = "List model calls, or show the thread of one call.")
 public final class CallsCommand extends PageCommand {
   private static final int PROMPT_WIDTH = 40;
   private static final int MAX_RUNS = 20;
