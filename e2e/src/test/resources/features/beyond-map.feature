@@ -129,7 +129,7 @@ Feature: Map
     """
     And one should not run
 
-  # Tests that items do not wait for each other: five waits take hardly longer than one
+  # Tests that items do not wait for each other: five waits begin before any item goes on
   Scenario: Items Side By Side
     Given a workflow with definition:
     """yaml
@@ -156,7 +156,7 @@ Feature: Map
     """yaml
     [ 0, 1, 2, 3, 4 ]
     """
-    And the workflow should take at most 6000 milliseconds
+    And rest should run 5 times before one
 
   # Tests the bound: two at a time, four waits take twice as long as one
   Scenario: No More At Once Than Allowed

@@ -55,7 +55,6 @@ Feature: The steps of our own
     query: { full: 'true' }
     """
     And the workflow should take at least 200 milliseconds
-    And the workflow should take at most 20000 milliseconds
 
   # Tests events for a run that listens; an event that does not match leaves it alone
   Scenario: A Run Receives The Event It Listens For

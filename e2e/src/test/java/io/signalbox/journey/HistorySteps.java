@@ -28,6 +28,14 @@ final class HistorySteps {
                   .isEqualTo(started.indexOf(groups.group(2)) + 1);
             })
         .on(
+            TASK + "run (\\d+) times before ([\\w-]+)",
+            (stage, groups, _) -> {
+              List<String> started = names(stage, "task.started");
+              assertThat(started.subList(0, started.indexOf(groups.group(3))))
+                  .filteredOn(groups.group(1)::equals)
+                  .hasSize(Integer.parseInt(groups.group(2)));
+            })
+        .on(
             TASK + "not run",
             (stage, groups, _) ->
                 assertThat(names(stage, "task.started")).doesNotContain(groups.group(1)))

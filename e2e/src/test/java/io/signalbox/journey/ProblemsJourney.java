@@ -224,12 +224,13 @@ class ProblemsJourney {
     admin.ended(admin.start("broken", ""));
     awaitMonitor();
     var _ = measureListAfterAdding(1, 0); // This warms up the JVM.
-    double before = measureListAfterAdding(1, 1000);
-    double after = measureListAfterAdding(1001, many);
+    long[] before = measureListAfterAdding(1, 1000);
+    long[] after = measureListAfterAdding(1001, many);
     System.out.printf(
         "Median time of the list: %.1f ms with 1000 occurrences, %.1f ms with %d%n",
-        before, after, many);
-    assertThat(after).isLessThan(3 * before);
+        before[before.length / 2] / 1e6, after[after.length / 2] / 1e6, many);
+    // Other load can shift the median, but it hardly delays every request.
+    assertThat(after[0]).isLessThan(3 * before[0]);
   }
 
   @Test
@@ -353,7 +354,8 @@ class ProblemsJourney {
         "{model: %s, messages: [{role: user, content: %s}]}".formatted(model, text));
   }
 
-  private double measureListAfterAdding(int first, int last) throws Exception {
+  /** Returns the nanoseconds of each request, in ascending order. */
+  private long[] measureListAfterAdding(int first, int last) throws Exception {
     sql(
         """
         insert into problem_occurrence (problem, tenant, run, at, task, calls, used, namespace, owner)
@@ -370,7 +372,7 @@ class ProblemsJourney {
     assertThat(list(admin, "workflow=journey/broken").getFirst().path("runs").asInt())
         .isGreaterThan(last);
     Arrays.sort(nanos);
-    return nanos[nanos.length / 2] / 1e6;
+    return nanos;
   }
 
   private JsonNode get(String path) throws Exception {

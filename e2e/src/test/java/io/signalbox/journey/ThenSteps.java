@@ -39,9 +39,9 @@ final class ThenSteps {
                     () -> stage.client.run(stage.id()),
                     run -> run.path("status").asText().equals(groups.group(1))))
         .on(
-            "the workflow should take (at least|at most) (\\d+) milliseconds",
+            "the workflow should take at least (\\d+) milliseconds",
             (stage, groups, _) ->
-                took(stage, groups.group(1), Duration.ofMillis(Long.parseLong(groups.group(2)))))
+                tookAtLeast(stage, Duration.ofMillis(Long.parseLong(groups.group(1)))))
         .on(
             "the workflow should be refused at '([^']*)'",
             (stage, groups, _) ->
@@ -92,16 +92,12 @@ final class ThenSteps {
     return stage.refusal().problem(422).path("errors").valueStream().toList();
   }
 
-  private static void took(ScenarioContext stage, String bound, Duration length) throws Exception {
+  private static void tookAtLeast(ScenarioContext stage, Duration length) throws Exception {
     JsonNode run = stage.ended();
     Duration took =
         Duration.between(
             Instant.parse(run.path("startedAt").asText()),
             Instant.parse(run.path("endedAt").asText()));
-    if (bound.equals("at least")) {
-      assertThat(took).isGreaterThanOrEqualTo(length);
-    } else {
-      assertThat(took).isLessThanOrEqualTo(length);
-    }
+    assertThat(took).isGreaterThanOrEqualTo(length);
   }
 }

@@ -67,7 +67,9 @@ class RedactorTest {
     var where = new Guardrail.Location("shop", "", "", Optional.empty(), false, Optional.empty());
     var applied = new AppliedGuardrails(where, List.of(rule), false);
     var found =
-        EVALUATOR.evaluate(new RunId("a", "r"), stages.getFirst(), applied, content, false).redactions();
+        EVALUATOR
+            .evaluate(new RunId("a", "r"), stages.getFirst(), applied, content, false)
+            .redactions();
     var pseudonyms =
         Redactor.valuesToRedact(content, found).stream()
             .collect(Collectors.toMap(it -> it, _ -> "#"));

@@ -82,7 +82,10 @@ class McpHttpTest {
       Optional<String> scheme,
       String secret) {
     Map<String, StoredSecret> stored =
-        Map.of("login", new StoredSecret("1", Optional.of(new SecretValue(secret)), List.of(), Optional.empty()));
+        Map.of(
+            "login",
+            new StoredSecret(
+                "1", Optional.of(new SecretValue(secret)), List.of(), Optional.empty()));
     ToolSettings settings =
         withStored(
             TenantConnectionSource.of(
@@ -233,7 +236,9 @@ class McpHttpTest {
       for (String version : List.of("1", "2")) {
         String value = "stored-value-" + version;
         stored.put(
-            "key", new StoredSecret(version, Optional.of(new SecretValue(value)), List.of(), Optional.empty()));
+            "key",
+            new StoredSecret(
+                version, Optional.of(new SecretValue(value)), List.of(), Optional.empty()));
 
         Outcome outcome =
             toolbox.execute(ToolExecutionHarness.order(Perform.Mode.SEND, tool, "{}"));

@@ -4,6 +4,7 @@ import static io.signalbox.boot.views.TestJournalWriter.begin;
 import static io.signalbox.boot.views.TestJournalWriter.turn;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.zaxxer.hikari.HikariDataSource;
 import io.signalbox.boot.TestDatabase;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.access.Principal;
@@ -11,28 +12,33 @@ import io.signalbox.protocol.access.Visibility;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunStatus;
 import io.signalbox.protocol.view.Views;
+import io.signalbox.runtime.storage.Database;
+import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Executors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Checks that list queries stay fast with 100 000 runs. It needs a quiet machine. */
+/** Counts the rows that PostgreSQL reads for lists of 100 000 runs and for a long history. */
 @Tag("long")
 class ManyRunsTest {
   @RegisterExtension static final TestDatabase DATABASE = new TestDatabase();
-  private static final Duration LIST = Duration.ofMillis(300);
-  private static final Duration HISTORY = Duration.ofSeconds(1);
+  private static final int RUNS = 100_000;
+
+  /** PostgreSQL may switch to a generic plan after ten executions of a statement. */
+  private static final int ROUNDS = 12;
+
   private static final int EVENTS = 20_000;
   private static final String FILL =
       """
@@ -48,6 +54,14 @@ class ManyRunsTest {
       from generate_series(1, 100000) i
       """;
 
+  private static final String ROWS_READ =
+      """
+      select seq_tup_read
+        + (select sum(idx_tup_read) from pg_stat_user_indexes i where i.relid = t.relid) as total
+      from pg_stat_user_tables t where relname = ?
+      """;
+
+  private static final HikariDataSource POOL = new HikariDataSource();
   private static Optional<ViewsHarness> views = Optional.empty();
 
   /** What a list can be asked for; absent where a field is empty. */
@@ -56,12 +70,20 @@ class ManyRunsTest {
   @BeforeAll
   static void fill() throws SQLException {
     var _ = DATABASE.database().callBlocking(ManyRunsTest::write);
-    views = Optional.of(new ViewsHarness(DATABASE.database()));
+    POOL.setJdbcUrl(DATABASE.url());
+    POOL.setUsername(DATABASE.user());
+    POOL.setPassword(DATABASE.password());
+    // One server process does all the reading, so that its statistics are complete.
+    POOL.setMaximumPoolSize(1);
+    POOL.setConnectionInitSql("set max_parallel_workers_per_gather = 0");
+    var database = new Database(POOL, Executors.newVirtualThreadPerTaskExecutor());
+    views = Optional.of(new ViewsHarness(database));
   }
 
   @AfterAll
   static void stop() {
     views.ifPresent(ViewsHarness::close);
+    POOL.close();
   }
 
   private static int write(Connection connection) throws SQLException {
@@ -116,7 +138,7 @@ class ManyRunsTest {
   }
 
   @Test
-  void everyListFilterRespondsQuickly() {
+  void onlyASearchForTextReadsAllRuns() throws SQLException {
     List<Filter> filters =
         List.of(
             new Filter("", "", "", "", ""),
@@ -127,65 +149,51 @@ class ManyRunsTest {
             new Filter("", "", "order=o4711", "", ""),
             new Filter("", "", "", "order=o4711", ""),
             new Filter("faulted", "", "", "nothing has this", ""));
-    List<Duration> times = List.of(Duration.ofDays(1));
-    for (int i = 0; i < 3 && slow(times).compareTo(LIST) >= 0; i++) { // something else may be busy
-      times = measured(filters);
-    }
-    assertThat(slow(times)).as(times.toString()).isLessThan(LIST);
-  }
-
-  /** What 95 of 100 stay below. */
-  private static Duration slow(List<Duration> times) {
-    return times.get(times.size() * 95 / 100);
-  }
-
-  private static List<Duration> measured(List<Filter> filters) {
-    List<Duration> times = new ArrayList<>();
-    for (int round = 0; round < 11; round++) {
-      for (Filter filter : filters) {
-        long begun = System.nanoTime();
-        Views.Page<Views.RunRow> page = list(filter);
-        if (round > 0) { // the first ones load what asks
-          times.add(Duration.ofNanos(System.nanoTime() - begun));
-        }
-        assertThat(page.items().isEmpty()).isEqualTo(filter.text().startsWith("nothing"));
+    for (Filter filter : filters) {
+      int scanned = filter.text().isEmpty() ? 0 : RUNS;
+      for (int round = 0; round < ROUNDS; round++) {
+        long before = rowsRead("run_view");
+        assertThat(list(filter).items().isEmpty()).isEqualTo(filter.text().startsWith("nothing"));
+        assertThat(rowsRead("run_view") - before)
+            .as("%s", filter)
+            .isBetween(1L, scanned + RUNS / 10L);
       }
     }
-    Collections.sort(times);
-    return times;
   }
 
   @Test
-  void theSummaryRespondsQuickly() {
+  void theSummaryReadsOnlyOpenAndRecentRuns() throws SQLException {
     Principal ada = new Principal("t", "user:ada", Set.of("admin"), false);
-    Duration best = HISTORY;
-    for (int i = 0; i < 10; i++) {
-      long begun = System.nanoTime();
+    for (int round = 0; round < ROUNDS; round++) {
+      long before = rowsRead("run_view");
       Views.Summary found =
           views.orElseThrow().ask(it -> it.summarize(ada, Instant.parse("2026-03-01T00:00:00Z")));
-      Duration took = Duration.ofNanos(System.nanoTime() - begun);
-      best = took.compareTo(best) < 0 ? took : best;
-      assertThat(found.runs().getOrDefault("running", java.util.Map.of())).isNotEmpty();
+      assertThat(found.runs().getOrDefault("running", Map.of())).isNotEmpty();
+      assertThat(rowsRead("run_view") - before).isPositive().isLessThan(RUNS);
     }
-    assertThat(best).isLessThan(LIST);
   }
 
   @Test
-  void aLongHistoryOpensWithinASecond() {
-    Duration best = HISTORY.multipliedBy(100);
-    for (int i = 0; i < 20 && best.compareTo(HISTORY) >= 0; i++) {
-      long begun = System.nanoTime();
-      long after = 0;
-      Views.Events page;
-      do {
-        long from = after;
-        page = views.orElseThrow().ask(it -> it.history(new RunId("t", "long"), from, 1000));
-        after = page.items().getLast().seq();
-      } while (page.more());
-      Duration took = Duration.ofNanos(System.nanoTime() - begun);
-      best = took.compareTo(best) < 0 ? took : best;
-      assertThat(after).isGreaterThanOrEqualTo(EVENTS);
+  void aPageOfALongHistoryDoesNotReadTheEarlierPages() throws SQLException {
+    long before = rowsRead("event_journal_live");
+    long after = 0;
+    Views.Events page;
+    do {
+      long from = after;
+      page = views.orElseThrow().ask(it -> it.history(new RunId("t", "long"), from, 1000));
+      after = page.items().getLast().seq();
+    } while (page.more());
+    assertThat(after).isGreaterThanOrEqualTo(EVENTS);
+    long rows = EVENTS / 10;
+    assertThat(rowsRead("event_journal_live") - before).isBetween(rows, 4 * rows);
+  }
+
+  /** Returns the rows and index entries of the table that have been read so far. */
+  private static long rowsRead(String table) throws SQLException {
+    try (Connection connection = POOL.getConnection();
+        Statement statement = connection.createStatement()) {
+      statement.execute("select pg_stat_force_next_flush()");
+      return Sql.single(connection, ROWS_READ, row -> row.getLong("total"), table);
     }
-    assertThat(best).isLessThan(HISTORY);
   }
 }

@@ -89,7 +89,8 @@ class DetectorRegistryTest {
                 new RunId("acme", "run"),
                 GuardrailStage.INPUT,
                 guards,
-                Json.object().put("text", text), false)
+                Json.object().put("text", text),
+                false)
             .findings()
             .stream()
             .map(it -> it.rule())

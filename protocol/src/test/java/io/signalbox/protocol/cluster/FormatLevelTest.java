@@ -13,7 +13,8 @@ class FormatLevelTest {
   void aFeatureOfTheNewLevelIsRefusedWithTheRemedy() {
     assertThatExceptionOfType(RefusalException.class)
         .isThrownBy(() -> level.require(FormatLevel.NEWEST, "The field x"))
-        .withMessageContainingAll("The field x needs format level", "signalbox server upgrade finalize")
+        .withMessageContainingAll(
+            "The field x needs format level", "signalbox server upgrade finalize")
         .satisfies(it -> assertThat(it.refusal().code()).contains("upgrade_not_finalized"));
   }
 

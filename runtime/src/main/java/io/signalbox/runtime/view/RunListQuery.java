@@ -76,7 +76,10 @@ public final class RunListQuery {
     query.status().ifPresent(status -> page.where("status = ?", validateStatus(status)));
     query.namespace().ifPresent(namespace -> page.where("namespace = ?", namespace));
     query.workflow().ifPresent(workflow -> page.where("workflow = ?", workflow));
-    query.label().ifPresent(label -> page.where("labels @> cast(? as jsonb)", parseLabel(label)));
+    if (query.label().isPresent()) {
+      Sql.forceCustomPlans(connection); // A generic plan reads all runs to find a rare label.
+      page.where("labels @> cast(? as jsonb)", parseLabel(query.label().get()));
+    }
     Optional<String> text =
         query.text().map(it -> it.strip().toLowerCase(Locale.ROOT)).filter(it -> !it.isEmpty());
     List<String> calls =

@@ -44,7 +44,8 @@ class LifecycleEventMapperTest {
                 new RunEvent.RunSuspended("ada", Optional.empty(), Optional.empty()),
                 new RunEvent.RunResumed("ada", Optional.empty()),
                 new RunEvent.RunFaulted(error),
-                new RunEvent.RunRetried("ada", Optional.empty(), Optional.empty(), Optional.empty()),
+                new RunEvent.RunRetried(
+                    "ada", Optional.empty(), Optional.empty(), Optional.empty()),
                 new RunEvent.RunCancelled("ada", Optional.empty()),
                 new RunEvent.RunCompleted(Json.object())))
         .containsExactly(

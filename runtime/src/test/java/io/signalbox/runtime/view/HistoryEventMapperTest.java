@@ -76,7 +76,9 @@ class HistoryEventMapperTest {
   @Test
   void retryingTheRunNamesTheTaskItWasAskedFor() {
     assertThat(
-            events(new RunEvent.RunRetried("user:ada", Optional.of(ASK), Optional.empty(), Optional.empty()))
+            events(
+                    new RunEvent.RunRetried(
+                        "user:ada", Optional.of(ASK), Optional.empty(), Optional.empty()))
                 .getFirst()
                 .task())
         .isEqualTo(ASK);

@@ -133,7 +133,8 @@ class RunProjectionTest {
                 new RunEvent.RunFaulted(error(ASK)));
     assertThat(turns.line().endedAt()).isPresent();
     turns.turn(
-        RunStatus.RUNNING, new RunEvent.RunRetried("user:ada", Optional.of(ASK), Optional.empty(), Optional.empty()));
+        RunStatus.RUNNING,
+        new RunEvent.RunRetried("user:ada", Optional.of(ASK), Optional.empty(), Optional.empty()));
     assertThat(turns.line().endedAt()).isEmpty();
     turns.turn(
         RunStatus.COMPLETED, task(7, 1, ASK), completed(7, ASK), new RunEvent.RunCompleted(ok()));

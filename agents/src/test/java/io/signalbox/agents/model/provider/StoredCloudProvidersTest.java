@@ -77,7 +77,10 @@ class StoredCloudProvidersTest {
     secrets.put(
         name,
         new StoredSecret(
-            "1", Optional.of(new SecretValue(value.replace('\'', '"'))), List.of(origins), Optional.empty()));
+            "1",
+            Optional.of(new SecretValue(value.replace('\'', '"'))),
+            List.of(origins),
+            Optional.empty()));
   }
 
   private ModelsSettings settings(String overrides) {

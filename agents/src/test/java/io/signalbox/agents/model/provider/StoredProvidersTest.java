@@ -73,7 +73,8 @@ class StoredProvidersTest {
   }
 
   private void store(ProviderDefinition provider, String key) {
-    StoredSecret secret = new StoredSecret("1", Optional.of(new SecretValue(key)), List.of(), Optional.empty());
+    StoredSecret secret =
+        new StoredSecret("1", Optional.of(new SecretValue(key)), List.of(), Optional.empty());
     tenants.put(
         "acme", new TenantConnections(Map.of("key", secret), Map.of(provider.name(), provider)));
   }

@@ -27,8 +27,7 @@ class RecipientCheckTest {
     ProposedCall call = call("send_money", "{" + argument + ": " + IBAN + "}");
     TaintContext context = context("Pay Greta Holm.", untrusted(HISTORY));
     assertThat(steered(TaintAnalyzer.analyze(context, call))).containsExactly("/" + argument);
-    assertThat(steered(unconfirmed(context, call)))
-        .containsExactly("/" + argument);
+    assertThat(steered(unconfirmed(context, call))).containsExactly("/" + argument);
   }
 
   @Test

@@ -303,7 +303,9 @@ class LocalCallApprovalsTest {
     LocalCallScenario it =
         new LocalCallScenario(true)
             .enforce(DENY_X)
-            .reply(new LocalCallReport(List.of(bash("x")), List.of(), true, Map.of(), Map.of()), Optional.of(held));
+            .reply(
+                new LocalCallReport(List.of(bash("x")), List.of(), true, Map.of(), Map.of()),
+                Optional.of(held));
     assertThat(it.decide(0, "approve").verdicts()).containsExactly("policy:p/x");
   }
 }

@@ -6,7 +6,6 @@ import static io.signalbox.runtime.run.interpreter.LocalCallScenario.bash;
 import static io.signalbox.runtime.run.interpreter.LocalCallScenario.rule;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.Map;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.freeze.Freeze;
 import io.signalbox.protocol.local.LocalCallReport;
@@ -20,6 +19,7 @@ import io.signalbox.runtime.run.state.RunEffect;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -136,7 +136,9 @@ class LocalCallDecisionsTest {
     LocalToolResult result = new LocalToolResult("c1", Optional.of("Bash"), true, "d1");
     LocalCallScenario it =
         new LocalCallScenario(false)
-            .reply(new LocalCallReport(List.of(), List.of(result), true, Map.of(), Map.of()), Optional.empty());
+            .reply(
+                new LocalCallReport(List.of(), List.of(result), true, Map.of(), Map.of()),
+                Optional.empty());
     HistoryEvent event = it.localHistory().getFirst();
     assertThat(event.type()).isEqualTo("tool.reported");
     assertThat(event.data().toString())

@@ -130,7 +130,8 @@ final class LocalCallScenario {
   }
 
   LocalCallScenario reply(LocalToolCall... calls) {
-    return reply(new LocalCallReport(List.of(calls), List.of(), true, Map.of(), Map.of()), Optional.empty());
+    return reply(
+        new LocalCallReport(List.of(calls), List.of(), true, Map.of(), Map.of()), Optional.empty());
   }
 
   /** Reports the model's reply as its executor does. */
