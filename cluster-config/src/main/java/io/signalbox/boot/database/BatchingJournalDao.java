@@ -13,6 +13,7 @@ import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.failover.LostCommitDetector;
 import io.signalbox.runtime.failover.RecentWrites;
 import io.signalbox.runtime.failover.RowSummary;
+import io.signalbox.runtime.storage.RecentRowCache;
 import io.signalbox.runtime.storage.Sql;
 import io.signalbox.runtime.storage.StatementBatcher;
 import java.sql.Connection;
@@ -62,14 +63,6 @@ public final class BatchingJournalDao extends DefaultJournalDao {
   /** The SQLSTATEs of a connection that has timed out, is closed, or was ended by the server. */
   private static final List<String> CONNECTION_LOST = List.of("08003", "08006", "57P01");
 
-  /**
-   * Precedes an insert in its transaction. PostgreSQL would plan a small batch anew each time, and
-   * a plan that it keeps from a small table would sort all rows to find an entity's last one.
-   */
-  static final String PLAN_ONCE =
-      "select set_config('plan_cache_mode', 'force_generic_plan', true),"
-          + " set_config('enable_sort', 'off', true);";
-
   /** Stores the keys of new entities atomically with their first rows. */
   private static final String WITH_KEYS =
       "with keys as (insert into content_key (persistence_id, master, wrapped)"
@@ -114,6 +107,7 @@ public final class BatchingJournalDao extends DefaultJournalDao {
   private final EntityKeyExchange keyExchange;
   private final ContentKeyStore keys;
   private final JournalLatency latency;
+  private final RecentRowCache recent;
   private final DefaultJournalDao live;
   private final LostCommitDetector detector;
   private final OutageDetector outages;
@@ -132,6 +126,7 @@ public final class BatchingJournalDao extends DefaultJournalDao {
     this.keyExchange = EntityKeyExchange.of(serialization.system());
     this.keys = ContentKeyStore.of(serialization.system());
     this.latency = JournalLatency.of(serialization.system());
+    this.recent = RecentRowCache.of(serialization.system());
     this.live =
         new DefaultJournalDao(
             database, profile, liveConfig(serialization), serialization, threads, materializer);
@@ -152,7 +147,7 @@ public final class BatchingJournalDao extends DefaultJournalDao {
             StatementBatcher.threads("highest", LANES),
             bounds,
             (connection, ids) ->
-                Sql.query(connection, HIGHEST, row -> row.getLong("highest"), ids));
+                Sql.query(connection, Sql.PLAN_ONCE + HIGHEST, row -> row.getLong("highest"), ids));
   }
 
   /** Writes the rows of one entity. No entity uses the plugin's tags or metadata. */
@@ -163,6 +158,7 @@ public final class BatchingJournalDao extends DefaultJournalDao {
     String id = rows.getFirst().persistenceId();
     Optional<ContentCipher> cipher =
         rows.getFirst().sequenceNr() == 1 ? keyExchange.takeNewKey(id) : Optional.empty();
+    rows.forEach(it -> recent.add(id, it.sequenceNr(), (JournalRow<?>) it.payload()));
     long startedAt = latency.begin();
     return FutureConverters.asScala(
         writes
@@ -333,7 +329,7 @@ public final class BatchingJournalDao extends DefaultJournalDao {
         Sql.column(rows, it -> SERIALIZER.manifest(it.payload())),
         rows.stream().map(it -> SERIALIZER.toBinary(it.payload())).toArray(byte[][]::new),
         leading.toArray(Boolean[]::new));
-    String sql = withKeys.isEmpty() ? PLAN_ONCE + INSERT : PLAN_ONCE + WITH_KEYS + INSERT;
+    String sql = withKeys.isEmpty() ? Sql.PLAN_ONCE + INSERT : Sql.PLAN_ONCE + WITH_KEYS + INSERT;
     Sql.execute(connection, sql, parameters.toArray());
   }
 

@@ -38,14 +38,16 @@ public final class BatchingSnapshotDao extends DefaultSnapshotDao {
   private static final StatementBatcher.Limits BOUNDS =
       new StatementBatcher.Limits(2, 500, 100_000);
   // The snapshot of an erased entity cannot be decrypted, but its rows can always be read.
-  private static final String STATE =
-      "select case when (k.persistence_id is null or k.wrapped is not null)"
-          + " and exists (select 1 from snapshot s where s.persistence_id = q.id) then -1"
-          + " else coalesce((select sequence_number from event_journal_live j"
-          + " where j.persistence_id = q.id order by sequence_number desc limit 1), 0) end as highest,"
-          + " k.master, k.wrapped"
-          + " from unnest(?::text[]) with ordinality q(id, n)"
-          + " left join content_key k on k.persistence_id = q.id order by n";
+  static final String STATE =
+      """
+      select k.master, k.wrapped, coalesce(
+        (select -1 from snapshot where persistence_id = q.id and k.is_erased is not true limit 1),
+        (select sequence_number from event_journal_live where persistence_id = q.id order by sequence_number desc limit 1),
+        0) as highest
+      from unnest(?::text[]) with ordinality q(id, n) left join lateral (
+        select master, wrapped, wrapped is null as is_erased from content_key where persistence_id = q.id limit 1) k on true
+      order by n
+      """;
 
   private static final long SNAPSHOT = -1;
 
@@ -96,7 +98,7 @@ public final class BatchingSnapshotDao extends DefaultSnapshotDao {
           }
           found.add(row.getLong("highest"));
         };
-    Sql.forEach(connection, STATE, collect, ids);
+    Sql.forEach(connection, Sql.PLAN_ONCE + STATE, collect, ids);
     return found;
   }
 

@@ -242,9 +242,12 @@ final class TenantCatalogCache {
   static Map<String, Long> versions(Connection connection, List<String> tenants)
       throws SQLException {
     Map<String, Long> versions = new HashMap<>();
+    // The subquery hides the number of tenants, for which PostgreSQL would plan each call afresh.
+    String sql =
+        "select tenant, version from catalog_version where tenant = any (array(select unnest(?)))";
     Sql.forEach(
         connection,
-        "select tenant, version from catalog_version where tenant = any (?)",
+        sql,
         row -> versions.put(row.getString("tenant"), row.getLong("version")),
         tenants);
     return versions;

@@ -55,9 +55,9 @@ public final class ClusterPoller {
   /**
    * Planning the statement costs ten times as much as running it, so it has a parameter and is
    * prepared. A poll that takes this long may have a plan for tables that have since grown, and
-   * gets a new one.
+   * gets a new one. The limit is above the time that planning takes on a busy server.
    */
-  private static final Duration REPLAN_AFTER = Duration.ofMillis(25);
+  private static final Duration REPLAN_AFTER = Duration.ofMillis(250);
 
   private final Map<String, PolledQuery> queries = new ConcurrentHashMap<>();
   private final LongSupplier nanoTime;
@@ -150,7 +150,7 @@ public final class ClusterPoller {
     }
     var asArray =
         Collectors.joining(",\n", "select unnest(array[", "]) as polled limit ? -- plan " + plan);
-    String sql = own.stream().map(PolledQuery::sql).collect(asArray);
+    String sql = Sql.PLAN_ONCE + own.stream().map(PolledQuery::sql).collect(asArray);
     long askedAt = nanoTime.getAsLong();
     try (Connection connection = pool.getConnection()) {
       List<Optional<String>> found =

@@ -1,6 +1,5 @@
 package io.signalbox.runtime.storage;
 
-import io.signalbox.protocol.Stored;
 import io.signalbox.protocol.journal.JournalRow;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -57,15 +56,12 @@ public final class RecentRowCache implements Extension {
   }
 
   /** Removes and returns the cached batch for these stored bytes, if there is one. */
-  public <T extends Stored> Optional<T> take(
-      String persistenceId, long sequence, byte[] stored, Class<T> type) {
+  public Optional<Object> take(String persistenceId, long sequence, byte[] stored) {
     JournalRow<?> row;
     synchronized (this) {
       row = rows.remove(new Key(persistenceId, sequence));
       bytes -= row == null ? 0 : row.size();
     }
-    return row != null && row.hasBytes(stored) && type.isInstance(row.batch())
-        ? Optional.of(type.cast(row.batch()))
-        : Optional.empty();
+    return Optional.ofNullable(row).filter(it -> it.hasBytes(stored)).map(JournalRow::batch);
   }
 }

@@ -31,6 +31,17 @@ public final class Sql {
   /** The fetch size with which {@link #open} fetches the whole result at once. */
   public static final int ALL_ROWS = 0;
 
+  /**
+   * Precedes a frequent statement in its text, and returns no row. PostgreSQL then keeps one plan,
+   * which uses indexes even if it is made while the tables are empty. The statement must look up
+   * each key in a subquery of its own, because a join could still read a whole index.
+   */
+  public static final String PLAN_ONCE =
+      """
+      select where set_config('plan_cache_mode', 'force_generic_plan', true) || set_config('jit', 'off', true)
+        || set_config('enable_seqscan', 'off', true) || set_config('enable_sort', 'off', true) is null;
+      """;
+
   private Sql() {}
 
   /** Maps the current row of a result set. */
@@ -77,16 +88,21 @@ public final class Sql {
       Connection connection, String sql, RowHandler handler, @Nullable Object... parameters)
       throws SQLException {
     try (Statement statement = create(connection, sql, parameters)) {
-      boolean hasRows = send(statement, sql, parameters);
-      while (hasRows || statement.getUpdateCount() != -1) {
-        if (hasRows) {
-          ResultSet row = statement.getResultSet();
-          while (row.next()) {
-            handler.handle(row);
-          }
+      handleResults(statement, send(statement, sql, parameters), handler);
+    }
+  }
+
+  private static void handleResults(Statement statement, boolean startsWithRows, RowHandler handler)
+      throws SQLException {
+    boolean hasRows = startsWithRows;
+    while (hasRows || statement.getUpdateCount() != -1) {
+      if (hasRows) {
+        ResultSet row = statement.getResultSet();
+        while (row.next()) {
+          handler.handle(row);
         }
-        hasRows = statement.getMoreResults();
       }
+      hasRows = statement.getMoreResults();
     }
   }
 
@@ -109,12 +125,8 @@ public final class Sql {
       throws SQLException {
     try (Statement statement = create(connection, sql, parameters)) {
       statement.setQueryTimeout(Math.clamp(timeout.toSeconds(), 1, Integer.MAX_VALUE));
-      send(statement, sql, parameters);
       List<T> all = new ArrayList<>();
-      ResultSet row = statement.getResultSet();
-      while (row.next()) {
-        all.add(mapper.map(row));
-      }
+      handleResults(statement, send(statement, sql, parameters), row -> all.add(mapper.map(row)));
       return all;
     }
   }

@@ -1,17 +1,24 @@
 package io.signalbox.runtime.view;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.collect.ArrayListMultimap;
+import com.google.common.collect.ListMultimap;
+import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.WorkflowRef;
+import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.definition.CallKind;
+import io.signalbox.protocol.quota.EvaluationRuns;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.tool.InternalTools;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -21,6 +28,7 @@ import java.util.Optional;
  * @param agent the agent that made the call or took the turn, or an empty string
  * @param target empty for a whole turn or run, and absent if the sample only asks for a check of
  *     the run
+ * @param calls above one for a sum of successes, which belongs to no single run
  */
 public record CallSample(
     String agent,
@@ -28,13 +36,67 @@ public record CallSample(
     Instant at,
     long millis,
     Optional<Long> cost,
-    boolean failed) {
+    boolean failed,
+    int calls) {
+
+  /** A total keeps this many successes, so the further ones of a batch need no rows. */
+  private static final int MAX_KEPT = 30;
+
+  /** The successes that are added to the same total. */
+  private record Series(
+      String tenant, WorkflowRef workflow, Owner owner, String agent, String target, long minute) {}
+
+  /** A sum is stored with any of its runs, which supplies the subject and the owner. */
+  private record Sum(RunId run, CallSample sample) {
+    Sum plus(Sum next) {
+      return new Sum(next.run, sample.plus(next.sample));
+    }
+  }
+
   /** A call that has not ended yet. */
   public record Start(String agent, Optional<String> target, Instant at) {
     CallSample end(Instant now, Optional<Long> cost, boolean failed) {
       return new CallSample(
-          agent, target, now, Math.max(0, Duration.between(at, now).toMillis()), cost, failed);
+          agent, target, now, Math.max(0, Duration.between(at, now).toMillis()), cost, failed, 1);
     }
+  }
+
+  /**
+   * Sums up the surplus successes of a batch. Only a run that begins in the batch has a known owner
+   * here. An older run keeps all its samples, because a success may end its problem.
+   */
+  static ListMultimap<RunId, CallSample> condense(
+      List<RunViewRow> runs, Map<RunId, List<CallSample>> samples) {
+    ListMultimap<RunId, CallSample> queued = ArrayListMultimap.create();
+    Map<Series, Integer> counts = new HashMap<>();
+    Map<Series, Sum> sums = new HashMap<>();
+
+    for (RunViewRow run : runs) {
+      for (CallSample sample : samples.getOrDefault(run.run(), List.of())) {
+        Optional<Series> series = sample.seriesIn(run);
+        if (series.isPresent() && counts.merge(series.get(), 1, Integer::sum) > MAX_KEPT) {
+          sums.merge(series.get(), new Sum(run.run(), sample), Sum::plus);
+        } else {
+          queued.put(run.run(), sample);
+        }
+      }
+    }
+    sums.values().forEach(it -> queued.put(it.run(), it.sample()));
+    return queued;
+  }
+
+  private Optional<Series> seriesIn(RunViewRow run) {
+    long minute = at.getEpochSecond() / 60;
+    return run.owner()
+        .filter(_ -> !failed && target.isPresent() && !EvaluationRuns.isReserved(run.run().id()))
+        .map(it -> new Series(run.run().tenant(), run.workflow(), it, agent, target.get(), minute));
+  }
+
+  private CallSample plus(CallSample other) {
+    Instant last = at.isAfter(other.at) ? at : other.at;
+    Optional<Long> sum = cost.map(it -> it + other.cost.orElse(0L)).or(other::cost);
+    return new CallSample(
+        agent, target, last, millis + other.millis, sum, false, calls + other.calls);
   }
 
   /** Names a call's target. An address may hold content, so other calls are named by their step. */

@@ -94,7 +94,7 @@ final class ChainHeadTracker {
   /** The rows before a deletion are removed on purpose. */
   private static boolean isDeletion(StoredJournalRow row) {
     try {
-      return row.parse(RunEventBatch.class).batch().facts().stream()
+      return row.parse(RunEventBatch.class).facts().stream()
           .anyMatch(RunEvent.RunDeleted.class::isInstance);
     } catch (ViewConsistencyException unreadable) {
       return false; // The missing rows are the more important error to report.

@@ -47,10 +47,14 @@ public record JdbcSessionJournals(
   private static final StatementBatcher.Limits LIMITS =
       new StatementBatcher.Limits(2, 256, 100_000);
 
-  /** Finds the oldest live row of each session that has rows. The last row is never archived. */
+  /**
+   * Finds the oldest live row of each session that has rows. The last row is never archived, and a
+   * deleted row has a tombstone until it is purged.
+   */
   private static final String OLDEST_ROWS =
       """
-      select n, case when sequence_number = 1 and deleted_rows(id) is null then event_payload end as first_row
+      select n, case when sequence_number = 1 and (select true from tombstone where persistence_id = id) is null
+        then event_payload end as first_row
       from unnest(?::text[]) with ordinality q(id, n), lateral (select sequence_number, event_payload
         from event_journal_live where persistence_id = id order by sequence_number limit 1) oldest
       """;
@@ -127,11 +131,8 @@ public record JdbcSessionJournals(
           owner = owner.isPresent() ? owner : findOwner(connection, session);
           owner.ifPresent(it -> found.put(session, it));
         };
-    Sql.forEach(
-        connection,
-        OLDEST_ROWS,
-        collect,
-        sessions.stream().map(it -> "session|" + it.text()).toList());
+    var ids = Sql.column(sessions, it -> "session|" + it.text());
+    Sql.forEach(connection, Sql.PLAN_ONCE + OLDEST_ROWS, collect, ids);
     return requests.stream().map(it -> Maps.filterKeys(found, it::contains)).toList();
   }
 

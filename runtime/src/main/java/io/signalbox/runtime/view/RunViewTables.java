@@ -118,9 +118,10 @@ record RunViewTables(Connection connection) {
       Collection<RunProjection> runs, Map<RunId, List<CallSample>> samples) {
     BulkRows runRows = new BulkRows(19);
     BulkRows approvals = new BulkRows(8);
+    List<RunViewRow> listed = runs.stream().flatMap(it -> it.row().stream()).toList();
+    var queued = CallSample.condense(listed, samples);
+    listed.forEach(it -> add(runRows, it, queued.get(it.run())));
     for (RunProjection run : runs) {
-      List<CallSample> sampled = samples.getOrDefault(run.run(), List.of());
-      run.row().ifPresent(runRow -> add(runRows, runRow, sampled));
       run.approvals().values().forEach(view -> add(approvals, run.run().tenant(), view));
     }
     return new PreparedRows(runRows, approvals);
@@ -148,12 +149,12 @@ record RunViewTables(Connection connection) {
               end_user = case when excluded.owner is null then run_view.end_user else excluded.end_user end,
               caused_by = case when excluded.owner is null then run_view.caused_by else excluded.caused_by end
             returning tenant, id, namespace, workflow, coalesce(owner, 'administrators') as owner, owner_team)
-            insert into call_sample (tenant, run, namespace, owner, team, subject, target, at, millis, cost_micros, failed)
+            insert into call_sample (tenant, run, namespace, owner, team, subject, target, at, millis, cost_micros, failed, calls)
             select v.tenant, v.id, v.namespace, v.owner, coalesce(v.owner_team, ''),
               call_subject(left(s.agent, 200), v.namespace, v.workflow, v.owner, v.owner_team), left(s.target, 200),
-              s.at, s.millis, s.cost, s.failed
+              s.at, s.millis, s.cost, s.failed, s.calls
             from stored v full join given g using (tenant, id) cross join jsonb_to_recordset(cast(g.samples as jsonb))
-              as s (agent text, target text, at timestamptz, millis bigint, cost bigint, failed boolean)
+              as s (agent text, target text, at timestamptz, millis bigint, cost bigint, failed boolean, calls int)
             """;
     rows.runRows().execute(connection, upsertRuns);
     String upsertApprovals =

@@ -39,12 +39,7 @@ record StoredJournalRow(
   }
 
   /** Parses the row without its encrypted content. */
-  <T extends Stored> JournalRow<T> parse(Class<T> type) {
-    try {
-      return JournalRow.read(payload, type);
-    } catch (UncheckedIOException e) {
-      throw new ViewConsistencyException(
-          "row " + sequenceNumber + " of " + persistenceId + " is unreadable", e);
-    }
+  <T extends Stored> T parse(Class<T> type) {
+    return decrypt(Optional.empty(), type);
   }
 }

@@ -3,7 +3,6 @@ package io.signalbox.runtime.view;
 import com.google.common.base.Throwables;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.journal.JournalRow;
-import io.signalbox.protocol.run.RunEventBatch;
 import io.signalbox.runtime.audit.CheckpointSigner;
 import io.signalbox.runtime.audit.entry.AuditEntryWriter;
 import io.signalbox.runtime.encryption.ContentKeyStore;
@@ -140,18 +139,17 @@ final class ViewBatchProcessor {
   private ViewSlice.Context loadContext(
       Connection connection, List<StoredJournalRow> rows, ChainHeadTracker heads)
       throws SQLException {
-    Map<StoredJournalRow, RunEventBatch> cached = new IdentityHashMap<>(rows.size());
+    Map<StoredJournalRow, Object> cached = new IdentityHashMap<>(rows.size());
     Set<String> seen = new HashSet<>();
     Set<String> encrypted = new HashSet<>();
     List<RunId> existingRuns = new ArrayList<>();
     for (StoredJournalRow row : rows) {
+      String id = row.persistenceId();
+      recent.take(id, row.sequenceNumber(), row.payload()).ifPresent(it -> cached.put(row, it));
       if (row.manifest().equals(ViewSlice.RUN)) {
-        String id = row.persistenceId();
-        Optional<RunEventBatch> batch =
-            recent.take(id, row.sequenceNumber(), row.payload(), RunEventBatch.class);
-        if (batch.isPresent()) {
-          cached.put(row, batch.get());
-        } else if (!encrypted.contains(id) && JournalRow.isEncrypted(row.payload())) {
+        if (!cached.containsKey(row)
+            && !encrypted.contains(id)
+            && JournalRow.isEncrypted(row.payload())) {
           encrypted.add(id);
         }
         if (seen.add(id) && row.sequenceNumber() > 1) {
@@ -160,17 +158,8 @@ final class ViewBatchProcessor {
       }
     }
     ContentKeyStore.KeyLookup found = keys.lookUp(connection, encrypted);
-    return new ViewSlice.Context(
-        row ->
-            Optional.ofNullable(cached.get(row))
-                .orElseGet(
-                    () ->
-                        row.decrypt(
-                            Optional.ofNullable(found.ciphers().get(row.persistenceId())),
-                            RunEventBatch.class)),
-        found.unreadable(),
-        new RunViewTables(connection).load(existingRuns),
-        heads::startedBy);
+    var runs = new RunViewTables(connection).load(existingRuns);
+    return new ViewSlice.Context(cached, found, runs, heads::startedBy);
   }
 
   /**

@@ -83,7 +83,7 @@ record ViewOffsetTable(Connection connection, ViewSettings settings) {
         "set local idle_in_transaction_session_timeout = %1$d; set local statement_timeout = %1$d"
             .formatted(settings.statementTimeout().toMillis());
     Sql.execute(connection, sql);
-    Sql.forceCustomPlans(connection);
+    Sql.forceIndexScans(connection);
     return this;
   }
 

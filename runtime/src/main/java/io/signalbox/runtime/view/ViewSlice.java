@@ -2,6 +2,7 @@ package io.signalbox.runtime.view;
 
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.SessionId;
+import io.signalbox.protocol.Stored;
 import io.signalbox.protocol.agent.SessionEvent;
 import io.signalbox.protocol.agent.SessionEventBatch;
 import io.signalbox.protocol.conversation.ConversationEventBatch;
@@ -29,9 +30,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
@@ -65,16 +64,22 @@ final class ViewSlice {
   /**
    * The state before a batch, which several threads read at once.
    *
-   * @param batch parses a run's row
-   * @param unreadableKeys the persistence ids of the runs whose key cannot be unwrapped
+   * @param written the batches of the rows that this node has just written
+   * @param keys the keys of the runs that have other rows
    * @param runs the view state of runs that started earlier
    * @param startedBy the starting principal by persistence id
    */
   record Context(
-      Function<StoredJournalRow, RunEventBatch> batch,
-      Set<String> unreadableKeys,
+      Map<StoredJournalRow, Object> written,
+      ContentKeyStore.KeyLookup keys,
       Map<RunId, RunProjection> runs,
-      UnaryOperator<String> startedBy) {}
+      UnaryOperator<String> startedBy) {
+    /** A session's batch may lack its content, so no view may use that. */
+    <T extends Stored> T batch(StoredJournalRow row, Class<T> type) {
+      var cipher = Optional.ofNullable(keys.ciphers().get(row.persistenceId()));
+      return written.containsKey(row) ? type.cast(written.get(row)) : row.decrypt(cipher, type);
+    }
+  }
 
   ViewSlice(List<StoredJournalRow> rows, Context context) {
     this.context = context;
@@ -108,7 +113,7 @@ final class ViewSlice {
   private StoredJournalRow apply(StoredJournalRow row) {
     switch (row.manifest()) {
       case RUN -> applyRunRow(row);
-      case SESSION -> applySessionRow(row, row.parse(SessionEventBatch.class).batch());
+      case SESSION -> applySessionRow(row, context.batch(row, SessionEventBatch.class));
       default -> applyOtherRow(row);
     }
     return row;
@@ -121,9 +126,9 @@ final class ViewSlice {
    */
   private void applyRunRow(StoredJournalRow row) {
     String id = row.persistenceId();
-    boolean isSkipped = context.unreadableKeys().contains(id);
+    boolean isSkipped = context.keys().unreadable().contains(id);
     RunEventBatch batch =
-        isSkipped ? row.parse(RunEventBatch.class).batch() : context.batch().apply(row);
+        isSkipped ? row.parse(RunEventBatch.class) : context.batch(row, RunEventBatch.class);
     if (!batch.facts().isEmpty() && batch.facts().getFirst() instanceof RunEvent.RunStarted start) {
       starters.put(id, start.startedBy());
     }
@@ -179,7 +184,7 @@ final class ViewSlice {
     ChainLink link = ChainLink.of(row.payload());
     headAdvances.add(Advance.to(row, link.previous().orElse(""), ""));
     if (row.persistenceId().startsWith("conversation|")) {
-      erasures.add(row, row.parse(ConversationEventBatch.class).batch());
+      erasures.add(row, row.parse(ConversationEventBatch.class));
     }
     entries.addOtherRow(row.persistenceId(), row.sequenceNumber(), link.batch());
   }

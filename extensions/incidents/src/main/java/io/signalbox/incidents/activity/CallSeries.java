@@ -85,7 +85,7 @@ public record CallSeries(String tenant, String team, String subject, String targ
          where %1$s and calls > failures and at < cast(? as timestamptz) + interval '5 minutes' order by at desc limit 600)
         union all
         (select at, 1, target, jsonb_build_array(jsonb_build_object('run', run, 'at', at, 'millis', millis, 'cost', cost_micros))
-         from call_sample join wanted using (tenant, team, subject) where %1$s and not failed order by queued_at limit 20)) t)
+         from call_sample join wanted using (tenant, team, subject) where %1$s and not failed and calls = 1 order by queued_at limit 20)) t)
       select s.*, t.target, t.successes / cast(count(*) over (partition by place) as float) as weight,
         exists (select from problem_check c where (c.tenant, c.run) = (w.tenant, s.run) offset 0) as is_unchecked,
         array(select p.kind from problem_occurrence o join problem p on p.id = o.problem

@@ -59,10 +59,10 @@ public record ProblemMonitor(Database database, ContentKeyStore keys) {
         group by tenant, run on conflict (tenant, run) do update set due = least(problem_check.due, excluded.due)),
       added as (insert into call_total
           (tenant, team, subject, target, provider, namespace, owner, at, calls, failures, millis, cost_micros, samples)
-        select tenant, team, subject, target, provider, namespace, owner, max(at), count(*), count(*) filter (where failed),
+        select tenant, team, subject, target, provider, namespace, owner, max(at), sum(calls), count(*) filter (where failed),
           coalesce(sum(millis) filter (where not failed), 0), sum(cost_micros) filter (where not failed),
           coalesce(to_jsonb((array_agg((select s from (select run, at, millis, cost_micros as cost) s)
-            order by at desc) filter (where not failed))[:30]), '[]')
+            order by at desc) filter (where not failed and calls = 1))[:30]), '[]')
         from live where target is not null group by 1, 2, 3, 4, 5, 6, 7, date_trunc('minute', at) returning *)
       select tenant, team, subject, target
       from (select tenant, team, subject, target, max(millis / (calls - failures)) as millis, max(cost_micros / (calls - failures)) as cost

@@ -25,7 +25,6 @@ import io.signalbox.runtime.run.state.DueTimes;
 import io.signalbox.runtime.run.state.RunEffect;
 import io.signalbox.runtime.run.state.RunState;
 import io.signalbox.runtime.run.state.RunViews;
-import io.signalbox.runtime.storage.RecentRowCache;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
@@ -37,7 +36,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
-import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.persistence.typed.javadsl.ReplyEffect;
 
 /**
@@ -66,7 +64,6 @@ final class BatchPipeline {
   private final RunId run;
   private final RunDependencies dependencies;
   private final RunEntityComponents entity;
-  private final RecentRowCache recent;
   private final SlowDecisionExecutor.CpuUsage cpuUsage = new SlowDecisionExecutor.CpuUsage();
 
   private BatchPhase phase = new BatchPhase.Idle();
@@ -78,7 +75,6 @@ final class BatchPipeline {
     this.run = entity.run;
     this.dependencies = entity.dependencies;
     this.entity = entity;
-    this.recent = RecentRowCache.of(Adapter.toClassic(entity.context.getSystem()));
   }
 
   BatchPhase phase() {
@@ -321,7 +317,6 @@ final class BatchPipeline {
     }
     List<RunEvent> events = written.row().batch().facts();
     TenantRules rules = decided.rules();
-    recent.add(entity.persistenceId, entity.lastRow.getAsLong() + 1, written.row());
     // Without blobs, the decided state is exactly the state after the row.
     Optional<RunState> result =
         !persisted.claimed() && written.row().batch().claims().isEmpty()
