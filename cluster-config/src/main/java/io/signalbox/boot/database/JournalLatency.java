@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
-import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.Extension;
 import org.apache.pekko.actor.ExtensionId;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -14,13 +13,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
  * the time since the last completed write also counts.
  */
 public final class JournalLatency implements Extension {
-  private static final ExtensionId<JournalLatency> ID =
-      new ExtensionId<>() {
-        @Override
-        public JournalLatency createExtension(ExtendedActorSystem system) {
-          return new JournalLatency();
-        }
-      };
+  private static final ExtensionId<JournalLatency> ID = _ -> new JournalLatency();
 
   private final AtomicInteger inFlight = new AtomicInteger();
   private final LongAdder completed = new LongAdder();

@@ -2,7 +2,6 @@ package io.signalbox.boot.database;
 
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.Extension;
 import org.apache.pekko.actor.ExtensionId;
 
@@ -12,13 +11,7 @@ import org.apache.pekko.actor.ExtensionId;
  * answered, so the value stays correct. Each recovery looks it up again.
  */
 final class SequenceNumberCache implements Extension {
-  private static final ExtensionId<SequenceNumberCache> ID =
-      new ExtensionId<>() {
-        @Override
-        public SequenceNumberCache createExtension(ExtendedActorSystem system) {
-          return new SequenceNumberCache();
-        }
-      };
+  private static final ExtensionId<SequenceNumberCache> ID = _ -> new SequenceNumberCache();
 
   /** Beyond this number of concurrent recoveries, entities query the database twice. */
   private static final int MAX_ENTRIES = 10_000;

@@ -25,7 +25,6 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.ActorSystem;
-import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.Extension;
 import org.apache.pekko.actor.ExtensionId;
 
@@ -40,13 +39,7 @@ public final class ContentKeyStore implements Extension {
           + EntityKeyExchange.KEY_FILE
           + " on every node (docs/administration/encryption-at-rest.md).";
 
-  private static final ExtensionId<ContentKeyStore> ID =
-      new ExtensionId<>() {
-        @Override
-        public ContentKeyStore createExtension(ExtendedActorSystem system) {
-          return of(system.settings().config());
-        }
-      };
+  private static final ExtensionId<ContentKeyStore> ID = system -> of(system.settings().config());
 
   private final Optional<MasterKeys> masterKeys;
 

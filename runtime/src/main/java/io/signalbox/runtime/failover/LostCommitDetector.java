@@ -26,7 +26,6 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.stream.Collectors;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ActorSystem;
-import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.Extension;
 import org.apache.pekko.actor.ExtensionId;
 import org.apache.pekko.actor.PoisonPill;
@@ -41,13 +40,7 @@ import org.slf4j.LoggerFactory;
 public final class LostCommitDetector implements Extension {
   private static final Logger log = LoggerFactory.getLogger(LostCommitDetector.class);
 
-  private static final ExtensionId<LostCommitDetector> ID =
-      new ExtensionId<>() {
-        @Override
-        public LostCommitDetector createExtension(ExtendedActorSystem system) {
-          return new LostCommitDetector(system);
-        }
-      };
+  private static final ExtensionId<LostCommitDetector> ID = LostCommitDetector::new;
 
   /** The actor of the audit entries about lost commits. */
   static final String ACTOR = "system:failover";

@@ -5,7 +5,6 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.pekko.actor.ActorSystem;
-import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.Extension;
 import org.apache.pekko.actor.ExtensionId;
 
@@ -15,13 +14,7 @@ import org.apache.pekko.actor.ExtensionId;
  * identical.
  */
 public final class RecentRowCache implements Extension {
-  private static final ExtensionId<RecentRowCache> ID =
-      new ExtensionId<>() {
-        @Override
-        public RecentRowCache createExtension(ExtendedActorSystem system) {
-          return new RecentRowCache();
-        }
-      };
+  private static final ExtensionId<RecentRowCache> ID = _ -> new RecentRowCache();
 
   /** This is half a second of rows at 10,000 rows per second. */
   private static final int MAX_ROWS = 5_000;

@@ -2,7 +2,6 @@ package io.signalbox.protocol.support.cluster;
 
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.pekko.actor.ActorSystem;
-import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.Extension;
 import org.apache.pekko.actor.ExtensionId;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -14,13 +13,7 @@ import org.apache.pekko.actor.typed.ActorRef;
  * node in the meantime.
  */
 public final class FreshEntityIds implements Extension {
-  private static final ExtensionId<FreshEntityIds> ID =
-      new ExtensionId<>() {
-        @Override
-        public FreshEntityIds createExtension(ExtendedActorSystem system) {
-          return new FreshEntityIds();
-        }
-      };
+  private static final ExtensionId<FreshEntityIds> ID = _ -> new FreshEntityIds();
 
   /**
    * Beyond this number of ids the table is cleared, and the entities query the database as usual.

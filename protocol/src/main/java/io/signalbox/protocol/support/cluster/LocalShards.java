@@ -7,7 +7,6 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.ActorSystem;
-import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.Extension;
 import org.apache.pekko.actor.ExtensionId;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -24,13 +23,9 @@ import org.apache.pekko.cluster.sharding.typed.HashCodeMessageExtractor;
  */
 public final class LocalShards implements Extension {
   private static final ExtensionId<LocalShards> ID =
-      new ExtensionId<>() {
-        @Override
-        public LocalShards createExtension(ExtendedActorSystem system) {
-          return new LocalShards(
+      system ->
+          new LocalShards(
               system.settings().config().getInt("pekko.cluster.sharding.number-of-shards"), system);
-        }
-      };
 
   /**
    * With n nodes, one id in n is local. With 100 nodes, this many draws leave one run in 13 remote.

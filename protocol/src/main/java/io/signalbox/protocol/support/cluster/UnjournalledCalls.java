@@ -9,7 +9,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.pekko.actor.ActorSystem;
-import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.Extension;
 import org.apache.pekko.actor.ExtensionId;
 import org.jspecify.annotations.Nullable;
@@ -22,13 +21,7 @@ import org.jspecify.annotations.Nullable;
  * flight.
  */
 public final class UnjournalledCalls implements Extension {
-  private static final ExtensionId<UnjournalledCalls> ID =
-      new ExtensionId<>() {
-        @Override
-        public UnjournalledCalls createExtension(ExtendedActorSystem system) {
-          return new UnjournalledCalls();
-        }
-      };
+  private static final ExtensionId<UnjournalledCalls> ID = _ -> new UnjournalledCalls();
 
   private final Map<RunId, RunCalls> runs = new ConcurrentHashMap<>();
 

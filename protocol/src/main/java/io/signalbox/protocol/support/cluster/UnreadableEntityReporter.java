@@ -5,7 +5,6 @@ import io.signalbox.protocol.Refusal;
 import java.time.Duration;
 import java.util.Optional;
 import org.apache.pekko.actor.ActorSystem;
-import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.Extension;
 import org.apache.pekko.actor.ExtensionId;
 
@@ -18,12 +17,7 @@ public final class UnreadableEntityReporter implements Extension {
   private static final Duration RETRY_AFTER = Duration.ofMinutes(1);
 
   private static final ExtensionId<UnreadableEntityReporter> ID =
-      new ExtensionId<>() {
-        @Override
-        public UnreadableEntityReporter createExtension(ExtendedActorSystem system) {
-          return new UnreadableEntityReporter();
-        }
-      };
+      _ -> new UnreadableEntityReporter();
 
   /**
    * The reason why an entity was set aside.

@@ -8,7 +8,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.ActorSystem;
-import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.Extension;
 import org.apache.pekko.actor.ExtensionId;
 
@@ -21,12 +20,7 @@ import org.apache.pekko.actor.ExtensionId;
  */
 public final class CpuScheduler implements Extension {
   private static final ExtensionId<CpuScheduler> ID =
-      new ExtensionId<>() {
-        @Override
-        public CpuScheduler createExtension(ExtendedActorSystem system) {
-          return new CpuScheduler(Runtime.getRuntime().availableProcessors());
-        }
-      };
+      _ -> new CpuScheduler(Runtime.getRuntime().availableProcessors());
 
   /**
    * The length of the pause as a multiple of the task's CPU time. It is large because a task also

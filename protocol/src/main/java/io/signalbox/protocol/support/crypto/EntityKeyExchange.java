@@ -7,7 +7,6 @@ import io.signalbox.protocol.encryption.ContentCipher;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.pekko.actor.ActorSystem;
-import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.Extension;
 import org.apache.pekko.actor.ExtensionId;
 
@@ -21,13 +20,10 @@ public final class EntityKeyExchange implements Extension {
   public static final String KEY_FILE = "signalbox.runtime.erasure.key-file";
 
   private static final ExtensionId<EntityKeyExchange> ID =
-      new ExtensionId<>() {
-        @Override
-        public EntityKeyExchange createExtension(ExtendedActorSystem system) {
-          Config config = system.settings().config();
-          return new EntityKeyExchange(
-              config.hasPath(KEY_FILE) && !config.getString(KEY_FILE).isBlank());
-        }
+      system -> {
+        Config config = system.settings().config();
+        return new EntityKeyExchange(
+            config.hasPath(KEY_FILE) && !config.getString(KEY_FILE).isBlank());
       };
 
   private final boolean enabled;
