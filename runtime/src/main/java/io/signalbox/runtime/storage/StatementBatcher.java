@@ -32,6 +32,8 @@ public final class StatementBatcher<Q, A> {
   private final Limits limits;
   private final Batch<Q, A> batch;
 
+  private volatile boolean wasLastBatchShared;
+
   // The fields below are guarded by the lock on the queue.
   private final Queue<Pending<Q, A>> waiting = new ArrayDeque<>();
   private int lanes;
@@ -121,7 +123,9 @@ public final class StatementBatcher<Q, A> {
       starting = true;
       lanes++;
     }
-    threads.execute(this::runBatch);
+    // A dispatcher takes a task from another thread only after its own. Under load, this detour
+    // therefore lets the batch grow for as long as the callers have other work.
+    threads.execute(wasLastBatchShared ? () -> threads.execute(this::runBatch) : this::runBatch);
   }
 
   private void runBatch() {
@@ -130,6 +134,7 @@ public final class StatementBatcher<Q, A> {
       while (taken.size() < limits.batch() && !waiting.isEmpty()) {
         taken.add(waiting.remove());
       }
+      wasLastBatchShared = taken.size() > 1;
       starting = false;
     }
     tryStartBatch();

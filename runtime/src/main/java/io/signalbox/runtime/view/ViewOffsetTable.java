@@ -77,13 +77,18 @@ record ViewOffsetTable(Connection connection, ViewSettings settings) {
   /** The last row that was read, and the number of entities known up to that row. */
   record Offset(Position position, long entities) {}
 
-  /** Sets timeouts, so that a node that hangs in this transaction does not block other readers. */
+  /**
+   * Sets timeouts, so that a node that hangs in this transaction does not block other readers. Also
+   * has the effect of {@link Sql#forceIndexScans}.
+   */
   ViewOffsetTable withTimeouts() throws SQLException {
     String sql =
-        "set local idle_in_transaction_session_timeout = %1$d; set local statement_timeout = %1$d"
-            .formatted(settings.statementTimeout().toMillis());
-    Sql.execute(connection, sql);
-    Sql.forceIndexScans(connection);
+        """
+        select set_config('idle_in_transaction_session_timeout', millis, true), set_config('statement_timeout', millis, true),
+          set_config('plan_cache_mode', 'force_custom_plan', true), set_config('enable_seqscan', 'off', true),
+          set_config('jit', 'off', true) from (values (?)) timeout (millis)
+        """;
+    Sql.execute(connection, sql, Long.toString(settings.statementTimeout().toMillis()));
     return this;
   }
 

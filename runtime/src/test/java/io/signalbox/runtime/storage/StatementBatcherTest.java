@@ -107,6 +107,20 @@ class StatementBatcherTest {
   }
 
   @Test
+  void onlyABatchAfterASharedOneWaitsForFurtherRequests() {
+    StatementBatcher<String, Integer> lengths = gather(1, 10, 10);
+    List.of("a", "b").forEach(lengths::submit);
+    started.remove().run();
+    var _ = lengths.submit("c");
+    started.remove().run();
+    assertThat(statements).containsExactly(List.of("a", "b"));
+    runAll();
+    var _ = lengths.submit("d");
+    started.remove().run();
+    assertThat(statements).containsExactly(List.of("a", "b"), List.of("c"), List.of("d"));
+  }
+
+  @Test
   void aRequestBeyondTheQueueLimitIsRefused() {
     StatementBatcher<String, Integer> lengths = gather(1, 10, 1);
     var first = lengths.submit("a").toCompletableFuture();
