@@ -72,36 +72,36 @@ class CountBudgetsJourney {
 
   @Test
   void aRunOfFiveSteps() throws Exception {
-    check(count(this::run), new SqlCounts(12, 6), new SqlCounts(22, 1), 8_090);
+    check(count(this::run), new SqlCounts(12, 6), new SqlCounts(20, 1), 8_090);
   }
 
   @Test
   void aFirstTurnWithAToolCall() throws Exception {
-    check(count(this::firstTurn), new SqlCounts(22, 10), new SqlCounts(26, 1), 10_280);
+    check(count(this::firstTurn), new SqlCounts(24, 10), new SqlCounts(24, 1), 10_280);
   }
 
   @Test
   void aLaterTurnWithAToolCall() throws Exception {
     var counts =
         counter.count(this::firstTurn, () -> AgentScript.TURN.takeTurn(client, session, 1));
-    check(counts, new SqlCounts(21, 10), new SqlCounts(26, 1), 9_980);
+    check(counts, new SqlCounts(22, 10), new SqlCounts(24, 1), 9_980);
   }
 
   @Test
   void aTurnWithAMessageToAnotherAgent() throws Exception {
     var counts = count(() -> AgentScript.MESSAGE.takeTurn(client, ++session, 0));
-    check(counts, new SqlCounts(30, 13), new SqlCounts(26, 1), 14_210);
+    check(counts, new SqlCounts(33, 13), new SqlCounts(24, 1), 14_210);
   }
 
   @Test
   void anMcpCall() throws Exception {
     var counts = count(() -> ToolsBenchmark.send(client, "/mcp", "tools/call"));
-    check(counts, new SqlCounts(8, 2), new SqlCounts(22, 1), 5_550);
+    check(counts, new SqlCounts(8, 2), new SqlCounts(20, 1), 5_550);
   }
 
   @Test
   void aModelCall() throws Exception {
-    check(count(this::callModel), new SqlCounts(2, 2), new SqlCounts(32, 3), 2_050);
+    check(count(this::callModel), new SqlCounts(2, 2), new SqlCounts(30, 3), 2_050);
   }
 
   @Test
