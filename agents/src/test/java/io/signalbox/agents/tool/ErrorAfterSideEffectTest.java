@@ -92,7 +92,7 @@ class ErrorAfterSideEffectTest {
     try (var server = StubHttpService.of(_ -> Reply.json(404, "{}"))) {
       var order = ToolExecutionHarness.httpOrder(call("delete", server.url()));
       assertThat(bench.toolbox().execute(order)).isInstanceOf(Outcome.Failed.class);
-      assertThat(bench.toolbox().execute(order.withUnknownEarlierOutcome(true)))
+      assertThat(bench.toolbox().execute(ToolExecutionHarness.afterUnknownOutcome(order)))
           .isInstanceOfSatisfying(
               Outcome.Succeeded.class,
               it -> assertThat(it.note().orElseThrow()).contains("earlier attempt"));
@@ -105,7 +105,7 @@ class ErrorAfterSideEffectTest {
         StubHttpService.of(_ -> Reply.json(409, "{\"message\": \"already exists\"}"))) {
       var order = ToolExecutionHarness.httpOrder(call("post", server.url()));
       assertThat(bench.toolbox().execute(order)).isInstanceOf(Outcome.Failed.class);
-      assertThat(bench.toolbox().execute(order.withUnknownEarlierOutcome(true)))
+      assertThat(bench.toolbox().execute(ToolExecutionHarness.afterUnknownOutcome(order)))
           .isInstanceOf(Outcome.Unknown.class);
     }
   }

@@ -160,4 +160,25 @@ public final class ToolExecutionHarness implements AutoCloseable {
   public void close() {
     toolbox.close();
   }
+
+  /** Returns the same call after an attempt that may have taken effect. */
+  public static Perform afterUnknownOutcome(Perform it) {
+    return new Perform(
+        it.run(),
+        it.key(),
+        it.attempt(),
+        it.mode(),
+        it.kind(),
+        it.arguments(),
+        it.tool(),
+        it.leaseUntil(),
+        it.bill(),
+        it.guards(),
+        true,
+        it.sentUntil(),
+        it.trace(),
+        it.owner(),
+        it.earlier(),
+        it.callId());
+  }
 }

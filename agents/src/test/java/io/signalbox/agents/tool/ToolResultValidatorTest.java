@@ -74,7 +74,8 @@ class ToolResultValidatorTest {
   @Test
   void aRefusalSaysNothingAboutAnEarlierAttempt() {
     Perform again =
-        call(Perform.Mode.SEND, ToolRisk.WRITE, CONDITION, REFUSAL).withUnknownEarlierOutcome(true);
+        ToolExecutionHarness.afterUnknownOutcome(
+            call(Perform.Mode.SEND, ToolRisk.WRITE, CONDITION, REFUSAL));
     assertThat(execute(again)).isInstanceOf(Outcome.Unknown.class);
     assertThat(execute(call(Perform.Mode.PROBE, ToolRisk.WRITE, CONDITION, REFUSAL)))
         .isInstanceOf(Outcome.Unknown.class);

@@ -280,9 +280,12 @@ public final class SimulatedActions implements ActionLog {
   public List<Action.Details> withDetails(String tenant, List<Action> actions) {
     return actions.stream()
         .flatMap(
-            it ->
-                CallTimeline.of(journal(it.run())).find(it.call()).stream()
-                    .map(call -> ActionTable.details(it, call, false)))
+            it -> {
+              var timeline = new CallTimeline();
+              journal(it.run()).forEach(timeline::add);
+              return timeline.find(it.call()).stream()
+                  .map(call -> ActionTable.details(it, call, false));
+            })
         .toList();
   }
 

@@ -34,13 +34,6 @@ public final class CallTimeline {
    */
   public record Request(CallKind kind, String target, JsonNode arguments) {}
 
-  /** Returns the timeline of these consecutive batches. */
-  public static CallTimeline of(List<RunEventBatch> batches) {
-    CallTimeline timeline = new CallTimeline();
-    batches.forEach(timeline::add);
-    return timeline;
-  }
-
   /** Adds the run's next batch. */
   public void add(RunEventBatch batch) {
     eventsOf(batch).forEach(this::add);

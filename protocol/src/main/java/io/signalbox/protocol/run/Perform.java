@@ -108,11 +108,6 @@ public record Perform(
     return copy(it -> it.guards = newGuards);
   }
 
-  /** Returns a copy that states whether an earlier attempt may have taken effect. */
-  public Perform withUnknownEarlierOutcome(boolean mayHaveTakenEffect) {
-    return copy(it -> it.doubted = mayHaveTakenEffect);
-  }
-
   /** Returns a copy whose last attempt may have been in transit until the given time. */
   public Perform sentUntil(Optional<Instant> deadline) {
     return copy(it -> it.sentUntil = deadline);
@@ -160,7 +155,7 @@ public record Perform(
         leaseUntil,
         it.bill,
         it.guards,
-        it.doubted,
+        doubted,
         it.sentUntil,
         trace,
         owner,
@@ -174,7 +169,6 @@ public record Perform(
     Optional<ToolDefinition> tool = tool();
     Optional<Bill> bill = bill();
     Optional<AppliedGuardrails> guards = guards();
-    boolean doubted = doubted();
     Optional<Instant> sentUntil = sentUntil();
   }
 }

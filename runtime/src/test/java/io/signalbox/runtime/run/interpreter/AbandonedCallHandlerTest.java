@@ -3,7 +3,6 @@ package io.signalbox.runtime.run.interpreter;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.signalbox.protocol.run.CallState;
-import io.signalbox.protocol.run.CallTimeline;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Perform;
 import io.signalbox.protocol.run.RunCommand.Verb;
@@ -47,7 +46,7 @@ class AbandonedCallHandlerTest {
   }
 
   private static CallState state(RunSimulator play) {
-    return CallTimeline.of(play.turns).calls().getFirst().state();
+    return play.timeline().calls().getFirst().state();
   }
 
   private static RunSimulator answer(RunSimulator play, Outcome outcome) {
@@ -100,7 +99,7 @@ class AbandonedCallHandlerTest {
                 cancelled(OnUnknownOutcome.ASK).pass(LEASE),
                 cancelled(OnUnknownOutcome.FAIL).pass(LEASE),
                 control(paying(OnUnknownOutcome.ASK).pass(LEASE), Verb.CANCEL)))
-        .map(it -> CallTimeline.of(it.turns).calls().getFirst().isAbandonedInFlight())
+        .map(it -> it.timeline().calls().getFirst().isAbandonedInFlight())
         .containsExactly(true, false, false, false, false);
   }
 
@@ -177,8 +176,7 @@ class AbandonedCallHandlerTest {
     assertThat(asksPerson(control(play, Verb.RETRY))).isFalse();
     assertThat(play.lastSent().key()).isEqualTo(play.sent().getFirst().key());
     play.succeed(play.lastSent().key(), 2, "{}");
-    assertThat(CallTimeline.of(play.turns).calls())
-        .allMatch(it -> it.state() == CallState.SUCCEEDED);
+    assertThat(play.timeline().calls()).allMatch(it -> it.state() == CallState.SUCCEEDED);
   }
 
   @Test

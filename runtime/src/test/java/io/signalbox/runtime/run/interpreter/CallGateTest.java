@@ -22,7 +22,6 @@ import io.signalbox.protocol.policy.Policy.Effect;
 import io.signalbox.protocol.quota.LimitExceeded;
 import io.signalbox.protocol.quota.OnLimit;
 import io.signalbox.protocol.quota.TenantLimits;
-import io.signalbox.protocol.run.CallTimeline;
 import io.signalbox.protocol.run.ForkRun;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Perform;
@@ -131,8 +130,7 @@ class CallGateTest {
           wait, play.start("{}"), () -> play.policies(rule(Effect.DENY, "true", "pay", "call:*")));
       assertThat(play.sent()).hasSize(1);
       assertThat(play.view().error().orElseThrow().rule()).contains("policy:p/r");
-      assertThat(CallTimeline.of(play.turns).calls().getFirst().state().mayHaveTakenEffect())
-          .isFalse();
+      assertThat(play.timeline().calls().getFirst().state().mayHaveTakenEffect()).isFalse();
     }
   }
 

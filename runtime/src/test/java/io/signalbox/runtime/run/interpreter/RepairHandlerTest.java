@@ -8,7 +8,6 @@ import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.definition.WorkflowDefinition;
 import io.signalbox.protocol.run.CallState;
-import io.signalbox.protocol.run.CallTimeline;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Perform;
 import io.signalbox.protocol.run.RunCommand;
@@ -248,7 +247,7 @@ class RepairHandlerTest {
 
     assertThat(sent()).hasSize(decision.equals("approve") ? 2 : 1);
     assertThat(run.output().path("key").asText()).isEqualTo(run.lastSent().key());
-    assertThat(CallTimeline.of(run.turns).calls())
+    assertThat(run.timeline().calls())
         .filteredOn(it -> it.state() != CallState.REJECTED)
         .hasSameSizeAs(sent())
         .allMatch(

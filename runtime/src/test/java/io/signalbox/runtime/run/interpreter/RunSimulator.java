@@ -19,6 +19,7 @@ import io.signalbox.protocol.guardrail.Guardrail;
 import io.signalbox.protocol.policy.Policy;
 import io.signalbox.protocol.quota.TenantLimits;
 import io.signalbox.protocol.run.CallStateTracker;
+import io.signalbox.protocol.run.CallTimeline;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Perform;
 import io.signalbox.protocol.run.RunCommand.Handling;
@@ -457,5 +458,11 @@ public final class RunSimulator {
       calls.add(event);
       trackedSeq += event.sequenceCount();
     }
+  }
+
+  public CallTimeline timeline() {
+    var timeline = new CallTimeline();
+    turns.forEach(timeline::add);
+    return timeline;
   }
 }
