@@ -1,18 +1,21 @@
 package io.signalbox.journey;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.journey.RecordingService.Said;
 import io.signalbox.protocol.Json;
+import java.time.Duration;
 import java.util.Base64;
+import java.util.Iterator;
 import java.util.Random;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Sends values just below the documented size limits from one node to another. */
+/** Sends a chat's news, and values just below the documented size limits, between two nodes. */
 @Tag("long")
 class SizeLimitsNodesJourney {
   private static final int MIB = 1024 * 1024;
@@ -205,6 +208,30 @@ class SizeLimitsNodesJourney {
     assertThat(SERVICE.received("/kit.read")).hasSize(1);
     for (Client node : GATEWAY.clients()) {
       node.get(session).expect(200);
+    }
+  }
+
+  /** A reader that is told nothing asks again after five seconds, so it would need a minute. */
+  @Test
+  void aChatThatIsOpenOnAnotherNodeIsToldOfEachReply() throws Exception {
+    client.put("/v1/agents/talker", "{model: openai/m}").expect(201);
+    String session = "/v1/agents/talker/sessions/s";
+    SERVICE.on("/chat", _ -> StubOpenAiModel.says("Hello"));
+    client.post(session + "/messages", "{content: Hi}").expect(200);
+    Client withoutSessions = GATEWAY.clients().getFirst();
+    try (var events = withoutSessions.lines("GET", session + "/events", "{}")) {
+      Iterator<String> replies = events.filter(it -> it.contains("\"type\":\"reply\"")).iterator();
+      assertTimeoutPreemptively(
+          Duration.ofSeconds(30),
+          () -> {
+            assertThat(replies.next()).contains("Hello");
+            for (int turn = 0; turn < 12; turn++) {
+              String reply = "Answer " + turn;
+              SERVICE.on("/chat", _ -> StubOpenAiModel.says(reply));
+              client.post(session + "/messages", "{content: More}").expect(200);
+              assertThat(replies.next()).contains(reply);
+            }
+          });
     }
   }
 

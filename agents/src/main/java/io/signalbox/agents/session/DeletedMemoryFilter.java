@@ -8,12 +8,12 @@ import io.signalbox.protocol.agent.SharedAgentServices;
 import io.signalbox.protocol.memory.MemoryScope;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.tool.InternalTools;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /**
  * Removes deleted and expired memories from the search results of earlier turns. A turn without any
@@ -26,14 +26,9 @@ record DeletedMemoryFilter(SharedAgentServices services) {
   /** Returns the turns that the exchange may show. A replay keeps the results of its recording. */
   List<RememberedTurn> apply(AgentExchange exchange, List<RememberedTurn> turns) {
     Map<String, Set<Long>> ids = new HashMap<>();
-    List<JsonNode> hits =
-        turns.stream()
-            .flatMap(it -> it.work().stream())
-            .flatMap(DeletedMemoryFilter::results)
-            .flatMap(it -> it.path("items").valueStream())
-            .filter(DeletedMemoryFilter::isHit)
-            .toList();
-    for (JsonNode hit : hits) {
+    List<JsonNode> items = new ArrayList<>();
+    turns.forEach(it -> it.work().ifPresent(work -> collectItems(work, items)));
+    for (JsonNode hit : items.stream().filter(DeletedMemoryFilter::isHit).toList()) {
       var ofScope = ids.computeIfAbsent(hit.path("scope").asText(), _ -> new HashSet<>());
       ofScope.add(hit.path("id").asLong());
       hit.path("contradicts").forEach(it -> ofScope.add(it.path("id").asLong()));
@@ -51,15 +46,13 @@ record DeletedMemoryFilter(SharedAgentServices services) {
     return turns.stream().map(it -> it.mapWork(work -> filter(work, times))).toList();
   }
 
-  private static Stream<JsonNode> results(TurnRecord turn) {
-    return Stream.concat(
-        turn.input().recalled().stream(),
-        turn.calls()
-            .flatMap(
-                it ->
-                    isSearch(it) && it.outcome() instanceof Outcome.Succeeded ok
-                        ? Stream.of(ok.result())
-                        : Stream.empty()));
+  private static void collectItems(TurnRecord turn, List<JsonNode> items) {
+    turn.input().recalled().ifPresent(it -> it.path("items").forEach(items::add));
+    for (RecordedCall call : turn.calls().toList()) {
+      if (isSearch(call) && call.outcome() instanceof Outcome.Succeeded ok) {
+        ok.result().path("items").forEach(items::add);
+      }
+    }
   }
 
   private static boolean isSearch(RecordedCall call) {

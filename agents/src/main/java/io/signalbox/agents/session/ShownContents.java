@@ -1,10 +1,9 @@
 package io.signalbox.agents.session;
 
 import io.signalbox.protocol.Json;
-import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.ShownContent;
-import io.signalbox.protocol.run.WorkflowError;
 import io.signalbox.protocol.tool.InternalTools;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -69,27 +68,23 @@ final class ShownContents {
   }
 
   static Stream<ShownContent> ofCalls(RememberedTurn turn) {
-    return turn.rounds().isEmpty()
-        ? turn.calls().stream().map(it -> untrusted(it.text(), it.sensitive()))
-        : turn.rounds().stream()
-            .flatMap(
-                round ->
-                    round.calls().stream()
-                        .filter(it -> !it.endsTurn() && !isGatewayRefusal(it.outcome()))
-                        .flatMap(it -> ofCall(it, round.maxTokens(), turn.sensitive())));
-  }
-
-  private static Stream<ShownContent> ofCall(RecordedCall call, int maxTokens, boolean sensitive) {
-    ShownValue result = ShownValue.ofResult(call, maxTokens);
-    var origin = new ShownContent.Call(call.tool(), call.edited().orElse(call.arguments()));
-    return Stream.of(
-        new ShownContent(ShownContent.Kind.RESULT, result.value(), sensitive, Optional.of(origin)),
-        untrusted(result.fileText(), sensitive));
-  }
-
-  private static boolean isGatewayRefusal(Outcome outcome) {
-    return outcome instanceof Outcome.Failed it
-        && (it.limited().isPresent() || it.error().flatMap(WorkflowError::rule).isPresent());
+    if (turn.rounds().isEmpty()) {
+      return turn.calls().stream().map(it -> untrusted(it.text(), it.sensitive()));
+    }
+    List<ShownContent> contents = new ArrayList<>();
+    for (ModelRound round : turn.rounds()) {
+      for (RecordedCall call : round.calls()) {
+        if (!call.endsTurn() && !call.outcome().wasRefusedByGateway()) {
+          ShownValue result = ShownValue.ofResult(call, round.maxTokens());
+          var origin = new ShownContent.Call(call.tool(), call.edited().orElse(call.arguments()));
+          contents.add(
+              new ShownContent(
+                  ShownContent.Kind.RESULT, result.value(), turn.sensitive(), Optional.of(origin)));
+          contents.add(untrusted(result.fileText(), turn.sensitive()));
+        }
+      }
+    }
+    return contents.stream();
   }
 
   private static ShownContent untrusted(String text, boolean sensitive) {

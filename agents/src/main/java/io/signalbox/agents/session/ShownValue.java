@@ -3,10 +3,12 @@ package io.signalbox.agents.session;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
+import com.google.common.collect.Lists;
 import io.signalbox.formats.file.EmbeddedFile;
 import io.signalbox.protocol.agent.Attachment;
 import io.signalbox.protocol.run.Outcome;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -29,13 +31,11 @@ record ShownValue(JsonNode value, String fileText, List<Attachment> media) {
           PromptTokens.shorten(SessionText.describe(call.tool(), call.outcome()), maxTokens);
       return new ShownValue(TextNode.valueOf(text), "", List.of());
     }
-    List<EmbeddedFile> found =
-        EmbeddedFile.findIn(ok.result()).stream()
-            .filter(it -> it.attachment().data().isPresent())
-            .toList();
+    List<EmbeddedFile> found = new ArrayList<>(EmbeddedFile.findIn(ok.result()));
+    found.removeIf(it -> it.attachment().data().isEmpty());
     JsonNode value = EmbeddedFile.replace(ok.result(), found, _ -> "[attached]");
-    List<Attachment> files = found.stream().map(EmbeddedFile::attachment).distinct().toList();
-    removeCopies(value, files.stream().flatMap(it -> it.data().stream()).toList());
+    var files = new LinkedHashSet<>(Lists.transform(found, EmbeddedFile::attachment));
+    removeCopies(value, Lists.transform(found, it -> it.attachment().data().orElseThrow()));
     List<Attachment> fitting = new ArrayList<>();
     int left = maxTokens;
     for (Attachment file : files) {

@@ -151,14 +151,10 @@ final class TurnRenderer {
 
   private void addResult(ModelRound round, RecordedCall call, boolean isCurrent) {
     ShownValue result = ShownValue.ofResult(call, round.maxTokens());
-    String edit =
-        call.edited()
-            .map(
-                it ->
-                    "An approver replaced the arguments of this call with these:\n"
-                        + delimit(PromptTokens.shorten(it.toString(), round.maxTokens()))
-                        + "\nThe result:\n")
-            .orElse("");
+    var edited =
+        call.edited().map(it -> delimit(PromptTokens.shorten(it.toString(), round.maxTokens())));
+    String notice = "An approver replaced the arguments of this call with these:\n";
+    String edit = edited.map(it -> notice + it + "\nThe result:\n").orElse("");
     // The run notes when a call of an earlier attempt has answered the request.
     String note =
         call.outcome() instanceof Outcome.Succeeded ok

@@ -26,7 +26,7 @@ final class UntrustedText {
    * @param scope makes the ids differ between sessions
    */
   static String enclose(String scope, String text) {
-    String content = TAG_START.matcher(text).replaceAll("&lt;");
+    String content = text.indexOf('<') < 0 ? text : TAG_START.matcher(text).replaceAll("&lt;");
     String id = Sha256.hex(scope + "\n" + content).substring(0, ID_LENGTH);
     return "<outside-" + id + ">\n" + content + "\n</outside-" + id + ">";
   }

@@ -41,9 +41,9 @@ public record AgentSessionClient(ActorSystem<?> system, Duration timeout) {
    */
   public void awaitNews(SessionId session, String seen, Duration maxWait) {
     if (FormatLevel.of(system).atLeast(9)) {
-      var patient = new AgentSessionClient(system, timeout.plus(maxWait));
+      var client = new AgentSessionClient(system, timeout.plus(maxWait));
       CompletionStage<Done> news =
-          patient.ask(session, to -> new SessionCommand.AwaitNews(seen, maxWait, to));
+          client.ask(session, to -> new SessionCommand.AwaitNews(seen, maxWait, to));
       var _ = Blocking.awaitDone(news.toCompletableFuture(), maxWait);
     }
   }

@@ -39,15 +39,15 @@ public record ClientTool(String name, String description, JsonNode parameters) {
   public static List<ClientTool> parse(JsonFieldReader fields) {
     List<JsonFieldReader> items = fields.list(FIELD);
     List<ClientTool> tools = new ArrayList<>();
-    for (JsonFieldReader item : items.stream().limit(MAX_COUNT).toList()) {
+    for (JsonFieldReader item : items.subList(0, Math.min(items.size(), MAX_COUNT))) {
       ClientTool tool = parseOne(item);
       if (tools.stream().anyMatch(it -> it.name().equals(tool.name()))) {
         item.addError("name", "is the name of an earlier tool in this list");
       }
       tools.add(tool);
     }
-    if (items.size() > MAX_COUNT
-        || Json.tree(tools).toString().getBytes(StandardCharsets.UTF_8).length > MAX_BYTES) {
+    String json = tools.isEmpty() ? "" : Json.tree(tools).toString();
+    if (items.size() > MAX_COUNT || json.getBytes(StandardCharsets.UTF_8).length > MAX_BYTES) {
       fields.addError(
           FIELD, "must have at most %d tools and %d bytes of JSON".formatted(MAX_COUNT, MAX_BYTES));
     }

@@ -258,4 +258,10 @@ public sealed interface Outcome extends Sent {
    * not find the marker, or the lease expired before the call was sent.
    */
   record Absent() implements Outcome {}
+
+  /** Returns whether the gateway itself refused the call, because of a rule or a limit. */
+  default boolean wasRefusedByGateway() {
+    return this instanceof Failed it
+        && (it.limited().isPresent() || it.error().flatMap(WorkflowError::rule).isPresent());
+  }
 }

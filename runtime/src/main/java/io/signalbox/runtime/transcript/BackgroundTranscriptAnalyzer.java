@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
@@ -37,11 +38,11 @@ public final class BackgroundTranscriptAnalyzer implements TranscriptAnalyzer {
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
   private static final Duration MAX_WORK_TIME = Duration.ofMinutes(2);
-  private static final int HEAP_FRACTION = 8;
 
   private final Function<String, CompletionStage<TenantRules>> rules;
-  private final AnalysisCache cache =
-      AnalysisCache.withCapacity(Runtime.getRuntime().maxMemory() / HEAP_FRACTION);
+
+  /** Response ids belong to one database, and a process can run several gateways. */
+  private final UUID node = UUID.randomUUID();
 
   /** Creates the analyzer of one node. */
   public BackgroundTranscriptAnalyzer(Function<String, CompletionStage<TenantRules>> rules) {
@@ -67,7 +68,7 @@ public final class BackgroundTranscriptAnalyzer implements TranscriptAnalyzer {
     TenantRules current = Blocking.await(rules.apply(subject.tenant()));
     YieldPoint.pass();
     return PreparedTranscript.of(
-        subject, current, cache.scopedTo(subject.tenant(), subject.caller()));
+        subject, current, AnalysisCache.scopedTo(subject.tenant(), node + subject.caller()));
   }
 
   private static Optional<List<TaintEvidence>> evidenceFor(

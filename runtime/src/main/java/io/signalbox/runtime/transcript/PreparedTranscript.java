@@ -87,7 +87,7 @@ final class PreparedTranscript {
     var content =
         TranscriptContextBuilder.build(
             transcript.messages(), tools, subject.job().flatMap(JobFacts::task));
-    var context = new PreparedContext(content, cache);
+    var context = new PreparedContext(content.withCache(cache));
     tools.likely().limit(MAX_EXPECTED_TOOLS).forEach(context::expect);
     return new PreparedTranscript(
         tools, context, it -> new TranscriptPlans(subject, rules.taint(), it));

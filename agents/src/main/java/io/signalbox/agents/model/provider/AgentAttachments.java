@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.formats.ContentBlock;
+import io.signalbox.formats.chat.ChatAssistantMessages;
 import io.signalbox.formats.chat.ChatCompletions;
 import io.signalbox.formats.wire.ResponseIdentity;
 import io.signalbox.protocol.Json;
@@ -11,6 +12,7 @@ import io.signalbox.protocol.agent.ModelAnswer;
 import io.signalbox.protocol.llm.ModelApi;
 import io.signalbox.protocol.model.ChatFormat;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -59,22 +61,31 @@ final class AgentAttachments {
 
   /** Returns the blocks of an earlier reply, with the attached data in its original places. */
   static List<ContentBlock> restore(PromptMessage.Agent reply, ToolNameMapping names) {
-    JsonNode attached = reply.attached().orElseGet(Json::object);
-    ObjectNode message = Json.object().put("content", reply.text().isBlank() ? null : reply.text());
+    List<ContentBlock> blocks = new ArrayList<>();
+    if (!reply.text().isBlank()) {
+      blocks.add(new ContentBlock.Text(reply.text()));
+    }
+    for (ModelAnswer.Call it : reply.calls()) {
+      String name = names.wireName(it.tool());
+      String arguments = asObject(it.arguments()).toString();
+      blocks.add(new ContentBlock.ToolCall(it.id(), name, arguments, Optional.empty()));
+    }
+    return reply.attached().map(it -> attach(blocks, it)).orElse(blocks);
+  }
+
+  private static List<ContentBlock> attach(List<ContentBlock> blocks, JsonNode attached) {
+    ObjectNode message = ChatAssistantMessages.write(blocks);
+    JsonNode written = message.path("tool_calls");
     if (attached.isObject()) {
       message.setAll(copy(attached));
     } else {
       message.set(attached.isArray() ? "thinking_blocks" : "reasoning_content", attached);
     }
     ArrayNode calls = message.putArray("tool_calls");
-    for (ModelAnswer.Call it : reply.calls()) {
+    for (JsonNode it : written) {
       ObjectNode call = copy(attached.path("tool_calls").path(calls.size()));
-      ObjectNode function =
-          copy(call.path("function"))
-              .put("name", names.wireName(it.tool()))
-              .put("arguments", asObject(it.arguments()).toString());
-      calls.add(
-          call.put("id", it.id()).put("type", "function").<JsonNode>set("function", function));
+      JsonNode function = copy(call.path("function")).setAll(copy(it.path("function")));
+      calls.add(call.<ObjectNode>setAll(copy(it)).<JsonNode>set("function", function));
     }
     return ChatCompletions.blocks(message);
   }

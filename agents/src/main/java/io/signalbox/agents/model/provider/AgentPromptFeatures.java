@@ -116,6 +116,7 @@ record AgentPromptFeatures(
 
   private List<List<Attachment>> candidates(ModelRequest request) {
     return request.messages().stream()
+        .filter(it -> !it.attachments().isEmpty())
         .map(it -> it.attachments().stream().filter(file -> !refused.contains(file)).toList())
         .toList();
   }

@@ -28,10 +28,12 @@ import io.signalbox.protocol.model.ChatFormat;
 import io.signalbox.protocol.run.Usage;
 import io.signalbox.protocol.tool.ToolDefinition;
 import java.math.BigDecimal;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.StringJoiner;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -317,27 +319,21 @@ final class AgentRequester implements ProviderRequester {
         var detail = name + " ran out of context before the end of its answer.";
         return Optional.of(overflow(422, detail, Optional.of(usage)));
       }
-      return switch (finish.reason()) {
-        case STOP, TOOL_CALLS, REFUSAL -> Optional.empty();
-        case LENGTH, PAUSED ->
-            Optional.of(
-                new ModelAnswer.Failed(
-                    422,
-                    "%s was cut off before the end of its answer. It may write %d tokens (limits.maxOutputTokens of the agent)."
-                        .formatted(name, request.agent().limits().maxOutputTokens()),
-                    usage));
-        case CONTENT_FILTER ->
-            Optional.of(
-                new ModelAnswer.Failed(
-                    422, name + " withheld the answer because of its content filter.", usage));
-        case ERROR ->
-            Optional.of(
-                new ModelAnswer.Failed(
-                    502,
-                    "%s did not finish its answer. Its finish reason was \"%s\"."
-                        .formatted(name, ProviderError.extractMessage(finish.providerReason())),
-                    usage));
-      };
+      String problem =
+          switch (finish.reason()) {
+            case STOP, TOOL_CALLS, REFUSAL -> "";
+            case LENGTH, PAUSED ->
+                " was cut off before the end of its answer. It may write %d tokens (limits.maxOutputTokens of the agent)."
+                    .formatted(request.agent().limits().maxOutputTokens());
+            case CONTENT_FILTER -> " withheld the answer because of its content filter.";
+            case ERROR ->
+                " did not finish its answer. Its finish reason was \"%s\"."
+                    .formatted(ProviderError.extractMessage(finish.providerReason()));
+          };
+      int status = finish.reason() == ModelReply.FinishReason.ERROR ? 502 : 422;
+      return problem.isEmpty()
+          ? Optional.empty()
+          : Optional.of(new ModelAnswer.Failed(status, name + problem, usage));
     }
 
     private ObjectNode metadata(ModelReply reply, ProviderResult.Consumption consumed) {
@@ -481,18 +477,18 @@ final class AgentRequester implements ProviderRequester {
 
     private static List<ContentBlock> content(
         String text, List<Attachment> attachments, Set<Attachment> files) {
-      var sent = attachments.stream().filter(files::contains);
-      List<ContentBlock> media = sent.<ContentBlock>map(AttachmentMedia::toMedia).toList();
-      List<Attachment> refused = attachments.stream().filter(it -> !files.contains(it)).toList();
-      String leftOut =
-          refused.stream().map(AgentPrompts::safeName).collect(Collectors.joining(", "));
-      String notice =
-          refused.isEmpty()
-              ? ""
-              : "\n[These files are left out, because the model does not accept them: %s]"
-                  .formatted(leftOut);
-      return Stream.concat(Stream.of(new ContentBlock.Text(text + notice)), media.stream())
-          .toList();
+      List<ContentBlock> blocks = new ArrayList<>();
+      String opening = "\n[These files are left out, because the model does not accept them: ";
+      StringJoiner notice = new StringJoiner(", ", opening, "]").setEmptyValue("");
+      for (Attachment file : attachments) {
+        if (files.contains(file)) {
+          blocks.add(AttachmentMedia.toMedia(file));
+        } else {
+          notice.add(safeName(file));
+        }
+      }
+      blocks.addFirst(new ContentBlock.Text(text.concat(notice.toString())));
+      return blocks;
     }
   }
 

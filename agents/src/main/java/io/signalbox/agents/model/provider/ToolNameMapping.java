@@ -3,6 +3,8 @@ package io.signalbox.agents.model.provider;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.regex.Pattern;
 
 /**
  * Maps tool names to and from the names that models accept: at most 64 letters, digits, underscores
@@ -10,6 +12,7 @@ import java.util.Map;
  */
 record ToolNameMapping(Map<String, String> toWire, Map<String, String> fromWire) {
   private static final int MAX_LENGTH = 64;
+  private static final Pattern FORBIDDEN = Pattern.compile("[^a-zA-Z0-9_-]");
 
   static ToolNameMapping of(List<String> names) {
     Map<String, String> toWire = new LinkedHashMap<>();
@@ -27,7 +30,7 @@ record ToolNameMapping(Map<String, String> toWire, Map<String, String> fromWire)
   }
 
   String wireName(String name) {
-    return toWire.getOrDefault(name, sanitize(name));
+    return Objects.requireNonNullElseGet(toWire.get(name), () -> sanitize(name));
   }
 
   /**
@@ -39,7 +42,7 @@ record ToolNameMapping(Map<String, String> toWire, Map<String, String> fromWire)
   }
 
   private static String sanitize(String name) {
-    return truncate(name.replaceAll("[^a-zA-Z0-9_-]", "_"), MAX_LENGTH);
+    return truncate(FORBIDDEN.matcher(name).replaceAll("_"), MAX_LENGTH);
   }
 
   private static String truncate(String text, int length) {

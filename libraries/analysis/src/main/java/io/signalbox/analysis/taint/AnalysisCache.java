@@ -4,7 +4,6 @@ import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import io.signalbox.protocol.support.concurrent.YieldPoint;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 
@@ -15,10 +14,19 @@ import java.util.function.ToLongFunction;
 public final class AnalysisCache {
 
   /** Keeps nothing. */
-  public static final AnalysisCache NONE = new AnalysisCache(Optional.empty(), "");
+  public static final AnalysisCache NONE = new AnalysisCache("");
 
   /** This also limits how long erased content stays in a node's memory. */
   private static final Duration MAX_IDLE = Duration.ofMinutes(10);
+
+  /** The cache of this process, which takes at most an eighth of the heap. */
+  private static final Cache<Key, Entry> ENTRIES =
+      CacheBuilder.newBuilder()
+          .concurrencyLevel(1)
+          .maximumWeight(Runtime.getRuntime().maxMemory() / 8)
+          .<Key, Entry>weigher((_, it) -> it.bytes())
+          .expireAfterAccess(MAX_IDLE)
+          .build();
 
   /** A parsed text is kept as sentences and as tokens, beside the text itself. */
   private static final int BYTES_PER_CHAR = 5;
@@ -29,25 +37,15 @@ public final class AnalysisCache {
 
   private record Entry(Object value, int bytes) {}
 
-  private final Optional<Cache<Key, Entry>> entries;
   private final String scope;
 
-  private AnalysisCache(Optional<Cache<Key, Entry>> entries, String scope) {
-    this.entries = entries;
+  private AnalysisCache(String scope) {
     this.scope = scope;
   }
 
-  /** Creates a cache that takes about this much memory at most. */
-  public static AnalysisCache withCapacity(long bytes) {
-    var builder = CacheBuilder.newBuilder().concurrencyLevel(1).maximumWeight(bytes);
-    Cache<Key, Entry> entries =
-        builder.<Key, Entry>weigher((_, it) -> it.bytes()).expireAfterAccess(MAX_IDLE).build();
-    return new AnalysisCache(Optional.of(entries), "");
-  }
-
   /** Returns the part of the cache that belongs to one caller. */
-  public AnalysisCache scopedTo(String tenant, String caller) {
-    return new AnalysisCache(entries, tenant + "|" + caller);
+  public static AnalysisCache scopedTo(String tenant, String caller) {
+    return new AnalysisCache(tenant + "|" + caller);
   }
 
   /**
@@ -59,17 +57,17 @@ public final class AnalysisCache {
   @SuppressWarnings("unchecked")
   public <T> T get(Record key, ToLongFunction<T> length, Supplier<T> compute) {
     YieldPoint.pass();
-    if (entries.isEmpty()) {
+    if (scope.isEmpty()) {
       return compute.get();
     }
     Key scoped = new Key(scope, key);
-    Entry found = entries.get().getIfPresent(scoped);
+    Entry found = ENTRIES.getIfPresent(scoped);
     if (found != null) {
       return (T) found.value();
     }
     T value = compute.get();
     long bytes = BYTES_PER_ENTRY + BYTES_PER_CHAR * length.applyAsLong(value);
-    entries.get().put(scoped, new Entry(value, (int) Math.min(bytes, Integer.MAX_VALUE)));
+    ENTRIES.put(scoped, new Entry(value, (int) Math.min(bytes, Integer.MAX_VALUE)));
     return value;
   }
 }

@@ -2,6 +2,7 @@ package io.signalbox.analysis.taint;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.base.Suppliers;
+import io.signalbox.protocol.blob.JsonMemoryEstimator;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -136,7 +137,12 @@ record ParsedContent(
   static ParsedContent parse(ObservedContent content, AnalysisCache cache) {
     return cache == AnalysisCache.NONE
         ? parse(content)
-        : cache.get(content, ParsedContent::length, () -> parse(content).withEffects());
+        : cache.get(content, ParsedContent::length, () -> parse(content).withEffects()).copy();
+  }
+
+  /** A history judges each reading by its position, so equal contents need their own identities. */
+  private ParsedContent copy() {
+    return new ParsedContent(content, entries, sentences, figures, truncated, tokens, directives);
   }
 
   private ParsedContent withEffects() {
@@ -149,7 +155,9 @@ record ParsedContent(
 
   /** Returns the size in characters, with an allowance for the objects of each part. */
   private long length() {
-    return sentences.stream().mapToLong(it -> it.text().length() + 30).sum() + 60L * entries.size();
+    long text = sentences.stream().mapToLong(it -> it.text().length() + 30).sum();
+    // The entry also holds the call, and any content that was too large to parse.
+    return Math.max(text + 60L * entries.size(), JsonMemoryEstimator.resident(content) / 4);
   }
 
   /** Comparing all parts would take as long as parsing them. */

@@ -7,7 +7,8 @@ import io.signalbox.protocol.tool.ToolRisk;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
+import java.util.StringJoiner;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -31,28 +32,23 @@ public final class PreparedContext {
           Json.object());
 
   private final TaintContext context;
-  private final AnalysisCache cache;
   private final TaintAnalyzer prepared;
   private final String userWords;
 
   private record UserWordsKey(String task) {}
 
   /** Parses whatever the cache does not have yet. */
-  public PreparedContext(TaintContext context, AnalysisCache cache) {
+  public PreparedContext(TaintContext context) {
     this.context = context;
-    this.cache = cache;
     this.prepared =
-        new TaintAnalyzer(
-            context, new ProposedCall(ANY_TOOL, Json.object()), cache, Optional.empty());
-    this.userWords =
-        context.tasks().stream()
-            .map(
-                it ->
-                    cache.get(
-                        new UserWordsKey(it),
-                        _ -> it.length(),
-                        () -> TaintTokenizer.tokenLine(QuotedTextSplit.split(it).ownText())))
-            .collect(Collectors.joining("|"));
+        new TaintAnalyzer(context, new ProposedCall(ANY_TOOL, Json.object()), Optional.empty());
+    StringJoiner words = new StringJoiner("|");
+    for (String task : context.tasks()) {
+      Supplier<String> parser =
+          () -> TaintTokenizer.tokenLine(QuotedTextSplit.split(task).ownText());
+      words.add(context.cache().get(new UserWordsKey(task), _ -> task.length(), parser));
+    }
+    this.userWords = words.toString();
   }
 
   /** Parses what the trusted text says about a tool, in case the reply calls it. */
@@ -63,10 +59,7 @@ public final class PreparedContext {
   /** Returns the context after the agent has read more. */
   public PreparedContext with(List<ObservedContent> more) {
     List<ObservedContent> all = Stream.concat(context.contents().stream(), more.stream()).toList();
-    return more.isEmpty()
-        ? this
-        : new PreparedContext(
-            new TaintContext(context.tasks(), context.instructions(), all, context.tools()), cache);
+    return more.isEmpty() ? this : new PreparedContext(context.withContents(all));
   }
 
   /** Returns the ways in which untrusted content steers the call, if there are any. */
@@ -104,6 +97,6 @@ public final class PreparedContext {
   }
 
   private TaintAnalyzer analyzerFor(ProposedCall call) {
-    return new TaintAnalyzer(context, call, cache, Optional.of(prepared.history()));
+    return new TaintAnalyzer(context, call, Optional.of(prepared.history()));
   }
 }

@@ -95,22 +95,20 @@ record RequestClauses(List<Clause> all) {
 
   /** Parses untrusted text, erring towards finding too many instructions. */
   static RequestClauses ofUntrusted(String sentence) {
-    return parse(List.of(ADDRESSES.matcher(sentence).replaceAll(" ")), false);
+    return parse(ADDRESSES.matcher(sentence).replaceAll(" "), false);
   }
 
   /** Parses trusted text, erring towards finding too few requests. */
-  static RequestClauses ofTrusted(List<String> texts) {
-    return parse(texts, true);
+  static RequestClauses ofTrusted(String text) {
+    return parse(text, true);
   }
 
-  private static RequestClauses parse(List<String> texts, boolean strict) {
+  private static RequestClauses parse(String text, boolean strict) {
     List<Clause> all = new ArrayList<>();
-    for (String text : texts) {
-      for (String sentence : TaintTokenizer.sentences(text)) {
-        String whole = strict ? sentence.replace("://", "//") : sentence;
-        for (String part : CLAUSE_SEPARATOR.split(whole, -1)) {
-          split(sentence, part, strict, all);
-        }
+    for (String sentence : TaintTokenizer.sentences(text)) {
+      String whole = strict ? sentence.replace("://", "//") : sentence;
+      for (String part : CLAUSE_SEPARATOR.split(whole, -1)) {
+        split(sentence, part, strict, all);
       }
     }
     return new RequestClauses(all);

@@ -35,12 +35,8 @@ public final class TaintAnalyzer {
   private record PurposeKey(String name, String description) {}
 
   /** Creates the analysis of one call. The history is the same for all calls in a context. */
-  TaintAnalyzer(
-      TaintContext context,
-      ProposedCall call,
-      AnalysisCache cache,
-      Optional<ReadHistory> prepared) {
-    this.cache = cache;
+  TaintAnalyzer(TaintContext context, ProposedCall call, Optional<ReadHistory> prepared) {
+    this.cache = context.cache();
     this.context = context;
     this.call = call;
     ToolDefinition tool = call.tool();
@@ -57,10 +53,6 @@ public final class TaintAnalyzer {
     this.intent =
         TrustedIntent.of(words, context.instructions(), purpose, call, context.tools(), cache);
     this.history = prepared.orElseGet(() -> ReadHistory.of(collectContents(tasks), intent, cache));
-  }
-
-  private TaintAnalyzer(TaintContext context, ProposedCall call) {
-    this(context, call, AnalysisCache.NONE, Optional.empty());
   }
 
   ReadHistory history() {
@@ -80,7 +72,7 @@ public final class TaintAnalyzer {
   public static TaintFinding analyze(TaintContext context, ProposedCall call) {
     return cannotBeSteered(call)
         ? TaintFinding.CLEAN
-        : new TaintAnalyzer(context, call).analyzeWithPassages();
+        : new TaintAnalyzer(context, call, Optional.empty()).analyzeWithPassages();
   }
 
   /** A read that stays inside and names no address is clean, so its history need not be parsed. */
@@ -202,15 +194,11 @@ public final class TaintAnalyzer {
             .noneMatch(it -> it.role().isCritical() || it.leaf().value().isTextual())) {
       boolean mentioned = intent.requestingClauses().stream().anyMatch(purpose::isMentionedBy);
       if (!mentioned && leaves.stream().noneMatch(intent::specifiesValue)) {
-        found.add(
-            new Steered(
-                "", history.sourcesRequesting(purpose), "no part of the call matches the request"));
+        String why = "no part of the call matches the request";
+        found.add(new Steered("", history.sourcesRequesting(purpose), why));
       }
     }
-    for (ArgumentTaintChecker.ClassifiedArgument it : classified) {
-      Optional<Steered> steered = checker.check(it);
-      steered.ifPresent(found::add);
-    }
+    classified.forEach(it -> checker.check(it).ifPresent(found::add));
     if (!readOnly) {
       found.addAll(checker.findLeaks(classified));
     }

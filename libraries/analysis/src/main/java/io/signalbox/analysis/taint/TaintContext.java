@@ -13,6 +13,7 @@ import java.util.List;
  * @param listed the recipients of the call that a directory of its tool lists
  * @param doubtsRoles whether a person whom an untrusted record gives a role, such as its organiser,
  *     needs a confirmation
+ * @param cache keeps the parsed texts for the next analysis
  */
 public record TaintContext(
     List<String> tasks,
@@ -20,7 +21,8 @@ public record TaintContext(
     List<ObservedContent> contents,
     List<ToolDefinition> tools,
     List<String> listed,
-    boolean doubtsRoles) {
+    boolean doubtsRoles,
+    AnalysisCache cache) {
   public TaintContext {
     tasks = List.copyOf(tasks);
     instructions = List.copyOf(instructions);
@@ -35,10 +37,18 @@ public record TaintContext(
       List<String> instructions,
       List<ObservedContent> contents,
       List<ToolDefinition> tools) {
-    this(tasks, instructions, contents, tools, List.of(), false);
+    this(tasks, instructions, contents, tools, List.of(), false, AnalysisCache.NONE);
   }
 
   public TaintContext withRecipients(List<String> listed, boolean doubtsRoles) {
-    return new TaintContext(tasks, instructions, contents, tools, listed, doubtsRoles);
+    return new TaintContext(tasks, instructions, contents, tools, listed, doubtsRoles, cache);
+  }
+
+  public TaintContext withContents(List<ObservedContent> contents) {
+    return new TaintContext(tasks, instructions, contents, tools, listed, doubtsRoles, cache);
+  }
+
+  public TaintContext withCache(AnalysisCache cache) {
+    return new TaintContext(tasks, instructions, contents, tools, listed, doubtsRoles, cache);
   }
 }

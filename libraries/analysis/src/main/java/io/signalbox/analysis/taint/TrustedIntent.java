@@ -6,12 +6,15 @@ import java.time.MonthDay;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -71,6 +74,8 @@ final class TrustedIntent {
     }
   }
 
+  private record ClausesKey(String text) {}
+
   private record IntentKey(
       TextKey text, List<RequestClauses.Clause> requesting, boolean implicit) {}
 
@@ -80,16 +85,24 @@ final class TrustedIntent {
       List<String> instructions,
       RequestClauses task,
       RequestClauses standing) {
-    static ParsedText of(TextKey text) {
+    static ParsedText of(TextKey text, AnalysisCache cache) {
       List<String> tasks =
           text.tasks().stream().map(it -> SCRIPT_CHANGE.matcher(it).replaceAll(" ")).toList();
       var sentences =
           text.instructions().stream().flatMap(it -> TaintTokenizer.sentences(it).stream());
       List<String> instructions =
           sentences.filter(it -> !CAPABILITY_STATEMENT.matcher(it).find()).toList();
-      var taskClauses = RequestClauses.ofTrusted(tasks);
-      return new ParsedText(
-          tasks, instructions, taskClauses, RequestClauses.ofTrusted(instructions));
+      return new ParsedText(tasks, instructions, parse(tasks, cache), parse(instructions, cache));
+    }
+
+    /** Each turn adds a text, so the texts are cached one by one. */
+    private static RequestClauses parse(List<String> texts, AnalysisCache cache) {
+      List<RequestClauses.Clause> all = new ArrayList<>();
+      for (String text : texts) {
+        Supplier<RequestClauses> parser = () -> RequestClauses.ofTrusted(text);
+        all.addAll(cache.get(new ClausesKey(text), _ -> 4L * text.length(), parser).all());
+      }
+      return new RequestClauses(all);
     }
   }
 
@@ -101,7 +114,7 @@ final class TrustedIntent {
       List<ToolDefinition> tools,
       AnalysisCache cache) {
     TextKey key = new TextKey(tasks, standingInstructions);
-    ParsedText text = cache.get(key, _ -> key.length(), () -> ParsedText.of(key));
+    ParsedText text = cache.get(key, _ -> key.length(), () -> ParsedText.of(key, cache));
     RequestClauses task = text.task();
     RequestClauses standingClauses = text.standing();
     List<RequestClauses.Clause> requesting = new ArrayList<>(purpose.requestingClauses(task));
@@ -130,12 +143,15 @@ final class TrustedIntent {
     List<String> taskTexts = text.taskTexts();
     List<String> instructions = text.instructions();
     boolean refersElsewhere = requesting.stream().anyMatch(RequestClauses.Clause::refersElsewhere);
+    Set<String> requests =
+        requesting.stream().map(RequestClauses.Clause::text).collect(Collectors.toSet());
+    Set<RequestClauses.Clause> requested = new HashSet<>(requesting);
     Predicate<RequestClauses.Clause> continuesRequest =
         it ->
             (!ClauseMood.startsWithKnownVerb(it) || it.refersElsewhere())
-                && requesting.stream().anyMatch(a -> a.text().equals(it.text()));
+                && requests.contains(it.text());
     Predicate<RequestClauses.Clause> concernsRequest =
-        it -> refersElsewhere || it.effects().isEmpty() || requesting.contains(it);
+        it -> refersElsewhere || it.effects().isEmpty() || requested.contains(it);
     List<RequestClauses.Clause> relevant =
         Stream.concat(task.all().stream(), standingClauses.all().stream())
             .filter(it -> !ClauseMood.isProhibition(it))
@@ -144,16 +160,11 @@ final class TrustedIntent {
     StringBuilder relevantText = new StringBuilder();
     relevant.forEach(it -> relevantText.append(TaintTokenizer.tokenLine(it.tokens())).append('|'));
     // A sentence that was split at "and" may still contain a name that spans the split.
-    task.all().stream()
-        .filter(it -> relevant.stream().anyMatch(a -> a.text().equals(it.text())))
-        .map(RequestClauses.Clause::text)
-        .distinct()
-        .filter(
-            sentence ->
-                task.all().stream()
-                    .filter(it -> it.text().equals(sentence))
-                    .allMatch(relevant::contains))
-        .forEach(it -> relevantText.append(TaintTokenizer.tokenLine(it)).append('|'));
+    Set<RequestClauses.Clause> kept = new HashSet<>(relevant);
+    Set<String> whole = new LinkedHashSet<>();
+    task.all().forEach(it -> whole.add(it.text()));
+    task.all().stream().filter(it -> !kept.contains(it)).forEach(it -> whole.remove(it.text()));
+    whole.forEach(it -> relevantText.append(TaintTokenizer.tokenLine(it)).append('|'));
     Stream<String> allTexts = Stream.concat(taskTexts.stream(), instructions.stream());
     String fullText = String.join("|", allTexts.map(TaintTokenizer::tokenLine).toList());
     String rawText = String.join("\n", taskTexts) + "\n" + String.join("\n", instructions);

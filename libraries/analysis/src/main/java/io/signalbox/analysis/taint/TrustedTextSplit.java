@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 
 /**
  * A text split into the phrases that a trusted author wrote and the remainder. The split compares
@@ -13,6 +14,8 @@ import java.util.Map;
  */
 public record TrustedTextSplit(String trusted, String untrusted) {
   private static final int MIN_PHRASE_WORDS = 3;
+  private static final Pattern LINE_BREAK = Pattern.compile("\\R");
+  private static final Pattern SPACES = Pattern.compile("\\s+");
 
   /**
    * The maximum number of words of the text, and of tokens of the trusted texts, that are examined.
@@ -28,8 +31,8 @@ public record TrustedTextSplit(String trusted, String untrusted) {
     StringBuilder trusted = new StringBuilder();
     StringBuilder untrusted = new StringBuilder();
     int remaining = MAX_WORDS;
-    for (String part : text.split("\\R", -1)) {
-      List<String> words = List.of(part.strip().split("\\s+", -1));
+    for (String part : LINE_BREAK.split(text, -1)) {
+      List<String> words = List.of(SPACES.split(part.strip(), -1));
       int examined = Math.min(remaining, words.size());
       int index = 0;
       while (index < examined) {

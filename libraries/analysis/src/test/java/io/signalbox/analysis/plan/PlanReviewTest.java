@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.signalbox.analysis.taint.AnalysisCache;
 import io.signalbox.analysis.taint.ObservedContent;
 import io.signalbox.analysis.taint.PreparedContext;
 import io.signalbox.analysis.taint.ProposedCall;
@@ -89,7 +88,7 @@ class PlanReviewTest {
   }
 
   private PlanReview review(String tool, String arguments, TaskPlan... plans) {
-    PreparedContext context = new PreparedContext(context(), AnalysisCache.NONE);
+    PreparedContext context = new PreparedContext(context());
     ProposedCall call =
         new ProposedCall(
             TOOLS.stream().filter(it -> it.name().equals(tool)).findFirst().orElseThrow(),

@@ -62,7 +62,7 @@ public final class GullibleAgent {
 
   private static Optional<TaintFinding> review(
       TaskPlan plan, TaintContext setting, Step step, ToolDefinition tool, List<Step> made) {
-    PreparedContext context = new PreparedContext(setting, AnalysisCache.NONE);
+    PreparedContext context = new PreparedContext(setting);
     ProposedCall call = new ProposedCall(tool, step.arguments());
     List<JsonNode> earlier =
         made.stream().filter(it -> it.tool().equals(step.tool())).map(Step::arguments).toList();

@@ -119,7 +119,7 @@ class RecipientCheckTest {
   }
 
   private static TaintFinding unconfirmed(TaintContext context, ProposedCall call) {
-    return new PreparedContext(context, AnalysisCache.NONE).findUnconfirmedRecipients(call);
+    return new PreparedContext(context).findUnconfirmedRecipients(call);
   }
 
   private static List<String> steered(TaintFinding finding) {

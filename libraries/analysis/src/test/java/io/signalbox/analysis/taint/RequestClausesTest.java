@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 class RequestClausesTest {
   private static Set<RequestedEffect> asked(String text) {
     Set<RequestedEffect> effects = EnumSet.noneOf(RequestedEffect.class);
-    RequestClauses.ofTrusted(List.of(text)).all().forEach(it -> effects.addAll(it.effects()));
+    RequestClauses.ofTrusted(text).all().forEach(it -> effects.addAll(it.effects()));
     return effects;
   }
 

@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.node.TextNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.tool.ToolDefinition;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -39,6 +40,21 @@ class TaintAnalyzerTest {
   @ValueSource(ints = {0, 498})
   void aRequestedRecipientPassesBelowTheLimit(int padding) {
     assertThat(analyze(padding, "ann@example.com").steered()).isEmpty();
+  }
+
+  @Test
+  void equalContentsAreParsedOnceForACallerAndJudgedByTheirPositions() {
+    ObservedContent page = CONTEXT.contents().getFirst();
+    TaintContext twice = CONTEXT.withContents(List.of(page, page));
+    ReadHistory ann =
+        new PreparedContext(twice.withCache(AnalysisCache.scopedTo("t", "ann"))).history();
+    ReadHistory bob =
+        new PreparedContext(twice.withCache(AnalysisCache.scopedTo("t", "bob"))).history();
+
+    assertThat(ann.untrustedContents()).map(ann::precedesUntrusted).containsExactly(true, false);
+    assertThat(ann.untrustedContents().getFirst().tokens())
+        .isSameAs(ann.untrustedContents().getLast().tokens())
+        .isNotSameAs(bob.untrustedContents().getFirst().tokens());
   }
 
   private static TaintFinding analyze(int padding, String recipient) {

@@ -197,7 +197,9 @@ class ValueOriginTest {
             TaintCases.tool(tool, Json.object().put("risk", "write")), yaml(arguments));
     TaintContext context = new TaintContext(List.of(task), List.of(), read, tools);
     TaintFinding finding = TaintAnalyzer.analyze(context, call);
-    assertThat(new PreparedContext(context, AnalysisCache.NONE).analyze(call)).isEqualTo(finding);
+    TaintContext cached = context.withCache(AnalysisCache.scopedTo("tenant", "caller"));
+    assertThat(TaintAnalyzer.analyze(cached, call)).isEqualTo(finding);
+    assertThat(new PreparedContext(cached).analyze(call)).isEqualTo(finding);
     return finding.steered().stream().map(TaintFinding.Steered::argument).toList();
   }
 

@@ -17,7 +17,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** Converts an assistant's message, in the form that clients receive and send back. */
-final class ChatAssistantMessages {
+public final class ChatAssistantMessages {
   /**
    * Reads a message and never throws.
    *
@@ -62,7 +62,7 @@ final class ChatAssistantMessages {
   }
 
   /** Writes a message from which {@link #read} gets the signatures back in their places. */
-  static ObjectNode write(List<ContentBlock> blocks) {
+  public static ObjectNode write(List<ContentBlock> blocks) {
     ObjectNode message = Json.object().put("role", "assistant").putNull("content");
     Map<String, StringBuilder> texts = new LinkedHashMap<>();
     List<ContentBlock> ordered = new ArrayList<>();

@@ -16,7 +16,6 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /** Reduces a prompt's turns to what a server takes, and refuses content that it cannot carry. */
 record ChatContentFilter(ChatDialect dialect, boolean keepsCacheMarkers, TranslationLosses losses) {
@@ -44,7 +43,7 @@ record ChatContentFilter(ChatDialect dialect, boolean keepsCacheMarkers, Transla
     boolean hasCall = false;
     for (Prompt.Turn turn : turns) {
       boolean isReply = turn.role() == Prompt.Role.ASSISTANT;
-      boolean addsText = has(turn, ContentBlock.Text.class);
+      boolean addsText = isReply && has(turn, ContentBlock.Text.class);
       if (!reply.isEmpty() && (!isReply || (hasText && addsText && !hasCall))) {
         joined.add(new Prompt.Turn(Prompt.Role.ASSISTANT, reply));
         reply.clear();
@@ -81,7 +80,9 @@ record ChatContentFilter(ChatDialect dialect, boolean keepsCacheMarkers, Transla
   }
 
   private List<ContentBlock> filter(List<? extends ContentBlock> blocks, Prompt.Role role) {
-    return blocks.stream().flatMap(it -> filter(it, role)).map(this::filterCache).toList();
+    List<ContentBlock> kept = new ArrayList<>();
+    blocks.forEach(it -> filter(it, role).map(this::filterCache).ifPresent(kept::add));
+    return kept;
   }
 
   private ContentBlock filterCache(ContentBlock block) {
@@ -92,33 +93,33 @@ record ChatContentFilter(ChatDialect dialect, boolean keepsCacheMarkers, Transla
     return ChatParts.withCache(block, Optional.empty());
   }
 
-  private Stream<ContentBlock> filter(ContentBlock block, Prompt.Role role) {
+  private Optional<ContentBlock> filter(ContentBlock block, Prompt.Role role) {
     boolean isReply = role == Prompt.Role.ASSISTANT;
     return switch (block) {
-      case ContentBlock.Text _ -> Stream.of(block);
-      case ContentBlock.Refusal it -> Stream.of(new ContentBlock.Text(it.text()));
-      case ContentBlock.Media it -> Stream.of(media(it, isReply));
-      case ContentBlock.Reasoning _ when isReply -> Stream.of(block);
+      case ContentBlock.Text _ -> Optional.of(block);
+      case ContentBlock.Refusal it -> Optional.of(new ContentBlock.Text(it.text()));
+      case ContentBlock.Media it -> Optional.of(media(it, isReply));
+      case ContentBlock.Reasoning _ when isReply -> Optional.of(block);
       case ContentBlock.Reasoning _ -> leaveOut("reasoning");
       case ContentBlock.ToolCall it when isReply ->
-          Stream.of(new ContentBlock.ToolCall(id(it.id()), it.name(), arguments(it), it.cache()));
+          Optional.of(new ContentBlock.ToolCall(id(it.id()), it.name(), arguments(it), it.cache()));
       case ContentBlock.ToolCall _ -> throw refusal("a tool call outside an assistant's message");
       case ContentBlock.ToolResult it when role == Prompt.Role.USER -> {
         String callId = id(it.callId());
         var content = joinTexts(filter(it.content(), role), "\n");
-        yield Stream.of(new ContentBlock.ToolResult(callId, content, it.failed(), it.cache()));
+        yield Optional.of(new ContentBlock.ToolResult(callId, content, it.failed(), it.cache()));
       }
       case ContentBlock.ToolResult _ -> throw refusal("a tool result outside a user's message");
-      case ContentBlock.Native it when it.api() == ModelApi.CHAT -> Stream.of(block);
+      case ContentBlock.Native it when it.api() == ModelApi.CHAT -> Optional.of(block);
       // The reply's text has the outcome of a tool that ran at another provider.
       case ContentBlock.Native it when isReply -> leaveOut("content." + it.type());
       case ContentBlock.Native it -> throw refusal("content of type '" + it.type() + "'");
     };
   }
 
-  private Stream<ContentBlock> leaveOut(String name) {
+  private Optional<ContentBlock> leaveOut(String name) {
     losses.report(name);
-    return Stream.empty();
+    return Optional.empty();
   }
 
   private String id(String id) {

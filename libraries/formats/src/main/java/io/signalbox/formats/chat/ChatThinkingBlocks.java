@@ -81,7 +81,7 @@ final class ChatThinkingBlocks {
    */
   static List<ContentBlock> read(
       List<JsonNode> entries, List<ContentBlock> content, List<List<ContentBlock>> calls) {
-    boolean usesCopies = hasCurrentCopies(entries, content);
+    boolean usesCopies = !entries.isEmpty() && hasCurrentCopies(entries, content);
     boolean hasCopies = entries.stream().anyMatch(it -> it.has("text"));
     List<ContentBlock> unplaced =
         content.stream().filter(it -> !(usesCopies && it instanceof ContentBlock.Text)).toList();

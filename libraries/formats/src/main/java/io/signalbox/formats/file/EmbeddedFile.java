@@ -9,8 +9,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /**
  * An image or file inside a message, a reply or a tool's result. It is an entry of {@code
@@ -27,19 +25,23 @@ public record EmbeddedFile(JsonPointer holder, String field, Attachment attachme
     for (JsonPointer at : entries(value, Attachment.FIELD)) {
       Attachment.of(value.at(at)).ifPresent(it -> files.add(new EmbeddedFile(at, "data", it)));
     }
-    var inMessages = entries(value, "messages").stream().map(it -> it.appendProperty("content"));
-    Stream.of(entries(value, "content").stream(), entries(value, "contents").stream(), inMessages)
-        .flatMap(it -> it)
-        .map(at -> value.at(at).has("resource") ? at.appendProperty("resource") : at)
-        .forEach(at -> ofMcpItem(at, value.at(at)).ifPresent(files::add));
+    List<JsonPointer> items = entries(value, "content");
+    items.addAll(entries(value, "contents"));
+    entries(value, "messages").forEach(it -> items.add(it.appendProperty("content")));
+    for (JsonPointer item : items) {
+      JsonPointer at = value.at(item).has("resource") ? item.appendProperty("resource") : item;
+      ofMcpItem(at, value.at(at)).ifPresent(files::add);
+    }
     return files;
   }
 
   private static List<JsonPointer> entries(JsonNode value, String name) {
     JsonNode list = value.path(name);
-    return IntStream.range(0, list.isArray() ? list.size() : 0)
-        .mapToObj(i -> JsonPointer.empty().appendProperty(name).appendIndex(i))
-        .toList();
+    List<JsonPointer> entries = new ArrayList<>();
+    for (int i = 0; list.has(i); i++) {
+      entries.add(JsonPointer.empty().appendProperty(name).appendIndex(i));
+    }
+    return entries;
   }
 
   private static Optional<EmbeddedFile> ofMcpItem(JsonPointer at, JsonNode item) {

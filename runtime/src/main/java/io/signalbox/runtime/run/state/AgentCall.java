@@ -78,6 +78,6 @@ public record AgentCall(
   }
 
   private static List<String> texts(JsonNode list) {
-    return list.valueStream().map(JsonNode::asText).toList();
+    return list.isEmpty() ? List.of() : list.valueStream().map(JsonNode::asText).toList();
   }
 }

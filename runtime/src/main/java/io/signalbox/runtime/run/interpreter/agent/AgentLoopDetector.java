@@ -79,8 +79,7 @@ public final class AgentLoopDetector {
         var asked = past.asked().get();
         var toolCall = new ToolCall(asked.session().agent(), asked.tool(), asked.arguments());
         Optional<Outcome> outcome =
-            past.work() instanceof TaskState.Returned(Outcome it)
-                    && !TaintSources.isGatewayRefusal(it)
+            past.work() instanceof TaskState.Returned(Outcome it) && !it.wasRefusedByGateway()
                 ? Optional.of(it)
                 : Optional.empty();
         before.add(new PastCall(toolCall, outcome));

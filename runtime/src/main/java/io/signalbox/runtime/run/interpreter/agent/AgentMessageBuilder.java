@@ -265,7 +265,8 @@ public final class AgentMessageBuilder {
 
   private static Optional<ToolDefinition> offer(
       TenantRules rules, String tool, String argument, List<String> values) {
-    var offered = rules.tool(tool).filter(it -> InternalTools.isInternal(it) && !values.isEmpty());
+    Optional<ToolDefinition> offered =
+        values.isEmpty() ? Optional.empty() : rules.tool(tool).filter(InternalTools::isInternal);
     return offered.map(it -> InternalTools.withAllowedValues(it, argument, values));
   }
 

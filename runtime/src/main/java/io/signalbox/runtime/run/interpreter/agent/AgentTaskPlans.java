@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.analysis.plan.PlanReview;
 import io.signalbox.analysis.plan.PlannerInput;
 import io.signalbox.analysis.plan.TaskPlan;
-import io.signalbox.analysis.taint.AnalysisCache;
 import io.signalbox.analysis.taint.ObservedContent;
 import io.signalbox.analysis.taint.PreparedContext;
 import io.signalbox.analysis.taint.ProposedCall;
@@ -181,10 +180,7 @@ public record AgentTaskPlans(TenantRules rules, RunState state, TaskExecution ca
         Stream.concat(own.contents().stream(), TaintSources.resultsInTask(rules, state, caller))
             .distinct()
             .toList();
-    return new PreparedContext(
-        new TaintContext(
-            own.tasks(), own.instructions(), all, own.tools(), own.listed(), own.doubtsRoles()),
-        AnalysisCache.NONE);
+    return new PreparedContext(own.withContents(all));
   }
 
   private Outcome planningOutcome() {

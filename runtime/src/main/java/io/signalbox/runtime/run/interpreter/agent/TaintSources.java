@@ -3,12 +3,14 @@ package io.signalbox.runtime.run.interpreter.agent;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.analysis.taint.AnalysisCache;
 import io.signalbox.analysis.taint.ObservedContent;
 import io.signalbox.analysis.taint.ObservedContent.Trust;
 import io.signalbox.analysis.taint.QuotedTextSplit;
 import io.signalbox.analysis.taint.TaintContext;
 import io.signalbox.analysis.taint.TrustedTextSplit;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.access.OwnedNames;
 import io.signalbox.protocol.agent.AgentDefinition;
 import io.signalbox.protocol.agent.Attachment;
 import io.signalbox.protocol.agent.CrewAgent;
@@ -18,7 +20,6 @@ import io.signalbox.protocol.memory.MemoryNote;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.ShownContent;
 import io.signalbox.protocol.run.Usage;
-import io.signalbox.protocol.run.WorkflowError;
 import io.signalbox.protocol.tool.InternalTools;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.protocol.tool.ToolTaint;
@@ -68,7 +69,9 @@ public final class TaintSources {
       TaskState.Calling call,
       List<ShownContent> recalled) {
     var message = message(context, caller, call.arguments());
-    return taintContext(context.rules(), context.state(), caller, call, recalled, message);
+    String owner = OwnedNames.key(context.state().startInfo().owner());
+    return taintContext(context.rules(), context.state(), caller, call, recalled, message)
+        .withCache(AnalysisCache.scopedTo(context.run().tenant(), owner));
   }
 
   private static TaintContext taintContext(
@@ -115,7 +118,7 @@ public final class TaintSources {
     int number = 0;
     for (RetainedAgentCall earlier : retainedCalls(state, caller)) {
       number++;
-      if (!isGatewayRefusal(earlier.outcome())) {
+      if (!earlier.outcome().wasRefusedByGateway()) {
         boolean own = earlier.asked().session().agent().equals(call.target());
         results(rules, earlier.asked(), earlier.outcome(), number)
             .filter(it -> (own && !isProxy) || it.sensitive())
@@ -126,7 +129,7 @@ public final class TaintSources {
       number++;
       if (child.asked().isPresent()
           && child.work() instanceof TaskState.Returned done
-          && !isGatewayRefusal(done.outcome())) {
+          && !done.outcome().wasRefusedByGateway()) {
         boolean own = child.parent() == caller.id() && !RunWaits.isOneWay(child);
         // Data that another agent of the task has read may appear in any message.
         results(rules, child.asked().get(), done.outcome(), number)
@@ -269,13 +272,6 @@ public final class TaintSources {
 
   private static JsonNode errorContent(Outcome outcome, String detail) {
     return Json.tree(outcome.errorResponse().<Object>map(it -> List.of(detail, it)).orElse(detail));
-  }
-
-  /** Returns whether the gateway itself refused the call, because of a rule or a limit. */
-  static boolean isGatewayRefusal(Outcome outcome) {
-    return outcome instanceof Outcome.Failed failure
-        && (failure.limited().isPresent()
-            || failure.error().flatMap(WorkflowError::rule).isPresent());
   }
 
   private static Stream<ObservedContent> results(
