@@ -1,5 +1,7 @@
 package io.signalbox.runtime.access;
 
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
 import io.signalbox.protocol.access.Caller;
 import io.signalbox.protocol.access.Grant;
 import io.signalbox.protocol.access.Membership;
@@ -18,6 +20,12 @@ import java.util.stream.Stream;
 
 /** Resolves a principal's roles to its current permissions in its tenant. All methods are pure. */
 final class PrincipalResolver {
+  /** Keys are compared by identity, so an entry lasts only while its credential is cached. */
+  private static final Cache<Principal, Resolution> RESOLVED =
+      CacheBuilder.newBuilder().weakKeys().maximumSize(10_000).build();
+
+  private record Resolution(TenantRoles roles, Principal principal) {}
+
   /** The most that the turn of an agent or a crew can need from its caller. */
   private static final Permissions CHAT =
       new Permissions(
@@ -55,8 +63,18 @@ final class PrincipalResolver {
    * Returns the principal with all its roles and permissions, still limited by the scopes of its
    * key.
    */
+  @SuppressWarnings("ReferenceEquality") // Every change of the rules makes a new object.
   static Principal resolve(Principal authenticated, TenantRules rules) {
-    TenantRoles tenantRoles = rules.accessRules().roles();
+    TenantRoles roles = rules.accessRules().roles();
+    Resolution known = RESOLVED.getIfPresent(authenticated);
+    if (known == null || known.roles() != roles) {
+      known = new Resolution(roles, applyRoles(authenticated, roles));
+      RESOLVED.put(authenticated, known);
+    }
+    return known.principal();
+  }
+
+  private static Principal applyRoles(Principal authenticated, TenantRoles tenantRoles) {
     Teams teams = tenantRoles.teams();
     Membership membership = teams.resolve(authenticated.id(), authenticated.membership());
     // Only a team decides who its members are, so a credential cannot name the team's role.
