@@ -16,7 +16,8 @@ interface ActivityProps {
 
 function describeCalls(by: ResourceKind, { calls, failures }: { calls: number; failures: number }): string {
   const all = countOf(calls, by === 'agent' ? 'turn' : 'call')
-  return failures > 0 ? `${failures.toLocaleString('en')} of ${all} failed` : all
+  const failed = by === 'agent' ? 'failed or had a failed call' : 'failed'
+  return failures > 0 ? `${failures.toLocaleString('en')} of ${all} ${failed}` : all
 }
 
 function concerns({ subject, target }: Problem, { by, name }: ActivityProps): boolean {

@@ -64,7 +64,7 @@ public final class CliException extends Exception {
     String statusAndCode = code.isEmpty() ? Integer.toString(status) : status + " " + code;
     String message = summary + " (" + statusAndCode + ", " + requestLine + ")";
     return new CliException(
-        status, message, locations, List.of(), hint(status, code, requestLine), body);
+        status, message, locations, List.of(), hint(status, body, requestLine), body);
   }
 
   /** Returns a copy whose message names the file that caused the failure. */
@@ -105,7 +105,15 @@ public final class CliException extends Exception {
     return hint;
   }
 
-  private static String hint(int status, String code, String requestLine) {
+  private static String hint(int status, JsonNode problem, String requestLine) {
+    String code = problem.path("code").asText("");
+    // A stopping node or a proxy sends a 503 without a code, even for an accepted request.
+    if (status == 503 && code.isEmpty() && !requestLine.startsWith("GET ")) {
+      return "Check whether the command took effect before you repeat it, for example with `signalbox runs`.";
+    }
+    if (status == 403 && problem.path("rule").asText().matches("permission:tool:.+:call")) {
+      return hint(status) + " `signalbox teams set TEAM --tools A,B` sets all tools of a team.";
+    }
     if (status == 404 && requestLine.matches("\\w+ /v1/(?:agents|crews)/[^/]+/(?:draft|publish)")) {
       return "Check the name, or save a draft with `signalbox agents drafts save`.";
     }

@@ -25,7 +25,8 @@ public final class ConnectionOptions {
   @Option(
       names = "--url",
       paramLabel = "URL",
-      description = "The server URL. Defaults to SIGNALBOX_URL, then to the local server.")
+      description =
+          "The server URL. Defaults to SIGNALBOX_URL, then to the local server. The API key is SIGNALBOX_KEY, then your login, then the local admin.key.")
   private Optional<String> url = Optional.empty();
 
   @Option(

@@ -52,6 +52,7 @@ class AgentCapabilitiesJourney {
   @Test
   void aMessageWithAnIdEntersItsSessionOnce() throws Exception {
     new SessionFeedScenarios(client, MODEL).aMessageIdMakesResendingHarmless();
+    new SessionFeedScenarios(client, MODEL).aRepeatedFailureSaysThatItWasNotTriedAgain();
     new SessionFeedScenarios(client, MODEL).aRefusedMessageFailsAtOnceAndCanBeSentAgain();
     new SessionFeedScenarios(client, MODEL).aGuardrailsDecisionReachesTheSender();
   }

@@ -73,6 +73,15 @@ record ChatRequestScenarios(Client admin) {
       assertIncidentShows(withdrawn, "tool cancel waitingForApproval pending");
       admin.post(answer.replace("/answer", "/withdraw"), "{}").expect(200);
       assertIncidentShows(withdrawn, "tool cancel withdrawn notExecuted");
+
+      String third = "/v1/agents/cancels/sessions/third";
+      String cancelled = send(admin, third, "");
+      awaitWait(admin, third, "confirmation");
+      admin.post("/v1/runs/" + cancelled + "/cancel", "{}").expect(202);
+      Eventually.get(
+          "the outcome of the cancelled call",
+          () -> admin.get(third).json().toString(),
+          it -> it.contains("It was cancelled or withdrawn."));
       assertThat(shop.received("/refund")).isEmpty();
     }
   }

@@ -116,6 +116,21 @@ record SessionFeedScenarios(Client client, Crews crews, StubOpenAiModel model) {
         .containsExactly(large);
   }
 
+  void aRepeatedFailureSaysThatItWasNotTriedAgain() throws Exception {
+    crews.put("agents/poor", "{model: openai/m}");
+    crews.put("budgets/poor", "{scope: 'agent:poor', limits: {tokens: 1}}");
+    String message = "{content: Hi, messageId: m1}";
+    JsonNode first = client.post(path("poor", "messages"), message).problem(429);
+    JsonNode again = client.post(path("poor", "messages"), message).problem(429);
+    assertThat(first.path("detail").asText()).doesNotContain("messageId");
+    assertThat(again.path("detail").asText())
+        .startsWith(first.path("detail").asText())
+        .contains("not tried again");
+    for (String field : List.of("type", "code", "run")) {
+      assertThat(again.required(field)).isEqualTo(first.path(field));
+    }
+  }
+
   void aRefusedMessageFailsAtOnceAndCanBeSentAgain() throws Exception {
     crews.put("agents/single", "{model: openai/m, whenBusy: reject}");
     CountDownLatch free = new CountDownLatch(1);

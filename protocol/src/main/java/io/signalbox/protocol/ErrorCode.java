@@ -87,7 +87,7 @@ public enum ErrorCode {
   PERMISSION_DENIED(
       Category.ACCESS,
       "The caller lacks a required permission or role.",
-      "Ask an administrator for the permission or role that `rule` names."),
+      "Ask an administrator for the permission or role that `rule` names. If it names a tool, `signalbox teams set TEAM --tools A,B` sets all tools of a team."),
   POLICY_DENIED(
       Category.ACCESS,
       "A policy or a built-in rule refused the call.",

@@ -237,6 +237,8 @@ record ChatActionLoader(SessionState state) {
   }
 
   private static Outcome failed(ErrorCode code) {
-    return SessionStepPlanner.failed("runtime", 409, "The call did not succeed.").withCode(code);
+    String cause = code == ErrorCode.CALL_WITHDRAWN ? " It was cancelled or withdrawn." : "";
+    return SessionStepPlanner.failed("runtime", 409, "The call did not succeed." + cause)
+        .withCode(code);
   }
 }

@@ -28,7 +28,10 @@ public final class AuditCommand extends ServerCommand {
   @Option(names = "--actor", paramLabel = "PRINCIPAL", description = "Only this actor.")
   private Optional<String> actor = Optional.empty();
 
-  @Option(names = "--action", paramLabel = "NAME", description = "An action, or its first part.")
+  @Option(
+      names = "--action",
+      paramLabel = "NAME",
+      description = "An action, or its first part before a dot, such as keys.delete, keys or run.")
   private Optional<String> action = Optional.empty();
 
   @Option(names = "--target", paramLabel = "NAME", description = "Only this target.")

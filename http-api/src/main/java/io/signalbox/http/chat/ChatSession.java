@@ -64,9 +64,14 @@ public final class ChatSession {
     return result.turn().orElseThrow(() -> notDelivered(result.run()));
   }
 
+  /** A message's run, and whether the message repeats one whose turn has already failed. */
+  public record Started(RunId run, boolean repeatsFailure) {}
+
   /** Like {@link #send}, but returns the message's run even if the message is refused or held. */
-  public RunId start(ChatMessage message) {
-    return new RunId(call.tenant(), deliver(message, false).run().id());
+  public Started start(ChatMessage message) {
+    MessageDelivery.Result result = deliver(message, false);
+    boolean repeatsFailure = result.isRepeated() && result.run().status() == RunStatus.FAULTED;
+    return new Started(new RunId(call.tenant(), result.run().id()), repeatsFailure);
   }
 
   /** A message's run does not know what its crew holds, so the session's waits are added. */
@@ -216,7 +221,11 @@ public final class ChatSession {
     private static final Duration MAX_DELAY = Duration.ofMillis(250);
 
     /** The message's run, and its turn if the session has the message. */
-    record Result(RunView run, Optional<SessionFeed.TurnStart> turn) {}
+    record Result(RunView run, Optional<SessionFeed.TurnStart> turn, boolean isRepeated) {
+      Result(RunView run, Optional<SessionFeed.TurnStart> turn) {
+        this(run, turn, false);
+      }
+    }
 
     Result deliver(ChatMessage message) {
       if (message.messageId().isEmpty()) {
@@ -241,7 +250,7 @@ public final class ChatSession {
 
         if (!wasRefused || attempt == MAX_ATTEMPTS) {
           requireSameContent(message, run, earlier.run());
-          return earlier;
+          return new Result(earlier.run(), earlier.turn(), true);
         }
       }
     }

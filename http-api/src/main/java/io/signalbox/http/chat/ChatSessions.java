@@ -68,7 +68,7 @@ public final class ChatSessions {
 
   /** Sends a message to a crew, and returns its run once that has ended or waits. It blocks. */
   public RunView awaitCrew(ApiCall call, String session, ChatMessage message) {
-    RunId run = inOrder(call, session, it -> it.start(message));
+    RunId run = inOrder(call, session, it -> it.start(message).run());
     return Blocking.join(
         limiter.withConnection(
             call.tenant(),

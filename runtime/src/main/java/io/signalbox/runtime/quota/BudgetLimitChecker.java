@@ -22,10 +22,14 @@ final class BudgetLimitChecker {
 
   private static final Duration IN_FLIGHT_RETRY_AFTER = Duration.ofSeconds(5);
 
+  private static final String IN_FLIGHT_ADVICE =
+      "The call would fit without the reservations of calls in flight, so you can also retry when they end."
+          + " A lower max_tokens, or an agent's limits.maxOutputTokens, lets more model calls run at once.";
+
   /** The reason that a call does not fit, and the delay after which it may, if it ever will. */
   record Violation(ErrorCode code, String reason, Optional<Duration> retryAfter) {
     Violation withAdvice(String advice) {
-      return new Violation(code, reason + ". " + advice, retryAfter);
+      return new Violation(code, reason + (reason.endsWith(".") ? " " : ". ") + advice, retryAfter);
     }
   }
 
@@ -63,7 +67,11 @@ final class BudgetLimitChecker {
     LongFunction<String> dollars = QuotaAmountFormat::dollars;
     LongFunction<String> time = it -> QuotaAmountFormat.duration(Duration.ofMillis(it));
     BiFunction<Violation, String, Violation> explain =
-        (it, reserved) -> explainReservation(it, budget, isUsedUp, max, reserved);
+        (it, reserved) -> {
+          Violation explained = explainReservation(it, budget, isUsedUp, max, reserved);
+          boolean fitsAlone = !isUsedUp && fits.test(counter.used().plus(max));
+          return fitsAlone ? explained.withAdvice(IN_FLIGHT_ADVICE) : explained;
+        };
     Optional<Long> maxMillis = budget.time().map(Duration::toMillis);
     return checkTotal(budget.calls(), projected.calls(), calls, budget, retryAfter)
         .or(

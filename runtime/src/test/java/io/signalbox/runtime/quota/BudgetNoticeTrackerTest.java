@@ -167,6 +167,11 @@ class BudgetNoticeTrackerTest {
     decider.reserve(bill("user:a", 2), now);
     assertThat(((QuotaReply.Refused) decider.reserve(bill("user:a", 2), now)).retryDelay())
         .contains(Duration.ofSeconds(5));
+    assertThat(decider.reserve(bill("user:a", 2), now).toString())
+        .contains(". The call would fit without", "limits.maxOutputTokens");
+    assertThat(decider.reserve(bill("user:a", 4), now).toString())
+        .contains("has a limit")
+        .doesNotContain("in flight");
   }
 
   @Test

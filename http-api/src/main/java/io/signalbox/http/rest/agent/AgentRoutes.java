@@ -5,6 +5,7 @@ import static io.signalbox.protocol.support.concurrent.Blocking.join;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.http.chat.ChatMessage;
+import io.signalbox.http.chat.ChatSession;
 import io.signalbox.http.chat.ChatSessions;
 import io.signalbox.http.chat.EndUserView;
 import io.signalbox.http.chat.HeldReplyFilter;
@@ -120,7 +121,7 @@ public record AgentRoutes(
     } else if (message.messageId().isPresent()) {
       response =
           Blocking.runOnVirtualThread(() -> chats.inOrder(call, session, it -> it.start(message)))
-              .thenCompose(run -> taskRunner.await(call, run, onReply));
+              .thenCompose(it -> awaitReply(call, it, onReply));
     } else {
       CompletionStage<ObjectNode> prepared =
           target
@@ -133,6 +134,19 @@ public record AgentRoutes(
             .thenApply(it -> forEndUser(it, session))
             .exceptionally(AgentRoutes::failForEndUser)
         : response;
+  }
+
+  private CompletionStage<ApiResponse> awaitReply(
+      ApiCall call, ChatSession.Started started, Function<RunView, ApiResponse> onReply) {
+    CompletionStage<ApiResponse> reply = taskRunner.await(call, started.run(), onReply);
+    return started.repeatsFailure() ? reply.exceptionally(AgentRoutes::failAsRepeated) : reply;
+  }
+
+  private static ApiResponse failAsRepeated(Throwable failure) {
+    ProblemException problem = ProblemMapper.toProblem(failure);
+    String note =
+        " (The first message with this messageId failed, and it was not tried again. Retry its run, or use a new messageId, which may repeat its tool calls.)";
+    throw problem.restated(problem.status(), problem.detail() + note);
   }
 
   private static ApiResponse acceptedResponse(ApiCall call, SessionFeed.TurnStart turn) {
