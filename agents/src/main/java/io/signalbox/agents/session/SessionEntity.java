@@ -18,7 +18,6 @@ import io.signalbox.protocol.journal.JournalRow;
 import io.signalbox.protocol.outage.NodeClock;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunCommand;
-import io.signalbox.protocol.support.cluster.JournalledEntity;
 import io.signalbox.protocol.support.cluster.RecoveryGuard;
 import io.signalbox.protocol.support.crypto.EntityEncryption;
 import java.time.Duration;
@@ -40,10 +39,12 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding.Passivate;
 import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding.ShardCommand;
+import org.apache.pekko.persistence.typed.PersistenceId;
 import org.apache.pekko.persistence.typed.RecoveryCompleted;
 import org.apache.pekko.persistence.typed.SnapshotAdapter;
 import org.apache.pekko.persistence.typed.javadsl.CommandHandlerWithReply;
 import org.apache.pekko.persistence.typed.javadsl.EventHandler;
+import org.apache.pekko.persistence.typed.javadsl.EventSourcedBehaviorWithEnforcedReplies;
 import org.apache.pekko.persistence.typed.javadsl.ReplyEffect;
 import org.apache.pekko.persistence.typed.javadsl.RetentionCriteria;
 import org.apache.pekko.persistence.typed.javadsl.SignalHandler;
@@ -54,7 +55,8 @@ import org.apache.pekko.persistence.typed.javadsl.SignalHandler;
  * Work that was in flight when it stopped is repeated when it starts.
  */
 public final class SessionEntity
-    extends JournalledEntity<SessionCommand, JournalRow<SessionEventBatch>, SessionState> {
+    extends EventSourcedBehaviorWithEnforcedReplies<
+        SessionCommand, JournalRow<SessionEventBatch>, SessionState> {
   private static final SessionSnapshotSerializer SNAPSHOTS = new SessionSnapshotSerializer();
   private static final SessionCommand WAKE = new SessionCommand.Wake(Long.MAX_VALUE);
 
@@ -122,8 +124,7 @@ public final class SessionEntity
       SessionDependencies dependencies,
       ActorRef<ShardCommand> shard) {
     super(
-        context.getSystem(),
-        "session|" + id.text(),
+        PersistenceId.ofUniqueId("session|" + id.text()),
         SupervisorStrategy.restartWithBackoff(Duration.ofMillis(200), Duration.ofSeconds(20), 0.2));
     this.context = context;
     this.actions = dependencies.services().actions();

@@ -15,7 +15,6 @@ import io.signalbox.protocol.run.RunEventBatch;
 import io.signalbox.protocol.run.RunReply;
 import io.signalbox.protocol.run.RunStatus;
 import io.signalbox.protocol.support.cluster.FreshEntityIds;
-import io.signalbox.protocol.support.cluster.JournalledEntity;
 import io.signalbox.protocol.support.cluster.LocalShards;
 import io.signalbox.protocol.support.cluster.RecoveryGuard;
 import io.signalbox.protocol.trace.Traces;
@@ -51,10 +50,12 @@ import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
+import org.apache.pekko.persistence.typed.PersistenceId;
 import org.apache.pekko.persistence.typed.RecoveryCompleted;
 import org.apache.pekko.persistence.typed.SnapshotAdapter;
 import org.apache.pekko.persistence.typed.javadsl.CommandHandlerWithReply;
 import org.apache.pekko.persistence.typed.javadsl.EventHandler;
+import org.apache.pekko.persistence.typed.javadsl.EventSourcedBehaviorWithEnforcedReplies;
 import org.apache.pekko.persistence.typed.javadsl.ReplyEffect;
 import org.apache.pekko.persistence.typed.javadsl.RetentionCriteria;
 import org.apache.pekko.persistence.typed.javadsl.SignalHandler;
@@ -72,7 +73,8 @@ import org.apache.pekko.persistence.typed.javadsl.SignalHandler;
  * {@link RunEffectDeriver#pending} which effects to repeat.
  */
 public final class RunEntity
-    extends JournalledEntity<RunCommand, JournalRow<RunEventBatch>, RunEntity.PersistedRun> {
+    extends EventSourcedBehaviorWithEnforcedReplies<
+        RunCommand, JournalRow<RunEventBatch>, RunEntity.PersistedRun> {
   /**
    * The state and the digest of the last stored row.
    *
@@ -123,8 +125,7 @@ public final class RunEntity
       ActorRef<ClusterSharding.ShardCommand> shard,
       RunLogScope logScope) {
     super(
-        context.getSystem(),
-        RunCommand.KEY.name() + "|" + run.text(),
+        PersistenceId.ofUniqueId(RunCommand.KEY.name() + "|" + run.text()),
         SupervisorStrategy.restartWithBackoff(
             dependencies.settings().minBackoff(), dependencies.settings().maxBackoff(), 0.2));
     this.run = run;
