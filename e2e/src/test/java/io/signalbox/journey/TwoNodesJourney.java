@@ -238,8 +238,7 @@ class TwoNodesJourney {
           TwoNodesJourney::openLoops,
           it ->
               !it.isEmpty()
-                  && it.stream()
-                      .allMatch(run -> run.path("waitingFor").toString().contains("freeze")));
+                  && it.stream().allMatch(run -> run.path("status").asText().equals("suspended")));
       int stopped = ticks.get();
       NODES.getFirst().send("DELETE", "/v1/freezes/" + id, "").expect(204);
       Eventually.get("they go on", ticks::get, it -> it > stopped + 100);
