@@ -4,6 +4,7 @@ import io.signalbox.runtime.storage.Sql;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
+import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -41,8 +42,7 @@ public final class EmbeddedPostgres {
   /** Starts the database with additional server settings, such as {@code max_connections}. */
   public static RunningPostgres start(Path data, Map<String, String> settings) throws IOException {
     PostgresLayout layout = PostgresLayout.of(data, settings);
-    try (FileChannel channel =
-            FileChannel.open(layout.lock(), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+    try (FileChannel channel = openLock(layout);
         FileLock _ = channel.lock()) {
       if (!Files.exists(layout.cluster().resolve("PG_VERSION"))) {
         initialise(layout);
@@ -51,15 +51,25 @@ public final class EmbeddedPostgres {
     }
   }
 
-  /** Returns the data folder's database if another process is running it. */
+  /** Returns the data folder's database if another process is running it, after its start. */
   public static Optional<ConnectionInfo> find(Path data) throws IOException {
     PostgresLayout layout = PostgresLayout.of(data, Map.of());
     Optional<Postmaster> existing = Postmaster.find(layout.cluster());
     if (existing.isEmpty() || !layout.hasPassword()) {
       return Optional.empty();
     }
-    return Optional.of(
-        new ConnectionInfo(url(existing.get().port(), DATABASE), USER, layout.password()));
+    // A new server accepts connections before the holder of the lock has created the database.
+    try (FileChannel channel = openLock(layout);
+        FileLock _ = channel.lock()) {
+      return Optional.of(
+          new ConnectionInfo(url(existing.get().port(), DATABASE), USER, layout.password()));
+    } catch (OverlappingFileLockException startingInThisProcess) {
+      return Optional.empty();
+    }
+  }
+
+  private static FileChannel openLock(PostgresLayout layout) throws IOException {
+    return FileChannel.open(layout.lock(), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
   }
 
   /** Stops the data folder's database if it is running, and deletes it with the data folder. */

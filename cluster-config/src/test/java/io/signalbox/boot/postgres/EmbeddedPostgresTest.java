@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -47,6 +49,18 @@ class EmbeddedPostgresTest {
       assertThat(ask(second, "show fsync")).isEqualTo("on");
       assertThat(ask(second, "show listen_addresses")).isEqualTo("127.0.0.1");
       assertThat(ask(second, "show server_version")).startsWith("18.");
+    }
+  }
+
+  @Test
+  void anotherNodeFindsTheDatabaseOnlyAfterItsStartHasEnded() throws Exception {
+    try (RunningPostgres running = EmbeddedPostgres.start(data)) {
+      Path lock = PostgresLayout.of(data, Map.of()).lock();
+      try (FileChannel starting = FileChannel.open(lock, StandardOpenOption.WRITE);
+          var _ = starting.lock()) {
+        assertThat(EmbeddedPostgres.find(data)).isEmpty();
+      }
+      assertThat(EmbeddedPostgres.find(data).orElseThrow().url()).isEqualTo(running.url());
     }
   }
 
