@@ -177,6 +177,68 @@ record HookScenarios(LiveGateway gateway, Client admin) {
     assertThat(racing.get()).as("beside another team's open transaction").isOne();
   }
 
+  void erasureOfEqualIds() throws Exception {
+    String first = emitOrder("larch");
+    String second = emitOrder("rowan");
+    // The inbox has each event. This adds the other places where an event can wait.
+    execute(
+        "create table saved_orders as select * from inbox where source = 'https://shop.example'");
+    execute(
+        """
+        with waiting as (insert into delivery (tenant, source, event_id, kind, run, target, next_try)
+          select tenant, source, id, 'deliver', 'r', audience, now() + interval '1 day' from saved_orders),
+        dead as (insert into dead_letter (tenant, id, kind, attempts, reason, run, target, source, event_id, body)
+          select tenant, id, 'event', 1, '', 'r', audience, source, id, body from saved_orders)
+        insert into gathered (tenant, digest, key, slot, source, event_id, body)
+          select tenant, 'd', audience, 0, source, id, body from saved_orders
+        """);
+    assertThat(orderCopies()).hasSize(8);
+
+    erase(second);
+    assertThat(orderCopies()).hasSize(4).containsOnly("team:larch");
+    erase(second);
+    assertThat(orderCopies()).as("after a repetition without the run's key").hasSize(4);
+    erase(first);
+    assertThat(orderCopies()).isEmpty();
+
+    execute("insert into inbox select * from saved_orders where id = '1'");
+    execute("drop table saved_orders");
+    erase(first);
+    assertThat(orderCopies()).as("after an interrupted erasure is completed").isEmpty();
+  }
+
+  private String emitOrder(String team) throws Exception {
+    Client lead = team(team);
+    lead.deploy(
+        team,
+        "do: [{a: {emit: {event: {with: {source: 'https://shop.example', id: '1', type: order, data: '${ [0] | implode }'}}}}}]");
+    String run = lead.start(team, "");
+    lead.completed(run);
+    return run;
+  }
+
+  private void erase(String run) throws Exception {
+    admin.post("/v1/audit/erasures", "{runs: ['%s'], reason: asked}".formatted(run)).expect(200);
+  }
+
+  private void execute(String sql) throws Exception {
+    gateway.database().database().callBlocking(it -> Sql.update(it, sql));
+  }
+
+  /** Returns the audience of each stored copy of an order. */
+  private List<String> orderCopies() throws Exception {
+    String sql =
+        """
+        select audience from (select audience, source from inbox union all select target, source from delivery
+          union all select target, source from dead_letter union all select key, source from gathered) copies
+        where source = 'https://shop.example'
+        """;
+    return gateway
+        .database()
+        .database()
+        .callBlocking(it -> Sql.query(it, sql, row -> row.getString("audience")));
+  }
+
   /** Returns the number of new events. */
   private static int publish(Client sender, String type, String id) throws Exception {
     String event =

@@ -278,6 +278,11 @@ class TeamSpendingJourney {
   }
 
   @Test
+  void anErasureRemovesOnlyItsOwnTeamsEvent() throws Exception {
+    new HookScenarios(GATEWAY, admin).erasureOfEqualIds();
+  }
+
+  @Test
   void aHooksSecretIsSentOnlyToOriginsThatItNames() throws Exception {
     new HookScenarios(GATEWAY, admin).signingSecret(MODEL);
   }

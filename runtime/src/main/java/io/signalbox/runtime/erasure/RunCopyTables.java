@@ -30,17 +30,22 @@ record RunCopyTables(Connection connection, RunId run) {
       "select ctid::text, status, body::text from idempotency where tenant = ?"
           + " and runs is null and status is not null and strpos(body::text, ?) > 0 for update";
 
+  /** PostgreSQL reads no field of a JSON document that has a null character anywhere. */
+  private static final String IS_EMITTED =
+      "coalesce(replace(body::text, '\\u0000', '\\u0020')::json #>> e.path::text[], '') = e.value";
+
   private static final String DELETE_EVENTS =
       """
-      with emitted as (select cast(? as text) as tenant, source, id from unnest(?, ?) e (source, id)),
-      expected as (delete from delivery d using emitted e
-        where (d.tenant, d.source, d.event_id) = (e.tenant, e.source, e.id)),
+      with emitted as (select cast(? as text) as tenant, e.* from unnest(?, ?, ?, ?) e (source, id, path, value)),
+      expected as (delete from delivery d using emitted e left join inbox i using (tenant, source, id)
+        where (d.tenant, d.source, d.event_id) = (e.tenant, e.source, e.id) and (i.id is null or %1$s)),
       given_up as (delete from dead_letter d using emitted e
-        where (d.tenant, d.source, d.event_id) = (e.tenant, e.source, e.id)),
+        where (d.tenant, d.source, d.event_id) = (e.tenant, e.source, e.id) and %1$s),
       correlated as (delete from gathered g using emitted e
-        where (g.tenant, g.source, g.event_id) = (e.tenant, e.source, e.id))
-      delete from inbox i using emitted e where (i.tenant, i.source, i.id) = (e.tenant, e.source, e.id)
-      """;
+        where (g.tenant, g.source, g.event_id) = (e.tenant, e.source, e.id) and %1$s)
+      delete from inbox i using emitted e where (i.tenant, i.source, i.id) = (e.tenant, e.source, e.id) and %1$s
+      """
+          .formatted(IS_EMITTED);
 
   /** Each node drops a tenant's cached model responses when the tenant's catalog changes. */
   private static final String INVALIDATE_RESPONSE_CACHES =
@@ -79,7 +84,9 @@ record RunCopyTables(Connection connection, RunId run) {
     if (!events.isEmpty()) {
       var sources = Sql.column(events, RunFootprint.EventId::source);
       var ids = Sql.column(events, RunFootprint.EventId::id);
-      Sql.update(connection, DELETE_EVENTS, run.tenant(), sources, ids);
+      var paths = Sql.column(events, RunFootprint.EventId::path);
+      var values = Sql.column(events, RunFootprint.EventId::value);
+      Sql.update(connection, DELETE_EVENTS, run.tenant(), sources, ids, paths, values);
     }
     Sql.update(connection, INVALIDATE_RESPONSE_CACHES, run.tenant(), ModelRoute.KIND);
     CallTagEraser.erase(connection, run);

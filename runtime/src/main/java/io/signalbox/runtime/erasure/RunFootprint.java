@@ -5,6 +5,8 @@ import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.agent.SessionOwners;
 import io.signalbox.protocol.conversation.ConversationId;
 import io.signalbox.protocol.definition.CallKind;
+import io.signalbox.protocol.encryption.ContentRestorer;
+import io.signalbox.protocol.event.CloudEvent;
 import io.signalbox.protocol.event.EventAudience;
 import io.signalbox.protocol.journal.UnreadableRows;
 import io.signalbox.protocol.run.RunEvent;
@@ -34,8 +36,20 @@ record RunFootprint(
     Set<ConversationId> conversations,
     Set<EventId> events) {
 
-  /** The identity of an emitted event within its tenant. */
-  record EventId(String source, String id) {}
+  /**
+   * The identity of an emitted event within its tenant. Other audiences may use the same source and
+   * ID, so a stored copy must also have the {@code value} at the {@code path} of its body.
+   */
+  record EventId(String source, String id, String path, String value) {
+    static EventId of(CloudEvent event) {
+      String audience = EventAudience.nameOf(event);
+      String path = "{extensions," + EventAudience.ATTRIBUTE + "}";
+      // The audience is content, so a repeated or resumed erasure can compare only the time.
+      return audience.equals(ContentRestorer.ERASED.asText())
+          ? new EventId(event.source(), event.id(), "{time}", event.time().toString())
+          : new EventId(event.source(), event.id(), path, audience);
+    }
+  }
 
   private static final String SESSIONS =
       """
@@ -105,8 +119,8 @@ record RunFootprint(
     if (event instanceof RunEvent.ChildPinned child) {
       children.add(new RunId(run.tenant(), child.run()));
     } else if (event instanceof RunEvent.EventEmitted emitted) {
-      events.add(new EventId(emitted.event().source(), emitted.event().id()));
-      events.add(new EventId(emitted.event().source(), EventAudience.rename(emitted.event()).id()));
+      events.add(EventId.of(emitted.event()));
+      events.add(EventId.of(EventAudience.rename(emitted.event())));
     } else if (event instanceof RunEvent.CallDispatched call) {
       boolean isMessage = call.kind() == CallKind.AGENT;
       if ((isMessage || call.target().equals(InternalTools.SAY))
