@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.analysis.taint.AnalysisCache;
 import io.signalbox.journey.RecordingService.Said;
 import io.signalbox.runtime.audit.OfflineAuditVerifier;
 import java.io.IOException;
@@ -255,6 +256,30 @@ class ErasureJourney {
     Files.writeString(
         file, client.get("/v1/audit/checkpoint?with=heads").expect(200).response().body());
     return file;
+  }
+
+  @Test
+  void anErasureDropsTheParsedTextOfOnlyItsTenant() throws Exception {
+    client.deploy("parsed", "do: [{a: {set: {b: 1}}}]");
+    String run = client.start("parsed", "");
+    client.completed(run);
+    assertThat(cached("default", "old")).isEqualTo("old");
+    assertThat(cached("default-eu", "old")).isEqualTo("old");
+
+    String request = "{runs: ['%s'], reason: asked, dryRun: %s}";
+    client.post("/v1/audit/erasures", request.formatted(run, true)).expect(200);
+    assertThat(cached("default", "new")).isEqualTo("old");
+
+    client.post("/v1/audit/erasures", request.formatted(run, false)).expect(200);
+    Eventually.get("the text is parsed again", () -> cached("default", "new"), "new"::equals);
+    assertThat(cached("default-eu", "new")).isEqualTo("old");
+  }
+
+  /** Uses the cache of the gateway, which runs in this process. */
+  private static String cached(String tenant, String ifAbsent) {
+    record TextKey() {}
+    return AnalysisCache.scopedTo(tenant, "user:ann")
+        .get(new TextKey(), String::length, () -> ifAbsent);
   }
 
   @Test

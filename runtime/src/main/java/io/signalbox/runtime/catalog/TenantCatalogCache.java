@@ -1,5 +1,6 @@
 package io.signalbox.runtime.catalog;
 
+import io.signalbox.analysis.taint.AnalysisCache;
 import io.signalbox.analysis.taint.TaintPolicy;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.access.TenantRoles;
@@ -265,6 +266,9 @@ final class TenantCatalogCache {
             tenant);
     long server = database.serverChanges().count();
     Snapshot last = current(tenant);
+    if (last.definitions() != revision.definitions()) {
+      AnalysisCache.invalidate(tenant); // An erasure reaches the nodes as a new revision.
+    }
     if (last.server() != server
         || last.definitions() != revision.definitions()
         || last.version() == revision.all()) {

@@ -121,6 +121,7 @@ public final class ContentEraser {
     request.sessions().forEach(it -> runs.eraseSession(it, requester(request), result));
     selected.subjects().forEach(it -> eraseWithoutRuns(it, request, result));
     eraseCasesWithoutRuns(request, result);
+    runs.invalidateCaches(request.tenant(), result);
     extensions.erase(request, result);
     confirmer.confirm(request.tenant(), result);
     return result;

@@ -15,6 +15,7 @@ import io.signalbox.runtime.erasure.JournalRemover.Requester;
 import io.signalbox.runtime.history.RunRowReader;
 import io.signalbox.runtime.recording.ReplayTable;
 import io.signalbox.runtime.storage.Database;
+import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -187,6 +188,16 @@ record RunContentEraser(
         it -> ContentEraser.refuse(result, "session", name(session), it.detail()),
         () -> result.withArray("deleted").addObject().put("session", name(session)));
     return refusal.isEmpty();
+  }
+
+  /** Makes every node drop the tenant's parsed text, unless the erasure has removed nothing. */
+  void invalidateCaches(String tenant, ObjectNode result) {
+    if (!result.path("erased").isEmpty() || result.has("deleted")) {
+      String sql =
+          "insert into catalog_version (tenant, version) values (?, 1)"
+              + " on conflict (tenant) do update set version = catalog_version.version + 1";
+      database.callOrRefuse(it -> Sql.update(it, sql, tenant));
+    }
   }
 
   static String name(SessionId session) {

@@ -76,6 +76,7 @@ public final class RunRemainsCleaner {
   private void completeErasure(RunCleanupTable.Entry entry) {
     ObjectNode result = Json.object();
     eraser.erase(entry.run(), entry.requester(), result);
+    eraser.invalidateCaches(entry.run().tenant(), result);
     if (result.has("refused")) {
       LOG.warn(
           "The interrupted erasure of run {} is incomplete. Request it again. It skipped {}",

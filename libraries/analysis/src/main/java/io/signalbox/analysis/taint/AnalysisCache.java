@@ -16,7 +16,7 @@ public final class AnalysisCache {
   /** Keeps nothing. */
   public static final AnalysisCache NONE = new AnalysisCache("");
 
-  /** This also limits how long erased content stays in a node's memory. */
+  /** This also limits how long deleted content stays in a node's memory. */
   private static final Duration MAX_IDLE = Duration.ofMinutes(10);
 
   /** The cache of this process, which takes at most an eighth of the heap. */
@@ -46,6 +46,12 @@ public final class AnalysisCache {
   /** Returns the part of the cache that belongs to one caller. */
   public static AnalysisCache scopedTo(String tenant, String caller) {
     return new AnalysisCache(tenant + "|" + caller);
+  }
+
+  /** Drops the entries of all of a tenant's callers, because an entry does not know its run. */
+  public static void invalidate(String tenant) {
+    String prefix = tenant + "|";
+    ENTRIES.asMap().keySet().removeIf(it -> it.scope().startsWith(prefix));
   }
 
   /**
