@@ -212,8 +212,7 @@ final class CausingPersonScenarios {
     member.deploy(team, "schedule: {every: PT1S}\n" + asks);
     assertBarred(member, runCausedBy(team, "member"));
     String person = "/v1/people/" + id("member");
-    JsonNode owned =
-        admin.send("DELETE", person + "?schedules=keep", "").expect(200).json().path("owned");
+    JsonNode owned = admin.send("DELETE", person, "").expect(200).json().path("owned");
     assertThat(owned.at("/schedules/0/status").asText()).isEqualTo("active");
     assertThat(owned.path("runs")).isNotEmpty();
     String listed = team + " runs for " + id("member");
@@ -226,14 +225,13 @@ final class CausingPersonScenarios {
 
     assertThat(
             admin
-                .send("DELETE", person, "")
+                .send("DELETE", person + "?schedules=pause", "")
                 .expect(200)
                 .json()
                 .at("/owned/schedules/0/status")
                 .asText())
         .isEqualTo("paused");
     assertThat(admin.get("/v1/unsafe-states").expect(200).response().body()).doesNotContain(listed);
-    admin.send("DELETE", person + "?schedules=pause", "").expect(200);
     Instant paused = Instant.parse(schedule(team).path("pausedAt").asText());
     colleague.deploy("clock", "schedule: {every: PT1S}\ndo: [{a: {set: {b: 1}}}]");
     Eventually.get(

@@ -3716,7 +3716,7 @@ paths:
       tags: [people]
       parameters:
         - {name: reason, in: query, description: The reason for the audit log., schema: {type: string}}
-        - {name: schedules, in: query, description: "Whether the person's schedules pause until a lead adopts them. The default is `pause`, unless `signalbox.runtime.schedules.pause-on-offboarding` is `false`.", schema: {enum: [pause, keep]}}
+        - {name: schedules, in: query, description: "Whether the person's schedules pause until a lead adopts them. The default is `keep`, unless `signalbox.runtime.schedules.pause-on-offboarding` is set.", schema: {enum: [pause, keep]}}
       responses: {"200": {description: The person and what they owned., content: {application/json: {schema: {$ref: "#/components/schemas/Person"}}}}, default: {$ref: "#/components/responses/Problem"}}
   /v1/schedules/{namespace}/{name}/adopt:
     parameters: [{name: namespace, in: path, required: true, schema: {type: string}}, {name: name, in: path, required: true, schema: {type: string}}]
