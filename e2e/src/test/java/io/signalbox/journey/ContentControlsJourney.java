@@ -221,8 +221,8 @@ class ContentControlsJourney {
 
   @Test
   void aSearchFindsOnlyReadableContentAndIsShownToItsOwner() throws Exception {
-    ann.deploy("keeps", "do: [{a: {set: '${ . }'}}]");
-    String run = ann.start("keeps", "input: {text: the violet plan}");
+    ann.deploy("searched", "do: [{a: {set: '${ . }'}}]");
+    String run = ann.start("searched", "input: {text: the violet plan}");
     String thread = chat(ann, "the violet plan");
     awaitFound(ann, "the violet plan", 2);
 
