@@ -107,7 +107,8 @@ public final class JournalReader {
     }
     if (!unread.isDue()) {
       ahead = Optional.empty();
-      var _ = unread.awaitNext(settings.pollInterval());
+      // Looking for commits sends no statement, so an idle reader looks more often than it polls.
+      var _ = unread.awaitNext(settings.pollInterval().dividedBy(4));
       return Duration.ZERO;
     }
     Optional<ViewBatchProcessor.Prefetch> prefetch = ahead;
@@ -129,7 +130,7 @@ public final class JournalReader {
     ahead = result.ahead();
     return ahead.isPresent()
         ? Duration.ZERO
-        : settings.pauseAfter(Duration.ofNanos(System.nanoTime() - startedAt));
+        : settings.pauseAfter(result.rows(), Duration.ofNanos(System.nanoTime() - startedAt));
   }
 
   private Duration onFailed(Throwable error) throws SQLException {

@@ -61,8 +61,8 @@ final class ViewBatchProcessor {
    * @param ahead present if more rows are probably available
    * @param broken descriptions of rows that break their hash chain
    */
-  record Result(Optional<Prefetch> ahead, List<String> broken) {
-    private static final Result NOTHING = new Result(Optional.empty(), List.of());
+  record Result(int rows, Optional<Prefetch> ahead, List<String> broken) {
+    private static final Result NOTHING = new Result(0, Optional.empty(), List.of());
 
     Result {
       broken = List.copyOf(broken);
@@ -93,7 +93,7 @@ final class ViewBatchProcessor {
             : Optional.empty();
     ChainHeadTracker heads = project(connection, rows, offset.get(), full ? settings.readers() : 1);
     journal.saveOffset(last, heads.entities());
-    return new Result(next, heads.brokenLinks());
+    return new Result(rows.size(), next, heads.brokenLinks());
   }
 
   private static List<StoredJournalRow> nextRows(

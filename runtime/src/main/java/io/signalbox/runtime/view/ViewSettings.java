@@ -14,6 +14,8 @@ public record ViewSettings(
     int maxConcurrentQueries,
     int traceRows,
     WakerSettings waker) {
+  private static final int SMALL_BATCH_ROWS = 20;
+
   public ViewSettings {
     requirePositive("poll-interval", pollInterval);
     requireOrdered("poll-interval", pollInterval, "max-poll-interval", maxPollInterval);
@@ -46,10 +48,11 @@ public record ViewSettings(
 
   /**
    * Returns the pause after a batch of the given duration. Under load the reader works a tenth of
-   * the time, so that rows that change several times in between are written only once.
+   * the time, so that rows that change several times in between are written only once. A small
+   * batch shows that there is little to combine, so its pause is shorter.
    */
-  Duration pauseAfter(Duration elapsed) {
-    Duration pause = elapsed.multipliedBy(9);
+  Duration pauseAfter(int rows, Duration elapsed) {
+    Duration pause = elapsed.multipliedBy(rows <= SMALL_BATCH_ROWS ? 3 : 9);
     return pause.compareTo(pollInterval) < 0
         ? pollInterval
         : pause.compareTo(maxPollInterval) > 0 ? maxPollInterval : pause;
