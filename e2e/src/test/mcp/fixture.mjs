@@ -11,6 +11,8 @@ const WAV = 'UklGRiYAAABXQVZFZm10IBAAAAABAAEAQB8AAAB9AAACABAAZGF0YQIAAAA=';
 const none = { type: 'object', properties: {} };
 const text = (it) => ({ type: 'text', text: it });
 const pause = (ms) => new Promise((done) => setTimeout(done, ms));
+// A call that must become a task outlasts the gateway's `task-after` even if the JVM pauses. The suite waits for 10 s.
+const TASK_MS = 4000;
 let simple = 'Tests simple text content response';
 
 const string = { type: 'string' };
@@ -146,20 +148,20 @@ const acts = {
   },
   greet: ({ name }) => ({ content: [text(`Hello, ${name}!`)] }),
   slow_compute: async ({ seconds }) => {
-    await pause(1000 * seconds);
+    await pause(seconds > 0 ? Math.max(TASK_MS, 1000 * seconds) : 0);
     return { content: [text(`computed for ${seconds} s`)] };
   },
   failing_job: async () => {
-    await pause(1200);
+    await pause(TASK_MS);
     return { isError: true, content: [text('This job always fails')] };
   },
   protocol_error_job: async () => {
-    await pause(1200);
+    await pause(TASK_MS);
     throw new Error('something broke');
   },
   test_tool_with_task: async (_, extra) => {
     const answer = await name(extra);
-    await pause(1200);
+    await pause(TASK_MS);
     return answer;
   },
   json_schema_2020_12_tool: (args) => ({ content: [text(JSON.stringify(args))] }),

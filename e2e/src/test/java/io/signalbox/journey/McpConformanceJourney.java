@@ -31,13 +31,20 @@ class McpConformanceJourney {
   @BeforeAll
   static void federate() throws Exception {
     fixture = NodeJsRunner.serve(Map.of(), "fixture.mjs");
-    String definition = "{transport: http, url: 'http://127.0.0.1:%d/%s', prefix: '%s'}";
+    // The suite leaves this tool's question unanswered and then calls it again. For a write, the
+    // gateway would report that an equal call is in flight.
     McpClient.federate(
-        GATEWAY.client(), "fixture", definition.formatted(fixture.port(), "prefixed", "test_"));
+        GATEWAY.client(),
+        "fixture",
+        definition("prefixed", "test_", "input_required_result_elicitation"));
     // The suite cancels this tool and then calls it again. For a write, the gateway would first
     // report the outcome of the cancelled call.
-    String readOnly = definition.replace("}", ", tools: {slow_compute: {risk: read}}}");
-    McpClient.federate(GATEWAY.client(), "rest", readOnly.formatted(fixture.port(), "rest", ""));
+    McpClient.federate(GATEWAY.client(), "rest", definition("rest", "", "slow_compute"));
+  }
+
+  private static String definition(String path, String prefix, String readTool) {
+    return "{transport: http, url: 'http://127.0.0.1:%d/%s', prefix: '%s', tools: {%s: {risk: read}}}"
+        .formatted(fixture.port(), path, prefix, readTool);
   }
 
   @AfterAll
