@@ -175,6 +175,17 @@ class ModelStreamNodesJourney {
         it -> it.has("open") && it.path("open").asInt() == 0);
   }
 
+  /**
+   * Opens a job and returns its path. A restarted node loads many classes for its first run, which
+   * can outlast the ask timeout on a busy machine.
+   */
+  private String openJob(String name) throws Exception {
+    String path = "/jobs/" + name;
+    Eventually.get("the job is open", () -> api().put(path, "{}"), it -> it.status() != 503)
+        .expect(200);
+    return path;
+  }
+
   /** Sends SIGTERM, and returns once the node refuses requests. */
   private void beginStop(int node) throws Exception {
     process(node).signal("TERM");
@@ -250,7 +261,7 @@ class ModelStreamNodesJourney {
   @ValueSource(strings = {"killed", "killed-while-leaving", "timed-out"})
   @Order(4)
   void theCallOfALostExecutorIsRepeatedAtOnce(String loss) throws Exception {
-    String path = "/jobs/" + loss + CHAT;
+    String path = openJob(loss) + CHAT;
     BufferedReader response = PausingModel.ask(api(), path, STREAM).get();
     int node = executor(model.nextCall());
     if (!loss.equals("killed")) {
@@ -279,7 +290,7 @@ class ModelStreamNodesJourney {
   @Test
   @Order(5)
   void aJobsClientReconnectsOnAnotherNodeAfterItsOwnDied() throws Exception {
-    try (BufferedReader _ = PausingModel.ask(api(), "/jobs/moved" + CHAT, STREAM).get()) {
+    try (BufferedReader _ = PausingModel.ask(api(), openJob("moved") + CHAT, STREAM).get()) {
       process(API_NODE).kill();
     }
     model.nextCall().rest().complete("last");
