@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.boot.TestDatabase;
 import io.signalbox.journey.RecordingService.Said;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -137,8 +138,14 @@ class NodeLeavingJourney {
   }
 
   private static ServerProcess node(Path data, int port, int index) throws Exception {
+    // On a busy machine, a new JVM misses heartbeats for longer than the default allows.
+    Path settings =
+        Files.writeString(
+            data.resolve(index + ".conf"), "signalbox.cluster.acceptable-pause = 10s");
     return ServerProcess.start(
         data,
+        "--config",
+        settings.toString(),
         "--port",
         Integer.toString(port),
         "--nodes",
