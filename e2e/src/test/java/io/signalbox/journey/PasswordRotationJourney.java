@@ -76,7 +76,7 @@ class PasswordRotationJourney {
       Eventually.get("the recovery", () -> client.get("/health/ready").status(), it -> it == 200);
 
       assertWorks(client, role);
-      Eventually.get("the node's registration", () -> sessionLocks(role), it -> it > 0);
+      Eventually.get("the node's registration", () -> connectedNodes(role), it -> it > 0);
       assertThat(verify(client, data)).contains("The journal is intact.");
     }
   }
@@ -108,16 +108,16 @@ class PasswordRotationJourney {
     return new String(process.getInputStream().readAllBytes(), UTF_8);
   }
 
-  private static long sessionLocks(String role) throws SQLException {
+  private static long connectedNodes(String role) throws SQLException {
     try (Connection connection = connect()) {
       return Sql.single(
           connection,
           """
-          select count(*) as locks from pg_locks join pg_stat_activity using (pid)
-          where locktype = 'advisory' and state = 'idle' and usename = '%s'
+          select count(*) as nodes from %1$s.cluster_node join pg_stat_activity on pid = backend
+          where usename = '%1$s'
           """
               .formatted(role),
-          row -> row.getLong("locks"));
+          row -> row.getLong("nodes"));
     }
   }
 
