@@ -105,6 +105,32 @@ class GovernanceJourney {
   }
 
   @Test
+  void everyListedTemplateIsAValidPolicy() throws Exception {
+    JsonNode templates = admin.get("/v1/policy-templates").expect(200).json().path("items");
+    assertThat(templates).isNotEmpty();
+    for (JsonNode template : templates) {
+      String policy = "{\"mode\": \"shadow\", \"rules\": %s}".formatted(template.path("rules"));
+      admin.put("/v1/policies/copy", policy).expect(201);
+      admin.send("DELETE", "/v1/policies/copy", "").expect(204);
+    }
+  }
+
+  @Test
+  void theAssistantTemplateInstallsATaintRule(@TempDir Path folder) throws Exception {
+    admin
+        .put(
+            "/v1/agents/aide",
+            "{model: scripted/demo, instructions: Help., script: [{reply: Done.}]}")
+        .expect(201);
+    CliSession cli = CliSession.of(admin, folder);
+    assertThat(cli.run("templates").expect(0)).contains("coding-agents", "employee-assistant");
+    cli.run("templates", "install", "employee-assistant", "--agent", "aide").expect(0);
+    JsonNode rule = admin.get("/v1/taint-rules/employee-assistant").expect(200).json();
+    assertThat(rule.path("onSteered").asText()).isEqualTo("confirm");
+    admin.send("DELETE", "/v1/taint-rules/employee-assistant", "").expect(204);
+  }
+
+  @Test
   void theStarterPolicyIsInstalledAndGatewayToolsHaveTheShellView(@TempDir Path folder)
       throws Exception {
     CliSession cli = CliSession.of(admin, folder);

@@ -3958,7 +3958,7 @@ paths:
     get:
       operationId: listPolicyTemplates
       summary: List the starter policies
-      description: To install a template, send its `description` and `rules` to `PUT /v1/policies/{name}`. If it has a `taintRule`, add `agents` and `plan.model` to that, and send it to `PUT /v1/taint-rules/{name}` instead.
+      description: To install a template, send its `description` and `rules` to `PUT /v1/policies/{name}`.
       tags: [governance]
       responses:
         "200":
@@ -3970,6 +3970,10 @@ paths:
                 required: [items]
                 properties:
                   items: {type: array, items: {$ref: "#/components/schemas/StoredPolicy"}}
+                  taintTemplates:
+                    type: array
+                    description: To install one, add `agents` and `plan.model` to its `taintRule`, and send that to `PUT /v1/taint-rules/{name}`.
+                    items: {type: object, properties: {name: {type: string}, description: {type: string}, taintRule: {type: object}}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/policies/replay:
     post:
@@ -5619,7 +5623,6 @@ components:
       allOf:
         - {$ref: "#/components/schemas/Policy"}
         - {properties: {rules: {type: array, items: {allOf: [{$ref: "#/components/schemas/PolicyRule"}], required: [tools]}}}}
-        - {properties: {taintRule: {type: object, description: "Only in a template, the taint rule that it installs."}}}
     SteeredValue:
       type: object
       required: [id, argument, value, sources, why]

@@ -25,7 +25,15 @@ public final class PolicyTemplatesCommand extends ServerCommand {
 
   @Override
   protected int execute(GatewayClient client) throws CliException {
-    return printItems(client.getAll(PATH), "There are no templates.", "name", "description");
+    return printItems(templates(client), "There are no templates.", "name", "description");
+  }
+
+  private static List<JsonNode> templates(GatewayClient client) throws CliException {
+    JsonNode lists = client.get(PATH);
+    List<JsonNode> templates = new ArrayList<>();
+    lists.path("items").forEach(templates::add);
+    lists.path("taintTemplates").forEach(templates::add);
+    return templates;
   }
 
   @CommandLine.Command(
@@ -63,7 +71,7 @@ public final class PolicyTemplatesCommand extends ServerCommand {
     @Override
     protected int execute(GatewayClient client) throws CliException {
       String missing = "There is no template '" + name + "'.";
-      Optional<JsonNode> found = client.getAll(PATH).stream().filter(this::hasName).findFirst();
+      Optional<JsonNode> found = templates(client).stream().filter(this::hasName).findFirst();
       JsonNode template =
           found.orElseThrow(
               () ->

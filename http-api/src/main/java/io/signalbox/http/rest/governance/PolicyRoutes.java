@@ -5,7 +5,6 @@ import static io.signalbox.http.rest.access.ApiKeyRoutes.PRINCIPAL_RULE;
 import static io.signalbox.protocol.support.concurrent.Blocking.join;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import io.signalbox.http.core.ApiCall;
@@ -166,10 +165,12 @@ public record PolicyRoutes(ModuleClients modules, InstantSource clock) {
 
   private static JsonNode loadTemplates() {
     ObjectNode list = Json.object();
-    ArrayNode items = list.putArray("items");
     for (String name : TEMPLATE_NAMES) {
       try (InputStream in = Json.class.getResourceAsStream("/policy-templates/" + name + ".yaml")) {
-        items.addObject().put("name", name).setAll((ObjectNode) new YAMLMapper().readTree(in));
+        ObjectNode template = (ObjectNode) new YAMLMapper().readTree(in);
+        // Clients install every item as a policy, so taint rules have a list of their own.
+        String field = template.has("taintRule") ? "taintTemplates" : "items";
+        list.withArrayProperty(field).addObject().put("name", name).setAll(template);
       } catch (IOException e) {
         throw new UncheckedIOException(e);
       }
