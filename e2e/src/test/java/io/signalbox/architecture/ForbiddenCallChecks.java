@@ -121,6 +121,7 @@ interface ForbiddenCallChecks {
             "WallClocks$Reference",
             "WallClocks$Source",
             "WallClocks$Millis",
+            "WallClocks$SpanEnd",
             "WallClocks$OldDate")
         .spares("clocks", "WallClocks$Monotonic")
         .holds();
@@ -131,6 +132,7 @@ interface ForbiddenCallChecks {
     String name = access.getName();
     return (owner.startsWith("java.time.") && name.matches("now|system.*|tick[A-Z].*"))
         || name.equals("currentTimeMillis")
+        || access.getTarget().getFullName().matches("kamon\\.trace\\..*\\.(start|finish)\\(\\)")
         || (owner.equals("java.util.Calendar") && name.equals("getInstance"))
         || access.getTarget().getFullName().equals("java.util.Date.<init>()");
   }

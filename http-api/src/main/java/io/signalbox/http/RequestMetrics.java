@@ -2,6 +2,7 @@ package io.signalbox.http;
 
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.outage.NodeClock;
 import io.signalbox.protocol.trace.SpanId;
 import io.signalbox.protocol.trace.Traces;
 import java.util.Optional;
@@ -70,7 +71,7 @@ final class RequestMetrics {
             ? Span.Key().emptyValue()
             : Kamon.serverSpanBuilder(method, "signalbox.http")
                 .context(TRACE_PROPAGATION.read(new TraceHeaderReader(request), Context.Empty()))
-                .start();
+                .start(NodeClock.now());
     this.parentOfWork = Traces.sampledId(started);
     this.span = Traces.sample(started);
   }
@@ -103,7 +104,7 @@ final class RequestMetrics {
     if (status >= 500) {
       var _ = Traces.fail(span, Integer.toString(status), ErrorCode.forStatus(status));
     }
-    span.finish();
+    span.finish(NodeClock.now());
   }
 
   /** Ends a request that matched no route. */

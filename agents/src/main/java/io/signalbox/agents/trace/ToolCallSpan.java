@@ -1,6 +1,7 @@
 package io.signalbox.agents.trace;
 
 import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.outage.NodeClock;
 import io.signalbox.protocol.quota.LimitExceeded;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Perform;
@@ -30,7 +31,7 @@ public record ToolCallSpan(Perform call, Span span) {
             .tag("signalbox.call.key", call.key())
             .tag("signalbox.call.attempt", call.attempt())
             .tag("signalbox.call.mode", call.mode().name().toLowerCase(Locale.ROOT))
-            .start();
+            .start(NodeClock.now());
     return new ToolCallSpan(call, Traces.sample(span));
   }
 
@@ -60,7 +61,7 @@ public record ToolCallSpan(Perform call, Span span) {
     if (mayHaveContent && SpanContent.isEnabled(span)) {
       addContent(outcome);
     }
-    span.finish();
+    span.finish(NodeClock.now());
   }
 
   private void fail(Outcome outcome, String type, ErrorCode code) {

@@ -12,6 +12,7 @@ import io.signalbox.protocol.llm.ModelApi;
 import io.signalbox.protocol.llm.wire.ClientRequest;
 import io.signalbox.protocol.model.ModelRoute;
 import io.signalbox.protocol.model.RouteNames;
+import io.signalbox.protocol.outage.NodeClock;
 import io.signalbox.protocol.quota.ModelCallRules;
 import io.signalbox.protocol.quota.ModelDirectory;
 import io.signalbox.protocol.quota.ModelPayer;
@@ -33,7 +34,10 @@ record ModelAuthorizer(ModelDirectory directory) {
       String rule = "permission:" + permission(model);
       call.request()
           .getAttribute(ApiCall.SPAN)
-          .ifPresent(it -> Traces.startDenied(it, true, model, rule).finish());
+          .ifPresent(
+              it ->
+                  Traces.startDenied(it, true, model, rule, NodeClock.now())
+                      .finish(NodeClock.now()));
       throw refuse(
           call.caller().scopes().filter(it -> !allows(it, call, rules, request.api(), model)),
           permission(model),

@@ -3,6 +3,7 @@ package io.signalbox.http.mcp;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.base.Ascii;
 import io.signalbox.http.core.ApiCall;
+import io.signalbox.protocol.outage.NodeClock;
 import io.signalbox.protocol.trace.SpanId;
 import io.signalbox.protocol.trace.Traces;
 import java.util.Optional;
@@ -31,7 +32,7 @@ record McpRequestSpan(ApiCall call, Span span) implements AutoCloseable {
         Kamon.serverSpanBuilder((method + " " + name).strip(), "signalbox.mcp")
             .asChildOf(Traces.parent(client.orElse(transport.get())))
             .tag("mcp.method.name", method)
-            .start();
+            .start(NodeClock.now());
     if (message.hasNonNull("id")) {
       span.tag("jsonrpc.request.id", text(message, "/id"));
     }
@@ -52,6 +53,6 @@ record McpRequestSpan(ApiCall call, Span span) implements AutoCloseable {
 
   @Override
   public void close() {
-    span.finish();
+    span.finish(NodeClock.now());
   }
 }

@@ -5,6 +5,7 @@ import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.Sha256;
 import java.nio.ByteBuffer;
+import java.time.Instant;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import kamon.Configuration;
@@ -108,7 +109,8 @@ public final class Traces {
   }
 
   /** Starts the failed span of a model or tool call that a rule has refused. */
-  public static Span startDenied(SpanId caller, boolean isModel, String target, String rule) {
+  public static Span startDenied(
+      SpanId caller, boolean isModel, String target, String rule, Instant at) {
     String operation = isModel ? "chat" : "execute_tool";
     Span span =
         Kamon.clientSpanBuilder((operation + " " + target).strip(), "signalbox.rules")
@@ -116,7 +118,7 @@ public final class Traces {
             .tag("gen_ai.operation.name", operation)
             .tag(isModel ? "gen_ai.request.model" : "gen_ai.tool.name", target)
             .tag("signalbox.rule", rule)
-            .start();
+            .start(at);
     return fail(sample(span), "403", ErrorCode.forRule(rule));
   }
 

@@ -1,6 +1,7 @@
 package io.signalbox.runtime.run.entity;
 
 import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.outage.NodeClock;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.WorkflowError;
@@ -54,9 +55,10 @@ public record DeniedCallSpans(RunId run, RunState before, RunState after) {
     var model = MODEL_RULE.matcher(rule);
     boolean isModel = model.matches();
     SpanId caller = CallTracing.parent(run, stateWith(id), id);
-    Span span = Traces.startDenied(caller, isModel, isModel ? model.group(1) : tool, rule);
+    Span span =
+        Traces.startDenied(caller, isModel, isModel ? model.group(1) : tool, rule, NodeClock.now());
     CallTracing.callId(stateWith(id), id).ifPresent(it -> span.tag("gen_ai.tool.call.id", it));
-    span.tag("signalbox.run.id", run.id()).finish();
+    span.tag("signalbox.run.id", run.id()).finish(NodeClock.now());
   }
 
   private RunState stateWith(long id) {
