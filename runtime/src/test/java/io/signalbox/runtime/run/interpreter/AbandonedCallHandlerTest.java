@@ -104,6 +104,20 @@ class AbandonedCallHandlerTest {
   }
 
   @Test
+  void aLateFailureIsRecordedAfterTheRunHasFaulted() {
+    RunSimulator play =
+        RunSimulator.of("- pay: { call: tool, with: { tool: pay }, timeout: { after: PT5S } }")
+            .tool("pay", OnUnknownOutcome.ASK)
+            .start("{}")
+            .pass(Duration.ofSeconds(5));
+    assertThat(play.status()).isEqualTo(RunStatus.FAULTED);
+    assertThat(state(play)).isEqualTo(CallState.UNKNOWN);
+    play.fail(play.lastSent().key(), 1, "validation", 400);
+    assertThat(state(play)).isEqualTo(CallState.FAILED);
+    assertThat(play.sent()).hasSize(1);
+  }
+
+  @Test
   void onlyAConclusiveFailureIsAFailure() {
     RunSimulator refused = cancelled(OnUnknownOutcome.ASK);
     assertThat(state(refused.fail(refused.lastSent().key(), 1, "validation", 400)))
