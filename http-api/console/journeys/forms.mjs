@@ -38,7 +38,7 @@ async function assertStepOutputs(env, name) {
   await env.request('PUT', `/v1/secrets/${name}`, { value: 'key-of-the-stand-in' })
   await env.request('PUT', `/v1/providers/${name}`, { kind: 'openai', baseUrl: await startOpenAiStandIn('key-of-the-stand-in', ['small']), apis: ['chat'], apiKeySecret: name })
   const steps = {
-    approval: "call: approval, with: { title: Go, approvers: ['role:admin'], expires: PT0.1S }",
+    approval: "call: approval, with: { title: Go, approvers: ['role:admin'], expires: PT0.1S, onReject: continue }",
     agent: `call: agent, with: { agent: ${name}, message: Go }`,
     agentInConversation: `call: agent, with: { agent: ${name}, message: Go, session: other, conversation: main }`,
     crew: `call: crew, with: { crew: ${name}, topic: Go }`,
@@ -105,7 +105,7 @@ export const formJourneys = {
 
     await env.request('PUT', `/v1/hooks/${name}`, { type: 'github', secret: 'not-stored' })
     await user.press(page, 'link', 'Webhooks')
-    await page.getByRole('row', { name: new RegExp(`^${name} GitHub .*Deliveries are refused`) }).getByRole('button', { name: 'Edit …' }).click()
+    await page.getByRole('row', { name: new RegExp(`^${name} GitHub`) }).filter({ hasText: 'Deliveries are refused. The call' }).getByRole('button', { name: 'Edit …' }).click()
     await user.choose(page, /^Sender/, 'Standard Webhooks')
     await user.press(page, 'button', 'Save')
     await page.getByRole('row', { name: new RegExp(`^${name} Standard Webhooks All teams`) }).waitFor()

@@ -131,7 +131,9 @@ record HookScenarios(LiveGateway gateway, Client admin) {
         .isEqualTo(own);
     lead.send("DELETE", "/v1/secrets/" + own + "?confirm=true", "").expect(200);
     deliver(own, "2", "star").problem(503);
-    assertThat(lead.get(path).json().path("notice").asText()).contains("is not configured");
+    assertThat(lead.get(path).json().path("notice").asText())
+        .startsWith("Deliveries are refused. The call cannot be made because the secret")
+        .contains("is not configured");
     lead.send("DELETE", path, "").expect(204);
     deliver(own, "2", "star").problem(404);
   }

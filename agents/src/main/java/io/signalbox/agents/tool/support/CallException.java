@@ -11,7 +11,7 @@ public final class CallException extends Exception {
   private final transient Outcome outcome;
 
   public CallException(Outcome outcome) {
-    this(outcome, outcome.toString());
+    this(outcome, describe(outcome));
   }
 
   private CallException(Outcome outcome, String message) {
@@ -25,7 +25,16 @@ public final class CallException extends Exception {
 
   /** Returns the description of a failure. */
   public String detail() {
-    return outcome instanceof Outcome.Failed it ? it.detail() : outcome.toString();
+    return String.valueOf(getMessage());
+  }
+
+  private static String describe(Outcome outcome) {
+    return switch (outcome) {
+      case Outcome.Failed it -> it.detail();
+      case Outcome.Unknown it -> it.detail();
+      case Outcome.Succeeded _ -> "The call took effect.";
+      case Outcome.Absent _ -> "The call did not take effect.";
+    };
   }
 
   /** Returns the status of a call that certainly failed, and 0 for any other outcome. */
