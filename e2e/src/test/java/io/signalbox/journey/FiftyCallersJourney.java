@@ -93,6 +93,8 @@ class FiftyCallersJourney {
   private void refundOneOrder(LiveHistory history) throws Exception {
     victim.set(Optional.of(nodes.get(2)));
     history.play();
+    // The request that pays may be one whose reply timed out, so the next wait does not cover it.
+    Eventually.get("the first payment", TIMEOUT, history::payments, it -> !it.isEmpty());
     // A request that the killed node has not acknowledged may be lost.
     Eventually.get(
         "the acknowledged requests without a payment or an approval",
