@@ -150,7 +150,7 @@ public final class CliException extends Exception {
               + " admin.key.";
       case 403 -> "Use the API key of a person or service that is allowed to do this.";
       case 404 ->
-          "Check the name. `signalbox runs` and `signalbox approvals` list the existing IDs.";
+          "Check the name or ID. Lists such as `signalbox runs`, `signalbox approvals` and `signalbox keys` show them.";
       case 409 -> "Check the current state of the resource, which conflicts with this request.";
       case 400, 422 -> "Fix the errors listed above and send the request again.";
       case 413 -> "Send a smaller request.";

@@ -78,7 +78,7 @@ final class SignalboxCommand {
         .verbs(StartRunCliCommand.class, SchedulesCommand.class)
         .verb("test", LauncherCommands.tryWorkflows())
         .verb("send-events", EventsCommand.class);
-    noun(RunsCommand.class, "List, show, search, watch, explain, retry and cancel runs.")
+    noun(RunsCommand.class, "List, show, search, watch, retry and cancel runs, or ask why.")
         .verbs(SearchCommand.class, WatchCommand.class, WhyCommand.class, ResolveCommand.class)
         .verbs(RunControlCommand.RetryCommand.class, RunControlCommand.CancelCommand.class)
         .verbs(RunControlCommand.MigrateCommand.class, RunControlCommand.ForkCommand.class);

@@ -115,6 +115,13 @@ class TeamsAndPeopleJourney {
     String ofMember = id(person("moe").post("/v1/me/keys", "name: laptop"));
     assertThat(admin.post("/v1/keys", "principal: 'service:shpo/ci'").response().body())
         .contains("The team 'shpo' is not defined.");
+    assertThat(admin.post("/v1/keys", "principal: 'service:shpo'").response().body())
+        .contains("The team 'shpo' is not defined.");
+    for (String key :
+        List.of("principal: 'service:stock'", "{principal: 'service:backup', roles: [member]}")) {
+      assertThat(admin.post("/v1/keys", key).expect(201).response().body())
+          .doesNotContain("is not defined");
+    }
     Client lead = person("lisa");
 
     Client.Reply created = lead.post("/v1/keys", "{principal: 'service:shop/ci', name: Nightly}");

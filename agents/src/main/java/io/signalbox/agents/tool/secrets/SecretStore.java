@@ -207,7 +207,7 @@ public final class SecretStore {
     StoredSecret secret = stored.get(name);
     if (secret == null) {
       String detail =
-          "The call cannot be made because the secret '%s' is not configured: store it with PUT /v1/secrets/%s, set the environment variable %s%s, put it under"
+          "The call cannot be made because the secret '%s' is not configured: store it with PUT /v1/secrets/%s or `signalbox secrets set`, or set the environment variable %s%s, or put it under"
                   .formatted(name, name, settings.prefix(), StoredSecret.environmentName(name))
               + " signalbox.agents.tools.secrets.values"
               + settings.folder().map(it -> ", or create the file " + it.resolve(name)).orElse("");

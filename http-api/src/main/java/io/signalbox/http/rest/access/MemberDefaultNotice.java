@@ -29,8 +29,10 @@ final class MemberDefaultNotice {
     List<String> sentences = new ArrayList<>();
     var undefined = roles.stream().filter(it -> !tenantRoles.isDefined(it));
     undefined.sorted().forEach(it -> sentences.add(describeUndefined(it)));
+    // A service with roles and a plain name is not meant to be a team.
+    boolean namesTeam = principal.contains("/") || roles.isEmpty();
     TeamNames.of(principal)
-        .filter(it -> principal.contains("/") && !tenantRoles.teams().defined().isEmpty())
+        .filter(_ -> namesTeam && !tenantRoles.teams().defined().isEmpty())
         .filter(it -> !tenantRoles.teams().defined().containsKey(it))
         .ifPresent(it -> sentences.add("The team '" + it + "' is not defined."));
     if (applies) {
