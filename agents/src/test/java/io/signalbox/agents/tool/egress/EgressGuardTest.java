@@ -45,9 +45,9 @@ class EgressGuardTest {
       })
   void privateAddressesAreRefused(String address) {
     assertThatThrownBy(() -> new EgressGuard(STRICT).permit(URI.create(address)))
-        .isInstanceOf(CallException.class)
-        .hasMessageContaining("egress")
-        .hasMessageContaining("403");
+        .isInstanceOfSatisfying(
+            CallException.class, it -> assertThat(it.failedStatus()).isEqualTo(403))
+        .hasMessageContaining("egress");
   }
 
   @Test
