@@ -11,6 +11,10 @@ import picocli.CommandLine.UnmatchedArgumentException;
 public final class Main {
   private static final int MAX_CAUSES = 10;
 
+  /** These commands of the launcher have no help of their own, so they get the general help. */
+  private static final List<String> WITHOUT_HELP =
+      List.of("build", "test", "package", "bench", "version");
+
   private Main() {}
 
   public static void main(String[] args) {
@@ -34,6 +38,7 @@ public final class Main {
         .setExpandAtFiles(
             false) // @FILE names a run's input, so picocli must not expand it into arguments.
         .setColorScheme(CommandLine.Help.defaultColorScheme(Ansi.OFF))
+        .setExecutionStrategy(Main::execute)
         .setParameterExceptionHandler((failure, _) -> handleUsageError(failure))
         .setExecutionExceptionHandler(
             (failure, command, _) -> {
@@ -41,6 +46,15 @@ public final class Main {
               return command.getCommandSpec().exitCodeOnExecutionException();
             })
         .execute(args);
+  }
+
+  /** Refuses an unknown command, which picocli ignores when help is requested. */
+  private static int execute(CommandLine.ParseResult parsed) {
+    List<String> unknown = parsed.unmatched();
+    if (!unknown.isEmpty() && !WITHOUT_HELP.contains(unknown.getFirst())) {
+      throw new UnmatchedArgumentException(parsed.commandSpec().commandLine(), unknown);
+    }
+    return new CommandLine.RunLast().execute(parsed);
   }
 
   /** Replaces picocli's own handler, which repeats the offending argument without escaping it. */

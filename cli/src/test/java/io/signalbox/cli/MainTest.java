@@ -21,6 +21,25 @@ class MainTest {
   }
 
   @Test
+  void helpForAnUnknownCommandIsAUsageError() {
+    var result = CliHarness.plain("frobnicate", "--help");
+    assertThat(result.exit()).isEqualTo(2);
+    assertThat(result.err())
+        .contains("'frobnicate'")
+        .isEqualTo(CliHarness.plain("frobnicate").err());
+    assertThat(CliHarness.plain("help", "frobnicate").exit()).isEqualTo(2);
+  }
+
+  @Test
+  void helpForACommandOfTheLauncherSucceeds() {
+    String commands =
+        "build test package bench version help start stop logs data-dir connector sandbox verify serve try";
+    for (String command : commands.split(" ", -1)) {
+      assertThat(CliHarness.plain("help", command, "--help").exit()).as(command).isZero();
+    }
+  }
+
+  @Test
   void anUnreachableServerExitsWithOneAndGivesARemedy() {
     var result = CliHarness.plain("runs", "--url", "http://127.0.0.1:1");
     assertThat(result.exit()).isEqualTo(1);

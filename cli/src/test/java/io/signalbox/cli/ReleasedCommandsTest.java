@@ -107,6 +107,7 @@ class ReleasedCommandsTest {
     String help = run("--help").out();
     assertThat(help.lines()).hasSizeLessThan(24).allMatch(it -> it.length() <= 80);
     assertThat(help).contains("\n  approvals ").doesNotContain("\n  approve ");
+    assertThat(help).contains("policies", "webhooks");
     assertThat(run("help").out()).isEqualTo(help);
     assertThat(run("help approve").out()).startsWith("Usage: signalbox approve ");
     assertThat(run("help replay x y {server} -- true").effect()).isEqualTo("0");

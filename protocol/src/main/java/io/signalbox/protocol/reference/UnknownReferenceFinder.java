@@ -131,6 +131,10 @@ public final class UnknownReferenceFinder {
             .map(it -> "if you mean the tool of a coding agent, name it in " + it)
             .or(() -> suggest(reference).map(it -> "did you mean '" + it + "'?"))
             .orElse(isPerson ? "check the spelling" : "create it or correct the name");
+    if (target.kind().equals(ResourceId.ROLE) && reference.relation() == Relation.NEEDS) {
+      remedy +=
+          " (`signalbox keys create user:NAME --roles ROLE` gives a person a key with a role)";
+    }
     return "names the %s, %s; %s".formatted(target.describe(), fault, remedy);
   }
 

@@ -114,6 +114,8 @@ class ReferenceGraphTest {
     ResourceId misspelled = store("key", "k1", "{roles: ['finanse']}");
     assertThat(warnings(tool)).hasSize(1);
     assertThat(warnings(misspelled)).hasSize(1);
+    assertThat(warnings(tool).toString()).contains("keys create user:NAME --roles ROLE");
+    assertThat(warnings(misspelled).toString()).doesNotContain("keys create");
 
     assertThat(warnings(store("key", "k2", "{roles: ['finance']}"))).isEmpty();
     assertThat(warnings(tool)).isEmpty();

@@ -197,7 +197,11 @@ public final class JsonFieldReader {
 
   /** Returns one of the given options, which is required. */
   public String requiredChoice(String name, List<String> options) {
-    requiredText(name);
+    if (nonNull(name).isEmpty()) {
+      addError(name, "is required, and must be one of " + options);
+    } else {
+      requiredText(name);
+    }
     return choice(name, options);
   }
 
