@@ -124,6 +124,8 @@ class GovernanceJourney {
         .expect(201);
     CliSession cli = CliSession.of(admin, folder);
     assertThat(cli.run("templates").expect(0)).contains("coding-agents", "employee-assistant");
+    assertThat(cli.run("templates", "--json").expect(0))
+        .containsSubsequence("items", "coding-agents", "taintTemplates", "employee-assistant");
     cli.run("templates", "install", "employee-assistant", "--agent", "aide").expect(0);
     JsonNode rule = admin.get("/v1/taint-rules/employee-assistant").expect(200).json();
     assertThat(rule.path("onSteered").asText()).isEqualTo("confirm");

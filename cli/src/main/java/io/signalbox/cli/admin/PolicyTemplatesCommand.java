@@ -25,6 +25,11 @@ public final class PolicyTemplatesCommand extends ServerCommand {
 
   @Override
   protected int execute(GatewayClient client) throws CliException {
+    if (isJsonOutput()) {
+      // Programs expect every item to be a policy, so the taint templates keep their own list.
+      printJson(client.get(PATH));
+      return 0;
+    }
     return printItems(templates(client), "There are no templates.", "name", "description");
   }
 
