@@ -62,7 +62,7 @@ final class SignalboxCommand {
         .verbs(LauncherCommands.start(), LauncherCommands.stop(), StatusCommand.class)
         .verbs(LauncherCommands.logs(), LauncherCommands.dataDir(), UpgradeCommand.class)
         .verb("run", LauncherCommands.serve());
-    group("resources", "Apply and list policies, webhooks and all other configuration.")
+    group("resources", "Apply policies, webhooks (hook, channel) and other resources.")
         .verbs(ApplyCommand.class, DiffCommand.class, ExportCommand.class, DeployCommand.class)
         .verbs(ListResourcesCommand.class, GetResourceCommand.class, DeleteResourceCommand.class)
         .verbs(PolicyTemplatesCommand.class, ImportLiteLlmCommand.class);

@@ -47,7 +47,7 @@ final class NodeSafetyCheck {
           "Java %s is vulnerable to CVE-2026-114938, a heap overflow in Base64 decoding. This node runs %s the workaround %s."
               .formatted(java, mitigation, JAVA_MITIGATION);
       String remedy =
-          "Install Java %s or newer on every node, point JAVA_HOME to it, and restart."
+          "Install Java %s or newer on every node, point JAVA_HOME to it, and restart. A distribution ignores JAVA_HOME while it has its runtime folder, so remove that folder."
               .formatted(FIXED_JAVA);
       states.add(UnsafeState.of("java_vulnerable", problem, remedy, List.of()));
     }

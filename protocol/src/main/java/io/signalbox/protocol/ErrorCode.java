@@ -103,7 +103,7 @@ public enum ErrorCode {
   MODEL_NOT_PRICED(
       Category.ACCESS,
       "The model has no price, and a money budget that covers the call refuses such models.",
-      "Run `signalbox models prices import`, add the model's price to its provider or to `signalbox.agents.models.prices`, or call another model."),
+      "Run `signalbox models prices import FILE`, add the model's price to its provider or to `signalbox.agents.models.prices`, or call another model."),
   RATE_LIMIT_EXCEEDED(
       Category.ACCESS,
       "The call would exceed a budget's rate of calls or tokens, or its concurrency limit.",

@@ -119,7 +119,7 @@ final class BudgetLimitChecker {
       return Optional.empty();
     }
     String reason =
-        ("budget %s refuses the model %s because it has no price; run `signalbox models prices import`, or add its price to"
+        ("budget %s refuses the model %s because it has no price; run `signalbox models prices import FILE`, or add its price to"
                 + " the provider (`signalbox models providers add NAME --price MODEL=IN/OUT`) or to"
                 + " signalbox.agents.models.prices. Also check that a provider of this name exists")
             .formatted(budget.name(), bill.unpricedModel().get());

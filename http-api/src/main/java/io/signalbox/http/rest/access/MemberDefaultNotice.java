@@ -34,7 +34,8 @@ final class MemberDefaultNotice {
     TeamNames.of(principal)
         .filter(_ -> namesTeam && !tenantRoles.teams().defined().isEmpty())
         .filter(it -> !tenantRoles.teams().defined().containsKey(it))
-        .ifPresent(it -> sentences.add("The team '" + it + "' is not defined."));
+        .map(it -> "The team '" + it + "' is not defined. If that is a typo, revoke this key.")
+        .ifPresent(sentences::add);
     if (applies) {
       sentences.add(
           "The default role member applies, which allows everything except administration within"

@@ -50,7 +50,7 @@ public record ChannelKind(SecretUseCheck secrets) implements ResourceKind<Notifi
 
   @Override
   public NotificationChannel parse(String name, JsonFieldReader fields) {
-    Kind kind = Kind.valueOf(fields.requiredChoice("kind", KINDS).toUpperCase(Locale.ROOT));
+    Kind kind = Kind.valueOf(fields.discriminator("kind", KINDS).toUpperCase(Locale.ROOT));
     JsonNode config = fields.object("config").orElseGet(Json::object);
     JsonFieldReader configFields = fields.nestedObject("config");
     List<Person> people = parsePeople(fields, kind);

@@ -57,6 +57,10 @@ public final class JsonFieldReader {
   /** Throws a {@link RefusalException} with all errors found so far, including unknown fields. */
   public void validate() {
     reportUnknownFields();
+    throwErrors();
+  }
+
+  private void throwErrors() {
     if (!errors.isEmpty()) {
       String first = errors.getFirst().pointer() + " " + errors.getFirst().message();
       int others = errors.size() - 1;
@@ -203,6 +207,16 @@ public final class JsonFieldReader {
       requiredText(name);
     }
     return choice(name, options);
+  }
+
+  /** Returns a required choice that the other fields depend on. An invalid one throws at once. */
+  public String discriminator(String name, List<String> options) {
+    int known = errors.size();
+    String chosen = requiredChoice(name, options);
+    if (errors.size() > known) {
+      throwErrors();
+    }
+    return chosen;
   }
 
   public List<String> texts(String name) {

@@ -1,5 +1,6 @@
 package io.signalbox.protocol.support.json;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
@@ -7,6 +8,15 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class JsonFieldReaderTest {
+  @Test
+  void anInvalidDiscriminatorIsReportedWithoutTheOtherFields() {
+    var body = JsonNodeFactory.instance.objectNode().put("kind", "email").put("host", "mail");
+    var fields = JsonFieldReader.of(body);
+    assertThat(fields.discriminator("kind", List.of("slack", "email"))).isEqualTo("email");
+    assertThatThrownBy(() -> fields.discriminator("kind", List.of("slack")))
+        .hasMessageEndingWith("/kind must be one of [slack]");
+  }
+
   @Test
   void aMissingChoiceListsItsOptions() {
     var fields = JsonFieldReader.of(JsonNodeFactory.instance.objectNode());
