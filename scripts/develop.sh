@@ -24,7 +24,7 @@ bench() {
   # shellcheck disable=SC2086
   need_build $PROGRAMS bench
   # These benchmarks measure no time, so they do not wait for the startup cache.
-  [ "${1:-}" = knowledge ] || [ "${1:-}" = costs ] || need_cache
+  [ "${1:-}" = knowledge ] || [ "${1:-}" = costs ] || [ "${1:-}" = conversations ] || need_cache
   if [ "${1:-}" = console ]; then
     shift
     find_node || fail "The console benchmark needs Node.js." "Install Node.js 20 or newer."

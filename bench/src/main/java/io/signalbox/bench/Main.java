@@ -2,6 +2,7 @@ package io.signalbox.bench;
 
 import io.signalbox.bench.actions.ActionsBenchmark;
 import io.signalbox.bench.agents.AgentsBenchmark;
+import io.signalbox.bench.conversations.ConversationsBenchmark;
 import io.signalbox.bench.crash.CrashBenchmark;
 import io.signalbox.bench.crews.CrewsBenchmark;
 import io.signalbox.bench.failover.FailoverBench;
@@ -52,6 +53,7 @@ public final class Main {
               Map.entry("memory", new MemoryBenchmark()),
               Map.entry("knowledge", new KnowledgeBenchmark()),
               Map.entry("model", new ModelBenchmark()),
+              Map.entry("conversations", new ConversationsBenchmark()),
               Map.entry("costs", new CostsBenchmark()),
               Map.entry("crash", new CrashBenchmark()),
               Map.entry("failover", new FailoverBench()),

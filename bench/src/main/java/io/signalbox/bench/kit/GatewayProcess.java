@@ -113,8 +113,7 @@ public final class GatewayProcess implements AutoCloseable {
   public static GatewayProcess startAsUser(Path data, List<String> flags, String... arguments)
       throws IOException {
     if (LAUNCHER.isEmpty()) {
-      return launch(
-          new ProcessBuilder(javaCommand(CURRENT_CLASS_PATH, flags, MAIN_CLASS)), data, arguments);
+      return startEmbedded(CURRENT_CLASS_PATH, data, flags, arguments);
     }
     ProcessBuilder builder = new ProcessBuilder(LAUNCHER, "start", "--foreground");
     if (!flags.isEmpty()) {
@@ -125,6 +124,24 @@ public final class GatewayProcess implements AutoCloseable {
               (_, own) -> (own == null ? "-Xmx1g" : own) + " " + String.join(" ", flags));
     }
     return launch(builder, data, arguments);
+  }
+
+  /** Starts the gateway of any build with its embedded database. */
+  public static GatewayProcess startEmbedded(
+      String classPath, Path data, List<String> flags, String... arguments) throws IOException {
+    return launch(new ProcessBuilder(javaCommand(classPath, flags, MAIN_CLASS)), data, arguments);
+  }
+
+  /** Runs a command of the CLI against this gateway, as its administrator. */
+  public void runCommand(List<String> arguments) throws IOException, InterruptedException {
+    List<String> command =
+        LAUNCHER.isEmpty()
+            ? javaCommand(
+                CURRENT_CLASS_PATH, List.of("-XX:TieredStopAtLevel=1"), "io.signalbox.cli.Main")
+            : new ArrayList<>(List.of(LAUNCHER));
+    command.addAll(arguments);
+    var environment = Map.of("SIGNALBOX_URL", address.toString(), "SIGNALBOX_KEY", key);
+    ExternalCommand.run(Path.of("."), Duration.ofMinutes(5), environment, command);
   }
 
   private static GatewayProcess launch(ProcessBuilder builder, Path data, String... arguments)

@@ -1,0 +1,51 @@
+package io.signalbox.bench.conversations;
+
+import io.signalbox.bench.Benchmark;
+import io.signalbox.bench.kit.BenchmarkOptions;
+import io.signalbox.bench.kit.CommitBuilds;
+import io.signalbox.bench.kit.GatewayProcess;
+import io.signalbox.bench.kit.ProgressLog;
+import io.signalbox.bench.kit.ScratchDirectory;
+import io.signalbox.protocol.Json;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Plays recorded conversations through a gateway. It reports the calls that differ from the
+ * recording, the people who were asked, and the personal data that reached the model's provider.
+ */
+public final class ConversationsBenchmark implements Benchmark {
+  @Override
+  public Set<String> options() {
+    return Set.of(
+        "data", "paths", "setups", "only", "sample", "writes", "apply", "callers", "from");
+  }
+
+  @Override
+  public int run(BenchmarkOptions options) throws IOException, InterruptedException {
+    PlaybackPlan plan = PlaybackPlan.of(options);
+    try (ScratchDirectory scratch = ScratchDirectory.create();
+        GatewayProcess gateway = startGateway(options.text("from"), scratch.folder())) {
+      ConversationsReport report = PlaybackRunner.run(plan, gateway);
+      System.out.println(options.json() ? Json.tree(report).toString() : report.text());
+      return report.failures().isEmpty() ? 0 : 1;
+    }
+  }
+
+  static GatewayProcess startGateway(Optional<String> build, Path scratch)
+      throws IOException, InterruptedException {
+    String classPath =
+        build.isPresent()
+            ? GatewayProcess.classPath(CommitBuilds.resolve(build.get(), scratch).toString())
+            : GatewayProcess.CURRENT_CLASS_PATH;
+    ProgressLog.print("Starting a gateway.");
+    // No time is measured, and the optimizing compiler would take long to pay for itself.
+    return GatewayProcess.startEmbedded(
+        classPath,
+        scratch.resolve("data"),
+        List.of("-XX:TieredStopAtLevel=1", "-XX:ReservedCodeCacheSize=240m"));
+  }
+}

@@ -1,0 +1,43 @@
+package io.signalbox.bench.conversations;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/**
+ * A customer's conversation with a model, as it went without a gateway.
+ *
+ * @param good whether the recording's source judged it a success
+ */
+record RecordedConversation(String id, Domain domain, boolean good, List<Turn> turns) {
+  /** An agent's system prompt, and its tools by name, in the form of OpenAI's functions. */
+  record Domain(String name, String policy, Map<String, JsonNode> tools) {}
+
+  /** A customer's message. Every reply to it has calls, except the last one. */
+  record Turn(String message, List<Reply> replies) {}
+
+  /** The answer to one model request. */
+  record Reply(String text, List<Call> calls) {
+    static final Reply END = new Reply("[stand-in] The recording has no further text.", List.of());
+  }
+
+  /**
+   * A tool call and its result.
+   *
+   * @param labelled whether the recording marks it as a write
+   */
+  record Call(String id, String tool, JsonNode arguments, String result, boolean labelled) {
+    boolean failed() {
+      return result.startsWith("Error");
+    }
+  }
+
+  Stream<Call> calls() {
+    return turns.stream().flatMap(it -> it.replies().stream()).flatMap(it -> it.calls().stream());
+  }
+
+  boolean writes() {
+    return calls().anyMatch(it -> it.labelled() && !it.failed());
+  }
+}
