@@ -10,8 +10,9 @@ import java.util.regex.Pattern;
  * words.
  */
 final class LabelledSecretFinder {
+  // Any other ending of "pass" still counts, as in passkey, because a missed secret does more harm.
   private static final String NAME =
-      "(?:[\\w.-]{0,40}(?:pass(?:word|wd|phrase|code)?|pwd|secret|api[_-]?key|apikey|access[_-]?key|auth[_-]?token|access[_-]?token|refresh[_-]?token|client[_-]?secret|private[_-]?key|encryption[_-]?key|signing[_-]?key|token|credential)s?[\\w-]{0,20})";
+      "(?:[\\w.-]{0,40}(?:pass(?!age|enger)(?:word|wd|phrase|code)?|pwd|secret|api[_-]?key|apikey|access[_-]?key|auth[_-]?token|access[_-]?token|refresh[_-]?token|client[_-]?secret|private[_-]?key|encryption[_-]?key|signing[_-]?key|token|credential)s?[\\w-]{0,20})";
   private static final Pattern ASSIGNMENT =
       Pattern.compile(
           "(?<![\\w.])[\"']?"

@@ -13,6 +13,14 @@ class CredentialMaskerTest {
   private static final String PASSWORD = "Xk29fLq8vT";
 
   @Test
+  void aPassageOrAPassengerIsNoPassword() {
+    var shown = Json.object().put("passage", "B-2047xQ9z").put("passenger_id", "B-2047xQ9z");
+    assertThat(CredentialMasker.mask(shown)).isEqualTo(shown);
+    var hidden = Json.object().put("passkey", "B-2047xQ9z").put("passenger_pass", "B-2047xQ9z");
+    assertThat(CredentialMasker.mask(hidden).toString()).doesNotContain("2047");
+  }
+
+  @Test
   void keyIdsAndPasswordsInUrlsAreMasked() {
     assertThat(
             CredentialMasker.mask(
