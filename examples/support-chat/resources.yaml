@@ -1,4 +1,4 @@
-# `run` fills in ${MODEL}, ${PAGE} and ${STAND_INS}, and applies this file.
+# `run` fills in ${MODEL}, ${PAGE} and ${STAND_INS}, applies this file, and installs the template customer-support.
 kind: provider
 name: stand-in
 spec:
@@ -18,7 +18,6 @@ spec:
   risk: read
   parameters: {type: object, required: [customer], properties: {customer: {type: string}}}
   config: {method: post, url: "${STAND_INS}/orders", body: arguments}
-  taint: {results: trusted}
 ---
 kind: tool
 name: refund

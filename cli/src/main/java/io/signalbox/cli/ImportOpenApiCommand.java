@@ -66,6 +66,14 @@ final class ImportOpenApiCommand extends ServerCommand {
       description = "The approvers as role:NAME or user:ID. The default is role:admin.")
   private List<String> approvers = new ArrayList<>();
 
+  @Option(
+      names = "--trusted",
+      split = ",",
+      paramLabel = "OPERATION",
+      description =
+          "The operations to whose results outsiders cannot write, written as for --operations.")
+  private List<String> trusted = new ArrayList<>();
+
   @Option(names = "--dry-run", description = "Show the operations and changes, and store nothing.")
   private boolean dryRun;
 
@@ -94,9 +102,20 @@ final class ImportOpenApiCommand extends ServerCommand {
       printOperations(preview);
       printChanges(preview.path("changes"));
       notes.forEach(it -> printNote(it.label(), it.text()));
+      service
+          .path("tools")
+          .propertyStream()
+          .filter(it -> it.getValue().at("/taint/results").asText().equals("trusted"))
+          .forEach(it -> printNote("trusted", it.getKey()));
       printResult(service, preview, saved);
       if (!dryRun) {
         printExampleCall(client, preview);
+        if (service
+            .path("operations")
+            .valueStream()
+            .anyMatch(it -> !service.path("tools").path(it.asText()).has("taint"))) {
+          TrustDeclarations.printQuestion("these tools");
+        }
       }
     }
     return 0;
@@ -137,6 +156,10 @@ final class ImportOpenApiCommand extends ServerCommand {
         (approvers.isEmpty() ? List.of("role:admin") : approvers)
             .forEach(rule.putArray("approvers")::add);
       }
+    }
+    for (String id :
+        selection.select(trusted, "--trusted", it -> chosen.contains(OpenApiSelection.id(it)))) {
+      TrustDeclarations.declareIn(rules.withObjectProperty(id), true);
     }
     List<JsonNode> all = selection.preview().path("operations").valueStream().toList();
     List<JsonNode> existing = all.stream().filter(it -> it.path("chosen").asBoolean()).toList();

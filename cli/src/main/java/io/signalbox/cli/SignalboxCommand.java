@@ -71,7 +71,7 @@ final class SignalboxCommand {
         .verb("compare", CompareModelsCommand.class);
     group("tools", "Import and call tools, and list the actions that they took.")
         .verbs(CallToolCommand.class, ImportOpenApiCommand.class, ActionsCommand.class)
-        .verbs(LauncherCommands.connector(), LauncherCommands.sandbox());
+        .verbs(TrustToolsCommand.class, LauncherCommands.connector(), LauncherCommands.sandbox());
     noun(AgentsCommand.class, "Manage the versions, drafts, knowledge and jobs of agents.")
         .verbs(DraftsCommand.class, KnowledgeCommand.class, OpenJobCommand.class);
     group("workflows", "Run and test workflows, send events and list schedules.")

@@ -3974,6 +3974,10 @@ paths:
                     type: array
                     description: To install one, add `agents` and `plan.model` to its `taintRule`, and send that to `PUT /v1/taint-rules/{name}`.
                     items: {type: object, properties: {name: {type: string}, description: {type: string}, taintRule: {type: object}}}
+                  agentTemplates:
+                    type: array
+                    description: To install one, limit its `guardrail` and its `taintRule` to an agent, list the agent's tools in the guardrail's `reveal.tools`, and store both. The rule of an external agent also needs `external`.
+                    items: {type: object, properties: {name: {type: string}, description: {type: string}, guardrail: {type: object}, taintRule: {type: object}}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/policies/replay:
     post:
@@ -5708,6 +5712,7 @@ components:
       description: "The taint tracking settings of a tool: how far its results are trusted and what its arguments control. See docs/administration/prompt-injection.md."
       properties:
         results: {enum: [untrusted, trusted], description: Whether the results may determine the target of a side effect. The default is `untrusted`.}
+        trusted: {type: boolean, description: Responses have this flag in place of `results`. A request may have either.}
         trustedFields: {type: array, items: {type: string}, description: Result fields that are trusted even though the rest of the result is not.}
         knownRecipients: {type: array, maxItems: 1000, items: {type: string}, description: "The confirmed recipients of this tool, such as addresses and account numbers. `*@firm.example` confirms a domain, and `tool:NAME` the entries of a directory tool."}
         sensitive: {type: boolean, description: Whether the results are confidential.}
@@ -6350,6 +6355,7 @@ components:
               approval: {$ref: "#/components/schemas/ApprovalPolicy"}
               confirm: {type: boolean, description: "Whether the end user must confirm each call in a chat, before any approval."}
               failsWhen: {type: string, description: "A jq condition on the result, such as `.ok == false`. If it is true, the call has failed without an effect."}
+              taint: {$ref: "#/components/schemas/ToolTaint"}
               action: {$ref: "#/components/schemas/ActionDeclaration"}
     OpenApiServiceDefinition:
       allOf: [{$ref: "#/components/schemas/OpenApiServiceSettings"}]
@@ -6430,6 +6436,7 @@ components:
               hidden: {type: boolean}
               confirm: {type: boolean, description: "Whether the end user must confirm each call in a chat, before any approval."}
               failsWhen: {type: string, description: "A jq condition on the result, such as `.ok == false`. If it is true, the call has failed without an effect."}
+              taint: {$ref: "#/components/schemas/ToolTaint"}
               action: {$ref: "#/components/schemas/ActionDeclaration"}
     McpServer:
       type: object
@@ -6553,6 +6560,7 @@ components:
         approval: {$ref: "#/components/schemas/ApprovalPolicy"}
         config: {type: object}
         confirm: {type: boolean, description: "Whether the end user must confirm each call in a chat, before any approval."}
+        taint: {$ref: "#/components/schemas/ToolTaint"}
         failsWhen: {type: string, description: "A jq condition on the result, such as `.ok == false`. If it is true, the call has failed without an effect."}
         action: {$ref: "#/components/schemas/ActionDeclaration"}
         connector: {type: string, pattern: "^[A-Za-z0-9._-]{1,128}$", description: "The connector that executes the calls inside a private network. If omitted, the gateway executes them."}
@@ -7909,7 +7917,7 @@ components:
         summary: {type: string}
         state: {enum: [open, watching, muted, resolved], description: A problem is `watching` while it is too rare for a notice.}
         kind: {enum: [failure, denial, limit, fallback, stuck, latency, cost]}
-        code: {type: string, description: "The error code, or the kind if there is no error."}
+        code: {type: string, description: "The error code, or the kind if there is no error. Taint holds that people approve have `taint_hold`, and the `summary` says how to end them."}
         rule: {type: string}
         team: {type: string}
         subject: {type: object, required: [kind, name], properties: {kind: {enum: [agent, workflow, crew, key, team]}, name: {type: string}}}

@@ -26,7 +26,7 @@ public final class PolicyTemplatesCommand extends ServerCommand {
   @Override
   protected int execute(GatewayClient client) throws CliException {
     if (isJsonOutput()) {
-      // Programs expect every item to be a policy, so the taint templates keep their own list.
+      // Programs expect every item to be a policy, so the other templates keep their own lists.
       printJson(client.get(PATH));
       return 0;
     }
@@ -38,12 +38,13 @@ public final class PolicyTemplatesCommand extends ServerCommand {
     List<JsonNode> templates = new ArrayList<>();
     lists.path("items").forEach(templates::add);
     lists.path("taintTemplates").forEach(templates::add);
+    lists.path("agentTemplates").forEach(templates::add);
     return templates;
   }
 
   @CommandLine.Command(
       name = "install",
-      description = "Create a policy or a taint rule from a template.")
+      description = "Create the policy, taint rule or guardrail of a template.")
   static final class InstallTemplateCommand extends ServerCommand {
     @Parameters(paramLabel = "NAME", description = "The template, such as coding-agents.")
     private String name = "";
@@ -57,7 +58,7 @@ public final class PolicyTemplatesCommand extends ServerCommand {
     @Option(
         names = "--agent",
         paramLabel = "AGENT",
-        description = "For employee-assistant, the agent. Repeat it for several.")
+        description = "The hosted agent to set up. Repeat it for several.")
     private List<String> agents = new ArrayList<>();
 
     @Option(
@@ -70,8 +71,16 @@ public final class PolicyTemplatesCommand extends ServerCommand {
     @Option(names = "--shadow", description = "Only record what the policy would decide.")
     private boolean shadow;
 
-    @Option(names = "--force", description = "Replace a policy of the same name.")
+    @Option(names = "--force", description = "Replace a resource of the same name.")
     private boolean force;
+
+    @Option(
+        names = "--name",
+        paramLabel = "NAME",
+        description = "The name of the new resources. The default is the template's.")
+    private Optional<String> resourceName = Optional.empty();
+
+    @CommandLine.Mixin private AgentTemplateOptions agentOptions = new AgentTemplateOptions();
 
     @Override
     protected int execute(GatewayClient client) throws CliException {
@@ -81,25 +90,73 @@ public final class PolicyTemplatesCommand extends ServerCommand {
           found.orElseThrow(
               () ->
                   CliException.local(missing, "`signalbox resources templates` shows the names."));
+      if (template.has("guardrail")) {
+        return installForAgent(template, client);
+      }
+      if (!agentOptions.isEmpty()) {
+        throw wrongOptions("Leave out the options for customer-support.");
+      }
       boolean isTaintRule = template.has("taintRule");
       if (isTaintRule ? agents.isEmpty() || shadow : !agents.isEmpty() || !model.isEmpty()) {
-        throw CliException.local(
-            "These options do not fit the template '" + name + "'.",
+        throw wrongOptions(
             isTaintRule
                 ? "It needs --agent NAME, and has no --shadow."
                 : "Leave out --agent and --model.");
       }
       String kind = isTaintRule ? "taint rule" : "policy";
-      String path = isTaintRule ? "/v1/taint-rules" : "/v1/policies";
-      if (!force && client.getAll(path).stream().anyMatch(this::hasName)) {
-        throw CliException.local(
-            "The " + kind + " '" + name + "' already exists.",
-            "Add --force to replace it. Its earlier versions are kept.");
-      }
-      JsonNode definition = isTaintRule ? taintRule(template, client) : policy(template);
-      JsonNode stored = client.put(path + "/" + CliPathEncoder.encode(name), definition);
+      String path = requireFreePath(client, kind, isTaintRule ? "/v1/taint-rules" : "/v1/policies");
+      JsonNode stored =
+          client.put(path, isTaintRule ? taintRule(template, client) : policy(template));
       return showSaved(
-          stored, "Installed the " + kind + " ", name, shadow ? " in shadow mode." : ".");
+          stored,
+          "Installed the " + kind + " ",
+          resourceName.orElse(name),
+          shadow ? " in shadow mode." : ".");
+    }
+
+    /** Trust is stored last, so an installation that fails halfway has only added protection. */
+    private int installForAgent(JsonNode template, GatewayClient client) throws CliException {
+      if (shadow || !model.isEmpty()) {
+        throw wrongOptions("Leave out --shadow and --model.");
+      }
+      AgentTemplateOptions.Resources resources = agentOptions.fill(template, agents, client);
+      approvers.forEach(resources.taintRule().putArray("approvers")::add);
+      String rulePath = requireFreePath(client, "taint rule", "/v1/taint-rules");
+      String guardrailPath = requireFreePath(client, "guardrail", "/v1/guardrails");
+      ObjectNode stored = CliJson.object();
+      stored.set("taintRule", client.put(rulePath, resources.taintRule()));
+      stored.set("guardrail", client.put(guardrailPath, resources.guardrail()));
+      resources.declarations().save();
+      agentOptions.trusted().forEach(stored.putArray("trusted")::add);
+      return show(stored, () -> printInstalled(stored));
+    }
+
+    private void printInstalled(JsonNode stored) {
+      out.println("Installed the guardrail and the taint rule ", resourceName.orElse(name), ".");
+      if (stored.path("trusted").isEmpty()) {
+        out.println(
+            "No tool was declared trusted. If outsiders cannot write to a tool's results, declare it with `signalbox tools trust`.");
+      } else {
+        out.printFields(stored, "The results of these tools are now trusted: {trusted:list}.");
+      }
+      stored.forEach(ServerCommand::printWarnings);
+    }
+
+    private String requireFreePath(GatewayClient client, String kind, String collection)
+        throws CliException {
+      String wanted = resourceName.orElse(name);
+      if (!force
+          && client.getAll(collection).stream()
+              .anyMatch(it -> it.path("name").asText().equals(wanted))) {
+        throw CliException.local(
+            "The " + kind + " '" + wanted + "' already exists.",
+            "Add --force to replace it. Its earlier versions are kept. To keep both, add --name.");
+      }
+      return collection + "/" + CliPathEncoder.encode(wanted);
+    }
+
+    private CliException wrongOptions(String remedy) {
+      return CliException.local("These options do not fit the template '" + name + "'.", remedy);
     }
 
     private boolean hasName(JsonNode item) {

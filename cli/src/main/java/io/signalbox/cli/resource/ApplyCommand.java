@@ -6,6 +6,7 @@ import io.signalbox.cli.AnsiStyle;
 import io.signalbox.cli.CliException;
 import io.signalbox.cli.CliJson;
 import io.signalbox.cli.GatewayClient;
+import io.signalbox.cli.TrustDeclarations;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -83,6 +84,9 @@ public final class ApplyCommand extends ResourceFilesCommand {
       printJson(json);
     } else {
       connections.forEach(it -> it.print(out));
+      outcome.done().stream()
+          .filter(it -> !dryRun && it.importsUndeclaredTools())
+          .forEach(it -> TrustDeclarations.printQuestion(it.id().toString()));
       printSummary(plan, outcome, kept);
     }
     if (outcome.failure().isPresent()) {

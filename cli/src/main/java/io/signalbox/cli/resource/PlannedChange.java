@@ -34,6 +34,13 @@ public record PlannedChange(JsonNode json) {
     return id().kind().equals("team") || json.at("/before/ownership").has("team");
   }
 
+  /** Returns whether it creates a source of tools and declares the trust of none of them. */
+  boolean importsUndeclaredTools() {
+    return is("create")
+        && List.of("mcp-server", "openapi-service").contains(id().kind())
+        && json.at("/after/tools").valueStream().noneMatch(it -> it.has("taint"));
+  }
+
   /** Returns the problem document of a refused change, or a missing node. */
   public JsonNode problem() {
     return json.path("problem");

@@ -265,6 +265,7 @@ record OpenApiImport(
         .withApproval(rule.approval())
         .withConfirm(rule.confirm())
         .withAction(rule.action())
+        .withTaint(rule.taint())
         .withFailsWhen(rule.failsWhen());
   }
 

@@ -12,6 +12,7 @@ import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.core.ResourceNames;
 import io.signalbox.http.core.Urgency;
 import io.signalbox.http.rest.agent.ApprovalPolicyParser;
+import io.signalbox.http.rest.agent.ToolTaintParser;
 import io.signalbox.http.rest.agent.UserAuthenticationCheck;
 import io.signalbox.http.rest.connection.SecretUseCheck;
 import io.signalbox.http.rest.resource.ResourceAccess;
@@ -97,6 +98,9 @@ public record OpenApiServiceKind(OpenApiDocumentImporter importer, SecretUseChec
         spec.service().tools().values().stream().flatMap(it -> it.action().stream()));
     if (spec.service().tools().values().stream().anyMatch(it -> it.failsWhen().isPresent())) {
       context.formatLevel().require(9, "The field failsWhen");
+    }
+    if (spec.service().tools().values().stream().anyMatch(it -> it.taint().isPresent())) {
+      context.formatLevel().require(10, "The field taint of an imported tool");
     }
     secrets.require(context.call(), spec.service().secret().stream().toList());
     secrets.require(context.call(), spec.service().access().secrets());
@@ -258,6 +262,7 @@ public record OpenApiServiceKind(OpenApiDocumentImporter importer, SecretUseChec
         ApprovalPolicyParser.parse(fields, approvers),
         fields.flag("confirm", false),
         ActionDeclaration.parse(fields),
-        Expressions.parseField(fields, "failsWhen"));
+        Expressions.parseField(fields, "failsWhen"),
+        ToolTaintParser.parse(fields));
   }
 }

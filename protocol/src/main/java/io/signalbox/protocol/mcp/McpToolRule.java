@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import io.signalbox.protocol.tool.ActionDeclaration;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
 import io.signalbox.protocol.tool.ToolRisk;
+import io.signalbox.protocol.tool.ToolTaint;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -22,7 +23,8 @@ public record McpToolRule(
     boolean hidden,
     @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean confirm,
     Optional<ActionDeclaration> action,
-    Optional<String> failsWhen) {
+    Optional<String> failsWhen,
+    Optional<ToolTaint> taint) {
   /** No overrides. */
   public static final McpToolRule NONE =
       new McpToolRule(
@@ -32,6 +34,7 @@ public record McpToolRule(
           List.of(),
           false,
           false,
+          Optional.empty(),
           Optional.empty(),
           Optional.empty());
 

@@ -5,6 +5,7 @@ import io.signalbox.protocol.approval.ApprovalPolicy;
 import io.signalbox.protocol.tool.ActionDeclaration;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
 import io.signalbox.protocol.tool.ToolRisk;
+import io.signalbox.protocol.tool.ToolTaint;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -25,7 +26,8 @@ public record OpenApiToolRule(
     Optional<ApprovalPolicy> approval,
     @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean confirm,
     Optional<ActionDeclaration> action,
-    Optional<String> failsWhen) {
+    Optional<String> failsWhen,
+    Optional<ToolTaint> taint) {
   /** No overrides. */
   public static final OpenApiToolRule NONE =
       new OpenApiToolRule(
@@ -37,6 +39,7 @@ public record OpenApiToolRule(
           List.of(),
           Optional.empty(),
           false,
+          Optional.empty(),
           Optional.empty(),
           Optional.empty());
 

@@ -465,6 +465,7 @@ final class McpServerRepository {
               config)
           .withConfirm(rule.confirm())
           .withAction(rule.action())
+          .withTaint(rule.taint())
           .withFailsWhen(rule.failsWhen())
           .withWaitWhileDown(server.waitWhileDown());
     }

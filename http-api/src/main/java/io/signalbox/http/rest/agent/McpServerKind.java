@@ -86,6 +86,9 @@ public record McpServerKind(SecretUseCheck secrets) implements ResourceKind<McpS
     if (server.tools().values().stream().anyMatch(it -> it.failsWhen().isPresent())) {
       context.formatLevel().require(9, "The field failsWhen");
     }
+    if (server.tools().values().stream().anyMatch(it -> it.taint().isPresent())) {
+      context.formatLevel().require(10, "The field taint of an imported tool");
+    }
     server.waitWhileDown().ifPresent(_ -> context.formatLevel().require(9, "waitWhileDown"));
     if (server.reach() instanceof McpTransportConfig.Http http && http.tls().isPresent()) {
       context.formatLevel().require(9, "The field tls");
@@ -194,7 +197,8 @@ public record McpServerKind(SecretUseCheck secrets) implements ResourceKind<McpS
         isHidden(fields),
         fields.flag("confirm", false),
         ActionDeclaration.parse(fields),
-        Expressions.parseField(fields, "failsWhen"));
+        Expressions.parseField(fields, "failsWhen"),
+        ToolTaintParser.parse(fields));
   }
 
   /** Text such as {@code yes} is refused, because reading it as false would offer the tool. */

@@ -40,7 +40,8 @@ import java.util.stream.Stream;
  */
 public record PolicyRoutes(ModuleClients modules, InstantSource clock) {
   private static final Duration DEFAULT_REPLAY_PERIOD = Duration.ofDays(7);
-  private static final List<String> TEMPLATE_NAMES = List.of("coding-agents", "employee-assistant");
+  private static final List<String> TEMPLATE_NAMES =
+      List.of("coding-agents", "employee-assistant", "customer-support");
 
   /** The response that lists the starter policies, each of which is a YAML resource. */
   private static final JsonNode TEMPLATES = loadTemplates();
@@ -168,8 +169,11 @@ public record PolicyRoutes(ModuleClients modules, InstantSource clock) {
     for (String name : TEMPLATE_NAMES) {
       try (InputStream in = Json.class.getResourceAsStream("/policy-templates/" + name + ".yaml")) {
         ObjectNode template = (ObjectNode) new YAMLMapper().readTree(in);
-        // Clients install every item as a policy, so taint rules have a list of their own.
-        String field = template.has("taintRule") ? "taintTemplates" : "items";
+        // Clients install all items of a list alike, so each form has a list of its own.
+        String field =
+            template.has("guardrail")
+                ? "agentTemplates"
+                : template.has("taintRule") ? "taintTemplates" : "items";
         list.withArrayProperty(field).addObject().put("name", name).setAll(template);
       } catch (IOException e) {
         throw new UncheckedIOException(e);
