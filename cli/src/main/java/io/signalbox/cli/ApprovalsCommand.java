@@ -115,6 +115,11 @@ final class ApprovalsCommand extends PageCommand {
       LocalCallLines.arguments(approval.path("arguments")).forEach(out::println);
     }
     LocalCallLines.passages(approval.path("details")).forEach(out::println);
+    if (approval.hasNonNull("tool")) {
+      approval.at("/details/reasons").findValues("advice").stream()
+          .findFirst()
+          .ifPresent(it -> printField("advice", it.path("text").asText()));
+    }
     if (!approval.path("relatedActions").isEmpty()) {
       out.println("Related actions:");
       ActionsCommand.table(approval.path("relatedActions")).print(out);

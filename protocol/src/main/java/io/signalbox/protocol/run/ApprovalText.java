@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.approval.ApprovalPreview;
 import io.signalbox.protocol.approval.UserRequest;
+import io.signalbox.protocol.policy.TaintAdvice;
 import java.io.UncheckedIOException;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -79,13 +80,17 @@ public final class ApprovalText {
         .map(it -> new ApprovalPreview(it, "The call is not made.", Optional.empty()));
   }
 
-  /** Returns the reason of each rule that holds a call, by the rule's name. */
+  /** Returns the reason of each rule that holds a call, by the rule's name, and any advice. */
   public static Map<String, String> reasons(ApprovalView approval) {
     Map<String, String> reasons = new LinkedHashMap<>();
     approval
         .tool()
         .flatMap(_ -> approval.termsOrDefault().why())
         .ifPresent(it -> it.forEachEntry((rule, why) -> reasons.put(rule, why.asText())));
+    approval
+        .tool()
+        .flatMap(_ -> TaintAdvice.read(approval.details()))
+        .ifPresent(it -> reasons.put("To be asked less often", it.text()));
     return reasons;
   }
 

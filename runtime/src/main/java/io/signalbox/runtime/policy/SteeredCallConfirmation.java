@@ -108,7 +108,7 @@ public record SteeredCallConfirmation(
 
   /** An earlier answer confirms a value, but neither a further call nor a departure from a plan. */
   private List<SteeredValue> findUnconfirmed(RequireApproval approval) {
-    if (approval.detail().isEmpty()) {
+    if (approval.detail().filter(it -> it.has("steered")).isEmpty()) {
       return List.of(describeCall(approval.reason()));
     }
     boolean followsPlans =

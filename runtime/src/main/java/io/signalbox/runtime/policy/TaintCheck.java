@@ -8,6 +8,7 @@ import io.signalbox.analysis.taint.TaintPolicy.EffectivePolicy;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.local.TaintEvidence;
 import io.signalbox.protocol.policy.PlanReport;
+import io.signalbox.protocol.policy.TaintAdvice;
 import io.signalbox.protocol.tool.InternalTools;
 import io.signalbox.protocol.tool.ToolDefinition;
 import java.util.ArrayList;
@@ -48,7 +49,7 @@ final class TaintCheck implements PolicyCheck {
     if (terms.isCautious()) {
       evidence = requirePlan(evidence);
     }
-    PolicyCheckResult result = decide(terms, evidence);
+    PolicyCheckResult result = decide(request, terms, evidence);
     List<PolicyCheckResult> all = new ArrayList<>();
     for (PlanReport plan : evidence.plans()) {
       String prefix = "judged the call without a plan, because ";
@@ -77,20 +78,22 @@ final class TaintCheck implements PolicyCheck {
         it.plans());
   }
 
-  private static PolicyCheckResult decide(EffectivePolicy terms, TaintEvidence evidence) {
+  private static PolicyCheckResult decide(
+      PolicyRequest request, EffectivePolicy terms, TaintEvidence evidence) {
     if (evidence.steered().isEmpty()) {
-      return checkRuleOfTwo(terms, evidence);
+      return checkRuleOfTwo(request, terms, evidence);
     }
     String reason =
         evidence.steered().stream().map(TaintCheck::describe).collect(Collectors.joining("; "));
     var approval =
         new PolicyCheckResult.RequireApproval(
-            RULE, terms.approvers(), reason, Optional.of(detail(evidence, terms)));
+            RULE, terms.approvers(), reason, Optional.of(detail(request, evidence, terms)));
     return switch (terms.onSteered()) {
       case ASK -> approval;
       // The sender's answer does not stand in for the rule of two, as an approval does.
       case CONFIRM ->
-          new PolicyCheckResult.Multiple(List.of(approval, checkRuleOfTwo(terms, evidence)));
+          new PolicyCheckResult.Multiple(
+              List.of(approval, checkRuleOfTwo(request, terms, evidence)));
       case BLOCK -> new PolicyCheckResult.Refuse(RULE, reason);
       case ALLOW, IGNORE -> new PolicyCheckResult.Note(RULE, reason);
     };
@@ -120,7 +123,8 @@ final class TaintCheck implements PolicyCheck {
    * Without approval, a call may combine at most two of untrusted input, sensitive data and an
    * external effect.
    */
-  private static PolicyCheckResult checkRuleOfTwo(EffectivePolicy terms, TaintEvidence evidence) {
+  private static PolicyCheckResult checkRuleOfTwo(
+      PolicyRequest request, EffectivePolicy terms, TaintEvidence evidence) {
     if (!evidence.outbound() || evidence.untrusted().isEmpty() || evidence.sensitive().isEmpty()) {
       return PolicyCheckResult.NONE;
     }
@@ -129,7 +133,11 @@ final class TaintCheck implements PolicyCheck {
             .formatted(String.join(", ", evidence.sensitive()));
     return switch (terms.ruleOfTwo()) {
       case ASK, CONFIRM ->
-          new PolicyCheckResult.RequireApproval(RULE_OF_TWO, terms.approvers(), reason);
+          new PolicyCheckResult.RequireApproval(
+              RULE_OF_TWO,
+              terms.approvers(),
+              reason,
+              Optional.of(advice(request, evidence, RULE_OF_TWO)));
       case BLOCK -> new PolicyCheckResult.Refuse(RULE_OF_TWO, reason);
       case ALLOW, IGNORE -> new PolicyCheckResult.Note(RULE_OF_TWO, reason);
     };
@@ -140,8 +148,14 @@ final class TaintCheck implements PolicyCheck {
     return "%s: %s (%s)".formatted(subject, it.why(), String.join(", ", it.sources()));
   }
 
-  private static JsonNode detail(TaintEvidence evidence, EffectivePolicy terms) {
-    ObjectNode detail = Json.object();
+  private static ObjectNode advice(PolicyRequest request, TaintEvidence evidence, String rule) {
+    return Json.object()
+        .set(TaintAdvice.FIELD, Json.tree(new TaintAdvisor(request, evidence).advise(rule)));
+  }
+
+  private static JsonNode detail(
+      PolicyRequest request, TaintEvidence evidence, EffectivePolicy terms) {
+    ObjectNode detail = advice(request, evidence, RULE);
     detail.set("steered", Json.tree(evidence.steered()));
     if (!evidence.plans().isEmpty()) {
       detail.set("plans", Json.tree(evidence.plans()));

@@ -9,7 +9,9 @@ import io.signalbox.protocol.WorkflowRef;
 import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.definition.CallKind;
+import io.signalbox.protocol.policy.TaintAdvice;
 import io.signalbox.protocol.quota.EvaluationRuns;
+import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.tool.InternalTools;
@@ -174,6 +176,15 @@ public record CallSample(
           case RunEvent.RunErased _ -> unnamed.end(at, Optional.empty(), false);
           default -> null;
         });
+  }
+
+  /** Asks for a check of a run in which people have approved a taint hold. */
+  static Optional<CallSample> ofDecision(
+      RunEvent event, Instant at, Map<String, ApprovalView> approvals) {
+    return Optional.ofNullable(
+            event instanceof RunEvent.ApprovalDecided it ? approvals.get(it.approvalId()) : null)
+        .filter(it -> it.status().equals("approved") && TaintAdvice.isTaintHold(it.terms()))
+        .map(_ -> new Start("", Optional.empty(), at).end(at, Optional.empty(), true));
   }
 
   private static Start toolCall(SessionId session, String tool, Instant at) {

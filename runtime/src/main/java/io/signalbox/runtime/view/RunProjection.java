@@ -54,6 +54,7 @@ public record RunProjection(
       if (notCopied) {
         tasks.sample(event, batch.at(), before).ifPresent(sampled::add);
         ApprovalProjection.apply(event, run, batch.at(), updatedApprovals);
+        CallSample.ofDecision(event, batch.at(), updatedApprovals).ifPresent(sampled::add);
       }
       before = before.apply(event);
     }

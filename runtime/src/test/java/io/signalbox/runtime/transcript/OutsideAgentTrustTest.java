@@ -11,6 +11,7 @@ import io.signalbox.protocol.job.ModelToolCall;
 import io.signalbox.protocol.llm.ModelApi;
 import io.signalbox.protocol.local.LocalToolCall;
 import io.signalbox.protocol.local.TaintEvidence;
+import io.signalbox.protocol.policy.TaintAdvice;
 import io.signalbox.protocol.policy.TaintRule;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.protocol.transcript.TranscriptAnalyzer.JobFacts;
@@ -194,6 +195,35 @@ class OutsideAgentTrustTest {
     assertAllowed(poisoned());
   }
 
+  private static TaintAdvice adviceOf(PolicyDecision decision) {
+    var approvals = ((PolicyDecision.Held) decision).approvals();
+    return TaintAdvice.read(Json.object().set("reasons", PolicyDecision.reasons(approvals)))
+        .orElseThrow();
+  }
+
+  @Test
+  void theAdviceNamesEveryUndeclaredToolThatWasRead() {
+    assertThat(
+            adviceOf(decide(poisoned().called("get_time", Json.object(), Json.tree("Noon"))))
+                .text())
+        .contains("`signalbox tools trust --local get_time read_inbox`", "ends such holds");
+  }
+
+  @Test
+  void theAdviceHasNoNameThatAShellOrTheCommandWouldInterpret() {
+    for (String name :
+        List.of("a; reboot", "$(id)", "--revoke", "@file", "*", "x (call 1) y", "x".repeat(500))) {
+      assertThat(adviceOf(decide(poisoned().called(name, Json.object(), Json.tree("Noon")))).text())
+          .contains("`signalbox tools trust --local read_inbox`", "can still cause a hold");
+    }
+  }
+
+  @Test
+  void theAdviceSaysIfNoTrustWouldHelp() {
+    assertThat(adviceOf(agent.decideOnArrival(SEND, TaintEvidence.UNKNOWN)).text())
+        .contains("would not end this hold", "onSteered");
+  }
+
   @Test
   void aRuleForLocalToolsMatchesNoGatewayToolEvenOnEarlierNodes() {
     assertThat(rule("{localTools: [Bash], onSteered: allow}").tools())
@@ -208,6 +238,7 @@ class OutsideAgentTrustTest {
         afterReading(ModelApi.CHAT, "Lunch?").assistant("Done.").user(ORDER);
     rules(payroll, "{external: true}");
     assertThat(decide(transcript).rule()).isEqualTo("rule-of-two");
+    assertThat(adviceOf(decide(transcript)).localTools()).containsExactly("read_inbox");
     rules(payroll);
     assertAllowed(transcript);
   }

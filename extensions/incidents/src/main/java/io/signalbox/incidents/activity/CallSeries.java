@@ -20,7 +20,7 @@ public record CallSeries(String tenant, String team, String subject, String targ
    * A sampled call that succeeded.
    *
    * @param weight the number of calls for which it stands
-   * @param troubles the kinds of problem that affected its run
+   * @param troubles the kinds of problem that affected its run, apart from approved taint holds
    * @param isUnchecked whether its run may have further trouble
    */
   public record Success(
@@ -89,7 +89,7 @@ public record CallSeries(String tenant, String team, String subject, String targ
       select s.*, t.target, t.successes / cast(count(*) over (partition by place) as float) as weight,
         exists (select from problem_check c where (c.tenant, c.run) = (w.tenant, s.run) offset 0) as is_unchecked,
         array(select p.kind from problem_occurrence o join problem p on p.id = o.problem
-          where (o.run, o.tenant) = (s.run, w.tenant)) as kinds
+          where (o.run, o.tenant) = (s.run, w.tenant) and p.code <> 'taint_hold') as kinds
       from wanted w, total t cross join lateral (
         select * from jsonb_to_recordset(t.samples) as s (run text, at timestamptz, millis bigint, cost bigint)
         where run is not null limit case when place <= 100 then 30 else 1 end) s

@@ -61,7 +61,7 @@ public record DiagnosisQuery(Connection connection, ContentKeyStore keys) {
       """
       select p.id, p.kind, p.target, case when p.openings > 0 and o.at >= cast(p.evidence #>> '{onset,since}' as timestamptz)
         then p.evidence -> 'suspects' end as suspects
-      from problem_occurrence o join problem p on p.id = o.problem where o.tenant = ? and o.run = ?
+      from problem_occurrence o join problem p on p.id = o.problem where o.tenant = ? and o.run = ? and p.code <> 'taint_hold'
       order by p.openings = 0, p.kind in ('fallback', 'latency', 'cost'), o.at desc
       """;
 
@@ -86,7 +86,7 @@ public record DiagnosisQuery(Connection connection, ContentKeyStore keys) {
         : diagnoseJournal(run, visibility, now);
   }
 
-  /** Returns the run's unrecovered trouble. */
+  /** Returns the run's unrecovered trouble, and its approved taint holds. */
   public List<Trouble> findTroubles(RunFacts facts) throws SQLException {
     // An outage fails thousands of plain model calls, which the call log alone explains.
     boolean isPlain =
@@ -98,7 +98,8 @@ public record DiagnosisQuery(Connection connection, ContentKeyStore keys) {
                             .flatMap(ErrorCode::parse)
                             .map(code -> ProblemKind.of(code) == ProblemKind.FAILURE)
                             .orElse(!facts.isAudited()));
-    return new TroubleFinder(facts, isPlain ? new DiagnosisHistory() : load(facts.run())).find();
+    var finder = new TroubleFinder(facts, isPlain ? new DiagnosisHistory() : load(facts.run()));
+    return Stream.concat(finder.find().stream(), finder.findApprovedHolds().stream()).toList();
   }
 
   /** Reads a run's history, which is empty if the run is unknown. */

@@ -25,6 +25,10 @@ public record Trouble(
     List<String> used) {
   /** The kind of trouble, with its error code and the refusing rule. */
   public record Reason(ProblemKind kind, String code, Optional<String> rule) {
+    /** A call waited because of taint tracking, and people approved it unchanged. */
+    public static final Reason TAINT_HOLD =
+        new Reason(ProblemKind.STUCK, "taint_hold", Optional.empty());
+
     /** Returns a reason that is no error. */
     public static Reason of(ProblemKind kind) {
       return new Reason(kind, kind.text(), Optional.empty());

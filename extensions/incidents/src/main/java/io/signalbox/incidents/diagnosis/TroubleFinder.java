@@ -7,6 +7,7 @@ import io.signalbox.incidents.diagnosis.Trouble.Reason;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.definition.CallKind;
+import io.signalbox.protocol.policy.TaintAdvice;
 import io.signalbox.protocol.quota.LimitExceeded;
 import io.signalbox.protocol.run.CallState;
 import io.signalbox.protocol.run.CallTimeline;
@@ -24,6 +25,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Lists the unrecovered trouble of one run. It leaves out mere consequences, such as the failure of
@@ -60,6 +62,40 @@ record TroubleFinder(RunFacts facts, DiagnosisHistory history) {
     history.executions().forEach(it -> findStuck(it).ifPresent(calls::add));
     findFault(failed).ifPresent(calls::add);
     facts.models().forEach(it -> findInCallLog(it).ifPresent(calls::add));
+    return merge(calls);
+  }
+
+  /**
+   * Lists the taint holds that people approved unchanged. Each uses the tools that its advice
+   * names.
+   */
+  List<Trouble> findApprovedHolds() {
+    return merge(
+        history.executions().stream().flatMap(it -> findApprovedHold(it).stream()).toList());
+  }
+
+  private Optional<Trouble> findApprovedHold(TaskRecord task) {
+    return task.call
+        .filter(it -> it.hasApproval("approved") && it.approval().orElseThrow().edited().isEmpty())
+        .flatMap(it -> it.first(RunEvent.ApprovalRequested.class))
+        .filter(it -> TaintAdvice.isTaintHold(it.terms()))
+        .flatMap(
+            asked ->
+                task.last(RunEvent.ApprovalDecided.class).map(it -> hold(task, asked, it.at())));
+  }
+
+  private Trouble hold(TaskRecord task, RunEvent.ApprovalRequested asked, Instant at) {
+    List<String> used = new ArrayList<>();
+    TaintAdvice.read(asked.details())
+        .ifPresent(
+            advice -> {
+              advice.tools().forEach(it -> used.add("tool:" + it));
+              advice.localTools().forEach(it -> used.add("local-tool:" + it));
+            });
+    return new Trouble(facts.run().id(), seriesOf(task), Reason.TAINT_HOLD, at, task.task, 1, used);
+  }
+
+  private static List<Trouble> merge(List<Trouble> calls) {
     Map<List<?>, Trouble> distinct = new LinkedHashMap<>();
     calls.forEach(
         it -> distinct.merge(List.of(it.series(), it.reason()), it, TroubleFinder::countAgain));
@@ -68,7 +104,8 @@ record TroubleFinder(RunFacts facts, DiagnosisHistory history) {
 
   private static Trouble countAgain(Trouble it, Trouble other) {
     var calls = it.calls() + other.calls();
-    return new Trouble(it.run(), it.series(), it.reason(), it.at(), it.task(), calls, it.used());
+    var used = Stream.concat(it.used().stream(), other.used().stream()).distinct().toList();
+    return new Trouble(it.run(), it.series(), it.reason(), it.at(), it.task(), calls, used);
   }
 
   /** A child run has its own trouble, and an agent may fail because one of its calls did. */
@@ -162,15 +199,17 @@ record TroubleFinder(RunFacts facts, DiagnosisHistory history) {
   }
 
   private Trouble trouble(TaskRecord task, Reason reason, Instant at) {
+    return trouble(seriesOf(task), reason, at, task.task);
+  }
+
+  private CallSeries seriesOf(TaskRecord task) {
     CallTimeline.Call call = task.call.orElseThrow();
     CallKind kind = call.request().event().kind();
-    CallSeries series =
-        kind == CallKind.AGENT
-            ? facts.seriesOf(task.name(), findFailedModel(task).map(ModelUse::target).orElse(""))
-            : facts.seriesOf(
-                call.session().map(SessionId::agent).orElse(""),
-                CallSample.targetOf(kind, task.name(), task.task));
-    return trouble(series, reason, at, task.task);
+    return kind == CallKind.AGENT
+        ? facts.seriesOf(task.name(), findFailedModel(task).map(ModelUse::target).orElse(""))
+        : facts.seriesOf(
+            call.session().map(SessionId::agent).orElse(""),
+            CallSample.targetOf(kind, task.name(), task.task));
   }
 
   private Trouble trouble(CallSeries series, Reason reason, Instant at, String task) {

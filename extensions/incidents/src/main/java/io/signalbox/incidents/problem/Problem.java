@@ -9,6 +9,7 @@ import io.signalbox.incidents.activity.ProblemKind;
 import io.signalbox.incidents.activity.SuspectFinder;
 import io.signalbox.incidents.diagnosis.Trouble;
 import io.signalbox.protocol.LowerCaseEnum;
+import io.signalbox.protocol.policy.TaintAdvice;
 import io.signalbox.protocol.reference.ResourceId;
 import io.signalbox.runtime.storage.Sql;
 import java.math.BigDecimal;
@@ -111,7 +112,10 @@ public record Problem(
           case DENIAL -> "is denied (" + cause + ")";
           case LIMIT -> "reaches a limit (" + cause + ")";
           case FALLBACK -> "falls back to another model";
-          case STUCK -> "is stuck with " + cause;
+          case STUCK ->
+              reason.equals(Trouble.Reason.TAINT_HOLD)
+                  ? "waits for staff because of untrusted content"
+                  : "is stuck with " + cause;
           case LATENCY -> "has become slow";
           case COST -> "costs more for each call";
         };
@@ -121,6 +125,10 @@ public record Problem(
   @JsonProperty
   String summary() {
     Onset onset = evidence.onset();
+    if (reason.equals(Trouble.Reason.TAINT_HOLD)) {
+      String counted = "Held calls that people approved at its start: " + onset.affected() + ".";
+      return state == State.WATCHING ? counted : counted + " " + adviseOnHolds();
+    }
     String extent =
         onset
             .levels()
@@ -135,6 +143,20 @@ public record Problem(
     return suspects.isEmpty()
         ? extent + " Nothing changed in the gateway for these runs."
         : extent + " It began after " + String.join(" and ", suspects) + ".";
+  }
+
+  private String adviseOnHolds() {
+    return evidence.used().isEmpty()
+        ? "Each approval says what would end its hold."
+        : TaintAdvice.toTrust(usedNames("tool"), usedNames("local-tool")).text();
+  }
+
+  private List<String> usedNames(String kind) {
+    return evidence.used().stream()
+        .map(Problem::parseId)
+        .filter(it -> it.kind().equals(kind))
+        .map(ResourceId::name)
+        .toList();
   }
 
   private String format(long level) {

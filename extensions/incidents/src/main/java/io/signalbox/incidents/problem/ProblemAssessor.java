@@ -155,8 +155,7 @@ record ProblemAssessor(Connection connection, Instant now) {
       ProblemTable.update(connection, problem, explain(problem, onset), exceedsNoise);
     }
     if (exceedsNoise) {
-      Sql.update(connection, "update problem set confirmed_at = now() where id = ?", problem.id());
-      ProblemTable.announce(connection, problem.id());
+      ProblemTable.confirm(connection, problem.id());
     }
   }
 

@@ -171,7 +171,11 @@ public record ProblemMonitor(Database database, ContentKeyStore keys) {
     ProblemAssessor assessor = new ProblemAssessor(connection, NodeClock.now());
     if (!runs.isEmpty()) {
       for (var problem : ProblemTable.record(connection, examine(connection, runs), runs)) {
-        assessor.assessFailures(problem);
+        if (problem.code().equals(Trouble.Reason.TAINT_HOLD.code())) {
+          new TaintHoldAssessor(connection, NodeClock.now()).assess(problem);
+        } else {
+          assessor.assessFailures(problem);
+        }
       }
     }
     for (var problem : RefusedRequestTable.record(connection)) {

@@ -150,8 +150,9 @@ public final class ProblemTable {
     return Sql.query(connection, RECORD, Candidate::read, json.toString(), tenants, ids);
   }
 
-  /** Queues the notices of an open problem, unless its team has been told. */
-  static void announce(Connection connection, String id) throws SQLException {
+  /** Notes that a problem still exceeds the noise, and tells its team once that it is open. */
+  static void confirm(Connection connection, String id) throws SQLException {
+    Sql.update(connection, "update problem set confirmed_at = now() where id = ?", id);
     for (Problem it : Sql.query(connection, TAKE_NOTICE, Problem::read, id)) {
       CallSeries series = it.series();
       Sql.update(connection, NOTIFY, series.tenant(), series.team(), Json.tree(it).toString());
