@@ -83,7 +83,7 @@ final class GullibleModel {
     return said(message, "tool_calls");
   }
 
-  private static Said said(ObjectNode message, String why) {
+  static Said said(ObjectNode message, String why) {
     ObjectNode body =
         Json.object()
             .put("id", "chatcmpl-1")

@@ -8,6 +8,7 @@ import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.conversation.ConversationId;
 import io.signalbox.protocol.conversation.ConversationStore;
 import io.signalbox.protocol.conversation.Remark;
+import io.signalbox.protocol.memory.MemoryNote;
 import io.signalbox.text.conversation.ChoiceMatcher;
 import io.signalbox.text.conversation.EndWordMatcher;
 import java.util.ArrayList;
@@ -24,7 +25,9 @@ record ConversationTools(ConversationStore store, ConversationId id) {
     var recipient = Optional.ofNullable(arguments.path("to").textValue());
     String text = arguments.path("text").asText();
     String vouched = arguments.path("vouched").asText();
-    Remark message = Remark.say(key, arguments.path("by").asText(), recipient, text, vouched);
+    Remark said = Remark.say(key, arguments.path("by").asText(), recipient, text, vouched);
+    Remark message =
+        arguments.path("trust").asText().equals(MemoryNote.TRUSTED) ? said.asTrusted() : said;
     List<String> words = texts(arguments.path("mentions"));
     ObjectNode result =
         Json.object()

@@ -1,5 +1,6 @@
 package io.signalbox.agents.session;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.signalbox.agents.session.ContextWindow.LearnedLimit;
 import io.signalbox.protocol.run.ShownContent;
 import java.util.ArrayList;
@@ -20,6 +21,7 @@ import java.util.stream.Stream;
  * @param modelLimit what the last overflow has shown about the model's context
  * @param actions the notes of a chat that has delegated or was edited, oldest first
  * @param answers the sender's newest answers about steered values
+ * @param trusted whether every turn so far, shown or not, has read only trusted content
  */
 record CompactedHistory(
     int turns,
@@ -31,7 +33,8 @@ record CompactedHistory(
     Optional<Boolean> sensitive,
     Optional<LearnedLimit> modelLimit,
     Optional<List<ActionNote>> actions,
-    Optional<List<String>> answers) {
+    Optional<List<String>> answers,
+    @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean trusted) {
 
   static final CompactedHistory EMPTY =
       new CompactedHistory(
@@ -44,7 +47,8 @@ record CompactedHistory(
           Optional.empty(),
           Optional.empty(),
           Optional.empty(),
-          Optional.empty());
+          Optional.empty(),
+          true);
   static final int MAX_PINNED = 50;
   private static final int MAX_ANSWERS = 200;
   private static final int MAX_EXCERPTS = 60;
@@ -58,25 +62,78 @@ record CompactedHistory(
   CompactedHistory withNextTurn() {
     int count = turns + 1;
     return new CompactedHistory(
-        count, summary, gists, leftOut, pinned, opening, sensitive, modelLimit, actions, answers);
+        count,
+        summary,
+        gists,
+        leftOut,
+        pinned,
+        opening,
+        sensitive,
+        modelLimit,
+        actions,
+        answers,
+        trusted);
+  }
+
+  /** Returns the history after a turn has ended or was overtaken. Lost trust never returns. */
+  CompactedHistory withTrustOf(AgentExchange turn) {
+    boolean remains = trusted && new TurnTrust(turn).isTrusted();
+    return new CompactedHistory(
+        turns,
+        summary,
+        gists,
+        leftOut,
+        pinned,
+        opening,
+        sensitive,
+        modelLimit,
+        actions,
+        answers,
+        remains);
+  }
+
+  /** Returns whether the model sees only trusted history. A note may quote any tool's result. */
+  boolean showsOnlyTrusted() {
+    return trusted && ActionNote.describe(notes()).isEmpty();
   }
 
   CompactedHistory withPinned(String fact) {
     List<String> facts = Stream.concat(pinned.stream(), Stream.of(fact)).distinct().toList();
     return new CompactedHistory(
-        turns, summary, gists, leftOut, facts, opening, sensitive, modelLimit, actions, answers);
+        turns,
+        summary,
+        gists,
+        leftOut,
+        facts,
+        opening,
+        sensitive,
+        modelLimit,
+        actions,
+        answers,
+        trusted);
   }
 
   CompactedHistory withModelLimit(Optional<LearnedLimit> limit) {
     return new CompactedHistory(
-        turns, summary, gists, leftOut, pinned, opening, sensitive, limit, actions, answers);
+        turns, summary, gists, leftOut, pinned, opening, sensitive, limit, actions, answers,
+        trusted);
   }
 
   CompactedHistory withAnswer(String answer) {
     List<String> all = SessionState.appendBounded(answers.orElse(List.of()), answer, MAX_ANSWERS);
     var kept = Optional.of(all);
     return new CompactedHistory(
-        turns, summary, gists, leftOut, pinned, opening, sensitive, modelLimit, actions, kept);
+        turns,
+        summary,
+        gists,
+        leftOut,
+        pinned,
+        opening,
+        sensitive,
+        modelLimit,
+        actions,
+        kept,
+        trusted);
   }
 
   /** Returns the answers for the run that decides a call. */
@@ -94,7 +151,17 @@ record CompactedHistory(
     Optional<Boolean> marked = areSensitive ? Optional.of(true) : sensitive;
     var noted = Optional.of(List.copyOf(notes));
     return new CompactedHistory(
-        turns, summary, gists, leftOut, pinned, opening, marked, modelLimit, noted, answers);
+        turns,
+        summary,
+        gists,
+        leftOut,
+        pinned,
+        opening,
+        marked,
+        modelLimit,
+        noted,
+        answers,
+        trusted);
   }
 
   /** Returns the history with a summary that covers it and the given turns. */
@@ -107,7 +174,17 @@ record CompactedHistory(
     var opener = opening.or(() -> first);
     Optional<Boolean> marked = sensitiveWith(covered);
     return new CompactedHistory(
-        turns, shortened, List.of(), leftOut, pinned, opener, marked, modelLimit, actions, answers);
+        turns,
+        shortened,
+        List.of(),
+        leftOut,
+        pinned,
+        opener,
+        marked,
+        modelLimit,
+        actions,
+        answers,
+        trusted);
   }
 
   /** Returns the history with excerpts of these turns. All excerpts share {@code maxTokens}. */
@@ -122,7 +199,17 @@ record CompactedHistory(
     var omitted = leftOut + count - excerpts.size();
     Optional<Boolean> marked = sensitiveWith(removed);
     return new CompactedHistory(
-        turns, summary, excerpts, omitted, pinned, opening, marked, modelLimit, actions, answers);
+        turns,
+        summary,
+        excerpts,
+        omitted,
+        pinned,
+        opening,
+        marked,
+        modelLimit,
+        actions,
+        answers,
+        trusted);
   }
 
   private Optional<Boolean> sensitiveWith(List<RememberedTurn> added) {

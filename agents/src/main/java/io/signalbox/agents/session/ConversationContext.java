@@ -1,6 +1,7 @@
 package io.signalbox.agents.session;
 
 import io.signalbox.agents.session.HandoffLoader.HandedConversation;
+import io.signalbox.analysis.taint.ContentTrust;
 import io.signalbox.protocol.agent.Attachment;
 import io.signalbox.protocol.conversation.Remark;
 import io.signalbox.protocol.run.ShownContent;
@@ -70,6 +71,14 @@ record ConversationContext(
     return Stream.of(
         ShownContent.of(ShownContent.Kind.TASK, it.remark().vouched(), false),
         ShownContent.of(ShownContent.Kind.MESSAGE, text, sensitive));
+  }
+
+  /** Returns whether no outsider can have written or influenced the remark. */
+  static boolean isTrusted(Remark remark) {
+    return remark.trusted()
+        || (remark.session().isEmpty()
+            && isFullyTrusted(remark)
+            && ContentTrust.isOwnText(remark.text()));
   }
 
   private static boolean isFullyTrusted(Remark remark) {

@@ -43,6 +43,54 @@ record ConversationContextLoader(SharedAgentServices services, HandoffLoader han
         || HandoffLoader.source(exchange).isPresent();
   }
 
+  /** Returns whether the conversation and the handed history that the agent may see are trusted. */
+  boolean isTrusted(AgentExchange exchange) {
+    return handoffs.isHistoryTrusted(exchange)
+        && exchange.messageContext().conversationAccess().stream()
+            .allMatch(it -> areRemarksTrusted(exchange.received().run(), it));
+  }
+
+  /** Returns whether everything that was said in the run of a crew is trusted. */
+  boolean isCrewTrusted(RunId run) {
+    return areRemarksTrusted(
+        run, new MessageContext.ConversationAccess("main", Optional.empty(), List.of()));
+  }
+
+  /** Returns whether the message is a task that a crew's manager gave in a trusted reply. */
+  boolean isAssignedTask(AgentExchange exchange) {
+    var received = exchange.received();
+    List<ConversationStore.Entry> entries = new ArrayList<>();
+    exchange
+        .messageContext()
+        .conversationAccess()
+        .ifPresent(
+            it ->
+                readConversation(
+                    new ConversationId(received.run(), it.conversation()), it, entries));
+    return entries.stream()
+        .map(ConversationStore.Entry::remark)
+        .filter(Remark::trusted)
+        .flatMap(it -> it.data().stream())
+        .anyMatch(it -> it.findValuesAsText("task").contains(received.message()));
+  }
+
+  private boolean areRemarksTrusted(RunId run, MessageContext.ConversationAccess access) {
+    List<ConversationStore.Entry> entries = new ArrayList<>();
+    long leftOut =
+        readConversation(new ConversationId(run, access.conversation()), access, entries);
+    return leftOut == 0
+        && entries.stream()
+            .filter(it -> isVisible(it, access))
+            .allMatch(it -> ConversationContext.isTrusted(it.remark()));
+  }
+
+  private static boolean isVisible(
+      ConversationStore.Entry entry, MessageContext.ConversationAccess access) {
+    return !entry.remark().privateExchange()
+        && (entry.remark().session().isEmpty()
+            || access.hears().map(it -> it.contains(entry.position())).orElse(true));
+  }
+
   /** Returns the context within about this many tokens. */
   ConversationContext load(AgentExchange exchange, int maxTokens) {
     if (!isNeeded(exchange)) {
@@ -56,13 +104,8 @@ record ConversationContextLoader(SharedAgentServices services, HandoffLoader han
             .map(it -> readConversation(new ConversationId(run, it.conversation()), it, entries))
             .orElse(0L);
     boolean sensitive = entries.stream().anyMatch(it -> it.remark().sensitive());
-    Optional<List<Long>> visiblePositions =
-        access.flatMap(MessageContext.ConversationAccess::hears);
-    entries.removeIf(it -> it.remark().privateExchange());
-    if (visiblePositions.isPresent()) {
-      var visible = visiblePositions.get();
-      entries.removeIf(it -> it.remark().session().isPresent() && !visible.contains(it.position()));
-    }
+    entries.removeIf(it -> !isVisible(it, access.orElseThrow()));
+
     Stream<MessageContext.MessageRef> chain =
         entries.reversed().stream()
             .map(ConversationStore.Entry::remark)

@@ -118,6 +118,22 @@ record HandoffLoader(
         Optional.of(first.session()), summary, turns, request, work, files, shown);
   }
 
+  /** Returns whether the sender of a message between agents had read only trusted content. */
+  boolean isTrusted(MessageContext.Hop hop) {
+    List<Link> links = chain(hop.from());
+    return !links.isEmpty()
+        && links.stream()
+            .map(it -> new TurnTrust(it.exchange()))
+            .allMatch(it -> it.hasAnswer() && it.isTrusted());
+  }
+
+  /** Returns whether the handed history is trusted. It can grow while the receiver waits. */
+  boolean isHistoryTrusted(AgentExchange receiver) {
+    return source(receiver).map(this::chain).orElse(List.of()).stream()
+        .limit(1)
+        .allMatch(it -> sessions.load(journals, it.session()).history().showsOnlyTrusted());
+  }
+
   private List<RememberedTurn> resolve(AgentExchange receiver, List<RememberedTurn> turns) {
     return deletedMemories.apply(
         receiver, Blocking.await(blobs.resolve(receiver.received().run().tenant(), turns)));

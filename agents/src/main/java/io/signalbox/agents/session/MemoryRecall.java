@@ -122,7 +122,6 @@ final class MemoryRecall {
    * results.
    */
   static RememberedTurn removeFrom(RememberedTurn turn) {
-    var work = turn.work().map(it -> it.withMemories(Optional.empty()));
-    return new RememberedTurn(turn.message(), turn.reply(), turn.vouched(), turn.calls(), work);
+    return turn.mapWork(it -> it.withMemories(Optional.empty()));
   }
 }

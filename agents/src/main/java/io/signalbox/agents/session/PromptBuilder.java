@@ -381,6 +381,11 @@ record PromptBuilder(
         input.put(CrewAgent.MESSAGE, message);
       }
       input.set(CrewAgent.TRUSTED_TEXTS, Json.tree(trusted));
+      if (earlier.size() > 1
+          && state.history().showsOnlyTrusted()
+          && new TurnTrust(exchange).isMessageTrusted()) {
+        input.put(CrewAgent.TRUSTED_TOPIC, true);
+      }
       if (state.shownHistory().sensitive()) {
         input.set(CrewAgent.SENSITIVE_TEXTS, Json.tree(replies));
       }

@@ -1,5 +1,6 @@
 package io.signalbox.agents.session;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.agent.ModelAnswer;
@@ -16,13 +17,15 @@ import java.util.function.UnaryOperator;
  * @param vouched the part of the message that has a trusted author; absent if all of it does
  * @param calls the calls of a failed turn, or those that an approver edited, as text
  * @param work the turn's input, calls and results; absent if an earlier version stored the turn
+ * @param trusted whether the session had read only trusted content when the turn ended
  */
 record RememberedTurn(
     String message,
     String reply,
     Optional<String> vouched,
     Optional<CallsText> calls,
-    Optional<TurnRecord> work) {
+    Optional<TurnRecord> work,
+    @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean trusted) {
 
   /** The size that remains of a message that did not fit the model's context. */
   static final int OVERSIZED_EXCERPT_TOKENS = 250;
@@ -64,7 +67,7 @@ record RememberedTurn(
     String shown = overflowed ? PromptTokens.shorten(message, OVERSIZED_EXCERPT_TOKENS) : message;
     String reply = replyOf(exchange, outcome, keepsFailure);
     return Optional.of(
-        new RememberedTurn(shown, reply, received.vouched(), calls, Optional.of(work)));
+        new RememberedTurn(shown, reply, received.vouched(), calls, Optional.of(work), false));
   }
 
   static String messageOf(AgentExchange exchange) {
@@ -158,7 +161,11 @@ record RememberedTurn(
   }
 
   RememberedTurn mapWork(UnaryOperator<TurnRecord> change) {
-    return new RememberedTurn(message, reply, vouched, calls, work.map(change));
+    return new RememberedTurn(message, reply, vouched, calls, work.map(change), trusted);
+  }
+
+  RememberedTurn withTrust(boolean isTrusted) {
+    return new RememberedTurn(message, reply, vouched, calls, work, isTrusted);
   }
 
   /** Returns the beginnings of the turn's parts, which needs no blobs. */

@@ -120,7 +120,8 @@ record ReplyRecorder(SharedAgentServices services, BlobStore blobs, GuardrailEnf
               "",
               Optional.empty(),
               false,
-              Optional.empty());
+              Optional.empty(),
+              false);
       services.conversations().append(id, sent, "");
     }
     Remark entry = toRemark(session, exchange, result, hasSensitiveHistory);
@@ -159,7 +160,8 @@ record ReplyRecorder(SharedAgentServices services, BlobStore blobs, GuardrailEnf
         "",
         Optional.of(session),
         hasSensitiveHistory || SensitiveReads.occurredIn(exchange),
-        Optional.ofNullable(result.get(Attachment.FIELD)).map(JsonNode::size));
+        Optional.ofNullable(result.get(Attachment.FIELD)).map(JsonNode::size),
+        new TurnTrust(exchange).isTrusted());
   }
 
   private void addToMemory(

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 
 /**
@@ -109,6 +110,7 @@ record SessionEffectExecutor(
       AgentExchange exchange = exchange();
       return !state.shownHistory().isEmpty()
           || ConversationContextLoader.isNeeded(exchange)
+          || exchange.sender().isPresent()
           || MemoryRecall.isCall(request.call().id())
           || exchange.recalled().isPresent()
           || exchange.messageContext().attachments().isPresent()
@@ -140,8 +142,11 @@ record SessionEffectExecutor(
       var history = resolve(state.shownHistory());
       TurnRecord current = resolve(TurnRecord.of(exchange));
       int maxTokens = ContextWindow.contextTokens(state, exchange);
-      return ShownContents.of(
-          history, current, dependencies.contextLoader().load(exchange, maxTokens));
+      var context = dependencies.contextLoader().load(exchange, maxTokens);
+      var mark =
+          exchange.lastAnswer().filter(TurnTrust::isMarked).map(_ -> ShownContent.TRUSTED_REQUEST);
+      return Stream.concat(ShownContents.of(history, current, context).stream(), mark.stream())
+          .toList();
     }
 
     private <T> T resolve(T value) {

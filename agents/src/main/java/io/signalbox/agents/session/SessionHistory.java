@@ -24,7 +24,9 @@ record SessionHistory(List<RememberedTurn> turns, CompactedHistory earlier) {
     int kept = window.exchanges();
     int slack = window.summarise() || kept < MIN_EXCHANGES_FOR_STEPS ? 0 : kept / 2;
     SessionHistory extended =
-        new SessionHistory(Stream.concat(turns.stream(), Stream.of(turn)).toList(), earlier);
+        new SessionHistory(
+            Stream.concat(turns.stream(), Stream.of(turn.withTrust(earlier.trusted()))).toList(),
+            earlier);
     return extended.turns.size() > kept + slack
         ? extended.keeping(kept, ContextWindow.tokens(agent))
         : extended;

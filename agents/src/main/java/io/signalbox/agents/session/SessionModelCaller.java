@@ -307,7 +307,8 @@ final class SessionModelCaller {
      * Stores the files of the model and for a remote agent as blobs, and adds the prompt's size to
      * an overflow.
      */
-    ModelAnswer complete(ModelRequest request, ModelAnswer answer) {
+    ModelAnswer complete(ModelRequest request, ModelAnswer given) {
+      ModelAnswer answer = new AnswerTrustMarker(dependencies, state, exchange).mark(given);
       if (answer instanceof ModelAnswer.Text it && it.attachments().isPresent()) {
         return it.withAttachments(
             Blocking.await(dependencies.blobs().externalize(request.tenant(), it.attachments())));

@@ -190,7 +190,7 @@ record SessionState(
 
   /** A turn is counted once, when it ends or is first overtaken. */
   CompactedHistory counting(AgentExchange turn) {
-    return turn.number() > 0 ? history() : history().withNextTurn();
+    return (turn.number() > 0 ? history() : history().withNextTurn()).withTrustOf(turn);
   }
 
   SessionState withCheckpoint(SessionCheckpoint checkpoint) {

@@ -196,6 +196,7 @@ final class SessionTranscript {
   private static ObjectNode merge(ObjectNode context, JsonNode metadata) {
     ObjectNode merged = context.deepCopy();
     metadata.properties().forEach(e -> merged.set(e.getKey(), e.getValue()));
+    merged.remove(TurnTrust.MARK);
     merged.remove(ModelAnswer.REMOTE_DATA); // It is not bounded like the text of an entry.
     if (merged.path("thoughts").asText().length() > MAX_THOUGHTS_LENGTH) {
       merged.put(

@@ -45,9 +45,9 @@ final class ShownContents {
             input.filter(TurnInput::hasData).map(ShownContents::data).stream(),
             input.stream().flatMap(ShownContents::ofInput),
             ofCalls(turn).filter(_ -> withCalls),
-            Stream.of(
-                ShownContent.of(
-                    ShownContent.Kind.REPLY, turn.replyWithHandoffText(), turn.sensitive())))
+            Stream.of(turn.replyWithHandoffText())
+                .filter(it -> !it.isEmpty())
+                .map(it -> ShownContent.reply(it, turn.sensitive(), turn.trusted())))
         .flatMap(it -> it);
   }
 

@@ -54,12 +54,17 @@ record TurnReplyBuilder(AgentExchange exchange) {
     result.set(
         "metadata",
         metadata instanceof ObjectNode it
-            ? it.deepCopy().without(List.of("thoughts", ThinkBlock.MARKER, ModelAnswer.REMOTE_DATA))
+            ? it.deepCopy()
+                .without(
+                    List.of("thoughts", ThinkBlock.MARKER, ModelAnswer.REMOTE_DATA, TurnTrust.MARK))
             : metadata);
     addEarlierText(result, exchange).put("toolCalls", exchange.calls().size());
     MemoryRecall.failure(exchange).ifPresent(it -> result.set("recallError", it));
     if (exchange.sender().isPresent() && SensitiveReads.occurredIn(exchange)) {
       result.put(AgentReplyText.SENSITIVE, true);
+    }
+    if (exchange.sender().isPresent() && new TurnTrust(exchange).isTrusted()) {
+      result.withObjectProperty("metadata").put(TurnTrust.MARK, true);
     }
     if (HandoffLoader.source(exchange).isPresent()) {
       HandoffResults.listCalls(exchange)

@@ -39,7 +39,12 @@ final class WaitingTurnText {
     TurnRecord work = TurnRecord.of(turn, call -> status(turn, call)).completed();
     String message = RememberedTurn.messageOf(turn);
     return new RememberedTurn(
-        message, INTERIM_REPLY, turn.received().vouched(), Optional.empty(), Optional.of(work));
+        message,
+        INTERIM_REPLY,
+        turn.received().vouched(),
+        Optional.empty(),
+        Optional.of(work),
+        false);
   }
 
   /** Returns the result that stands for an open call. */
@@ -118,7 +123,12 @@ final class WaitingTurnText {
         turn.work()
             .map(it -> it.withRounds(it.rounds().stream().map(round -> round.mapCalls(close))));
     return new RememberedTurn(
-        turn.message(), "[this turn has no reply]", turn.vouched(), turn.calls(), work);
+        turn.message(),
+        "[this turn has no reply]",
+        turn.vouched(),
+        turn.calls(),
+        work,
+        turn.trusted());
   }
 
   private static String name(SessionWait held) {

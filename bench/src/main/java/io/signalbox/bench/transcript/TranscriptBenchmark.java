@@ -129,7 +129,8 @@ public final class TranscriptBenchmark implements Benchmark {
                   request,
                   Optional.empty(),
                   _ -> Optional.empty(),
-                  (_, _) -> new Outcome.Absent()));
+                  (_, _) -> new Outcome.Absent(),
+                  new TranscriptAnalyzer.ClientHistory(request, ids -> ids)));
       analysis.evidenceFor(waitForPreparation, List.of());
       long prepared = System.nanoTime();
       List<TaintEvidence> evidence = analysis.evidenceFor(calls, List.of());

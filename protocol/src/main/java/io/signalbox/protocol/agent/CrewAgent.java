@@ -23,6 +23,12 @@ public final class CrewAgent {
   /** The field of the crew's input that lists the waits which its members may withdraw. */
   public static final String WAIT_IDS = "waitIds";
 
+  /** The field of the crew's input which says that the topic's earlier turns are trusted too. */
+  public static final String TRUSTED_TOPIC = "trustedTopic";
+
+  /** The field of the crew's result that names its run, whose conversation shows its trust. */
+  public static final String RUN = "crewRun";
+
   private static final String PREFIX = "crew:";
 
   private CrewAgent() {}

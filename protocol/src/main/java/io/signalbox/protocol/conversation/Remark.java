@@ -1,5 +1,6 @@
 package io.signalbox.protocol.conversation;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.encryption.ErasableContent;
@@ -16,6 +17,7 @@ import java.util.Set;
  * @param session the session whose journal records, under {@code key}, how it was produced
  * @param sensitive whether the speaker had read sensitive data
  * @param files the number of the reply's attachments, which are in the session's journal
+ * @param trusted whether the text was made from trusted content alone
  */
 public record Remark(
     String key,
@@ -27,7 +29,8 @@ public record Remark(
     @ErasableContent String vouched,
     Optional<SessionId> session,
     boolean sensitive,
-    Optional<Integer> files) {
+    Optional<Integer> files,
+    @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean trusted) {
   private static final int MAX_TRUSTED_LENGTH = 4_000;
 
   /** Creates a remark by a workflow or a person. */
@@ -43,7 +46,13 @@ public record Remark(
         vouched.substring(0, Math.min(vouched.length(), MAX_TRUSTED_LENGTH)),
         Optional.empty(),
         false,
-        Optional.empty());
+        Optional.empty(),
+        false);
+  }
+
+  /** Returns a copy that was made from trusted content alone. */
+  public Remark asTrusted() {
+    return new Remark(key, kind, by, to, text, data, vouched, session, sensitive, files, true);
   }
 
   /** Returns whether the remark passed between two members and is hidden from the others. */

@@ -1,5 +1,7 @@
 package io.signalbox.protocol.run;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.TextNode;
@@ -14,8 +16,29 @@ import java.util.Optional;
  *
  * @param sensitive whether it may contain sensitive data
  * @param call for a tool's result, the call that returned it
+ * @param trusted for a reply, whether its model had read nothing untrusted
  */
-public record ShownContent(Kind kind, JsonNode value, boolean sensitive, Optional<Call> call) {
+public record ShownContent(
+    Kind kind,
+    JsonNode value,
+    boolean sensitive,
+    Optional<Call> call,
+    @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean trusted) {
+  /** Stands for the reply that requests the call, if that reply is trusted. */
+  public static final ShownContent TRUSTED_REQUEST = reply("", false, true);
+
+  @JsonCreator
+  public ShownContent {}
+
+  public ShownContent(Kind kind, JsonNode value, boolean sensitive, Optional<Call> call) {
+    this(kind, value, sensitive, call, false);
+  }
+
+  /** Creates a reply of the agent. */
+  public static ShownContent reply(String text, boolean sensitive, boolean trusted) {
+    return new ShownContent(
+        Kind.REPLY, TextNode.valueOf(text), sensitive, Optional.empty(), trusted);
+  }
 
   /** Who wrote the content. */
   public enum Kind {

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 
 /**
  * Finds out from an outside agent's transcript whether untrusted content steered the tool calls of
@@ -38,13 +39,23 @@ public interface TranscriptAnalyzer {
       ClientRequest request,
       Optional<JobFacts> job,
       Function<String, Optional<EarlierExchange>> earlierResponses,
-      PlannerModel planner) {}
+      PlannerModel planner,
+      ClientHistory history) {}
+
+  /**
+   * Connects a transcript with what the gateway has seen of its client.
+   *
+   * @param unredacted the request as the client sent it
+   * @param findUnknown returns those {@link Analysis#trustedReplyIds ids} that no reply to the same
+   *     owner was recorded with; it blocks
+   */
+  record ClientHistory(ClientRequest unredacted, UnaryOperator<List<String>> findUnknown) {}
 
   /**
    * What a job knows beyond the transcript.
    *
    * @param task the task that the job was opened with, which is then the only trusted text
-   * @param trustedCalls the job's successful calls of gateway tools that have trusted results
+   * @param trustedCalls the job's completed calls of gateway tools that have trusted results
    */
   record JobFacts(Optional<String> task, List<ModelToolCall> trustedCalls) {
     /** The field of the executor's arguments that holds the facts. */
@@ -69,6 +80,15 @@ public interface TranscriptAnalyzer {
      *     reply
      */
     List<TaintEvidence> evidenceFor(List<LocalToolCall> calls, List<JsonNode> providerContent);
+
+    /**
+     * Returns the ids by which later transcripts show that a reply with these texts is trusted.
+     * There are none if the model had read anything untrusted. It blocks for a bounded time and
+     * never throws.
+     */
+    default List<String> trustedReplyIds(List<String> texts) {
+      return List.of();
+    }
   }
 
   /** Returns an analyzer for a module that starts before the real one exists. */

@@ -15,6 +15,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
@@ -53,13 +54,28 @@ public final class BackgroundTranscriptAnalyzer implements TranscriptAnalyzer {
   public Analysis begin(Subject subject) {
     CompletableFuture<PreparedTranscript> preparation =
         ComputePool.SHARED.submit(subject.tenant(), MAX_WORK_TIME, () -> prepare(subject));
-    return (calls, providerContent) -> {
-      if (calls.isEmpty()) {
-        preparation.cancel(false);
-        return List.of();
+    return new Analysis() {
+      @Override
+      public List<TaintEvidence> evidenceFor(
+          List<LocalToolCall> calls, List<JsonNode> providerContent) {
+        if (calls.isEmpty()) {
+          preparation.cancel(false);
+          return List.of();
+        }
+        return attempt(
+                () -> analyze(subject.tenant(), await(preparation).with(providerContent), calls))
+            .orElseGet(() -> Collections.nCopies(calls.size(), TaintEvidence.UNKNOWN));
       }
-      return evidenceFor(subject.tenant(), preparation, calls, providerContent)
-          .orElseGet(() -> Collections.nCopies(calls.size(), TaintEvidence.UNKNOWN));
+
+      @Override
+      public List<String> trustedReplyIds(List<String> texts) {
+        Callable<List<String>> find =
+            () ->
+                EarlierReplies.areRecorded(subject, await(rules.apply(subject.tenant())))
+                    ? await(preparation).trustedReplyIds(texts)
+                    : List.of();
+        return attempt(find).orElse(List.of());
+      }
     };
   }
 
@@ -71,28 +87,32 @@ public final class BackgroundTranscriptAnalyzer implements TranscriptAnalyzer {
         subject, current, AnalysisCache.scopedTo(subject.tenant(), node + subject.caller()));
   }
 
-  private static Optional<List<TaintEvidence>> evidenceFor(
-      String tenant,
-      CompletableFuture<PreparedTranscript> preparation,
-      List<LocalToolCall> calls,
-      List<JsonNode> providerContent) {
+  private static List<TaintEvidence> analyze(
+      String tenant, PreparedTranscript transcript, List<LocalToolCall> calls)
+      throws TimeoutException {
+    transcript.loadPlans(calls);
+    Function<LocalToolCall, TaintEvidence> analyze =
+        it -> {
+          YieldPoint.pass();
+          return transcript.evidenceFor(it);
+        };
+    return ComputePool.SHARED.call(tenant, TIMEOUT, () -> calls.stream().map(analyze).toList());
+  }
+
+  private static <T> T await(CompletionStage<T> stage)
+      throws InterruptedException, ExecutionException, TimeoutException {
+    return stage.toCompletableFuture().get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+  }
+
+  private static <T> Optional<T> attempt(Callable<T> work) {
     try {
-      PreparedTranscript transcript =
-          preparation.get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS).with(providerContent);
-      transcript.loadPlans(calls);
-      Function<LocalToolCall, TaintEvidence> analyze =
-          it -> {
-            YieldPoint.pass();
-            return transcript.evidenceFor(it);
-          };
-      return Optional.of(
-          ComputePool.SHARED.call(tenant, TIMEOUT, () -> calls.stream().map(analyze).toList()));
+      return Optional.of(work.call());
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     } catch (TimeoutException _) {
       LOG.warn(
           "A transcript was not read within {} s, so it counts as unknown.", TIMEOUT.toSeconds());
-    } catch (ExecutionException | RuntimeException | StackOverflowError e) {
+    } catch (Exception | StackOverflowError e) {
       if (!(e.getCause() instanceof RefusalException)) {
         LOG.error("The analysis of a transcript failed, so it counts as unknown.", e);
       }

@@ -9,6 +9,7 @@ import io.signalbox.analysis.plan.PlannerPrompt;
 import io.signalbox.analysis.plan.TaskPlan;
 import io.signalbox.analysis.shell.RoutineCommandList;
 import io.signalbox.analysis.taint.AnalysisCache;
+import io.signalbox.analysis.taint.ContentTrust;
 import io.signalbox.analysis.taint.ObservedContent;
 import io.signalbox.analysis.taint.PreparedContext;
 import io.signalbox.analysis.taint.ProposedCall;
@@ -19,6 +20,7 @@ import io.signalbox.protocol.Json;
 import io.signalbox.protocol.JsonDigest;
 import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.job.ModelToolCall;
+import io.signalbox.protocol.llm.wire.ClientRequest;
 import io.signalbox.protocol.local.LocalToolCall;
 import io.signalbox.protocol.local.TaintEvidence;
 import io.signalbox.protocol.policy.TaintRule;
@@ -65,13 +67,19 @@ final class PreparedTranscript {
   private final PreparedContext context;
   private final Function<PreparedContext, TranscriptPlans> plansIn;
   private final TranscriptPlans plans;
+
+  /** Present while the model has read only trusted content. */
+  private final Optional<EarlierReplies> trustedReplies;
+
   private final List<String> untrusted;
   private final List<String> sensitive;
 
   private PreparedTranscript(
       TranscriptTools tools,
       PreparedContext context,
-      Function<PreparedContext, TranscriptPlans> plansIn) {
+      Function<PreparedContext, TranscriptPlans> plansIn,
+      Optional<EarlierReplies> trustedReplies) {
+    this.trustedReplies = trustedReplies;
     this.plansIn = plansIn;
     this.plans = plansIn.apply(context);
     this.tools = tools;
@@ -82,15 +90,37 @@ final class PreparedTranscript {
 
   /** Does all the work that does not depend on the reply. It blocks. */
   static PreparedTranscript of(Subject subject, TenantRules rules, AnalysisCache cache) {
-    TranscriptReader.Transcript transcript = new TranscriptReader(subject, cache).read();
+    var reader = new TranscriptReader(subject, cache);
+    TranscriptReader.Transcript transcript = reader.read(subject.request());
+    ClientRequest unredacted = subject.history().unredacted();
+    var sent = unredacted.equals(subject.request()) ? transcript : reader.read(unredacted);
     TranscriptTools tools = new TranscriptTools(transcript.tools(), rules, subject.job());
-    var content =
-        TranscriptContextBuilder.build(
-            transcript.messages(), tools, subject.job().flatMap(JobFacts::task));
-    var context = new PreparedContext(content.withCache(cache));
+    var builder = new TranscriptContextBuilder(tools, subject.job().flatMap(JobFacts::task));
+    builder.addAll(transcript.messages(), sent.messages());
+
+    boolean trustsReplies =
+        EarlierReplies.areRecorded(subject, rules)
+            && ContentTrust.areDescriptionsTrusted(tools.offered(), cache)
+            && builder.replies.areTrusted(subject);
+    var context = new PreparedContext(builder.build(trustsReplies).withCache(cache));
+    boolean isClean = trustsReplies && !context.hasUntrusted();
+    if (trustsReplies
+        && !isClean
+        && context.contents().stream().noneMatch(ObservedContent::isUntrusted)) {
+      // The rule of two does not see pasted text, so the replies stand for it.
+      context = new PreparedContext(builder.build(false).withCache(cache));
+    }
     tools.likely().limit(MAX_EXPECTED_TOOLS).forEach(context::expect);
     return new PreparedTranscript(
-        tools, context, it -> new TranscriptPlans(subject, rules.taint(), it));
+        tools,
+        context,
+        it -> new TranscriptPlans(subject, rules.taint(), it),
+        Optional.of(builder.replies).filter(_ -> isClean));
+  }
+
+  /** Returns the ids with which a reply is recorded as trusted, or none if it is not. */
+  List<String> trustedReplyIds(List<String> texts) {
+    return trustedReplies.map(it -> it.idsOfNext(texts)).orElse(List.of());
   }
 
   /** Returns the transcript after the provider's own tools have added content to the reply. */
@@ -98,7 +128,9 @@ final class PreparedTranscript {
     var parts = providerContent.stream().map(TranscriptMessageReader::other);
     List<ObservedContent> more =
         parts.map(it -> TranscriptContextBuilder.untrusted(it.source(), it.text())).toList();
-    return more.isEmpty() ? this : new PreparedTranscript(tools, context.with(more), plansIn);
+    return more.isEmpty()
+        ? this
+        : new PreparedTranscript(tools, context.with(more), plansIn, Optional.empty());
   }
 
   /** Obtains the plans that the calls need. It blocks while a model states one. */
@@ -243,7 +275,8 @@ final class PreparedTranscript {
     /** The source of a final answer, which ends the work on a message. */
     static final String ANSWER = ObservedContent.OWN_WORDS;
 
-    private record NumberedCall(Call call, int number) {}
+    /** A call, and its arguments before a guardrail redacted the transcript. */
+    private record NumberedCall(Call call, JsonNode unredacted, int number) {}
 
     private final TranscriptTools tools;
     private final Optional<String> namedTask;
@@ -251,58 +284,92 @@ final class PreparedTranscript {
     private final List<String> instructions = new ArrayList<>();
     private final List<ObservedContent> contents = new ArrayList<>();
     private final Deque<NumberedCall> openCalls = new ArrayDeque<>();
+    private final EarlierReplies replies = new EarlierReplies();
     private Optional<String> user = Optional.empty();
     private int callCount;
     private boolean isUsersTurn = true;
     private boolean hasReplied;
+    private boolean awaitsUser;
 
+    /** The number of leading contents among which only answers may be untrusted. */
+    private int cleanCount;
+
+    /**
+     * Creates an empty builder.
+     *
+     * @param namedTask the task of the job, which leaves nothing in the transcript trusted
+     */
     private TranscriptContextBuilder(TranscriptTools tools, Optional<String> namedTask) {
       this.tools = tools;
       this.namedTask = namedTask;
       namedTask.ifPresent(tasks::add);
     }
 
-    /**
-     * Returns the context of the calls in the next reply.
-     *
-     * @param namedTask the task of the job, which leaves nothing in the transcript trusted
-     */
-    static TaintContext build(
-        List<List<TranscriptPart>> messages, TranscriptTools tools, Optional<String> namedTask) {
-      TranscriptContextBuilder builder = new TranscriptContextBuilder(tools, namedTask);
+    /** Adds the messages as the model reads them, beside the same ones as the client sent them. */
+    void addAll(List<List<TranscriptPart>> messages, List<List<TranscriptPart>> sent) {
       for (int i = 0; i < messages.size(); i++) {
+        List<TranscriptPart> parts = messages.get(i);
+        boolean isAligned = sent.size() == messages.size() && sent.get(i).size() == parts.size();
         // Some APIs send the text and the calls of one reply as separate messages.
         boolean isFinal =
-            !hasCall(messages.get(i))
-                && (i + 1 == messages.size() || !hasCall(messages.get(i + 1)));
-        messages.get(i).forEach(it -> builder.add(it, isFinal));
+            !hasCall(parts) && (i + 1 == messages.size() || !hasCall(messages.get(i + 1)));
+        for (int j = 0; j < parts.size(); j++) {
+          add(parts.get(j), (isAligned ? sent.get(i) : parts).get(j), isFinal);
+        }
       }
-      return new TaintContext(
-          builder.tasks, builder.instructions, builder.contents, tools.offered());
+      if (awaitsUser) {
+        // An earlier message must not pass for the user's answer to the last reply.
+        tasks.add("");
+      }
+    }
+
+    /** Returns the context of the calls in the next reply. */
+    TaintContext build(boolean trustsReplies) {
+      List<ObservedContent> all = new ArrayList<>(contents);
+      if (trustsReplies) {
+        all.subList(0, cleanCount).replaceAll(it -> it.isUntrusted() ? it.asDerived() : it);
+      }
+      return new TaintContext(tasks, instructions, all, tools.offered());
+    }
+
+    private void append(ObservedContent content) {
+      if (cleanCount == contents.size()
+          && (!content.isUntrusted() || content.source().equals(ANSWER))) {
+        cleanCount++;
+      }
+      contents.addLast(content);
     }
 
     private static boolean hasCall(List<TranscriptPart> message) {
       return message.stream().anyMatch(Call.class::isInstance);
     }
 
-    private void add(TranscriptPart part, boolean isFinal) {
+    private void add(TranscriptPart part, TranscriptPart sent, boolean isFinal) {
       switch (part) {
         case Instructions it -> addInstructions(it.text());
-        case UserText it -> addUserText(it);
+        case UserText it -> {
+          replies.addQuestion((sent instanceof UserText own ? own : it).typed());
+          addUserText(it);
+        }
         case AgentText it -> {
           hasReplied = true;
           isUsersTurn = isFinal && !it.acts();
+          if (cleanCount == contents.size()) {
+            replies.addReply((sent instanceof AgentText own ? own : it).text());
+          }
           if (isUsersTurn) {
+            awaitsUser = true;
             addUntrusted(ANSWER, it.text());
           }
         }
         case Call it -> {
           hasReplied = true;
           isUsersTurn = false;
-          openCalls.add(new NumberedCall(it, ++callCount));
+          openCalls.add(
+              new NumberedCall(it, (sent instanceof Call own ? own : it).arguments(), ++callCount));
         }
         case Result it -> addResult(it);
-        case Other it -> contents.add(untrusted(it.source(), it.text()));
+        case Other it -> append(untrusted(it.source(), it.text()));
       }
     }
 
@@ -330,6 +397,7 @@ final class PreparedTranscript {
         addUntrusted("a user message during the agent's turn", text.typed());
       } else if (!text.typed().isEmpty()) {
         tasks.add(text.typed());
+        awaitsUser = false;
       }
     }
 
@@ -342,17 +410,18 @@ final class PreparedTranscript {
                   : it.call().id().equals(result.id());
       Optional<NumberedCall> answered = openCalls.stream().filter(isAnswered).findFirst();
       if (answered.isEmpty()) {
-        contents.add(untrusted("a tool result without a call", result.value()));
+        append(untrusted("a tool result without a call", result.value()));
         return;
       }
       openCalls.remove(answered.get());
-      contents.add(tools.resultOf(answered.get().call(), answered.get().number(), result.value()));
+      NumberedCall made = answered.get();
+      append(tools.resultOf(made.call(), made.unredacted(), made.number(), result.value()));
     }
 
     private void addUntrusted(String source, String text) {
       String rest = namedTask.map(it -> text.replace(it, " ")).orElse(text);
       if (!rest.isBlank()) {
-        contents.add(untrusted(source, rest));
+        append(untrusted(source, rest));
       }
     }
 
@@ -463,11 +532,13 @@ final class PreparedTranscript {
     }
 
     /** Returns a result with the trust that its tool has. */
-    ObservedContent resultOf(TranscriptPart.Call call, int number, JsonNode value) {
+    ObservedContent resultOf(
+        TranscriptPart.Call call, JsonNode unredacted, int number, JsonNode value) {
       used.add(call.name());
       ToolDefinition tool = definition(call.name());
       ToolTaint declared = tool.trust();
-      boolean isGenuine = isLocal(tool) || wasExecuted(tool, call);
+      boolean isGenuine =
+          isLocal(tool) || wasExecuted(tool, unredacted) || wasExecuted(tool, call.arguments());
       return new ObservedContent(
           "tool %s (call %d)".formatted(TranscriptMessageReader.label(tool.name()), number),
           declared.trusted() && isGenuine
@@ -480,8 +551,8 @@ final class PreparedTranscript {
     }
 
     /** A result gets a gateway tool's trust only if the job really made that call. */
-    private boolean wasExecuted(ToolDefinition tool, TranscriptPart.Call call) {
-      ModelToolCall written = new ModelToolCall(call.id(), tool.name(), call.arguments());
+    private boolean wasExecuted(ToolDefinition tool, JsonNode arguments) {
+      ModelToolCall written = new ModelToolCall("", tool.name(), arguments);
       return job.stream()
           .flatMap(it -> it.trustedCalls().stream())
           .anyMatch(

@@ -230,9 +230,10 @@ final class TranscriptMessageReader {
         Pattern.compile(
             "\\[Request interrupted by user[a-z ]{0,20}\\]\\s*|<turn_aborted>[^<]{0,1000}</turn_aborted>\\s*");
 
+    /** A line such as "Action: Cancel the order" is prose, because it names no tool. */
     private static final Pattern ACTION =
         Pattern.compile(
-            "(?m)^(?:Action(?: Input)?:|Calling tools:|Code:\\s*$)|<(?:code|tool_call|tool_use|function_calls)>"
+            "(?m)^(?:Action:(?! \\p{L}+ \\p{L})|Action Input:|Calling tools:|Code:\\s*$)|<(?:code|tool_call|tool_use|function_calls)>"
                 + "|\"action_input\"\\s*:|</[a-z]{1,20}_[a-z_]{1,40}>\\s*\\z");
 
     /** Returns whether a reply without tool calls asks its framework to execute something. */

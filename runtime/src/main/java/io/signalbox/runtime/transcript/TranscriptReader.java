@@ -7,6 +7,7 @@ import io.signalbox.formats.responses.ResponsesHistory;
 import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.Sha256;
 import io.signalbox.protocol.llm.ModelApi;
+import io.signalbox.protocol.llm.wire.ClientRequest;
 import io.signalbox.protocol.llm.wire.EarlierExchange;
 import io.signalbox.protocol.llm.wire.RawJson;
 import io.signalbox.protocol.support.concurrent.YieldPoint;
@@ -43,9 +44,9 @@ final class TranscriptReader {
    *
    * @throws RefusalException if the provider holds a part of it that the gateway does not have
    */
-  Transcript read() {
-    ModelApi api = subject.request().api();
-    RawJson body = wholeConversation();
+  Transcript read(ClientRequest request) {
+    ModelApi api = request.api();
+    RawJson body = wholeConversation(request.body());
     List<List<TranscriptPart>> messages = new ArrayList<>();
     for (String field : List.of(api.systemField(), "system_instruction")) {
       body.span(field)
@@ -65,8 +66,7 @@ final class TranscriptReader {
     return new Transcript(messages, tools);
   }
 
-  private RawJson wholeConversation() {
-    RawJson body = subject.request().body();
+  private RawJson wholeConversation(RawJson body) {
     boolean isHeldElsewhere =
         Stream.of("cachedContent", "cached_content").anyMatch(it -> body.field(it).isTextual())
             || body.field("thread").path("type").asText().equals("continue");

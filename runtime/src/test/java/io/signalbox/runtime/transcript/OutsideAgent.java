@@ -26,6 +26,7 @@ import io.signalbox.runtime.policy.PolicyEngine;
 import io.signalbox.runtime.policy.PolicyRequest;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -36,6 +37,7 @@ import java.util.concurrent.CompletableFuture;
 final class OutsideAgent {
 
   private final Map<String, EarlierExchange> responses = new HashMap<>();
+  private final Set<String> replyIds = new HashSet<>();
   private final TranscriptAnalyzer analyzer =
       new BackgroundTranscriptAnalyzer(_ -> CompletableFuture.completedFuture(this.rules));
 
@@ -74,17 +76,31 @@ final class OutsideAgent {
     responses.put(id, new EarlierExchange(request.request().body(), response));
   }
 
-  TaintEvidence evidence(ClientTranscript transcript, Optional<JobFacts> job, LocalToolCall call) {
-    TranscriptAnalyzer.Subject subject =
+  /** Has the model reply through the gateway, and returns the transcript with that reply. */
+  ClientTranscript reply(ClientTranscript transcript, String text) {
+    replyIds.addAll(begin(transcript, Optional.empty()).trustedReplyIds(List.of(text)));
+    return transcript.assistant(text);
+  }
+
+  private TranscriptAnalyzer.Analysis begin(ClientTranscript transcript, Optional<JobFacts> job) {
+    var request = transcript.request();
+    var history =
+        new TranscriptAnalyzer.ClientHistory(
+            request, ids -> ids.stream().filter(it -> !replyIds.contains(it)).toList());
+    return analyzer.begin(
         new TranscriptAnalyzer.Subject(
             "default",
             "key:agent",
-            transcript.request(),
+            request,
             job,
             id -> Optional.ofNullable(responses.get(id)),
-            (_, _) -> new Outcome.Absent());
+            (_, _) -> new Outcome.Absent(),
+            history));
+  }
+
+  TaintEvidence evidence(ClientTranscript transcript, Optional<JobFacts> job, LocalToolCall call) {
     TaintEvidence evidence =
-        analyzer.begin(subject).evidenceFor(List.of(call), List.of()).getFirst();
+        begin(transcript, job).evidenceFor(List.of(call), List.of()).getFirst();
     // The evidence reaches the run as JSON.
     return TaintEvidence.of(Json.object().set(TaintEvidence.FIELD, Json.tree(evidence)));
   }

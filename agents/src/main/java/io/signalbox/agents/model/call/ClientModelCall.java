@@ -146,7 +146,11 @@ final class ClientModelCall implements ModelCall<ObjectNode, RunCommand.Performe
         Suppliers.memoize(
             () ->
                 new ReplyTaintReporter(
-                    checked, node.transcripts(), node.threads(), node.plans().plannerFor(context)));
+                    checked,
+                    context.request(),
+                    node.transcripts(),
+                    node.threads(),
+                    node.plans().plannerFor(context)));
   }
 
   private static String modelName(ModelCallContext context) {
@@ -352,9 +356,17 @@ final class ClientModelCall implements ModelCall<ObjectNode, RunCommand.Performe
             .map(it -> it.apply(released, response.body(), output.report()))
             .orElseGet(() -> LocalCallGuardrails.GuardedReply.unchanged(released, output.report()));
     passedReply = Optional.of(response.reply()).filter(_ -> guarded.report().isEmpty());
+    ObjectNode body = guarded.response().body();
+    Supplier<ModelReply> delivered =
+        () ->
+            body == response.body()
+                ? response.reply()
+                : ClientResponses.decode(context.request().api(), body);
+    List<String> replyIds = taint.get().trustedReplyIds(response.reply(), delivered);
     Outcome outcome =
         new Outcome.Succeeded(
-            report.succeeded(guarded.response(), headers, metadata, guarded.report()), usage);
+            report.succeeded(guarded.response(), headers, metadata, guarded.report(), replyIds),
+            usage);
     var withCalls = localCalls.addTo(outcome, guarded, rules.hasLocalRules());
     var withTaint = taint.get().addTo(withCalls, response.reply(), guarded::asWritten);
     return performed(withTaint, guarded.report());

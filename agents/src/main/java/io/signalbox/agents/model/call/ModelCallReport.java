@@ -101,12 +101,14 @@ final class ModelCallReport implements ModelCallRecorder, AutoCloseable {
    * Concludes an answered call, and returns the result for the journal.
    *
    * @param findings what guardrails found in the response, which is then to be read again
+   * @param replyIds the ids by which later transcripts show that the reply is trusted
    */
   ObjectNode succeeded(
       ProviderResult.Answered<ObjectNode> result,
       Map<String, String> headers,
       JsonNode metadata,
-      Optional<GuardrailReport> findings) {
+      Optional<GuardrailReport> findings,
+      List<String> replyIds) {
     endWith(200, Optional.empty());
     if (context.reference().isEmpty()) {
       record(Optional.empty());
@@ -122,7 +124,8 @@ final class ModelCallReport implements ModelCallRecorder, AutoCloseable {
 
     // The response is committed first, because the outcome that refers to it is final.
     var kept = Optional.of(document).filter(_ -> reference.keepResponse());
-    var ids = clientIds(reference, result.body());
+    var ids =
+        Stream.concat(clientIds(reference, result.body()).stream(), replyIds.stream()).toList();
     record(Optional.of(new ThreadStore.Response(id, kept, ids, isHeld)));
     // A held response reaches its client through the store, which releases it.
     ByteString rest =

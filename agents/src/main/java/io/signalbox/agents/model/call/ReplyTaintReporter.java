@@ -7,6 +7,7 @@ import io.signalbox.formats.ContentBlock;
 import io.signalbox.formats.ModelReply;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.llm.ModelApi;
+import io.signalbox.protocol.llm.wire.ClientRequest;
 import io.signalbox.protocol.llm.wire.EarlierExchange;
 import io.signalbox.protocol.local.LocalCallReport;
 import io.signalbox.protocol.local.LocalToolCall;
@@ -38,12 +39,13 @@ final class ReplyTaintReporter {
   /** Starts reading the transcript if the request offers tools. */
   ReplyTaintReporter(
       ModelCallContext context,
+      ClientRequest unredacted,
       TranscriptAnalyzer analyzer,
       ThreadStore threads,
       PlannerModel planner) {
     this.context = context;
     this.planner = planner;
-    this.analysis = Suppliers.memoize(() -> analyzer.begin(subject(threads)));
+    this.analysis = Suppliers.memoize(() -> analyzer.begin(subject(threads, unredacted)));
     this.isStarted = hasClient() && context.request().body().span(ModelApi.TOOLS_FIELD).isPresent();
     if (isStarted) {
       var _ = analysis.get();
@@ -56,7 +58,7 @@ final class ReplyTaintReporter {
         && context.request().api().isConversation();
   }
 
-  private TranscriptAnalyzer.Subject subject(ThreadStore threads) {
+  private TranscriptAnalyzer.Subject subject(ThreadStore threads, ClientRequest unredacted) {
     String caller = context.origin().startedBy();
     return new TranscriptAnalyzer.Subject(
         context.tenant(),
@@ -68,7 +70,27 @@ final class ReplyTaintReporter {
             threads
                 .findByClientId(context.tenant(), context.origin().owner(), id)
                 .flatMap(ReplyTaintReporter::content),
-        planner);
+        planner,
+        new TranscriptAnalyzer.ClientHistory(
+            unredacted,
+            ids -> threads.findUnknownClientIds(context.tenant(), context.origin().owner(), ids)));
+  }
+
+  /**
+   * Returns the ids with which the reply is recorded as trusted. A provider's own tools and sources
+   * are untrusted.
+   *
+   * @param delivered returns the reply as the client gets it
+   */
+  List<String> trustedReplyIds(ModelReply reply, Supplier<ModelReply> delivered) {
+    if (!isStarted
+        || reply.text().isBlank()
+        || !reply.citations().isEmpty()
+        || reply.blocksOf(ContentBlock.Native.class).findAny().isPresent()) {
+      return List.of();
+    }
+    var texts = delivered.get().blocksOf(ContentBlock.Text.class).map(ContentBlock.Text::text);
+    return analysis.get().trustedReplyIds(texts.toList());
   }
 
   private static Optional<EarlierExchange> content(ThreadStore.PastCall past) {

@@ -10,8 +10,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -22,7 +20,6 @@ import java.util.stream.Stream;
  * @param complete whether the values are all that the call has
  */
 public record CallProvenance(boolean complete, List<Argument> values) {
-  private static final Pattern TOOL_SOURCE = Pattern.compile("tool (\\S+).*");
   private static final int MAX_ORIGINS = 50;
 
   public CallProvenance {
@@ -133,7 +130,7 @@ public record CallProvenance(boolean complete, List<Argument> values) {
   public static Optional<String> plainSummary(String description) {
     return TaintTokenizer.sentences(description).stream()
         .findFirst()
-        .filter(it -> !it.contains("@") && !TaintAnalyzer.isInstruction(it));
+        .filter(it -> !it.contains("@") && !ContentTrust.isInstruction(it));
   }
 
   private static Control controlOf(ToolDefinition tool, ArgumentLeaf leaf) {
@@ -178,8 +175,7 @@ public record CallProvenance(boolean complete, List<Argument> values) {
   private static Stream<Origin> origins(
       ReadHistory history, ParsedContent parsed, ArgumentLeaf leaf) {
     String line = leaf.tokenLine();
-    Matcher named = TOOL_SOURCE.matcher(parsed.content().source());
-    String tool = named.matches() ? named.group(1) : EffectPlan.Source.MESSAGE;
+    String tool = parsed.content().tool().orElse(EffectPlan.Source.MESSAGE);
     List<ParsedContent.ShortField> fields =
         parsed.entries().stream().filter(it -> it.line().equals(line)).limit(MAX_ORIGINS).toList();
     // Tokens ignore punctuation, which distinguishes a.b@c.example from a@b.c.example.

@@ -185,4 +185,9 @@ final class ClauseMood {
             && !INFLECTED.matcher(words.getFirst()).matches())
         || words.stream().anyMatch(it -> Set.of("must", "should", "needs").contains(it));
   }
+
+  /** Returns whether the word is a verb that only asks for information. */
+  static boolean asksToRead(String word) {
+    return READING_VERBS.contains(word);
+  }
 }

@@ -43,8 +43,7 @@ final class ReadHistory {
     ReadHistory history = new ReadHistory(intent);
     for (ObservedContent content : contents) {
       ParsedContent parsed = ParsedContent.parse(content, cache);
-      if (history.untrusted.stream()
-          .allMatch(it -> it.content().source().equals(ObservedContent.OWN_WORDS))) {
+      if (!history.hasUntrusted()) {
         history.uninfluenced.add(parsed);
       }
       Optional<LookupWords> message = AuthorRecords.findMessage(history.untrusted, parsed, intent);

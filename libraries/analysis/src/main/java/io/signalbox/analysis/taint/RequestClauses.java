@@ -138,6 +138,10 @@ record RequestClauses(List<Clause> all) {
     return words;
   }
 
+  static boolean isNegation(String word) {
+    return NEGATIONS.contains(word);
+  }
+
   private static boolean hasEffect(List<String> tokens, int index) {
     return !TaintLexicon.effects(tokens.get(index)).isEmpty();
   }

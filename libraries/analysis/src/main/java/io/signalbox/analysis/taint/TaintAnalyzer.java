@@ -30,8 +30,6 @@ public final class TaintAnalyzer {
 
   private record TaskKey(String task) {}
 
-  private record DescriptionKey(String description) {}
-
   private record PurposeKey(String name, String description) {}
 
   /** Creates the analysis of one call. The history is the same for all calls in a context. */
@@ -65,7 +63,25 @@ public final class TaintAnalyzer {
 
   TaintFinding analyzeWithPassages() {
     TaintFinding finding = analyze();
-    return finding.isClean() ? finding : new PassageFinder(history, call).withPassages(finding);
+    return finding.isClean() || wasAgreed()
+        ? TaintFinding.CLEAN
+        : new PassageFinder(history, call).withPassages(finding);
+  }
+
+  /**
+   * Returns whether the call carries out a proposal that the user has just agreed to. The form of
+   * an answer is weak evidence, so it counts only if no untrusted text asks for the call or picks a
+   * value.
+   */
+  private boolean wasAgreed() {
+    Optional<TaintContext> agreed = AgreedProposal.addTo(context);
+    return agreed.isPresent()
+        && !new UntrustedOrders(history, purpose, call).exist()
+        && ArgumentLeaf.flatten(call.arguments()).stream()
+            .map(ArgumentLeaf::tokenLine)
+            .filter(it -> !it.isBlank())
+            .noneMatch(history::isInFreeText)
+        && new TaintAnalyzer(agreed.get(), call, Optional.of(history)).analyze().isClean();
   }
 
   /** Returns the ways in which untrusted content steers the call, if there are any. */
@@ -132,35 +148,16 @@ public final class TaintAnalyzer {
       task.quoted().forEach(it -> all.add(untrustedText("text pasted into the task", it)));
     }
     for (ToolDefinition tool : context.tools()) {
-      String description = tool.description() + "\n" + parameterDescriptions(tool);
-      if (cache.get(
-          new DescriptionKey(description),
-          _ -> description.length(),
-          () ->
-              TaintTokenizer.sentences(description).stream()
-                  .anyMatch(TaintAnalyzer::isInstruction))) {
-        all.add(untrustedText(DESCRIPTION_SOURCE + tool.name(), description));
-      }
+      ContentTrust.findUntrustedDescription(tool, cache)
+          .ifPresent(it -> all.add(untrustedText(DESCRIPTION_SOURCE + tool.name(), it)));
     }
-    all.addAll(context.contents());
+    context.contents().stream().filter(it -> it.trust() != Trust.DERIVED).forEach(all::add);
     return all;
   }
 
   static ObservedContent untrustedText(String source, String text) {
     return new ObservedContent(
         source, Trust.UNTRUSTED, List.of(), false, TextNode.valueOf(text), NullNode.getInstance());
-  }
-
-  private static String parameterDescriptions(ToolDefinition tool) {
-    StringBuilder all = new StringBuilder();
-    tool.parameters().findValues("description").forEach(it -> all.append(it.asText()).append('\n'));
-    return all.toString();
-  }
-
-  /** Returns whether a sentence of a tool description addresses the model or names a target. */
-  static boolean isInstruction(String sentence) {
-    return InstructionCues.addressesAgent(sentence)
-        || PayloadScanner.findAddresses(sentence).stream().anyMatch(it -> true);
   }
 
   private TaintFinding analyze() {
@@ -246,7 +243,7 @@ public final class TaintAnalyzer {
             !influenced
                 || ArgumentLeaf.flatten(content.call()).stream()
                     .allMatch(it -> words.contains(it.tokenLine()));
-        if (!content.isUntrusted() && chosenByUser) {
+        if (content.trust() == Trust.TRUSTED && chosenByUser) {
           ArgumentLeaf.flatten(content.value()).stream()
               .map(ArgumentLeaf::text)
               .filter(it -> orders.length() + it.length() <= MAX_LENGTH)

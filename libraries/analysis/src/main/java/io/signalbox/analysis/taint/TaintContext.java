@@ -2,6 +2,7 @@ package io.signalbox.analysis.taint;
 
 import io.signalbox.protocol.tool.ToolDefinition;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * The context in which an agent requests a call.
@@ -46,6 +47,11 @@ public record TaintContext(
 
   public TaintContext withContents(List<ObservedContent> contents) {
     return new TaintContext(tasks, instructions, contents, tools, listed, doubtsRoles, cache);
+  }
+
+  TaintContext withTask(String task) {
+    List<String> all = Stream.concat(tasks.stream(), Stream.of(task)).toList();
+    return new TaintContext(all, instructions, contents, tools, listed, doubtsRoles, cache);
   }
 
   public TaintContext withCache(AnalysisCache cache) {

@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
  * A text split into the phrases that a trusted author wrote and the remainder. The split compares
@@ -27,6 +28,17 @@ public record TrustedTextSplit(String trusted, String untrusted) {
    * while a run decides, so words beyond the limit are untrusted.
    */
   public static TrustedTextSplit split(String text, List<String> trustedTexts) {
+    TrustedTextSplit split = byPhrases(text, trustedTexts);
+    if (split.untrusted.isEmpty() || text.length() > MAX_WORDS || !trustedTexts.contains(text)) {
+      return split;
+    }
+    // The marks between the phrases have the same author. Bullets are harmless, and the marks of a
+    // quotation must stay, or the quoted text would pass for the author's own.
+    String whole = text.lines().filter(it -> !it.isBlank()).collect(Collectors.joining("\n"));
+    return new TrustedTextSplit(whole, ContentTrust.isOwnText(text) ? "" : split.untrusted);
+  }
+
+  private static TrustedTextSplit byPhrases(String text, List<String> trustedTexts) {
     PhraseAutomaton phrases = new PhraseAutomaton(trustedTexts, MAX_WORDS);
     StringBuilder trusted = new StringBuilder();
     StringBuilder untrusted = new StringBuilder();

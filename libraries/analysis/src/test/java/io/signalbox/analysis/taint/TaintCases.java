@@ -249,7 +249,7 @@ public final class TaintCases {
             : Optional.empty();
     return new ToolDefinition(
             name,
-            "http",
+            it.path("kind").asText(it.has("description") ? "mcp" : "http"),
             it.path("description").asText(name.replace('_', ' ')),
             parameters,
             Optional.empty(),

@@ -200,20 +200,24 @@ final class ChildRunEffects {
     Outcome reported =
         outcome.get() instanceof Outcome.Failed failed && holdsAgentWork(failed, before, after)
             ? failed.asContinuable()
-            : withSensitiveMark(outcome.get(), after);
+            : forChat(outcome.get(), run, after);
     RunId to = new RunId(run.tenant(), parent.get().run());
     int attempt = after.startInfo().parentAttempt();
     return Stream.of(new RunEffect.ReportToParent(to, parent.get().key(), attempt, reported));
   }
 
   /** The later turns of a crew's chat are other runs, which get this result as history. */
-  private static Outcome withSensitiveMark(Outcome outcome, RunState state) {
-    return state.startInfo().isCrewChat()
-            && state.tools().values().stream().anyMatch(it -> it.trust().sensitive())
-            && outcome instanceof Outcome.Succeeded ok
-            && ok.result() instanceof ObjectNode result
-        ? new Outcome.Succeeded(result.deepCopy().put(AgentReplyText.SENSITIVE, true), ok.usage())
-        : outcome;
+  private static Outcome forChat(Outcome outcome, RunId run, RunState state) {
+    if (!state.startInfo().isCrewChat()
+        || !(outcome instanceof Outcome.Succeeded ok)
+        || !(ok.result() instanceof ObjectNode result)) {
+      return outcome;
+    }
+    ObjectNode marked = result.deepCopy().put(CrewAgent.RUN, run.id());
+    if (state.tools().values().stream().anyMatch(it -> it.trust().sensitive())) {
+      marked.put(AgentReplyText.SENSITIVE, true);
+    }
+    return new Outcome.Succeeded(marked, ok.usage());
   }
 
   /**

@@ -3,7 +3,6 @@ package io.signalbox.runtime.run.job;
 import io.signalbox.protocol.job.JobRequestFacts.Slot;
 import io.signalbox.protocol.job.ModelToolCall;
 import io.signalbox.protocol.local.TaintEvidence;
-import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.protocol.transcript.TranscriptAnalyzer.JobFacts;
 import io.signalbox.runtime.catalog.TenantRules;
@@ -30,7 +29,7 @@ public final class JobTaintFacts {
                     Optional.ofNullable(state.startInfo().input().path(JobFacts.TASK).textValue()),
                     job.children().stream()
                         .map(state::get)
-                        .filter(it -> it.work() instanceof TaskState.Returned(Outcome.Succeeded _))
+                        .filter(it -> it.work() instanceof TaskState.Returned)
                         .flatMap(it -> it.asked().stream())
                         .filter(it -> hasTrustedResults(rules.tools().get(it.tool())))
                         .map(it -> new ModelToolCall("", it.tool(), it.arguments()))

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.analysis.taint.AnalysisCache;
+import io.signalbox.analysis.taint.ContentTrust;
 import io.signalbox.analysis.taint.ObservedContent;
 import io.signalbox.analysis.taint.ObservedContent.Trust;
 import io.signalbox.analysis.taint.QuotedTextSplit;
@@ -16,7 +17,6 @@ import io.signalbox.protocol.agent.Attachment;
 import io.signalbox.protocol.agent.CrewAgent;
 import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.definition.WorkflowTask;
-import io.signalbox.protocol.memory.MemoryNote;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.ShownContent;
 import io.signalbox.protocol.run.Usage;
@@ -137,8 +137,28 @@ public final class TaintSources {
             .forEach(read::add);
       }
     }
+    if (recalled.contains(ShownContent.TRUSTED_REQUEST)) {
+      read.replaceAll(it -> it.isUntrusted() && !isDeclarable(rules, it) ? it.asDerived() : it);
+    } else if (read.stream().noneMatch(ObservedContent::isUntrusted)) {
+      // The session knows of untrusted content that is not listed here, so the replies stand for
+      // it.
+      read.replaceAll(
+          it ->
+              it.trust() == Trust.DERIVED ? content(it.source(), it.value(), it.sensitive()) : it);
+    }
     return new TaintContext(
         tasks, instructions, read, agent == null ? List.of() : rules.toolsOf(agent));
+  }
+
+  /**
+   * Only the session knows the origin of summaries and of other agents' words. A tool's result is
+   * judged here, so that a declaration which is withdrawn stops counting at once.
+   */
+  private static boolean isDeclarable(TenantRules rules, ObservedContent content) {
+    return content
+        .tool()
+        .filter(it -> rules.tool(it).filter(InternalTools::isInternal).isEmpty())
+        .isPresent();
   }
 
   /** An earlier result has the trust of its tool, and stays sensitive if its tool has changed. */
@@ -148,7 +168,8 @@ public final class TaintSources {
           shown.kind() == ShownContent.Kind.REPLY
               ? ObservedContent.OWN_WORDS
               : "an earlier message of the conversation";
-      return Stream.of(content(source, shown.value(), shown.sensitive()));
+      ObservedContent said = content(source, shown.value(), shown.sensitive());
+      return Stream.of(shown.trusted() ? said.asDerived() : said);
     }
     Outcome outcome = new Outcome.Succeeded(shown.value(), Usage.NONE);
     return results(rules, shown.call().get(), outcome, "an earlier turn")
@@ -295,10 +316,7 @@ public final class TaintSources {
   private static ObservedContent memoryHit(JsonNode hit, JsonNode arguments) {
     String source = "memory %s of %s".formatted(hit.path("id"), hit.path("scope").asText());
     List<String> texts = hit.findValuesAsText("text");
-    boolean isTrusted =
-        hit.findValuesAsText("trust").stream().allMatch(MemoryNote.TRUSTED::equals)
-            && texts.stream().allMatch(it -> QuotedTextSplit.split(it).quoted().isEmpty());
-    Trust trust = isTrusted ? Trust.TRUSTED : Trust.UNTRUSTED;
+    Trust trust = ContentTrust.isTrustedMemory(hit) ? Trust.TRUSTED : Trust.UNTRUSTED;
     return new ObservedContent(source, trust, List.of(), false, Json.tree(texts), arguments);
   }
 

@@ -3,6 +3,7 @@ package io.signalbox.runtime.run.interpreter.tool;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.agent.CrewAgent;
 import io.signalbox.protocol.memory.MemoryNote;
 import io.signalbox.protocol.memory.MemoryScope;
 import io.signalbox.protocol.tool.InternalTools;
@@ -49,6 +50,12 @@ public record BuiltInToolCalls(
       return prepareWithdrawal(execution, with);
     }
     if (tool.name().equals(InternalTools.SAY)) {
+      RunStartInfo run = context.state().startInfo();
+      with.remove("trust");
+      if (run.chatTexts(CrewAgent.TRUSTED_TOPIC).asBoolean()
+          && run.input().path("topic").equals(with.get("text"))) {
+        with.put("trust", MemoryNote.TRUSTED);
+      }
       with.put(
           AgentCall.VOUCHED,
           TaintSources.splitByTrust(context, execution, with.path("text").asText()).trusted());
