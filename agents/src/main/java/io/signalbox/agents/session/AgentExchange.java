@@ -19,6 +19,7 @@ import io.signalbox.protocol.run.Usage;
 import io.signalbox.protocol.tool.InternalTools;
 import io.signalbox.protocol.tool.MessageArguments;
 import io.signalbox.protocol.tool.ToolDefinition;
+import io.signalbox.protocol.tool.ToolRisk;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
@@ -376,6 +377,16 @@ record AgentExchange(
         pending().stream().filter(it -> !it.tool().equals(InternalTools.HANDOFF)).toList();
     List<ModelAnswer.Call> all = others.isEmpty() ? pending() : others;
     return all.stream().filter(it -> !waitsForAny(it, all.subList(0, all.indexOf(it)))).toList();
+  }
+
+  /** Returns the ids of the writes that have no outcome yet, in the model's order. */
+  List<String> pendingWrites() {
+    return pending().stream().filter(this::writes).map(ModelAnswer.Call::id).toList();
+  }
+
+  private boolean writes(ModelAnswer.Call call) {
+    return received.tools().stream()
+        .anyMatch(it -> it.name().equals(call.tool()) && it.risk() != ToolRisk.READ);
   }
 
   private boolean waitsForAny(ModelAnswer.Call call, List<ModelAnswer.Call> earlier) {

@@ -10,9 +10,11 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 
 /**
@@ -28,23 +30,26 @@ record SessionEffectExecutor(
   /** An attempt to store a reply has ended. {@code outcome} is empty if it must be retried. */
   record ReplyStored(String key, Optional<Outcome> outcome) implements SessionCommand {}
 
-  void execute(SessionState state, SessionEffect effect) {
-    switch (effect) {
-      case SessionEffect.CallModel it -> models.start(state, it.key(), it.call());
-      case SessionEffect.RequestTool it -> requestTool(state, it);
-      case SessionEffect.StoreReply(String key) -> storeReply(state, key);
-      case SessionEffect.SendReply it ->
-          dependencies.runs().tell(it.run(), SessionGuardrails.toPerformed(it));
-      case SessionEffect.CancelModelCall it -> models.cancel(it.key());
-      case SessionEffect.StopModelCall it -> models.interrupt(it.key(), it.call());
-      case SessionEffect.Withdraw it ->
-          dependencies.runs().tell(it.run(), new RunCommand.Withdraw(it.waitId(), it.by()));
+  void execute(SessionState state, List<SessionEffect> effects) {
+    CompletionStage<?> requests = CompletableFuture.completedFuture(Done.done());
+    for (SessionEffect effect : effects) {
+      switch (effect) {
+        case SessionEffect.CallModel it -> models.start(state, it.key(), it.call());
+        case SessionEffect.RequestTool it -> requests = requestTool(state, it, requests);
+        case SessionEffect.StoreReply(String key) -> storeReply(state, key);
+        case SessionEffect.SendReply it ->
+            dependencies.runs().tell(it.run(), SessionGuardrails.toPerformed(it));
+        case SessionEffect.CancelModelCall it -> models.cancel(it.key());
+        case SessionEffect.StopModelCall it -> models.interrupt(it.key(), it.call());
+        case SessionEffect.Withdraw it ->
+            dependencies.runs().tell(it.run(), new RunCommand.Withdraw(it.waitId(), it.by()));
+      }
     }
   }
 
   /** Starts the effects of a decision that is in the journal. */
   void onStored(SessionState state, List<SessionEffect> effects) {
-    effects.forEach(it -> execute(state, it));
+    execute(state, effects);
     withdrawals.answer(state);
   }
 
@@ -82,17 +87,20 @@ record SessionEffectExecutor(
         });
   }
 
-  private void requestTool(SessionState state, SessionEffect.RequestTool request) {
+  /**
+   * Requests are built in parallel and sent in order, because the run takes writes only in order.
+   */
+  private CompletionStage<?> requestTool(
+      SessionState state, SessionEffect.RequestTool request, CompletionStage<?> earlier) {
     var builder = new ToolRequestBuilder(dependencies, state, request);
-    if (!builder.blocks()) {
-      dependencies.runs().tell(request.run(), builder.build());
-      return;
-    }
+    CompletionStage<RunCommand.RequestTool> built =
+        builder.blocks()
+            ? Blocking.runOnVirtualThread(builder::build)
+            : CompletableFuture.completedFuture(builder.build());
+    var sent =
+        built.thenAcceptBoth(earlier, (it, _) -> dependencies.runs().tell(request.run(), it));
     // A request that fails is repeated at the next wake-up.
-    var _ =
-        logFailure(
-                "request a tool for " + request.key(), Blocking.runOnVirtualThread(builder::build))
-            .thenAccept(it -> dependencies.runs().tell(request.run(), it));
+    return logFailure("request a tool for " + request.key(), sent).handle((_, _) -> Done.done());
   }
 
   /**
@@ -123,7 +131,19 @@ record SessionEffectExecutor(
           blocks() ? Optional.of(shownContents()).filter(it -> !it.isEmpty()) : Optional.empty();
       var packed = shown.map(it -> ShownContent.pack(it, dependencies.blobs().limit()));
       return new RunCommand.RequestTool(
-          state.id(), request.key(), call.id(), call.tool(), call.arguments(), packed);
+          state.id(),
+          request.key(),
+          call.id(),
+          call.tool(),
+          call.arguments(),
+          packed,
+          earlierWrite());
+    }
+
+    private Optional<String> earlierWrite() {
+      List<String> writes = exchange().pendingWrites();
+      int index = writes.indexOf(request.call().id());
+      return index > 0 ? Optional.of(writes.get(index - 1)) : Optional.empty();
     }
 
     private AgentExchange exchange() {

@@ -1,7 +1,9 @@
 package io.signalbox.agents.session;
 
 import io.signalbox.protocol.agent.SessionEvent;
+import io.signalbox.protocol.agent.SessionWait;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -92,9 +94,15 @@ final class SessionEffectPlanner {
     if (by.isEmpty()) {
       return Stream.empty();
     }
-    return turn.phase() instanceof TurnPhase.Asking(int call)
-        ? Stream.of(new SessionEffect.StopModelCall(turn.key(), call))
-        : turn.waits().open().stream()
-            .flatMap(it -> new WaitWithdrawals(state).request(it.waitId(), by.get()).stream());
+    if (turn.phase() instanceof TurnPhase.Asking(int call)) {
+      return Stream.of(new SessionEffect.StopModelCall(turn.key(), call));
+    }
+    // Queued writes go first, because the withdrawal of a write gives the next one its turn.
+    return Stream.concat(
+        Stream.of(new SessionEffect.Withdraw(turn.received().run(), turn.key(), by.get()))
+            .filter(_ -> turn.pendingWrites().size() > 1),
+        turn.waits().open().reversed().stream()
+            .sorted(Comparator.comparing(it -> it.kind() != SessionWait.Kind.OTHER))
+            .flatMap(it -> new WaitWithdrawals(state).request(it.waitId(), by.get()).stream()));
   }
 }

@@ -372,8 +372,7 @@ public final class SessionEntity
           .thenUnstashAll();
     }
     if (lastSequenceNumber(context) <= wake.seenAt()) {
-      SessionEffectPlanner.inFlight(state)
-          .forEach(effect -> writer.executor.execute(state, effect));
+      writer.executor.execute(state, SessionEffectPlanner.inFlight(state));
     }
     return Effect().noReply();
   }

@@ -48,7 +48,7 @@ final class SessionJournalWriter {
   EffectBuilder<JournalRow<SessionEventBatch>, SessionState> decisionEffect(
       SessionState state, SessionDecider.Decision decision, Instant now) {
     if (decision.events().isEmpty()) {
-      decision.effects().forEach(effect -> executor.execute(state, effect));
+      executor.execute(state, decision.effects());
       return effects.none();
     }
     SessionState after = decision.after().orElseThrow();

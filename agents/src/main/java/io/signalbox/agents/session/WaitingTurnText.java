@@ -150,7 +150,7 @@ final class WaitingTurnText {
       case APPROVAL -> "approval by staff";
       case CONFIRMATION -> "the user's confirmation";
       case CLIENT -> "the user's client";
-      case OTHER -> "a connection, a limit or a freeze";
+      case OTHER -> "an earlier call, a connection, a limit or a freeze";
     };
   }
 

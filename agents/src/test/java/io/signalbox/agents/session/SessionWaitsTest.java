@@ -7,6 +7,7 @@ import static io.signalbox.agents.session.SessionFixtures.text;
 import static io.signalbox.agents.session.SessionFixtures.wants;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.agents.model.provider.ModelRequest;
 import io.signalbox.agents.model.provider.PromptMessage;
 import io.signalbox.protocol.ErrorCode;
@@ -102,6 +103,27 @@ class SessionWaitsTest {
     session.converse(converse("b", "signalbox"));
     session.model("b", 1, wants(call("refund", "{'amount':20}")));
     assertThat(requestedCalls()).containsExactly(CALL);
+  }
+
+  @Test
+  void aStoppedTurnWithdrawsItsQueuedWritesBeforeTheCallThatHoldsThemUp() {
+    ToolDefinition write = InternalTools.find(InternalTools.ADD).orElseThrow();
+    ObjectNode message = Json.MAPPER.valueToTree(converse("a", "signalbox"));
+    message.set("tools", Json.tree(List.of(write)));
+    SessionSimulator stopped =
+        new SessionSimulator(20)
+            .converse(Json.fromTree(message, SessionCommand.Converse.class))
+            .model(
+                "a",
+                1,
+                wants(call(write.name(), "{'text':'a'}"), call(write.name(), "{'text':'b'}")))
+            .notice("a", 5, List.of(WAIT), List.of())
+            .interrupt();
+
+    assertThat(stopped.effects())
+        .containsExactly(
+            new SessionEffect.Withdraw(SessionFixtures.RUN, "a", "user:alice"),
+            new SessionEffect.Withdraw(SessionFixtures.RUN, WAIT.waitId(), "user:alice"));
   }
 
   private List<String> requestedCalls() {

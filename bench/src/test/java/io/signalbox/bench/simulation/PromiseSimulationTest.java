@@ -40,6 +40,7 @@ final class PromiseSimulationTest {
           "decision on a repeated identity",
           "decision on a daily limit",
           "note read",
+          "write queued by write-order-wait",
           "steered call confirmed",
           "demote accepted",
           "revise accepted",

@@ -136,6 +136,7 @@ record Simulation(History history, Set<SimulatedFault> faults) {
       }
       evidence = player.collect();
       cluster.violations.addAll(PromiseChecker.check(evidence));
+      cluster.violations.addAll(WriteOrderRule.check(cluster));
       cluster.violations.addAll(gateway.checkThemes(evidence));
     } catch (RuntimeException | AssertionError | StackOverflowError e) {
       var crash =

@@ -76,7 +76,7 @@ public record SessionWait(
     /** The result of a tool that the end user's client runs. */
     @JsonProperty("client")
     CLIENT,
-    /** A connected account, the end of a freeze, or capacity under a limit. */
+    /** An earlier write, a connected account, the end of a freeze, or capacity under a limit. */
     @JsonProperty("other")
     OTHER;
 

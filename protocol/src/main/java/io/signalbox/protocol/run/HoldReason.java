@@ -9,6 +9,12 @@ public sealed interface HoldReason {
   /** The rule that holds a call while its service is down. */
   String SERVICE_RULE = "service-down";
 
+  /** The rule that queues a write behind the earlier writes of its reply. */
+  String ORDER_RULE = "write-order";
+
+  /** Replaces {@link #ORDER_RULE} once an earlier write waits, for example for an approval. */
+  String ORDER_WAIT_RULE = "write-order-wait";
+
   /** A wait for approvers. */
   enum Review implements HoldReason {
     /** A workflow's own {@code call: approval} task. */
@@ -36,6 +42,8 @@ public sealed interface HoldReason {
     UNKNOWN_OUTCOME,
     /** A job's call waits for evidence that it repeats no earlier call. */
     JOB_EVIDENCE,
+    /** An earlier write of the same model reply has not ended. */
+    ORDER,
     /** A replay repeats a recorded wait. */
     REPLAY
   }
@@ -58,6 +66,7 @@ public sealed interface HoldReason {
       case RunEvent.CallHeld.CONFIRMATION_RULE -> Delay.CONFIRMATION;
       case RunEvent.CallHeld.CLIENT_RULE -> Delay.CLIENT;
       case SERVICE_RULE -> Delay.SERVICE;
+      case ORDER_RULE, ORDER_WAIT_RULE -> Delay.ORDER;
       case RunEvent.CallHeld.UNKNOWN_OUTCOME_RULE -> Delay.UNKNOWN_OUTCOME;
       case String it when it.startsWith(RunEvent.CallHeld.CONNECTION_KIND + ":") -> Delay.CONSENT;
       case String it when it.startsWith(RunEvent.CallHeld.JOB_RULE_PREFIX) -> Delay.JOB_EVIDENCE;

@@ -235,6 +235,8 @@ public interface RunCommand extends Sent {
    * @param callId the model's id of the tool call, unique within the agent call
    * @param shown all that the model saw and the run does not know, as {@link ShownContent#pack}
    *     writes it
+   * @param after for a write, the id of the open write before it in the model's reply; the run
+   *     ignores this request until it has that one
    */
   record RequestTool(
       SessionId session,
@@ -242,17 +244,31 @@ public interface RunCommand extends Sent {
       String callId,
       String tool,
       JsonNode arguments,
-      Optional<List<JsonNode>> shown)
+      Optional<List<JsonNode>> shown,
+      Optional<String> after)
       implements RunCommand {
     public RequestTool {
 
       shown = shown.map(List::copyOf);
+    }
+
+    /** Creates a request that follows no other. */
+    public RequestTool(
+        SessionId session,
+        String agentKey,
+        String callId,
+        String tool,
+        JsonNode arguments,
+        Optional<List<JsonNode>> shown) {
+      this(session, agentKey, callId, tool, arguments, shown, Optional.empty());
     }
   }
 
   /**
    * A session asks its run to withdraw a held call. The run answers with a notice of the waits, and
    * repeating the command is harmless.
+   *
+   * @param waitId the call's wait, or the key of a message for all of its queued writes
    */
   record Withdraw(String waitId, String by) implements RunCommand {}
 

@@ -846,7 +846,7 @@ public sealed interface RunEvent {
       return switch (HoldReason.of(rule, until)) {
         case CONFIRMATION, CLIENT -> rule;
         case CONSENT -> CONNECTION_KIND;
-        case UNKNOWN_OUTCOME, SERVICE, JOB_EVIDENCE, REPLAY -> "timer";
+        case UNKNOWN_OUTCOME, SERVICE, JOB_EVIDENCE, ORDER, REPLAY -> "timer";
         case LIMIT -> "quota";
         case FREEZE -> "freeze";
       };

@@ -12,6 +12,7 @@ import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.policy.TaintAdvice;
 import io.signalbox.protocol.quota.EvaluationRuns;
 import io.signalbox.protocol.run.ApprovalView;
+import io.signalbox.protocol.run.HoldReason;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.tool.InternalTools;
@@ -171,6 +172,7 @@ public record CallSample(
           case RunEvent.RunCompleted it when !isBuiltIn(run) ->
               whole.end(at, Optional.empty(), hasGivenUp(run.workflow(), it.output()));
           case RunEvent.RunFaulted _ -> whole.end(at, Optional.empty(), true);
+          case RunEvent.CallHeld it when HoldReason.of(it) == HoldReason.Delay.ORDER -> null;
           case RunEvent.TaskFaulted _, RunEvent.CallUnknown _, RunEvent.CallHeld _ ->
               unnamed.end(at, Optional.empty(), true);
           case RunEvent.RunErased _ -> unnamed.end(at, Optional.empty(), false);

@@ -10,6 +10,7 @@ import io.signalbox.incidents.diagnosis.RunDiagnosis.Link;
 import io.signalbox.incidents.diagnosis.RunDiagnosis.State;
 import io.signalbox.protocol.account.ConsentWait;
 import io.signalbox.protocol.definition.CallKind;
+import io.signalbox.protocol.run.CallState;
 import io.signalbox.protocol.run.CallTimeline.Call;
 import io.signalbox.protocol.run.CallTimeline.Recorded;
 import io.signalbox.protocol.run.HoldReason;
@@ -165,14 +166,24 @@ public final class RunDiagnoser {
         return waits;
       }
       history.stopped.ifPresent(it -> waits.add(stopped(it)));
+      List<Wait> queued = new ArrayList<>();
       for (TaskRecord it : history.executions()) {
         if (it.isOpen() && it.children.stream().noneMatch(TaskRecord::isOpen)) {
-          findWait(it, now).ifPresent(waits::add);
+          findWait(it, now).ifPresent(awaitsEarlierWrite(it) ? queued::add : waits::add);
         }
       }
       waits.sort(
           Comparator.comparing((Wait it) -> !it.stuck()).thenComparingLong(it -> it.cause().seq()));
+      // A queued write only follows from another wait, which has the remedy.
+      waits.addAll(queued);
       return waits;
+    }
+
+    private static boolean awaitsEarlierWrite(TaskRecord task) {
+      return task.isIn(CallState.HELD)
+          && task.last(RunEvent.CallHeld.class)
+              .filter(it -> HoldReason.of(it.event()) == HoldReason.Delay.ORDER)
+              .isPresent();
     }
 
     private static Wait stopped(Recorded<RunEvent> event) {
@@ -265,6 +276,7 @@ public final class RunDiagnoser {
     private static Wait held(TaskRecord it, Recorded<RunEvent.CallHeld> held) {
       String rule = held.event().rule();
       if (rule.startsWith(RunEvent.CallHeld.JOB_RULE_PREFIX)
+          || HoldReason.of(held.event()) == HoldReason.Delay.ORDER
           || rule.startsWith(RunEvent.CallHeld.REPLAY_RULE_PREFIX)) {
         return waiting(it.task, held, Kind.TIMER, held.event().why());
       }

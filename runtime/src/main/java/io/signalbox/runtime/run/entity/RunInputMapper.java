@@ -71,7 +71,8 @@ final class RunInputMapper {
         request.callId(),
         request.tool(),
         request.arguments(),
-        request.shown());
+        request.shown(),
+        request.after());
   }
 
   static RunInput toInput(RunCommand.Performed performed) {

@@ -187,7 +187,8 @@ final class RunResponder {
         && state.live().values().stream()
             .anyMatch(
                 execution ->
-                    execution.work() instanceof TaskState.Held
+                    (execution.work() instanceof TaskState.Held
+                            && !execution.work().awaitsEarlierWrite())
                         || (execution.work() instanceof TaskState.Approving
                             && SenderTools.canAskSender(state.startInfo())));
   }

@@ -10,6 +10,7 @@ import io.signalbox.runtime.run.interpreter.agent.AgentMessageTree;
 import io.signalbox.runtime.run.interpreter.call.CallSettler;
 import io.signalbox.runtime.run.interpreter.call.RepairHandler;
 import io.signalbox.runtime.run.interpreter.call.UnknownOutcomeHandler;
+import io.signalbox.runtime.run.interpreter.call.WriteOrder;
 import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
 import io.signalbox.runtime.run.interpreter.decision.WorkflowErrors;
 import io.signalbox.runtime.run.interpreter.hold.ApprovalHandler;
@@ -27,6 +28,7 @@ import io.signalbox.runtime.run.state.RunState;
 import io.signalbox.runtime.run.state.TaskExecution;
 import io.signalbox.runtime.run.state.TaskState;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -50,15 +52,28 @@ record TaskScheduler(
    * Advances the scheduled tasks, and returns false if the batch was full before they were done.
    */
   boolean advanceAll() {
-    if (!advanceScheduled()) {
-      return false;
-    }
+    // The end of a write may give the next one its turn, and the gate may end that one at once.
+    int checked = 0;
+    do {
+      if (!advanceScheduled()) {
+        return false;
+      }
+      if (context.state().index().externalWaits() > 0) {
+        List<RunEvent> events = context.events();
+        new WriteOrder(context).scheduleAfter(events.subList(checked, events.size()));
+        checked = events.size();
+      }
+    } while (canAdvance());
     CrewFailureRules.waitingFailures(context.state()).forEach(context::schedule);
     return advanceScheduled();
   }
 
+  private boolean canAdvance() {
+    return context.hasScheduled() && context.state().phase() instanceof RunPhase.Running;
+  }
+
   private boolean advanceScheduled() {
-    while (context.hasScheduled() && context.state().phase() instanceof RunPhase.Running) {
+    while (canAdvance()) {
       if (context.isBatchFull()) {
         return false;
       }

@@ -118,7 +118,7 @@ public final class JobRestartCheck {
 
   /** Returns whether the earlier call's conversation is silent because it waits for the job. */
   public boolean isWaitingForJob(JobCall earlier) {
-    return earlier.isOpen()
+    return isInProgress(earlier)
         || ownersOf(earlier).stream()
             .map(history::latestBelow)
             .anyMatch(latest -> latest.isOpen() || hasOpenToolCall(latest));
@@ -126,7 +126,14 @@ public final class JobRestartCheck {
 
   private boolean hasOpenToolCall(JobCall reply) {
     return history.toolCalls().stream()
-        .anyMatch(it -> it.isOpen() && !it.tool().mayRepeat() && ownersOf(it).contains(reply));
+        .anyMatch(it -> isInProgress(it) && !it.tool().mayRepeat() && ownersOf(it).contains(reply));
+  }
+
+  /**
+   * A queued write may be behind a call that waits for evidence, so waiting for it could never end.
+   */
+  private static boolean isInProgress(JobCall call) {
+    return call.isOpen() && !call.execution().work().awaitsEarlierWrite();
   }
 
   /** Returns whether a second requester has appeared, so that the request was not a poll. */

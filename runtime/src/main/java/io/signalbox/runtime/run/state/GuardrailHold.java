@@ -47,7 +47,7 @@ public record GuardrailHold(
     return approval.tool().flatMap(_ -> read(approval.details()));
   }
 
-  static boolean holdsResult(TaskState work) {
+  public static boolean holdsResult(TaskState work) {
     return work instanceof TaskState.Approving it
         && find(it.approval()).flatMap(GuardrailHold::result).isPresent();
   }

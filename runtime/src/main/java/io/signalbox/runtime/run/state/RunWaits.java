@@ -146,13 +146,15 @@ public final class RunWaits {
     return Stream.concat(Stream.of(call), children.flatMap(it -> awaited(state, it)));
   }
 
-  /** A call that only pauses between two attempts is still executing. */
+  /** A call that only pauses between two attempts, or for a write in flight, is still executing. */
   private static Optional<Kind> kind(TaskState.Held held) {
     return switch (held.reason()) {
       case UNKNOWN_OUTCOME, JOB_EVIDENCE -> Optional.empty();
       case CONFIRMATION -> Optional.of(Kind.CONFIRMATION);
       case CLIENT -> Optional.of(Kind.CLIENT);
       case FREEZE, LIMIT, SERVICE, CONSENT -> Optional.of(Kind.OTHER);
+      case ORDER ->
+          Optional.of(Kind.OTHER).filter(_ -> held.rule().equals(HoldReason.ORDER_WAIT_RULE));
       case REPLAY -> {
         String name = held.rule().substring(RunEvent.CallHeld.REPLAY_RULE_PREFIX.length());
         yield Optional.of(

@@ -346,6 +346,11 @@ public sealed interface TaskState {
   record Abandoned(long id, Calling call, String agent, Optional<Caller> caller)
       implements Leaving {}
 
+  /** Returns whether this is a write that waits for the earlier writes of its reply. */
+  default boolean awaitsEarlierWrite() {
+    return this instanceof Held it && it.reason() == HoldReason.Delay.ORDER;
+  }
+
   /** Returns the call of an abandoned task, and any other state unchanged. */
   default TaskState sentCall() {
     return this instanceof Abandoned it ? it.call() : this;

@@ -171,6 +171,23 @@ class DiagnosisTest {
   }
 
   @Test
+  void aQueuedWriteComesAfterTheWaitThatHoldsItUp() {
+    RunSimulator play =
+        agentWithFailingTool(0)
+            .tool("pay", OnUnknownOutcome.ASK, "user:bob")
+            .tool("mail", OnUnknownOutcome.ASK)
+            .agent("clerk", "pay", "mail");
+    request(request(play, "pay", 0), "mail", 0).tool("pay", OnUnknownOutcome.ASK, "user:eve");
+    play.decide(
+        play.facts(RunEvent.ApprovalRequested.class).getFirst().approvalId(),
+        "approve",
+        "user:bob");
+    List<Cause> causes = of(play).causes();
+    assertThat(causes).extracting(Cause::kind).containsExactly(Kind.APPROVAL, Kind.TIMER);
+    assertThat(causes.getLast().why()).contains("earlier writes", "pay");
+  }
+
+  @Test
   void aTimeoutNamesTheSlowBranch() {
     RunSimulator play =
         RunSimulator.of(

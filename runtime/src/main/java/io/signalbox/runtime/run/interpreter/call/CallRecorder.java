@@ -62,7 +62,8 @@ public record CallRecorder(DecisionContext context) {
   private static final Duration RUN_WAIT = Duration.ofDays(30);
 
   /**
-   * Holds a permitted call for a freeze or for consent, and returns whether it did.
+   * Holds a permitted call for a freeze, for consent or for an earlier write, and returns whether
+   * it did.
    *
    * @param continues whether the call was held or sent before
    */
@@ -76,7 +77,17 @@ public record CallRecorder(DecisionContext context) {
     Optional<Freeze> freeze =
         continues && runsElsewhere ? Optional.empty() : findFreeze(execution, call);
     freeze.ifPresent(it -> holdUntilThaw(execution, call, it));
-    return freeze.isPresent() || holdIfUnconnected(execution, call);
+    return freeze.isPresent()
+        || holdIfUnconnected(execution, call)
+        || holdIfOutOfTurn(execution, call);
+  }
+
+  /** Holds a write behind the earlier writes of its reply, and returns whether it must wait. */
+  public boolean holdIfOutOfTurn(TaskExecution execution, TaskState.Calling call) {
+    Optional<WriteOrder.Hold> hold = new WriteOrder(context).findHold(execution, call);
+    hold.filter(it -> !it.isInForce(execution.work(), context.now()))
+        .ifPresent(it -> hold(execution, call, it.rule(), it.reason(), Optional.of(it.until())));
+    return hold.isPresent();
   }
 
   /** A frozen run still gets the requests of its agents, so its own freeze holds calls too. */

@@ -171,11 +171,23 @@ public sealed interface RunInput {
       String callId,
       String tool,
       JsonNode arguments,
-      Optional<List<JsonNode>> shown)
+      Optional<List<JsonNode>> shown,
+      Optional<String> after)
       implements RunInput {
     public ToolRequested {
 
       shown = shown.map(List::copyOf);
+    }
+
+    /** Creates a request that follows no other. */
+    public ToolRequested(
+        SessionId session,
+        String agentKey,
+        String callId,
+        String tool,
+        JsonNode arguments,
+        Optional<List<JsonNode>> shown) {
+      this(session, agentKey, callId, tool, arguments, shown, Optional.empty());
     }
 
     /** Returns what the agent's model was shown besides its message and its calls in this run. */

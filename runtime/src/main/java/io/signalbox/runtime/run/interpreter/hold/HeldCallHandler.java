@@ -10,6 +10,7 @@ import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
 import io.signalbox.protocol.tool.ToolDefinition;
+import io.signalbox.runtime.run.interpreter.call.CallFinder;
 import io.signalbox.runtime.run.interpreter.call.CallGate;
 import io.signalbox.runtime.run.interpreter.call.CallRecorder;
 import io.signalbox.runtime.run.interpreter.call.CallSender;
@@ -28,8 +29,8 @@ import io.signalbox.runtime.run.state.TaskState;
 import java.util.Optional;
 
 /**
- * Takes a held call back to the gate when its freeze has ended, its limit has capacity or its
- * account is connected, or withdraws it.
+ * Takes a held call back to the gate when its freeze has ended, its turn has come, its limit has
+ * capacity or its account is connected, or withdraws it.
  */
 public record HeldCallHandler(
     DecisionContext context,
@@ -45,6 +46,11 @@ public record HeldCallHandler(
     switch (call.reason()) {
       case JOB_EVIDENCE -> jobToolCalls.review(execution);
       case CONFIRMATION, CLIENT -> answers.expireIfDue(execution, call);
+      case ORDER -> {
+        if (!recorder.holdIfOutOfTurn(execution, CallEventApplier.asCalling(call))) {
+          endWait(execution, call);
+        }
+      }
       case CONSENT -> {
         if (!stillAwaitsConsent(execution, call)) {
           endWait(execution, call);
@@ -139,12 +145,17 @@ public record HeldCallHandler(
     Optional<TaskExecution> call = RunWaits.find(context.run(), context.state(), request.waitId());
     call.flatMap(it -> RunWaits.of(context.run(), it))
         .filter(it -> !it.sent())
-        .ifPresent(it -> withdraw(call.orElseThrow(), it, request.by()));
+        .ifPresent(it -> withdraw(call.orElseThrow(), it.kind(), request.by()));
+    CallFinder.find(context.state(), request.waitId()).stream()
+        .flatMap(message -> RunWaits.below(context.state(), message))
+        .filter(it -> it.work().awaitsEarlierWrite())
+        .toList()
+        .forEach(it -> withdraw(it, SessionWait.Kind.OTHER, request.by()));
   }
 
-  private void withdraw(TaskExecution call, SessionWait held, String by) {
+  private void withdraw(TaskExecution call, SessionWait.Kind kind, String by) {
     String detail =
-        held.kind() == SessionWait.Kind.CLIENT
+        kind == SessionWait.Kind.CLIENT
             ? "The request was withdrawn before the user's client reported a result."
             : "The request was withdrawn while it waited, and nothing was done.";
     context.record(

@@ -70,7 +70,7 @@ public final class CrewFailureRules {
   /** A child run may have an approval of its own. */
   private static boolean mayWaitForPerson(TaskExecution execution) {
     return execution.work() instanceof TaskState.Approving
-        || execution.work() instanceof TaskState.Held
+        || (execution.work() instanceof TaskState.Held && !execution.work().awaitsEarlierWrite())
         || (execution.work() instanceof TaskState.Calling call
             && (call.kind() == CallKind.WORKFLOW || call.stage() == TaskState.Stage.ASKING));
   }

@@ -35,12 +35,9 @@ public record AgentToolCallHandler(
           new Refusal.NotFound("No agent call " + request.agentKey() + " is in progress."));
     }
     TaskExecution agent = requester.get();
-    boolean duplicate =
-        agent.children().stream()
-            .map(context.state()::get)
-            .flatMap(child -> child.asked().stream())
-            .anyMatch(asked -> asked.callId().equals(request.callId()));
-    if (duplicate
+    // The session repeats a request that has overtaken the write before it.
+    if (hasRequested(agent, request.callId())
+        || request.after().filter(it -> !hasRequested(agent, it)).isPresent()
         || planning.awaitsPlan(agent, call, request)
         || planning.awaitsDirectory(agent, call, request)) {
       return Optional.empty();
@@ -75,6 +72,13 @@ public record AgentToolCallHandler(
       }
     }
     return Optional.empty();
+  }
+
+  private boolean hasRequested(TaskExecution agent, String callId) {
+    return agent.children().stream()
+        .map(context.state()::get)
+        .flatMap(child -> child.asked().stream())
+        .anyMatch(asked -> asked.callId().equals(callId));
   }
 
   /** A guardrail may limit how often an agent repeats the same call for one message. */
