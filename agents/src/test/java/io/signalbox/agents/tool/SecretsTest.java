@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.Base64;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.pekko.util.ByteString;
@@ -54,6 +55,24 @@ class SecretsTest {
       assertThat(got.header("X-Key")).isEqualTo("Key hunter22");
       assertThat(got.json().at("/deep/0").asText()).isEqualTo("a t0k en\"/&ü b");
       assertThat(got.json().path("forged").asText()).isEqualTo("__secret.plain.ffffffffffffffff__");
+    }
+  }
+
+  @Test
+  void theNameOfALoginStaysInAResultHoweverTheCallRefersToIt() {
+    String fields =
+        "{\"username\": \"%s\", \"password\": \"%s\"}"
+            .formatted(mark("db.username"), mark("db.password"));
+    try (var bench = ToolExecutionHarness.with(VALUES);
+        var server = StubHttpService.of(_ -> Reply.json(200, "[\"admin\", \"hunter22\"]"))) {
+      for (String login : List.of("{\"use\": \"db\"}", fields)) {
+        String call =
+            "{\"endpoint\": {\"uri\": \"%s\", \"authentication\": {\"basic\": %s}}, %s}"
+                .formatted(server.url(), login, used("db.username", "db.password"));
+        assertThat(result(bench.http(call)).toString())
+            .contains("admin")
+            .doesNotContain("hunter22");
+      }
     }
   }
 

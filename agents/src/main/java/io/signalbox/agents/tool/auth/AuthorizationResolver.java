@@ -105,13 +105,14 @@ public record AuthorizationResolver(OAuthTokenCache tokens) {
     }
     var secret = options.path("use").asText();
     ObjectNode resolved = Json.object();
-    for (var field : masker.fields(secret).entrySet()) {
+    var fields = masker.fields(secret);
+    masker.addFields(secret, fields);
+    for (var field : fields.entrySet()) {
       var name = field.getKey().isEmpty() && scheme.equals("bearer") ? "token" : field.getKey();
       String value = field.getValue();
       // Some options, such as the client, are JSON themselves.
       var nested = UntrustedJson.parse(value).filter(JsonNode::isContainerNode);
       resolved.set(name, nested.orElse(TextNode.valueOf(value)));
-      masker.addSensitiveValue(value, secret + (field.getKey().isEmpty() ? "" : "." + name));
     }
     masker.addUnreferencedValue(resolved.at("/client/secret").asText(), secret + ".client");
     return resolved;

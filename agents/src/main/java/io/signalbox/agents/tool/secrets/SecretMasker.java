@@ -14,7 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.regex.Pattern;
+import java.util.function.BiConsumer;
 import org.apache.pekko.util.ByteString;
 
 /**
@@ -27,10 +27,6 @@ public final class SecretMasker {
    * much ordinary text.
    */
   private static final int MIN_UNREFERENCED_LENGTH = 8;
-
-  private static final Pattern GRANT_TYPE =
-      Pattern.compile(
-          "authorization_code|client_credentials|implicit|password|refresh_token|urn:ietf:.*");
 
   private final SecretStore secretStore;
   private final String tag;
@@ -67,8 +63,7 @@ public final class SecretMasker {
     if (isDslCall) {
       for (var name : referenced.path("names")) {
         if (!name.asText().equals(SecretMarker.AUTHORIZATION)) {
-          masker.resolved.add(name.asText());
-          masker.addCallSecret(name.asText(), secretStore.value(name.asText()));
+          masker.addReference(name.asText());
         }
       }
     }
@@ -76,13 +71,37 @@ public final class SecretMasker {
     return masker;
   }
 
+  private void addReference(String reference) throws CallException {
+    resolved.add(reference);
+    var marker = SecretMarker.of(reference, tag);
+    String value = secretStore.value(reference);
+    if (PublicSecretFields.isPublic(
+        secretStore.fields(marker.secret()), marker.field().orElse(""))) {
+      valuesByMarker.put(marker.text(), value);
+    } else {
+      addCallSecret(reference, value);
+    }
+  }
+
   private void addAllConfigured() throws CallException {
     for (var secret : secretStore.all()) {
-      var fields = secret.getValue();
-      fields.forEach(
-          (field, value) ->
-              addUnreferencedValue(value, secret.getKey() + (field.isEmpty() ? "" : "." + field)));
+      forEachConfidential(secret.getKey(), secret.getValue(), this::addUnreferencedValue);
     }
+  }
+
+  /** Adds the confidential fields of a secret that the call uses, even the short ones. */
+  public void addFields(String secret, Map<String, String> fields) {
+    forEachConfidential(secret, fields, this::addSensitiveValue);
+  }
+
+  private static void forEachConfidential(
+      String secret, Map<String, String> fields, BiConsumer<String, String> add) {
+    fields.forEach(
+        (field, value) -> {
+          if (!PublicSecretFields.isPublic(fields, field)) {
+            add.accept(value, field.isEmpty() ? secret : secret + "." + field);
+          }
+        });
   }
 
   /** Adds a value that the call does not reference. A short value is not masked. */
@@ -111,11 +130,7 @@ public final class SecretMasker {
 
   /** Adds a value that only this call knows and that must also be masked, such as a token. */
   public void addSensitiveValue(String value, String label) {
-    // A standard OAuth grant and an issuer's origin are public, and errors must show them.
-    boolean isIssuer = label.endsWith(".authority") && value.matches("https?://[^/?#@]+");
-    if (!isIssuer && !(label.endsWith(".grant") && GRANT_TYPE.matcher(value).matches())) {
-      replacer.add(value, "__secret." + label + "__");
-    }
+    replacer.add(value, "__secret." + label + "__");
   }
 
   /** Also masks the values that another masker knows by now. */

@@ -3,6 +3,7 @@ package io.signalbox.agents.tool.secrets;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.signalbox.agents.tool.support.ErrorExcerpt;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class SecretReplacerTest {
@@ -46,8 +47,8 @@ class SecretReplacerTest {
   @Test
   void anIssuersOriginIsShownButNotALoginInIt() {
     var masker = SecretMasker.empty(TestSecrets.none());
-    masker.addSensitiveValue("https://idp.example", "a.authority");
-    masker.addSensitiveValue("https://ann:pw@idp.example", "b.authority");
+    masker.addFields("a", Map.of("authority", "https://idp.example"));
+    masker.addFields("b", Map.of("authority", "https://ann:pw@idp.example"));
     assertThat(masker.mask("https://idp.example https://ann:pw@idp.example"))
         .isEqualTo("https://idp.example __secret.b.authority__");
   }
