@@ -73,6 +73,28 @@ class CredentialCacheTest {
     assertThat(request(700)).isNotDone();
   }
 
+  @Test
+  void aRevocationAppliesWithinTwoSecondsOnANodeThatIsNotTold() {
+    for (int pause : List.of(10, 450, 890, 1_000, 2_001)) {
+      for (int revokedAt = 1; revokedAt < 3_000; revokedAt += 100) {
+        assertThat(lastAcceptance(pause, revokedAt))
+            .as("the last acceptance of a key that is used every %d ms", pause)
+            .isBetween(Math.max(0, revokedAt - pause), revokedAt + 1_999);
+      }
+    }
+  }
+
+  private static int lastAcceptance(int pause, int revokedAt) {
+    var node = new CredentialCache(_ -> {});
+    int last = -1;
+    for (int now = 0; now < 10_000; now += pause) {
+      var stored = CompletableFuture.completedFuture(now < revokedAt ? VALID : UNKNOWN);
+      var result = node.get("hash", Instant.ofEpochMilli(now), () -> stored);
+      last = result.toCompletableFuture().join().equals(VALID) ? now : last;
+    }
+    return last;
+  }
+
   private CompletionStage<AuthenticationResult> request(long millis) {
     return cache.get(
         "hash",

@@ -3,6 +3,7 @@ package io.signalbox.runtime.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.typesafe.config.ConfigFactory;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -41,6 +42,21 @@ class PolledQueryTest {
     poller.receive(new ClusterPoller.Polled("a", elected.getRef(), NOW, values), "b", NOW);
     assertThat(query.mayHaveRows()).isTrue();
     assertThat(query.isDue()).isFalse();
+  }
+
+  /** At worst, a poll just misses a change and is reported late, and every later report is lost. */
+  @Test
+  void aNodeReadsChangedPoliciesAndRolesWithinTwoSeconds() {
+    Duration silence =
+        ConfigFactory.defaultReferenceUnresolved().getDuration("signalbox.runtime.catalog-refresh");
+    var report = new ClusterPoller.Polled("a", elected.getRef(), NOW, Map.of(query.key(), ROW));
+    Duration delay = Duration.ofMinutes(1);
+    while (query.recent().isEmpty() && delay.isPositive()) {
+      delay = delay.minusMillis(10);
+      poller.receive(report, "b", NOW.plus(delay));
+    }
+    assertThat(query.recent()).isPresent();
+    assertThat(delay.plus(silence)).isLessThan(Duration.ofSeconds(2));
   }
 
   @Test
