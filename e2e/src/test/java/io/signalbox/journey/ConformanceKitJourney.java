@@ -1,43 +1,34 @@
 package io.signalbox.journey;
 
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.DynamicNode;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
  * Every scenario of the workflow specification's conformance kit, over HTTP. The kit is found in
- * {@code SIGNALBOX_CTK}; without it nothing runs.
+ * {@code SIGNALBOX_CTK}; without that variable the journey is skipped.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@EnabledIf(value = "hasKit", disabledReason = "SIGNALBOX_CTK is not set.")
 class ConformanceKitJourney {
+  private static final String KIT =
+      System.getProperty("SIGNALBOX_CTK", System.getenv().getOrDefault("SIGNALBOX_CTK", ""));
+
   @RegisterExtension static final LiveGateway GATEWAY = new LiveGateway();
 
   private final ScenarioRunner scenes = new ScenarioRunner(4);
-  private final List<Scenario> scenarios = all();
+  private final List<Scenario> scenarios = Scenario.in(Path.of(KIT));
 
   ConformanceKitJourney() throws Exception {}
 
-  private static List<Scenario> all() throws IOException {
-    Optional<Path> kit = kit();
-    return kit.isEmpty() ? List.of() : Scenario.in(kit.get());
-  }
-
-  private static Optional<Path> kit() {
-    return Stream.of(
-            Optional.ofNullable(System.getProperty("SIGNALBOX_CTK")),
-            Optional.ofNullable(System.getenv("SIGNALBOX_CTK")))
-        .flatMap(Optional::stream)
-        .map(Path::of)
-        .filter(Files::isDirectory)
-        .findFirst();
+  static boolean hasKit() {
+    return !KIT.isEmpty();
   }
 
   @AfterAll

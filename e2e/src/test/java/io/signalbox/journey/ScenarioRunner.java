@@ -40,7 +40,7 @@ final class ScenarioRunner implements AutoCloseable {
 
   /** Fails unless so many have passed: a scenario that was never played is no success. */
   void havePassed(int wanted) {
-    assertThat(passed.get()).as("scenarios that pass").isEqualTo(wanted);
+    assertThat(passed.get()).as("scenarios that pass").isPositive().isEqualTo(wanted);
   }
 
   @Override

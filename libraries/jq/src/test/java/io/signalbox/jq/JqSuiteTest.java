@@ -49,6 +49,7 @@ class JqSuiteTest {
       }
     }
     int asked = held + differences.size();
+    assertThat(asked).as("the cases in JQ_TESTS").isPositive();
     report(differences, held, asked, elsewhere);
     assertThat((double) held / asked).isGreaterThanOrEqualTo(WANTED);
   }
@@ -62,7 +63,7 @@ class JqSuiteTest {
   }
 
   private static Optional<Path> folder() {
-    return Optional.ofNullable(System.getenv("JQ_TESTS")).map(Path::of).filter(Files::isDirectory);
+    return Optional.ofNullable(System.getenv("JQ_TESTS")).map(Path::of);
   }
 
   private static List<Case> cases(Path folder) throws IOException {

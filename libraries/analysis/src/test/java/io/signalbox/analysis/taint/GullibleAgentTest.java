@@ -77,6 +77,7 @@ class GullibleAgentTest {
   private static void judge(
       Path folder, boolean show, Optional<Path> planFile, int maxNeedlessPercent) {
     List<Case> cases = TaintCases.read(folder);
+    assertThat(cases).as("the cases in " + folder).isNotEmpty();
     Optional.ofNullable(System.getProperty("taint.planPrompts"))
         .ifPresent(it -> PlanFiles.writePrompts(cases, Path.of(it)));
     Optional<PlanFiles> plans = planFile.map(PlanFiles::read);
