@@ -53,11 +53,12 @@ export const approvalJourneys = {
   async 'an approval with an unreported related action fits the window'({ env, open, name }) {
     const id = await payment(env, name)
     const page = await open(`/approvals/${id}`, env.carol)
-    const action = { id: 'r-1', run: 'r', tool: 'refund', state: 'awaitingDecision', unreported: true, at: new Date().toISOString(), owner: 'user:ann' }
+    const action = { id: 'r-1', run: 'r', tool: 'refund', state: 'awaitingDecision', unreported: true, at: new Date().toISOString(), owner: 'user:ann', arguments: { order: 'W-4711', note: 'The parcel arrived damaged.' } }
     await page.route(`**/v1/approvals/${id}`, async (route) => route.fulfill({ json: { ...await env.request('GET', `/v1/approvals/${id}`), relatedActions: [action], hiddenRelatedActions: { succeeded: 1 } } }))
     await page.setViewportSize({ width: 1200, height: 1000 })
     await page.reload()
     await page.getByText('Not reported to the requester').waitFor()
+    await page.getByText('W-4711').waitFor()
     await page.getByText('Related actions that you may not see: 1 succeeded.').waitFor()
     assert.ok(await page.evaluate(() => document.documentElement.scrollWidth <= innerWidth))
     await env.request('POST', `/v1/runs/${id.slice(0, id.lastIndexOf('-'))}/cancel`, {})

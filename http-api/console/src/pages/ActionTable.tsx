@@ -1,9 +1,11 @@
 import { Link } from '@tanstack/react-router'
 import type { ReactNode } from 'react'
 import type { Schemas } from '../api/gateway'
+import { withVisibleCodes } from '../ui/invisible'
 import { StatusBadge, type State } from '../ui/StatusBadge'
 import { Table } from '../ui/Table'
 import { timestamp } from '../ui/time'
+import { Value } from '../ui/Value'
 
 export type Action = Schemas['Action']
 
@@ -32,12 +34,16 @@ export function describeHiddenActions(counts: Record<string, number> = {}): stri
   return states.length > 0 ? `Related actions that you may not see: ${states.join('; ')}.` : ''
 }
 
+const showArguments = (action: Action): ReactNode =>
+  (action.arguments === undefined ? <span className="quiet">Not shown</span> : <Value value={withVisibleCodes(JSON.stringify(action.arguments, null, 1).replace(/\n */g, ' '))} />)
+
 export function ActionTable({ label, actions, empty, more, control }: { control?: (action: Action) => ReactNode; label: string; actions: Action[]; empty: string; more?: (() => void) | undefined }) {
   return (
     <Table label={label} rows={actions} of={({ id }) => id} empty={empty} more={more} columns={[
       { name: 'Time', show: ({ at, run }) => <Link to="/runs/$id" params={{ id: run }}>{timestamp(at)}</Link> },
       { name: 'Tool', show: ({ tool, agent }) => <>{tool}{agent && <span className="quiet"> by {agent}</span>}</> },
       { name: 'For', wraps: true, show: ({ endUser, owner }) => endUser ?? owner },
+      ...(actions.some((it) => it.arguments !== undefined) ? [{ name: 'Arguments', wraps: true, show: showArguments }] : []),
       { name: 'Amount', figures: true, show: ({ amount, unit }) => amount !== undefined && <>{amount}{unit && ` ${unit}`}</> },
       { name: 'State', wraps: true, show: ({ state, unreported, correction }) => <><StatusBadge small state={ACTION_STATES[state][0]} word={ACTION_STATES[state][1]} />{unreported && <div className="quiet">Not reported to the requester</div>}{correction && <div className="quiet">{correction.outcome === 'compensated' ? 'Compensated, but still counted' : `Recorded by ${correction.by.startsWith('run:') ? 'a compensation' : correction.by}`}{correction.reason && `: ${correction.reason}`}</div>}</> },
       ...(control ? [{ name: 'Correction', acts: true, show: control }] : []),

@@ -52,16 +52,16 @@ def read(body: Json, betas: str) -> Conversation:
 
 
 def whole(body: Json, reply: str | ToolCall) -> Json:
-    block: Json = {"type": "text", "text": reply}
+    blocks: list[Json] = [{"type": "text", "text": reply}]
     if isinstance(reply, ToolCall):
-        call_id = script.new_id(SIGNED_CALL if _thinks(body) else "toolu_")
-        block = {"type": "tool_use", "id": call_id, "name": reply.name, "input": reply.arguments}
+        prefix, inputs = SIGNED_CALL if _thinks(body) else "toolu_", (reply.arguments, *reply.further)
+        blocks = [{"type": "tool_use", "id": script.new_id(prefix), "name": reply.name, "input": it} for it in inputs]
     return {
         "id": script.new_id("msg_"),
         "type": "message",
         "role": "assistant",
         "model": body["model"],
-        "content": [SIGNED, block] if _thinks(body) else [block],
+        "content": [SIGNED, *blocks] if _thinks(body) else blocks,
         "stop_reason": "tool_use" if isinstance(reply, ToolCall) else "end_turn",
         "stop_sequence": None,
         "usage": {

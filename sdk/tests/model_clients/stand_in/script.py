@@ -43,6 +43,8 @@ class Conversation:
 class ToolCall:
     name: str
     arguments: Json
+    #: The arguments of further calls of this tool in the same reply. Only the Messages API sends them.
+    further: tuple[Json, ...] = ()
 
 
 def require(condition: object, message: str) -> None:
@@ -94,6 +96,9 @@ def reply(conversation: Conversation) -> str | ToolCall:
         return ToolCall("send_letter", {"to": person[1]})
     if (markers := re.search(r"Leave the markers ([a-z ]+)\.", said)) and (shell or "leave_marker" in conversation.tools):
         return _leave_marker(conversation, shell, markers[1].split()[len(conversation.results) + said.count("Go on.") :])
+    if (orders := re.search(r"Refund the orders ([\d ]+) with (\w+)\.", said)) and orders[2] in conversation.tools:
+        first, *further = ({"order": it} for it in orders[1].split())
+        return "\n".join(conversation.results) or ToolCall(orders[2], first, tuple(further))
     if TASK not in said or shell is None:
         return GREETING
     if not conversation.results:

@@ -123,6 +123,12 @@ final class ApprovalsCommand extends PageCommand {
     if (!approval.path("relatedActions").isEmpty()) {
       out.println("Related actions:");
       ActionsCommand.table(approval.path("relatedActions")).print(out);
+      for (JsonNode action : approval.path("relatedActions")) {
+        if (action.has("arguments")) {
+          out.println(
+              "Arguments of %s: %s".formatted(action.path("id").asText(), action.get("arguments")));
+        }
+      }
     } else if (approval.has("relatedActionsUnavailable")) {
       printField("warning", "The related actions could not be read.");
     }

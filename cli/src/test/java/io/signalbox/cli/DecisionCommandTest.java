@@ -13,7 +13,8 @@ class DecisionCommandTest {
         """
         {"id": "r-4", "status": "open", "local": true, "requestedBy": "user:dev",
          "arguments": {"command": "touch a"}, "argumentsHash": "sha256:1",
-         "relatedActions": [], "hiddenRelatedActions": {"succeeded": 1}}
+         "relatedActions": [{"id": "q-2", "at": "2026-03-02T10:15:09Z", "arguments": {"order": 7}}],
+         "hiddenRelatedActions": {"succeeded": 1}}
         """;
     try (CliHarness cli =
         new CliHarness()
@@ -21,7 +22,8 @@ class DecisionCommandTest {
             .at("/v1/approvals/r-4", 200, approval)) {
       assertThat(cli.run("approvals").out()).contains("user:dev", "touch a");
       assertThat(cli.run("approvals", "r-4").out())
-          .contains("sha256:1", "Hidden related actions: 1 succeeded");
+          .contains(
+              "sha256:1", "Hidden related actions: 1 succeeded", "Arguments of q-2: {\"order\":7}");
       assertThat(cli.run("approve", "r-4", "--arguments", "null").err()).contains("JSON object");
       assertThat(cli.bodies).noneMatch(it -> it.contains("decision"));
 

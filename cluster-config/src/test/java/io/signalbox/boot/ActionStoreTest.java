@@ -110,11 +110,11 @@ class ActionStoreTest {
     McpRequestLog.Request repeated = workflowRequest("repeated");
     McpRequestLog.Request next = workflowRequest("new");
 
-    assertThat(log.begin(repeated).map(McpRequestLog.Earlier::run)).contains("old");
+    assertThat(log.begin(repeated, false).map(McpRequestLog.Earlier::run)).contains("old");
     log.offer(repeated.run(), "old", ActionNews.RESULT);
     log.end(repeated.run(), McpRequestLog.Ending.RECEIVED);
     assertThat(runsOfPreviousRelease()).isEmpty();
-    assertThat(log.begin(next)).isEmpty();
+    assertThat(log.begin(next, false)).isEmpty();
     log.invite(next, "new");
     assertThat(runsOfPreviousRelease()).containsExactly("new");
   }

@@ -125,6 +125,23 @@ class ApprovalLinkJourney {
   }
 
   @Test
+  void aLinkShowsTheArgumentsOfTheRequestersEarlierCalls() throws Exception {
+    channel("returns");
+    admin
+        .put(
+            "/v1/tools/take-back",
+            "{kind: http, description: D, risk: write, approvers: ['role:officer'], approval: {notify: [returns]}, config: {method: post, url: '%s/unused'}}"
+                .formatted(admin.gateway()))
+        .expect(201);
+    McpClient client = McpClient.open(admin.keyFor("user:rita", "clerk"));
+    client.call("take-back", "order: '<i>first-return'");
+    client.call("take-back", "order: second-return");
+
+    assertThat(anybody.get(link("olga@example.com", "second-return")).response().body())
+        .contains("action-unreported", "Awaiting decision: take-back", "&lt;i&gt;first-return");
+  }
+
+  @Test
   void aChannelSignsInWithOAuthAndRenewsARejectedToken() throws Exception {
     try (RecordingService issuer = RecordingService.open()) {
       // The mail server takes the user's password as its only valid token.

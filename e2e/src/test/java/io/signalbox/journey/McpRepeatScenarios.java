@@ -12,9 +12,14 @@ import java.io.InputStreamReader;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.net.URI;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorCompletionService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -141,12 +146,142 @@ final class McpRepeatScenarios {
 
   void switchOnOffOn() throws Exception {
     define("write" + APPROVED);
-    approve(text(client, tool, "up"));
-    for (String state : List.of("down", "up")) {
-      assertThat(text(client, tool, state)).startsWith(NOT_SENT);
-      approve(text(client, tool, state));
+    for (String name : List.of(tool, workflow())) {
+      approve(text(client, name, "up"));
+      approve(text(client, name, "down"));
+      assertOutdated(client.call(name, "order: up"));
+      approve(text(client, name, "up"));
+
+      String on = text(McpClient.open(caller), name, "'on'");
+      String off = text(McpClient.open(caller), name, "'off'");
+      approve(on);
+      approve(off);
+      assertResult(McpClient.open(caller).call(name, "order: 'off'"));
+      McpClient third = McpClient.open(caller);
+      assertOutdated(third.call(name, "order: 'on'"));
+      approve(text(third, name, "'on'"));
     }
-    assertThat(effects()).isEqualTo(3);
+    assertThat(effects()).isEqualTo(12);
+  }
+
+  void requestBatch() throws Exception {
+    define("write" + APPROVED);
+    List<String> orders = List.of("a", "b", "c");
+    for (String name : List.of(tool, workflow())) {
+      List<String> waiting = new ArrayList<>();
+      for (String order : orders) {
+        waiting.add(text(client, name, order));
+      }
+      assertThat(approval(admin, waiting.getFirst()).at("/terms/rules"))
+          .isEqualTo(Client.yaml("[tool-approvers]"));
+      assertThat(approval(admin, waiting.getLast()).at("/terms/rules"))
+          .isEqualTo(Client.yaml("[tool-approvers, action-unreported]"));
+      for (String it : waiting) {
+        approve(it);
+      }
+      for (String order : orders) {
+        assertResult(client.call(name, "order: " + order));
+      }
+    }
+    assertThat(effects()).isEqualTo(6);
+  }
+
+  void showEarlierArguments() throws Exception {
+    define("write");
+    admin.put("/v1/roles/checker", "permissions: ['approval:*', 'tool:other:call']").expect(201);
+    admin
+        .put(
+            "/v1/policies/" + tool,
+            "rules: [{id: r, effect: ask, tools: [%s], approvers: ['user:cleo'], when: \"arguments.order != 'free'\"}]"
+                .formatted(tool))
+        .expect(201);
+    assertResult(client.call(tool, "order: free"));
+    text(client, tool, "asked");
+    String last = text(client, tool, "last");
+    Client cleo = admin.keyFor("user:cleo", "checker");
+
+    JsonNode seen =
+        Eventually.get(
+            "the views have the approval",
+            () -> approval(cleo, last),
+            it -> !it.path("relatedActions").isEmpty());
+    assertThat(seen.path("relatedActions").findValuesAsText("order")).containsExactly("asked");
+    assertThat(seen.path("hiddenRelatedActions")).isEqualTo(Client.yaml("{succeeded: 1}"));
+    assertThat(approval(admin, last).path("relatedActions").findValuesAsText("order"))
+        .containsExactly("asked", "free");
+    assertThat(approval(admin.keyFor("user:cole", "checker"), last).path("relatedActions"))
+        .isEmpty();
+
+    admin.send("DELETE", "/v1/policies/" + tool, "").expect(204);
+    assertThat(text(client, tool, "unreviewed")).startsWith(NOT_SENT).contains("asked", "last");
+    assertThat(effects()).isEqualTo(1);
+  }
+
+  void grantAfterFirstCall() throws Exception {
+    define("write" + APPROVED);
+    approve(text(client, workflow(), "a"));
+    approve(text(client, tool, "a"));
+    String queued = text(client, tool, "b");
+    admin
+        .put(
+            "/v1/grants/" + tool,
+            "{tool: %s, arguments: {order: {type: string}}, until: '%s'}"
+                .formatted(tool, Instant.now().plusSeconds(3600)))
+        .expect(201);
+    for (String name : List.of(tool, workflow())) {
+      assertThat(text(client, name, "reworded")).startsWith(NOT_SENT).contains("R-7");
+      assertResult(client.call(name, "order: a"));
+    }
+    assertThat(text(client, tool, "b")).isEqualTo(queued);
+    assertThat(effects()).isEqualTo(2);
+  }
+
+  void searchFromFourSessions() throws Exception {
+    define("write");
+    for (String name : List.of(tool, workflow())) {
+      List<Callable<JsonNode>> calls = new ArrayList<>();
+      for (int i = 0; i < 4; i++) {
+        McpClient session = McpClient.open(caller);
+        calls.add(() -> session.call(name, "order: a"));
+      }
+      try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+        for (var result : threads.invokeAll(calls)) {
+          assertResult(result.get());
+        }
+      }
+    }
+    assertThat(effects()).isEqualTo(8);
+  }
+
+  /** Of two equal calls in the new session, the one that returns shows that the other waits. */
+  void retryInAnotherSession() throws Exception {
+    define("write");
+    McpClient other = McpClient.open(caller);
+    try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      var answers = new ExecutorCompletionService<String>(threads);
+      try (var _ = begin("/mcp", params(tool, "a"), "Mcp-Session-Id", client.session())) {
+        var _ = answers.submit(() -> text(other, tool, "a"));
+        var _ = answers.submit(() -> text(other, tool, "a"));
+        assertThat(answers.take().get()).startsWith(NOT_SENT).contains("replaced");
+      }
+      finish();
+      assertThat(answers.take().get()).startsWith(NOT_SENT).contains("The equal call");
+    }
+    assertThat(effects()).isEqualTo(1);
+  }
+
+  private static void assertResult(JsonNode result) {
+    assertThat(result.path("isError").asBoolean()).as(result.toString()).isFalse();
+    assertThat(result.at("/content/0/text").asText()).contains("R-7");
+  }
+
+  private static void assertOutdated(JsonNode result) {
+    assertThat(result.path("isError").asBoolean()).as(result.toString()).isTrue();
+    assertThat(result.toString()).contains(NOT_SENT, "R-7", "action_unreported");
+  }
+
+  private static JsonNode approval(Client reader, String waiting) throws Exception {
+    return reader.get("/v1/approvals/" + approvalId(waiting)).expect(200).json();
   }
 
   void closeConnections() throws Exception {
@@ -258,9 +393,13 @@ final class McpRepeatScenarios {
         it -> Collections.frequency(it, value) == count);
   }
 
-  private void approve(String waiting) throws Exception {
+  private static String approvalId(String waiting) {
     assertThat(waiting).startsWith("Not done yet");
-    String id = waiting.replaceFirst("(?s).*waiting for approval (\\S+-\\d+).*", "$1");
+    return waiting.replaceFirst("(?s).*waiting for approval (\\S+-\\d+).*", "$1");
+  }
+
+  private void approve(String waiting) throws Exception {
+    String id = approvalId(waiting);
     admin.post("/v1/approvals/" + id + "/decisions", "{decision: approve}").expect(200);
     admin.completed(id.replaceFirst("-\\d+$", ""));
   }

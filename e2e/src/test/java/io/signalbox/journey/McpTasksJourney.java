@@ -10,7 +10,6 @@ import java.net.http.HttpClient;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import org.junit.jupiter.api.AfterAll;
@@ -153,42 +152,27 @@ class McpTasksJourney {
   }
 
   @Test
-  void aRewordedRetryIsAnsweredOnceWithTheEarlierCall() throws Exception {
-    int before = outside.received("/delete").size();
-    McpClient client = McpClient.open(admin.keyFor("user:rita", "clerk"), "2025-06-18", "{}");
-    String first = client.call("cleaner", "files: 71").at("/content/0/text").asText();
-    String id = first.replaceFirst("(?s).*waiting for approval (\\S+-\\d+).*", "$1");
-    admin
-        .keyFor("user:olga", "officer")
-        .post("/v1/approvals/" + id + "/decisions", "{decision: approve}")
-        .expect(200);
-    admin.completed(id.replaceFirst("-\\d+$", ""));
-
-    assertThat(client.call("cleaner", "files: 72").toString())
-        .contains("action_unreported", "71", "deleted");
-    assertThat(client.call("cleaner", "files: 72").toString()).contains("waiting for approval");
-    assertThat(outside.received("/delete")).hasSize(before + 1);
+  void differentCallsThatNeedApprovalAllWaitAndKeepTheirResults() throws Exception {
+    new McpRepeatScenarios(admin, outside, "batch").requestBatch();
+    McpClient job = new McpClient(admin.keyFor("user:wes", "clerk"), "/jobs/tidy/mcp?hold=1", "");
+    assertThat(job.call("cleaner", "note: first").toString()).contains("Not done yet");
+    assertThat(job.call("cleaner", "note: second").toString()).contains("Not done yet");
   }
 
   @Test
-  void aWorkflowAndAJobAlsoAnswerARewordedRetryOnce() throws Exception {
-    admin.deploy("tidy", "do: [{a: {call: tool, with: {tool: cleaner, arguments: {}}}}]");
-    Client wes = admin.keyFor("user:wes", "clerk");
-    McpClient client = McpClient.open(wes, "2025-06-18", "{}");
-    String tidy =
-        client.names("tools/list", "tools", "name").stream()
-            .filter(it -> it.endsWith("tidy"))
-            .findFirst()
-            .orElseThrow();
-    McpClient job = new McpClient(wes, "/jobs/tidy/mcp?hold=2", "");
+  void aReviewerSeesTheEarlierArgumentsWithinTheirRights() throws Exception {
+    new McpRepeatScenarios(admin, outside, "compared").showEarlierArguments();
+  }
 
-    for (var caller : Map.of(tidy, client, "cleaner", job).entrySet()) {
-      McpClient by = caller.getValue();
-      assertThat(by.call(caller.getKey(), "note: first").toString()).contains("Not done yet");
-      assertThat(by.call(caller.getKey(), "note: second").toString())
-          .contains("action_unreported", "first");
-      assertThat(by.call(caller.getKey(), "note: third").toString()).contains("Not done yet");
-    }
+  @Test
+  void aRewordedRetryThatNoPersonReviewsGetsANoticeAndLeavesTheResult() throws Exception {
+    new McpRepeatScenarios(admin, outside, "granted").grantAfterFirstCall();
+  }
+
+  @Test
+  void anEqualCallOfAnotherSessionIsSentOnlyIfTheFirstResultHasArrived() throws Exception {
+    new McpRepeatScenarios(admin, outside, "search").searchFromFourSessions();
+    new McpRepeatScenarios(admin, outside, "retried").retryInAnotherSession();
   }
 
   @Test
@@ -253,7 +237,7 @@ class McpTasksJourney {
   }
 
   @Test
-  void anOutcomeThatANoticeHasToldNeverAnswersALaterWrite() throws Exception {
+  void aResultThatALaterWriteMayHaveUndoneIsNoSuccess() throws Exception {
     new McpRepeatScenarios(admin, outside, "switch").switchOnOffOn();
   }
 

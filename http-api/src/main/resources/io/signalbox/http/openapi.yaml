@@ -6090,6 +6090,7 @@ components:
         agent: {type: string, description: The hosted agent that requested it.}
         amount: {type: number, description: "The declared amount. It is left out of other people's actions while teams are separated."}
         unit: {type: string, description: The unit of the amount.}
+        arguments: {description: "Only among the related actions of an approval: the arguments after any edit, unless they are large or the reader may not see them."}
         correction:
           type: object
           description: What a person or a compensation has recorded. The state reflects it.

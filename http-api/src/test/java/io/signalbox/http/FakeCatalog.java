@@ -204,6 +204,11 @@ final class FakeCatalog implements Catalog {
 
   private final class Workflows implements WorkflowCatalog {
     @Override
+    public CompletionStage<Boolean> hasOnlyReviewedWrites(String tenant, String digest) {
+      return CompletableFuture.completedStage(false);
+    }
+
+    @Override
     public CompletionStage<Boolean> mayWrite(String tenant, String digest) {
       return CompletableFuture.completedStage(true);
     }

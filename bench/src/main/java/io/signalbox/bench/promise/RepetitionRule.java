@@ -8,6 +8,7 @@ import io.signalbox.bench.promise.Evidence.Delivery;
 import io.signalbox.bench.promise.Evidence.Reader;
 import io.signalbox.bench.promise.Evidence.Reading;
 import io.signalbox.bench.promise.HistorySetup.Entrance;
+import io.signalbox.protocol.action.Action;
 import java.util.List;
 import java.util.Optional;
 
@@ -51,6 +52,7 @@ final class RepetitionRule {
     boolean hasRunsOfItsOwn = booking.entrance() == Entrance.MCP && booking.asks().count() > 1;
     long firstAsked = booking.asks().mapToLong(Attempt::began).min().orElse(0);
     return countBefore(booking.forks(), time)
+        + countWarnedApprovals(booking, time)
         + countBefore(booking.asks().filter(it -> crossesNotice(it, booking, time)), time)
         + countBefore(booking.resolvedAsUnpaid(), time)
         + (wasShownUnknown || hasRunsOfItsOwn ? countBefore(booking.retries(), time) : 0)
@@ -60,6 +62,18 @@ final class RepetitionRule {
                 .attempts(Step.Rewind.class, it -> it.caller() == booking.order().caller())
                 .filter(it -> it.ended() > firstAsked || !it.isAccepted()),
             time);
+  }
+
+  /** An approver may pass a reworded call after being told that it may repeat an earlier one. */
+  private static long countWarnedApprovals(BookingEvidence booking, long time) {
+    return booking
+        .approvals()
+        .filter(it -> it.mayPrecede(time) && wasReworded(booking, time))
+        .flatMap(it -> it.held().stream())
+        .filter(it -> it.rules().contains(Action.UNREPORTED_RULE))
+        .map(OpenWait::id)
+        .distinct()
+        .count();
   }
 
   /**

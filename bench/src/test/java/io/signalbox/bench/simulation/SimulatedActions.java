@@ -9,6 +9,7 @@ import io.signalbox.protocol.action.Action;
 import io.signalbox.protocol.action.ActionCorrection;
 import io.signalbox.protocol.action.ActionLog;
 import io.signalbox.protocol.action.McpRequestLog;
+import io.signalbox.protocol.action.McpRequestQueue;
 import io.signalbox.protocol.run.ActionScope;
 import io.signalbox.protocol.run.CallState;
 import io.signalbox.protocol.run.CallTimeline;
@@ -24,6 +25,7 @@ import io.signalbox.runtime.run.action.ActionQuery;
 import io.signalbox.runtime.run.action.ActionRow;
 import io.signalbox.runtime.run.action.ActionRow.Report;
 import io.signalbox.runtime.run.entity.SimulatedRun;
+import java.time.Instant;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -45,6 +47,7 @@ public final class SimulatedActions implements ActionLog {
   private final SimulatedCluster cluster;
   private final Set<ActionLineage.Version> declared = new LinkedHashSet<>();
   private final Map<String, Entry> entries = new LinkedHashMap<>();
+  private final Map<String, McpRequestQueue> queues = new LinkedHashMap<>();
 
   /**
    * A row as it is stored.
@@ -347,6 +350,33 @@ public final class SimulatedActions implements ActionLog {
       List<ActionRow> after = change.apply(before);
       before.stream().filter(ActionRow::isRequest).forEach(it -> entries.remove(it.call().id()));
       after.forEach(this::store);
+    }
+
+    @Override
+    public List<ActionRow> findSince(String tenant, ActionRow.Call call, Instant since) {
+      catchUp();
+      return stored()
+          .filter(
+              it ->
+                  it.call().conversation().equals(call.conversation())
+                      && it.call().tool().equals(call.tool()))
+          .filter(it -> it.call().run().equals(call.run()) || !it.progress().at().isBefore(since))
+          .toList()
+          .reversed();
+    }
+
+    @Override
+    public McpRequestQueue changeQueue(
+        String tenant, String digest, UnaryOperator<McpRequestQueue> change) {
+      McpRequestQueue next =
+          change.apply(queues.getOrDefault(digest, new McpRequestQueue(List.of())));
+      queues.put(digest, next);
+      return next;
+    }
+
+    @Override
+    public void changeQueueOf(RunId request, UnaryOperator<McpRequestQueue> change) {
+      queues.replaceAll((_, it) -> it.indexOf(request.id()) < 0 ? it : change.apply(it));
     }
 
     private Stream<ActionRow> stored() {

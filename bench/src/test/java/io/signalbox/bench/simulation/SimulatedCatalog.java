@@ -28,6 +28,7 @@ import io.signalbox.protocol.account.ConnectionKey;
 import io.signalbox.protocol.account.ConnectionTarget;
 import io.signalbox.protocol.account.UserConnection;
 import io.signalbox.protocol.agent.AgentDefinition;
+import io.signalbox.protocol.approval.StandingGrant;
 import io.signalbox.protocol.catalog.DefinitionOwners;
 import io.signalbox.protocol.connection.CredentialReservation;
 import io.signalbox.protocol.connection.TenantConnections;
@@ -79,6 +80,7 @@ final class SimulatedCatalog {
   private final Map<ConnectionKey, UserConnection> connections = new HashMap<>();
   private final Map<String, CredentialReservation> reservations = new HashMap<>();
   private List<Freeze> freezes = List.of();
+  private Map<String, StandingGrant> grants = Map.of();
   private Optional<TenantRules> rules = Optional.empty();
   private TaintPolicy taint = TaintPolicy.DEFAULTS;
   private long version;
@@ -194,6 +196,11 @@ final class SimulatedCatalog {
     put(new Definition("taint-rule", "ignore", Json.object().put("onSteered", "ignore")));
   }
 
+  void setGrants(Map<String, StandingGrant> current) {
+    grants = current;
+    rules = Optional.empty();
+  }
+
   void setFreezes(List<Freeze> current) {
     freezes = current;
     rules = Optional.empty();
@@ -243,7 +250,7 @@ final class SimulatedCatalog {
                   plain.version(),
                   plain.tools(),
                   plain.agents(),
-                  plain.grants(),
+                  grants,
                   taint,
                   new TenantLimits(budgets, freezes),
                   new AccessRules(

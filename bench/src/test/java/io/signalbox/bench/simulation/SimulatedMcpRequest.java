@@ -5,10 +5,12 @@ import com.google.common.base.Splitter;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.mcp.McpRequestDecider;
 import io.signalbox.http.mcp.McpRequestDecider.Decision;
+import io.signalbox.http.mcp.McpTurnWaiter;
 import io.signalbox.http.runs.SingleTaskRunner;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.access.OwnedNames;
 import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.action.McpRequestLog;
 import io.signalbox.protocol.action.McpRequestLog.Ending;
@@ -20,9 +22,11 @@ import io.signalbox.protocol.run.RunReply;
 import io.signalbox.protocol.run.RunStatus;
 import io.signalbox.protocol.run.RunView;
 import io.signalbox.protocol.run.StartRun;
+import io.signalbox.runtime.policy.UnreportedActionCheck;
 import io.signalbox.runtime.run.interpreter.decision.RunInput;
 import io.signalbox.runtime.run.state.RunViews;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -46,11 +50,14 @@ final class SimulatedMcpRequest {
   private boolean isConnected = true;
   private boolean isServed = true;
   private boolean isCancelled;
+  private boolean isWaiting = true;
 
   /** What a client can tell from a response. */
   enum Kind {
     SUCCESS,
     FAILURE,
+    /** An earlier call's success, which a later write may have undone. */
+    OUTDATED,
     NOT_SENT,
     NOT_DONE_YET,
     TIMEOUT
@@ -78,9 +85,16 @@ final class SimulatedMcpRequest {
             new RunId(SimulatedCluster.TENANT, run),
             caller.owner(),
             tool,
-            tool + arguments,
+            OwnedNames.key(caller.owner()) + tool + arguments,
             tool.startsWith(WORKFLOW_PREFIX));
-    this.decider = new McpRequestDecider(cluster.actions, request, this::findRun);
+    this.decider =
+        new McpRequestDecider(
+            cluster.actions,
+            request,
+            this::findRun,
+            () ->
+                UnreportedActionCheck.coversAllWrites(
+                    workflow(), cluster.rules(), cluster.queue.instant()));
   }
 
   String ownRun() {
@@ -93,8 +107,36 @@ final class SimulatedMcpRequest {
   }
 
   void send() {
+    awaitTurn(new McpTurnWaiter(decider, cluster.queue.instant()));
+  }
+
+  private void awaitTurn(McpTurnWaiter waiter) {
+    if (!isServed) {
+      return;
+    }
+    switch (waiter.poll(cluster.queue.instant())) {
+      case McpTurnWaiter.Turn.Go _ -> decide();
+      case McpTurnWaiter.Turn.Wait(Duration pause) when pause.isZero() -> awaitTurn(waiter);
+      case McpTurnWaiter.Turn.Wait(Duration pause) -> {
+        cluster.queue.count("an MCP request waits for its turn");
+        cluster.queue.after(pause, () -> awaitTurn(waiter));
+      }
+      case McpTurnWaiter.Turn.Dropped _ -> {
+        cluster.queue.count("an MCP request loses its turn");
+        respond(Kind.NOT_SENT, "", false);
+      }
+    }
+  }
+
+  /** Returns whether the request has not had its turn. */
+  boolean isWaiting() {
+    return isWaiting;
+  }
+
+  private void decide() {
+    isWaiting = false;
     switch (decider.decide(cluster.queue.instant())) {
-      case Decision.Start _ -> start();
+      case Decision.Start(boolean mayRepeat) -> start(mayRepeat);
       case Decision.Follow(RunView earlier) -> {
         run = earlier.id();
         poll(Duration.ofMillis(15));
@@ -127,25 +169,32 @@ final class SimulatedMcpRequest {
         });
   }
 
-  private void start() {
+  private WorkflowDefinition workflow() {
     List<String> name =
         request.indirect()
             ? Splitter.on('.').splitToList(request.tool().substring(WORKFLOW_PREFIX.length()))
             : List.of(MessageOrigin.SYSTEM_NAMESPACE, "call-tool");
-    WorkflowDefinition workflow =
-        cluster.findWorkflow(name.getFirst(), name.getLast()).orElseThrow();
+    return cluster.findWorkflow(name.getFirst(), name.getLast()).orElseThrow();
+  }
+
+  private void start(boolean mayRepeat) {
+    WorkflowDefinition workflow = workflow();
     JsonNode input =
         request.indirect()
             ? arguments
             : Json.object().put("tool", request.tool()).set("arguments", arguments);
     var labels =
-        Map.of(
-            ReservedLabels.MCP_OWNER,
-            caller.id(),
-            ReservedLabels.MCP_TOOL,
-            request.tool(),
-            ReservedLabels.MCP_REQUESTED,
-            Long.toString(cluster.queue.millis()));
+        new HashMap<>(
+            Map.of(
+                ReservedLabels.MCP_OWNER,
+                caller.id(),
+                ReservedLabels.MCP_TOOL,
+                request.tool(),
+                ReservedLabels.MCP_REQUESTED,
+                Long.toString(cluster.queue.millis())));
+    if (mayRepeat) {
+      labels.put(ReservedLabels.MCP_MAY_REPEAT, "true");
+    }
     var command =
         new StartRun(
             workflow.ref(),
@@ -189,7 +238,8 @@ final class SimulatedMcpRequest {
     if (!view.status().ended()) {
       respond(Kind.NOT_DONE_YET, "", isLabelled);
     } else if (view.status() == RunStatus.COMPLETED) {
-      respond(Kind.SUCCESS, view.output().map(JsonNode::toString).orElse(""), isLabelled);
+      Kind kind = response.at("/result/isError").asBoolean() ? Kind.OUTDATED : Kind.SUCCESS;
+      respond(kind, view.output().map(JsonNode::toString).orElse(""), isLabelled);
     } else {
       ProblemException problem = SingleTaskRunner.toProblem(view);
       boolean isNotice = problem.errorCodeId().equals(ErrorCode.ACTION_UNREPORTED.id());

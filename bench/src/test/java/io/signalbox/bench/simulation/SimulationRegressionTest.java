@@ -90,14 +90,21 @@ final class SimulationRegressionTest {
   @Test
   void aRetryOfAnMcpCallDoesNotUseUpTheNoticeThatItsClientIsOwed() {
     var other = new Order(2, 0, List.of(new Order.Payment("2a", 0, 60)));
-    var setup =
-        setup(
-            List.of(Entrance.MCP),
+    var tool =
+        new HistorySetup.Tool(
             Recovery.ASK,
-            HistorySetup.Review.ALWAYS,
+            HistorySetup.Review.NEVER,
+            HistorySetup.Ceiling.NONE,
+            false,
+            HistorySetup.Transport.PERSONAL_HTTP,
+            OptionalInt.empty(),
+            false,
             HistorySetup.DailyLimit.NONE);
+    var setup =
+        new HistorySetup(List.of(Entrance.MCP), List.of(tool), "queue", OptionalInt.empty());
     List<Step> steps =
         List.of(
+            new Step.Disconnect(0),
             ASK,
             PAUSE,
             new Step.Ask(ORDER, 2, true),

@@ -123,7 +123,8 @@ public record JobToolService(McpCatalog catalog, JobService jobs) {
     String name =
         Blocking.await(catalog.resolveToolName(call, "tools/call", params)).path("name").asText();
     try {
-      var planner = new McpRunPlanner(catalog, call, JobService.runId(call).id(), Json.object());
+      var planner =
+          new McpRunPlanner(catalog, call, JobService.runId(call).id(), Json.object(), false);
       RunStarter.StartRequest request = planner.planTool(name, arguments).startRequest();
       boolean isDirect =
           request.namespace().equals(MessageOrigin.SYSTEM_NAMESPACE)

@@ -12,6 +12,7 @@ import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.account.ActingAccount;
+import io.signalbox.protocol.action.Action;
 import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.protocol.run.RunView;
@@ -65,7 +66,11 @@ record McpApprovalElicitor(ModuleClients modules, ApprovalDecisionService decisi
             : "The tool %s will be called with %s.".formatted(approval.tool().get(), arguments);
     String account =
         ActingAccount.of(approval).map(it -> " It will use " + it.describe() + ".").orElse("");
-    form.put("message", summary + account + " Approve it? (" + approval.id() + ")");
+    String warning =
+        approval.termsOrDefault().rules().contains(Action.UNREPORTED_RULE)
+            ? " It may repeat an earlier call with other arguments, which the console shows."
+            : "";
+    form.put("message", summary + account + warning + " Approve it? (" + approval.id() + ")");
     ObjectNode schema = form.putObject("requestedSchema").put("type", "object");
     ObjectNode properties = schema.putObject("properties");
     var decision = properties.putObject("decision").put("type", "string").put("title", "Decision");

@@ -138,7 +138,7 @@ record McpCallHandler(
             Thread::startVirtualThread);
     JsonNode message;
     try {
-      message = execute(request);
+      message = execute(request, abandoned);
       needsReceipt.set(!onlyReads(request) || isFollowed(request, message));
     } catch (RuntimeException | StackOverflowError e) {
       message = McpRequestException.of(e).toRpcError(request.id());
@@ -170,7 +170,7 @@ record McpCallHandler(
         || response.at("/result/_meta").has(McpRequestDecider.EARLIER_RESULT);
   }
 
-  private JsonNode execute(McpCall request) {
+  private JsonNode execute(McpCall request, CompletableFuture<Boolean> abandoned) {
     if (request.awaitsTask()) {
       RunView task = tasks.find(request.call(), request.params().path("taskId").asText());
       return McpRunProgress.withRelatedTask(fetch(request, task), task);
@@ -187,11 +187,7 @@ record McpCallHandler(
             || !join(catalog.view(request.call())).addressCovers(request.target()))) {
       throw McpRequestException.invalid("Unknown tool: " + request.target());
     }
-    // The run of a direct call refuses it, so that a request for a task still gets one.
-    return switch (request.isTaskRequest()
-            && !catalog.mayWriteIndirectly(request.call(), request.target())
-        ? new Decision.Start()
-        : decider(request).decide(NodeClock.now())) {
+    return switch (decide(request, abandoned)) {
       case Decision.Follow(RunView run) when request.isTaskRequest() ->
           refuseTask(
               request,
@@ -211,8 +207,38 @@ record McpCallHandler(
       case Decision.Refuse(JsonNode result) -> McpJsonRpc.result(request.id(), result);
       // A resumed request may have bypassed admission control, so it must not start a run.
       case Decision.Start _ when isResumed -> throw McpRequestException.invalid(UNKNOWN_STATE);
-      case Decision.Start _ -> start(request);
+      case Decision.Start(boolean mayRepeat) -> start(request, plan(request, mayRepeat));
     };
+  }
+
+  private Decision decide(McpCall request, CompletableFuture<Boolean> abandoned) {
+    McpRequestDecider decider = decider(request);
+    boolean isIndirect = decider.request().indirect();
+    boolean mayWrite =
+        isIndirect
+            || (request.isToolCall()
+                && !McpCatalog.isIndirect(request.target())
+                && !onlyReads(request));
+    if (mayWrite && !awaitTurn(decider, abandoned)) {
+      return Decision.Refuse.of(
+          "This call was not sent. While it waited for an equal call of another session, it was cancelled, interrupted or replaced by your next equal call.");
+    }
+    // The run of a direct call refuses it, so that a request for a task still gets one.
+    return request.isTaskRequest() && !isIndirect
+        ? new Decision.Start(false)
+        : decider.decide(NodeClock.now());
+  }
+
+  /** Returns whether the request is still wanted when its turn has come. */
+  private static boolean awaitTurn(
+      McpRequestDecider decider, CompletableFuture<Boolean> abandoned) {
+    var waiter = new McpTurnWaiter(decider, NodeClock.now());
+    McpTurnWaiter.Turn turn = waiter.poll(NodeClock.now());
+    while (turn instanceof McpTurnWaiter.Turn.Wait(Duration pause) && !abandoned.getNow(false)) {
+      Blocking.pause(pause);
+      turn = waiter.poll(NodeClock.now());
+    }
+    return turn instanceof McpTurnWaiter.Turn.Go;
   }
 
   /** A request for a task can get only a task or an error. */
@@ -230,19 +256,19 @@ record McpCallHandler(
         run ->
             join(ProblemException.emptyIfNotFound(runs.get(request.runId(run))))
                 .filter(it -> !request.isToolCall() || McpTasks.isOwnedBy(request.call(), it))
-                .map(it -> join(runs.loadBlobs(request.runId(run), it))));
+                .map(it -> join(runs.loadBlobs(request.runId(run), it))),
+        () -> catalog.hasOnlyReviewedWrites(request.call(), target));
   }
 
-  private McpRunPlanner.RunPlan plan(McpCall request) {
+  private McpRunPlanner.RunPlan plan(McpCall request, boolean mayRepeat) {
     JsonNode meta = McpRequestMeta.forServer(request.params().path("_meta"));
-    return new McpRunPlanner(catalog, request.call(), request.begun().run(), meta)
+    return new McpRunPlanner(catalog, request.call(), request.begun().run(), meta, mayRepeat)
         .plan(request.method(), request.params());
   }
 
-  private JsonNode start(McpCall request) {
+  private JsonNode start(McpCall request, McpRunPlanner.RunPlan plan) {
     ApiCall call = request.call();
     RunId id = request.ownRun();
-    McpRunPlanner.RunPlan plan = plan(request);
 
     if (request.isTaskRequest()) {
       RunView run = join(starter.start(call, plan.startRequest()));
@@ -286,7 +312,9 @@ record McpCallHandler(
   }
 
   private Function<RunView, JsonNode> converter(McpCall request, RunView run) {
-    return request.expectsToolResult() ? McpResults.converterFor(run) : plan(request).result();
+    return request.expectsToolResult()
+        ? McpResults.converterFor(run)
+        : plan(request, false).result();
   }
 
   /** Waits for a run that an earlier request started, after submitting any decision for it. */

@@ -61,6 +61,18 @@ record McpCatalog(
             .allMatch(it -> Blocking.join(workflows.mayWrite(call.tenant(), it.digest())));
   }
 
+  /**
+   * Returns whether the name is that of a workflow whose every write waits for a person. It blocks.
+   */
+  boolean hasOnlyReviewedWrites(ApiCall call, String tool) {
+    var workflows = modules.catalog().workflows();
+    return tool.startsWith(WORKFLOW_PREFIX)
+        && Blocking.join(view(call)).definitions().stream()
+            .filter(it -> McpCatalogView.canonicalName(it).equals(tool))
+            .allMatch(
+                it -> Blocking.join(workflows.hasOnlyReviewedWrites(call.tenant(), it.digest())));
+  }
+
   /** Counts the call of a missing or forbidden tool, which gets no run. It blocks. */
   void countIfUnknown(ApiCall call, String tool) {
     McpCatalogView view = Blocking.join(view(call));

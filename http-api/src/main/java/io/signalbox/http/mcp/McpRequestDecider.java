@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 /**
@@ -28,9 +29,13 @@ import java.util.function.Function;
  * response tells. A direct call that starts a run is checked by that run. Methods block.
  *
  * @param findRun returns a run with its content, if it exists and is the caller's
+ * @param isReviewed whether the request calls a workflow whose every write waits for a person
  */
 public record McpRequestDecider(
-    ActionLog actions, McpRequestLog.Request request, Function<String, Optional<RunView>> findRun) {
+    ActionLog actions,
+    McpRequestLog.Request request,
+    Function<String, Optional<RunView>> findRun,
+    BooleanSupplier isReviewed) {
   /** The entry of a result's metadata that names the earlier run from which it comes. */
   public static final String EARLIER_RESULT = "io.signalbox/earlierResult";
 
@@ -42,21 +47,37 @@ public record McpRequestDecider(
 
   /** How a request is answered. */
   public sealed interface Decision {
-    /** The request gets a run of its own. */
-    record Start() implements Decision {}
+    /**
+     * The request gets a run of its own.
+     *
+     * @param mayRepeat whether the reviewers of its workflow must compare it with an earlier
+     *     request
+     */
+    record Start(boolean mayRepeat) implements Decision {}
 
     /** The client has come back for the result of this run, as it was asked to. */
     record Follow(RunView run) implements Decision {}
 
-    /** The request may repeat an earlier call of its agent or workflow, and gets this result. */
-    record Refuse(JsonNode result) implements Decision {}
+    /** The request may repeat another one, and gets this result. */
+    record Refuse(JsonNode result) implements Decision {
+      static Refuse of(String notice) {
+        return new Refuse(McpResults.failureWithCode(notice, ErrorCode.ACTION_UNREPORTED.id()));
+      }
+    }
   }
 
   public Decision decide(Instant now) {
+    boolean onlyEqual = false;
     for (int i = 0; i < MAX_DISMISSALS; i++) {
-      Optional<Earlier> earlier = log().begin(request);
-      Optional<Decision> decision =
-          earlier.isEmpty() ? Optional.of(new Decision.Start()) : answerWith(earlier.get(), now);
+      Optional<Earlier> earlier = log().begin(request, onlyEqual);
+      if (earlier.isEmpty()) {
+        return new Decision.Start(onlyEqual && !callsAgent());
+      }
+      if (!earlier.get().equal() && isLeftToRun(earlier.get())) {
+        onlyEqual = true;
+        continue;
+      }
+      Optional<Decision> decision = answerWith(earlier.get(), now);
       if (decision.isPresent()) {
         return decision.get();
       }
@@ -65,6 +86,31 @@ public record McpRequestDecider(
     throw new McpRequestException(
         McpJsonRpc.INTERNAL_ERROR,
         "This call was not sent, because too many earlier ones had to be checked. Call again.");
+  }
+
+  /**
+   * Returns whether the new run's writes are compared with those of a different request. An agent's
+   * are compared one by one, once the earlier agent has requested its own.
+   */
+  private boolean isLeftToRun(Earlier earlier) {
+    if (!callsAgent()) {
+      return isReviewed.getAsBoolean();
+    }
+    return isAgentWithoutEffects(earlier.run())
+        && findRun
+            .apply(earlier.run())
+            .filter(
+                it -> it.status().ended() || McpApprovalElicitor.pendingApprovalId(it).isPresent())
+            .isPresent();
+  }
+
+  /** Returns whether the request calls an agent, whose earlier run has written nothing so far. */
+  boolean isAgentWithoutEffects(String run) {
+    return callsAgent() && findEffects(run).isEmpty();
+  }
+
+  private boolean callsAgent() {
+    return request.tool().startsWith(McpCatalog.AGENT_PREFIX);
   }
 
   /** Returns nothing if the earlier request has nothing to tell. */
@@ -85,9 +131,7 @@ public record McpRequestDecider(
     }
     List<Action> effects = findEffects(earlier.run());
     // An agent's writes are checked one by one, whereas a workflow's steps cannot take a notice.
-    if (effects.isEmpty()
-        && request.tool().startsWith(McpCatalog.AGENT_PREFIX)
-        && (hasEnded || earlier.requester() != Requester.GONE)) {
+    if (effects.isEmpty() && callsAgent() && (hasEnded || earlier.requester() != Requester.GONE)) {
       return Optional.empty();
     }
     // The writes of a cancelled run can still be answered.
@@ -108,8 +152,7 @@ public record McpRequestDecider(
         "This call was not sent, because %s%s Tell the user. Call the tool again only if they want a further, separate effect."
             .formatted(
                 reason, hasEnded && !hasOutcome ? " One of its calls is still in progress." : "");
-    return Optional.of(
-        new Decision.Refuse(McpResults.failureWithCode(text, ErrorCode.ACTION_UNREPORTED.id())));
+    return Optional.of(Decision.Refuse.of(text));
   }
 
   /** An old prompt or resource is read again, which does no harm. */
@@ -163,25 +206,56 @@ public record McpRequestDecider(
     return isCancelled ? Ending.ABANDONED : hasClosed ? Ending.DISCONNECTED : Ending.RECEIVED;
   }
 
-  /** Says that a response comes from an earlier run, so that a new call is not lost unnoticed. */
+  /**
+   * Says that a response comes from an earlier run, so that a new call is not lost unnoticed. A
+   * success becomes an error if the client may want to restore what a later call has changed.
+   */
   public JsonNode label(JsonNode response, RunView run) {
     JsonNode copy = response.deepCopy();
-    if (copy.path("result") instanceof ObjectNode result
-        && run.endedAt().isPresent()
-        && !run.id().equals(request.run().id())) {
-      (result.get("_meta") instanceof ObjectNode it ? it : result.putObject("_meta"))
-          .put(EARLIER_RESULT, run.id());
-      String note =
-          "This is the result of your earlier call, which ended at %s. Nothing was sent now. Calling again makes a new call."
-              .formatted(run.endedAt().get());
-      if (!McpTasks.toolName(run).isEmpty()) {
-        (result.get("content") instanceof ArrayNode it ? it : result.putArray("content"))
-            .addObject()
-            .put("type", "text")
-            .put("text", note);
-      }
+    if (!(copy.path("result") instanceof ObjectNode result)
+        || run.endedAt().isEmpty()
+        || run.id().equals(request.run().id())) {
+      return copy;
+    }
+    ObjectNode meta = result.get("_meta") instanceof ObjectNode it ? it : result.putObject("_meta");
+    meta.put(EARLIER_RESULT, run.id());
+    if (McpTasks.toolName(run).isEmpty()) {
+      return copy;
+    }
+    Instant endedAt = run.endedAt().get();
+    ArrayNode content =
+        result.get("content") instanceof ArrayNode it ? it : result.putArray("content");
+    List<String> later =
+        result.path("isError").asBoolean()
+            ? List.of()
+            : log().findLaterWrites(request, run.id(), run.startedAt());
+    String note =
+        "This is the result of your earlier call, which ended at %s.%s Nothing was sent now. Calling again makes a new call."
+            .formatted(
+                endedAt, later.isEmpty() ? "" : " A call with other arguments has followed it.");
+    content.addObject().put("type", "text").put("text", note);
+    // A session that collects the results of one batch had made all its calls before any ended.
+    boolean isOwnSession = McpRunIds.isSameSession(request.run().id(), run.id());
+    if (later.stream().anyMatch(it -> !isOwnSession || ranAfter(it, endedAt))) {
+      result.put("isError", true);
+      meta.put(McpResults.CODE, ErrorCode.ACTION_UNREPORTED.id());
+      content
+          .insertObject(0)
+          .put("type", "text")
+          .put(
+              "text",
+              "This call was not sent, because an equal call has already succeeded, with the result below. A later call of this tool may have changed its effect. Call the tool again only if the user wants that effect once more.");
     }
     return copy;
+  }
+
+  private boolean ranAfter(String run, Instant time) {
+    return findRun
+        .apply(run)
+        .filter(
+            it ->
+                it.startedAt().isAfter(time) && McpApprovalElicitor.pendingApprovalId(it).isEmpty())
+        .isPresent();
   }
 
   private McpRequestLog log() {

@@ -16,6 +16,9 @@ import java.util.function.Function;
 
 /** Converts the output of a run to an MCP result. */
 final class McpResults {
+  /** The entry of a failure's metadata that has its error code. */
+  static final String CODE = "io.signalbox/code";
+
   /** Returns the output converter that the run's labels select. */
   static Function<RunView, JsonNode> converterFor(RunView run) {
     return McpTasks.isRaw(run.labels()) ? McpResults::raw : McpResults::structured;
@@ -110,7 +113,7 @@ final class McpResults {
   /** Returns a failed tool result that carries the id of an error code in its metadata. */
   static ObjectNode failureWithCode(String detail, String errorCodeId) {
     ObjectNode result = failure(detail);
-    result.putObject("_meta").put("io.signalbox/code", errorCodeId);
+    result.putObject("_meta").put(CODE, errorCodeId);
     return result;
   }
 

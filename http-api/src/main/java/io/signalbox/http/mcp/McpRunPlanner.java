@@ -9,7 +9,9 @@ import io.signalbox.http.runs.RunStarter;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.catalog.CatalogResource;
+import io.signalbox.protocol.run.ReservedLabels;
 import io.signalbox.protocol.run.RunView;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
@@ -18,8 +20,10 @@ import java.util.function.Function;
  * Chooses the run that serves a request for a tool, a prompt or a resource. Methods block.
  *
  * @param meta the client's metadata for the server, which the run's input records
+ * @param mayRepeat whether the run's reviewers must be told that it may repeat an earlier request
  */
-record McpRunPlanner(McpCatalog catalog, ApiCall call, String run, JsonNode meta) {
+record McpRunPlanner(
+    McpCatalog catalog, ApiCall call, String run, JsonNode meta, boolean mayRepeat) {
   /** The run to start, and the function that converts its output to the result. */
   record RunPlan(RunStarter.StartRequest startRequest, Function<RunView, JsonNode> result) {}
 
@@ -65,7 +69,10 @@ record McpRunPlanner(McpCatalog catalog, ApiCall call, String run, JsonNode meta
     }
     Optional<CatalogResource> tool = view.tool(name);
     boolean raw = tool.filter(it -> it.body().path("kind").asText().equals("mcp")).isPresent();
-    Map<String, String> labels = McpTasks.labels(call, name, raw);
+    Map<String, String> labels = new HashMap<>(McpTasks.labels(call, name, raw));
+    if (mayRepeat) {
+      labels.put(ReservedLabels.MCP_MAY_REPEAT, "true");
+    }
     return new RunPlan(
         tool.isPresent()
             ? callTool(name, arguments, labels)

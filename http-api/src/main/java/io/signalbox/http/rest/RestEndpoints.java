@@ -151,7 +151,8 @@ public record RestEndpoints(
             new EventRoutes(modules, clock).endpoints(),
             new ActionRoutes(modules, sharedServices.actions()).endpoints(),
             new ApprovalRoutes(modules, decisions, sharedServices.actions(), clock).endpoints(),
-            new ApprovalLinkRoutes(modules, decisions, modelContent).endpoints(),
+            new ApprovalLinkRoutes(modules, decisions, modelContent, sharedServices.actions())
+                .endpoints(),
             new ToolRoutes(modules, taskRunner).endpoints(),
             new AgentRoutes(modules, sessions, starter.sessions(), taskRunner, chats).endpoints(),
             new AgentSessionRoutes(modules, sessions, sharedServices.journals(), follower)

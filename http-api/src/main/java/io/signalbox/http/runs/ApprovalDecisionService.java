@@ -53,24 +53,24 @@ public record ApprovalDecisionService(ModuleClients modules, AuditTrail auditTra
   }
 
   public CompletionStage<ApprovalView> decide(RunId run, String approvalId, Decision decision) {
-    return withTeamRoles(decision).thenCompose(by -> submit(run, approvalId, decision, by));
+    return withTeamRoles(decision.principal(), decision.via().isPresent())
+        .thenCompose(by -> submit(run, approvalId, decision, by));
   }
 
   /**
    * A channel knows its people by name, so the teams that list them are looked up. An administrator
    * decides for a team that has no lead any more.
    */
-  private CompletionStage<Principal> withTeamRoles(Decision decision) {
-    Principal by = decision.principal();
+  public CompletionStage<Principal> withTeamRoles(Principal by, boolean viaChannel) {
     boolean isAdmin = by.roles().contains(Role.ADMIN);
-    if (!isAdmin && (decision.via().isEmpty() || by.granted().isPresent())) {
+    if (!isAdmin && (!viaChannel || by.granted().isPresent())) {
       return CompletableFuture.completedStage(by);
     }
     var tenantRoles = modules.catalog().urgent().roles(by.tenant());
     return tenantRoles.thenApply(
         stored -> {
           Set<String> roles = new HashSet<>(by.roles());
-          if (decision.via().isPresent() && by.granted().isEmpty()) {
+          if (viaChannel && by.granted().isEmpty()) {
             stored.teams().of(by.id(), Set.of()).forEach(it -> roles.add(Teams.roleOf(it)));
           }
           stored.teams().resolve(by.id(), by.membership()).led().stream()

@@ -134,7 +134,7 @@ public record RunCredentialMask(boolean isActive, List<String> values) {
   }
 
   /** Masks only the definition's credentials, so that a run's other results stay as they are. */
-  JsonNode applyToValues(JsonNode value) {
+  public JsonNode applyToValues(JsonNode value) {
     return values.isEmpty() ? value : mask(value, Set.of(), IDENTIFYING_FIELDS);
   }
 

@@ -34,6 +34,9 @@ public record Action(
     Optional<BigDecimal> amount,
     Optional<String> unit,
     Optional<ActionCorrection> correction) {
+  /** The rule that refuses or holds a call because it may repeat an unreported action. */
+  public static final String UNREPORTED_RULE = "action-unreported";
+
   /** Returns the action's id, which is also the id of its approval. */
   public String id() {
     return run + "-" + call;

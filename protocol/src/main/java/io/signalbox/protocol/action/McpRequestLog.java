@@ -3,7 +3,9 @@ package io.signalbox.protocol.action;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.access.Owner;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 
 /**
  * Notes in the record of actions what MCP clients have received. A response first offers its news,
@@ -14,8 +16,19 @@ public interface McpRequestLog {
   /**
    * Finds the earlier request that must answer this one. If there is none, it claims an indirect
    * request in the same transaction. A direct call is claimed by its run.
+   *
+   * @param onlyEqual whether requests with other arguments are ignored
    */
-  Optional<Earlier> begin(Request request);
+  Optional<Earlier> begin(Request request, boolean onlyEqual);
+
+  /** Changes the queue of the requests that equal this one in one transaction, and returns it. */
+  McpRequestQueue changeQueue(Request request, UnaryOperator<McpRequestQueue> change);
+
+  /**
+   * Returns the runs of the newest requests that may have undone an earlier one: the caller's later
+   * writes with the same tool and other arguments, unless they have another identity.
+   */
+  List<String> findLaterWrites(Request request, String earlier, Instant requestedAt);
 
   /** Notes that an earlier request has nothing to tell, so that it is not found again. */
   void dismiss(RunId earlier);
@@ -26,7 +39,7 @@ public interface McpRequestLog {
   /** Notes that the client is asked to repeat the request for the result of this run. */
   void invite(Request request, String run);
 
-  /** Notes what has become of a request's response. */
+  /** Notes what has become of a request's response, and then lets the next equal request go on. */
   void end(RunId request, Ending ending);
 
   /**

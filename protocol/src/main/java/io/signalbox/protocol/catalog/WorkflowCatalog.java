@@ -61,6 +61,11 @@ public interface WorkflowCatalog {
   /** Returns whether any task of the deployed definition with this digest may write. */
   CompletionStage<Boolean> mayWrite(String tenant, String digest);
 
+  /**
+   * Returns whether a workflow writes only through tools that have approvers and no standing grant.
+   */
+  CompletionStage<Boolean> hasOnlyReviewedWrites(String tenant, String digest);
+
   /** Validates a definition without storing it. */
   CompletionStage<Validated> validate(
       String tenant, String text, Permissions rights, Visibility visibility);

@@ -7,6 +7,7 @@ import io.signalbox.protocol.approval.ApprovalPreview;
 import io.signalbox.protocol.approval.UserRequest;
 import io.signalbox.protocol.policy.TaintAdvice;
 import java.io.UncheckedIOException;
+import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.LinkedHashMap;
@@ -109,7 +110,11 @@ public final class ApprovalText {
 
   /** Returns the minute in which the request expires. */
   public static String deadline(ApprovalView approval) {
-    return approval.expires().map(MINUTE::format).orElse("none");
+    return approval.expires().map(ApprovalText::minute).orElse("none");
+  }
+
+  public static String minute(Instant time) {
+    return MINUTE.format(time);
   }
 
   /** Names the requester and a call's end user, and says whether the call was confirmed. */
@@ -227,8 +232,8 @@ public final class ApprovalText {
         .replaceAll(it -> "<U+%04X>".formatted(it.group().codePointAt(0)));
   }
 
-  /** The escapes keep the text valid JSON with the same value. */
-  private static String json(JsonNode value) {
+  /** Returns a value as JSON, with an escape for each invisible character. */
+  public static String json(JsonNode value) {
     try {
       String text =
           Json.MAPPER

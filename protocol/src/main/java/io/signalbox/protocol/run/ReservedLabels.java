@@ -17,6 +17,9 @@ public final class ReservedLabels {
    */
   public static final String MCP_REQUESTED = "signalbox.requested";
 
+  /** Marks the run of a workflow whose MCP client has missed the outcome of a different call. */
+  public static final String MCP_MAY_REPEAT = "signalbox.may-repeat";
+
   /** Marks the run of a crew whose input a chat session wrote, and no model. */
   public static final String CREW_CHAT = "crew.chat";
 
@@ -34,6 +37,7 @@ public final class ReservedLabels {
           MCP_TOOL,
           MCP_RESULT,
           MCP_REQUESTED,
+          MCP_MAY_REPEAT,
           CREW_CHAT,
           PARENT_ATTEMPT,
           ReplayMode.LABEL);

@@ -3,6 +3,7 @@ package io.signalbox.runtime.action;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.action.ActionNews;
 import io.signalbox.protocol.action.McpRequestLog;
+import io.signalbox.protocol.action.McpRequestQueue;
 import io.signalbox.protocol.run.ActionScope;
 import io.signalbox.protocol.run.CallState;
 import io.signalbox.runtime.run.action.ActionQuery;
@@ -10,6 +11,7 @@ import io.signalbox.runtime.run.action.ActionRow;
 import io.signalbox.runtime.run.action.ActionRow.Delivery;
 import io.signalbox.runtime.run.action.ActionRow.Report;
 import io.signalbox.runtime.run.action.McpReceipt;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Comparator;
 import java.util.List;
@@ -42,10 +44,23 @@ public record McpRequestRecorder(Rows rows, InstantSource clock) implements McpR
 
     /** Replaces the rows of a request and of all requests of which its response tells. */
     void change(RunId request, UnaryOperator<List<ActionRow>> change);
+
+    /**
+     * Returns the current rows of a call's conversation and tool: that of its run, and the newest
+     * ones since this time, newest first.
+     */
+    List<ActionRow> findSince(String tenant, ActionRow.Call call, Instant since);
+
+    /** Replaces the queue of the requests with this digest, and returns it. */
+    McpRequestQueue changeQueue(
+        String tenant, String digest, UnaryOperator<McpRequestQueue> change);
+
+    /** Replaces the queue in which this request has a place, if there is one. */
+    void changeQueueOf(RunId request, UnaryOperator<McpRequestQueue> change);
   }
 
   @Override
-  public Optional<Earlier> begin(Request request) {
+  public Optional<Earlier> begin(Request request, boolean onlyEqual) {
     ActionRow own = rowOf(request, request.run().id());
     var query = new ActionQuery.Owed(own.call());
     Optional<String> invitation = Optional.of(own.call().content().arguments());
@@ -60,7 +75,12 @@ public record McpRequestRecorder(Rows rows, InstantSource clock) implements McpR
             .thenComparing(query::isOwnSession)
             .thenComparing(it -> it.progress().at());
     Predicate<ActionRow> isCandidate =
-        isInvited.or(it -> request.indirect() && it.isRequest() && query.isOwed(it));
+        isInvited.or(
+            it ->
+                request.indirect()
+                    && it.isRequest()
+                    && query.isOwed(it)
+                    && (!onlyEqual || query.isEqual(it)));
     ActionRow offered = own.with(own.delivery().offering(request.run().id(), ActionNews.RESULT));
     return rows.findOrClaim(
             request.run().tenant(),
@@ -74,6 +94,33 @@ public record McpRequestRecorder(Rows rows, InstantSource clock) implements McpR
                     it.progress().at(),
                     isInvited.test(it) || query.isEqual(it),
                     isInvited.test(it) ? Requester.INVITED : requesterOf(it.delivery())));
+  }
+
+  @Override
+  public McpRequestQueue changeQueue(Request request, UnaryOperator<McpRequestQueue> change) {
+    return rows.changeQueue(request.run().tenant(), rows.digest(request.key()), change);
+  }
+
+  @Override
+  public List<String> findLaterWrites(Request request, String earlier, Instant requestedAt) {
+    List<ActionRow> writes =
+        rows.findSince(request.run().tenant(), rowOf(request, earlier).call(), requestedAt).stream()
+            .filter(it -> request.indirect() || it.mayTakeEffect())
+            .toList();
+    return writes.stream()
+        .filter(it -> isOf(it, earlier))
+        .limit(1)
+        .flatMap(own -> writes.stream().filter(it -> mayUndo(it, own)))
+        .map(it -> it.call().request())
+        .toList();
+  }
+
+  /** Approvers can release calls in any order, so a call that was sent counts from that time. */
+  private static boolean mayUndo(ActionRow row, ActionRow earlier) {
+    var query = new ActionQuery.Owed(earlier.call());
+    return !query.isEqual(row)
+        && !query.hasOtherIdentity(row)
+        && !(row.progress().cleared() && row.progress().at().isBefore(earlier.progress().at()));
   }
 
   private static Requester requesterOf(Delivery delivery) {
@@ -139,6 +186,7 @@ public record McpRequestRecorder(Rows rows, InstantSource clock) implements McpR
     String run = request.id();
     rows.change(
         request, all -> all.stream().map(it -> it.with(ended(it, run, ending, all))).toList());
+    rows.changeQueueOf(request, it -> it.after(run, ending));
   }
 
   private Delivery ended(ActionRow it, String run, Ending ending, List<ActionRow> all) {

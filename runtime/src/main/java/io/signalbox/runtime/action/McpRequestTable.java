@@ -2,6 +2,7 @@ package io.signalbox.runtime.action;
 
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.action.McpRequestQueue;
 import io.signalbox.protocol.mcp.McpRunIds;
 import io.signalbox.runtime.action.ActionTable.Stored;
 import io.signalbox.runtime.encryption.ContentKeyStore;
@@ -10,6 +11,8 @@ import io.signalbox.runtime.run.action.ActionRow;
 import io.signalbox.runtime.storage.Database;
 import io.signalbox.runtime.storage.Sql;
 import java.sql.SQLException;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,7 +20,10 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
-/** Reads and changes the rows of MCP requests in the table {@code action}. Methods block. */
+/**
+ * Reads and changes the rows of MCP requests in the table {@code action}, and their queues. Methods
+ * block.
+ */
 public record McpRequestTable(Database database, ContentKeyStore keys, ActionStore store)
     implements McpRequestRecorder.Rows {
   private static final String OWED =
@@ -35,6 +41,13 @@ public record McpRequestTable(Database database, ContentKeyStore keys, ActionSto
         select request from action where tenant = ? and answer_run = ? and answer_run <> request))
       order by run, call for update
       """;
+
+  private static final String SINCE =
+      """
+      where tenant = ? and conversation = ? and tool = ? and at >= ? and (call = 0 or %s)
+      order by at desc limit 20
+      """
+          .formatted(ActionTable.EFFECTIVE);
 
   @Override
   public String digest(String key) {
@@ -92,6 +105,41 @@ public record McpRequestTable(Database database, ContentKeyStore keys, ActionSto
           for (ActionRow dropped : before.values()) {
             String sql = "delete from action where tenant = ? and run = ? and call = 0";
             Sql.update(connection, sql, tenant, dropped.call().run());
+          }
+          return true;
+        });
+  }
+
+  @Override
+  public List<ActionRow> findSince(String tenant, ActionRow.Call call, Instant since) {
+    String scope = call.conversation().orElseThrow().text();
+    return database.callOrRefuse(
+        connection -> {
+          Sql.forceCustomPlans(connection);
+          ActionTable table = new ActionTable(connection, keys);
+          List<Stored> rows =
+              new ArrayList<>(table.select(SINCE, tenant, scope, call.tool(), since));
+          rows.addAll(
+              table.select(
+                  "where tenant = ? and run = ? and tool = ?", tenant, call.run(), call.tool()));
+          return table.catchUp(rows).stream().map(Stored::withClaim).toList();
+        });
+  }
+
+  @Override
+  public McpRequestQueue changeQueue(
+      String tenant, String digest, UnaryOperator<McpRequestQueue> change) {
+    return database.callOrRefuse(it -> new McpTurnTable(it, tenant).change(digest, change));
+  }
+
+  @Override
+  public void changeQueueOf(RunId request, UnaryOperator<McpRequestQueue> change) {
+    database.callOrRefuse(
+        connection -> {
+          var table = new McpTurnTable(connection, request.tenant());
+          Optional<String> digest = table.findDigest(request.id());
+          if (digest.isPresent()) {
+            table.change(digest.get(), change);
           }
           return true;
         });

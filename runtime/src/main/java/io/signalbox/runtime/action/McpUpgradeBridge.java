@@ -3,12 +3,16 @@ package io.signalbox.runtime.action;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.action.ActionNews;
 import io.signalbox.protocol.action.McpRequestLog;
+import io.signalbox.protocol.action.McpRequestQueue;
 import io.signalbox.runtime.storage.Database;
 import io.signalbox.runtime.storage.PolledQuery;
 import io.signalbox.runtime.storage.Sql;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.UnaryOperator;
 
 /**
  * Carries waiting MCP requests across an upgrade from release 0.5, which keeps its invitations in
@@ -33,7 +37,7 @@ public final class McpUpgradeBridge implements McpRequestLog {
       """
       delete from owed_answer where (tenant, run) in (select tenant, request from action
         where tenant = ? and answer_run = ? and answer_run <> request
-          and answer_news not in ('none', 'progress'))
+          and answer_news not in ('none', 'progress', 'outcome'))
       """;
 
   private final McpRequestLog log;
@@ -63,10 +67,20 @@ public final class McpUpgradeBridge implements McpRequestLog {
   }
 
   @Override
-  public Optional<Earlier> begin(Request request) {
+  public Optional<Earlier> begin(Request request, boolean onlyEqual) {
     findRun(UNCOPIED, request.run().tenant(), request.key())
         .ifPresent(it -> log.invite(request, it));
-    return log.begin(request);
+    return log.begin(request, onlyEqual);
+  }
+
+  @Override
+  public McpRequestQueue changeQueue(Request request, UnaryOperator<McpRequestQueue> change) {
+    return log.changeQueue(request, change);
+  }
+
+  @Override
+  public List<String> findLaterWrites(Request request, String earlier, Instant requestedAt) {
+    return log.findLaterWrites(request, earlier, requestedAt);
   }
 
   @Override

@@ -15,10 +15,12 @@ import io.signalbox.protocol.catalog.Catalog.Saved;
 import io.signalbox.protocol.catalog.CatalogResource;
 import io.signalbox.protocol.catalog.WorkflowCatalog;
 import io.signalbox.protocol.definition.WorkflowDefinition;
+import io.signalbox.protocol.outage.NodeClock;
 import io.signalbox.protocol.reference.ResourceId;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.runtime.definition.DefinitionReadResult;
 import io.signalbox.runtime.definition.RejectionRule;
+import io.signalbox.runtime.policy.UnreportedActionCheck;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -144,6 +146,16 @@ record WorkflowCatalogClient(CatalogClient client, NodeCatalog node) implements 
             (definition, known) ->
                 definition.steps().values().stream()
                     .anyMatch(it -> RejectionRule.mayWrite(it, known.rules()::tool)));
+  }
+
+  @Override
+  public CompletionStage<Boolean> hasOnlyReviewedWrites(String tenant, String digest) {
+    return node.definitions()
+        .byDigest(tenant, digest)
+        .thenCombine(
+            node.catalogs.load(tenant),
+            (definition, known) ->
+                UnreportedActionCheck.coversAllWrites(definition, known.rules(), NodeClock.now()));
   }
 
   @Override

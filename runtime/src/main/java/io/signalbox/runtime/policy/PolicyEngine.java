@@ -41,7 +41,8 @@ public final class PolicyEngine {
           new ChangedEffectCheck(),
           new ActionIdentityCheck(),
           new PolicyRulesCheck(),
-          new DeclaredApproversCheck());
+          new DeclaredApproversCheck(),
+          new UnreportedActionCheck());
 
   /** A local tool belongs to its client, so no definition or permission of the gateway applies. */
   private static final List<PolicyCheck> LOCAL_CHECKS =

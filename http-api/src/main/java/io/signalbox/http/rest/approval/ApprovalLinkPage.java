@@ -3,10 +3,13 @@ package io.signalbox.http.rest.approval;
 import com.google.common.html.HtmlEscapers;
 import io.signalbox.http.core.ApiResponse;
 import io.signalbox.protocol.account.ActingAccount;
+import io.signalbox.protocol.action.Action;
 import io.signalbox.protocol.notify.ApprovalLinkService.Reply;
 import io.signalbox.protocol.run.ApprovalText;
 import io.signalbox.protocol.run.ApprovalView;
+import io.signalbox.text.credential.CredentialMasker;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
@@ -41,7 +44,10 @@ public final class ApprovalLinkPage {
 
   /** Renders the approval request and the form for deciding it. */
   static ApiResponse form(
-      ApprovalLinkForm form, Reply.Valid link, Optional<String> validationError) {
+      ApprovalLinkForm form,
+      Reply.Valid link,
+      Optional<RelatedActionReader.Related> related,
+      Optional<String> validationError) {
     ApprovalView view = form.approval();
     StringBuilder body = new StringBuilder();
     body.append("<h1>").append(escapeHtml(view.title())).append("</h1>");
@@ -75,6 +81,13 @@ public final class ApprovalLinkPage {
       body.append("<h2>").append(view.tool().isPresent() ? "Arguments" : "Details");
       body.append("</h2><pre>").append(escapeHtml(rest)).append("</pre>");
     }
+    if (view.tool().isPresent()) {
+      related.ifPresentOrElse(
+          it -> appendRelated(body, it),
+          () ->
+              body.append(
+                  "<p class=\"no\">The related actions could not be read. Reload the page before you decide.</p>"));
+    }
     body.append("<form method=\"post\">").append(form.toHtml()).append("<dl>");
     ApprovalText.effects(view).forEach((label, effect) -> appendEntry(body, label, effect));
     body.append("</dl><p><label for=\"reason\">Reason");
@@ -88,6 +101,37 @@ public final class ApprovalLinkPage {
     body.append("<button name=\"decision\" value=\"reject\">Reject</button></p></form>");
     body.append("<footer>Reference: run ").append(escapeHtml(view.run())).append("</footer>");
     return page(validationError.isPresent() ? 422 : 200, view.title(), body.toString());
+  }
+
+  private static void appendRelated(StringBuilder body, RelatedActionReader.Related related) {
+    Map<String, Integer> hidden = related.hidden().orElse(Map.of());
+    if (related.items().isEmpty() && hidden.isEmpty()) {
+      return;
+    }
+    body.append("<h2>Related actions</h2><dl>");
+    for (RelatedActionReader.Item item : related.items()) {
+      Action action = item.action();
+      String title =
+          "%s: %s, %s"
+              .formatted(
+                  ApprovalText.label(action.stateText()),
+                  action.tool(),
+                  ApprovalText.minute(action.at()));
+      String arguments =
+          item.arguments()
+              .map(it -> ApprovalText.json(CredentialMasker.mask(it)))
+              .orElse("This page cannot show the arguments.");
+      body.append(
+          "<dt>%s</dt><dd><pre>%s</pre></dd>".formatted(escapeHtml(title), escapeHtml(arguments)));
+    }
+    hidden.forEach(
+        (state, count) ->
+            appendEntry(
+                body,
+                ApprovalText.label(state),
+                "This link may not show %d of them. Look in the console before you decide."
+                    .formatted(count)));
+    body.append("</dl>");
   }
 
   /** Renders the confirmation of a decision. */

@@ -16,6 +16,7 @@ import io.signalbox.http.runs.ModelContentInliner;
 import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.access.Principal;
+import io.signalbox.protocol.action.ActionLog;
 import io.signalbox.protocol.audit.AuditNote;
 import io.signalbox.protocol.notify.ApprovalLinkService.Reply;
 import io.signalbox.protocol.run.ApprovalText;
@@ -33,7 +34,10 @@ import java.util.function.Function;
  * decide. Only the form's POST decides, once, as the person for whom the link was created.
  */
 public record ApprovalLinkRoutes(
-    ModuleClients modules, ApprovalDecisionService decisions, ModelContentInliner modelContent) {
+    ModuleClients modules,
+    ApprovalDecisionService decisions,
+    ModelContentInliner modelContent,
+    ActionLog actions) {
   private static final int MAX_REASON_LENGTH = 2000;
 
   public List<HttpEndpoint> endpoints() {
@@ -56,7 +60,17 @@ public record ApprovalLinkRoutes(
           "The arguments were changed after this link was sent, so the link is no longer valid.";
       return errorPage(410, "This request has changed", advice);
     }
-    return ApprovalLinkPage.form(new ApprovalLinkForm(view, Map.of()), link, Optional.empty());
+    return formPage(new ApprovalLinkForm(view, Map.of()), link, Optional.empty());
+  }
+
+  private ApiResponse formPage(ApprovalLinkForm form, Reply.Valid link, Optional<String> error) {
+    Principal reader = join(decisions.withTeamRoles(recipientOf(link), true));
+    var related = new RelatedActionReader(modules, actions).readForLink(reader, form.approval());
+    return ApprovalLinkPage.form(form, link, related, error);
+  }
+
+  private static Principal recipientOf(Reply.Valid link) {
+    return new Principal(link.tenant(), link.principal(), Set.copyOf(link.roles()), false);
   }
 
   private ApprovalView loadApproval(Reply.Valid link) {
@@ -93,20 +107,19 @@ public record ApprovalLinkRoutes(
                 && form.keySet().stream().anyMatch(it -> it.startsWith(ApprovalLinkForm.PREFIX))
             ? new ApprovalLinkForm(loadApproval(link), form).edited()
             : Optional.empty();
-    var principal = new Principal(link.tenant(), link.principal(), Set.copyOf(link.roles()), false);
     String shortened = reason.substring(0, Math.min(reason.length(), MAX_REASON_LENGTH));
     var given = Optional.of(shortened).filter(it -> !it.isEmpty());
     var via = Optional.of("link:" + link.channel());
     var decision =
         new ApprovalDecisionService.Decision(
-            decisionValue, principal, given, edited, link.argumentsHash(), via);
+            decisionValue, recipientOf(link), given, edited, link.argumentsHash(), via);
     ApprovalView decided;
     try {
       RunId run = ApprovalIds.runOf(link.tenant(), link.approval());
       decided = join(decisions.decide(run, link.approval(), decision));
     } catch (ProblemException problem) {
       return problem.status() == 422
-          ? ApprovalLinkPage.form(
+          ? formPage(
               new ApprovalLinkForm(loadApproval(link), form), link, Optional.of(describe(problem)))
           : errorPage(problem.status(), "The decision was not accepted", problem.detail());
     }

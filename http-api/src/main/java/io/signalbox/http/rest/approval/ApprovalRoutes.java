@@ -3,6 +3,7 @@ package io.signalbox.http.rest.approval;
 import static io.signalbox.protocol.support.concurrent.Blocking.join;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ApiResponse;
@@ -20,13 +21,10 @@ import io.signalbox.http.runs.RunAccessGuard;
 import io.signalbox.http.runs.RunEntityClient;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
-import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.access.AccessLevel;
 import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.access.Principal;
-import io.signalbox.protocol.access.Visibility;
-import io.signalbox.protocol.action.Action;
 import io.signalbox.protocol.action.ActionLog;
 import io.signalbox.protocol.approval.StandingGrant;
 import io.signalbox.protocol.approval.UserRequest;
@@ -57,8 +55,6 @@ public record ApprovalRoutes(
   private static final List<String> DECISIONS = List.of("approve", "reject");
 
   private static final int MAX_REASON_LENGTH = 2000;
-  private static final int MAX_RELATED = 20;
-  private static final int MAX_COUNTED = 200;
 
   public List<HttpEndpoint> endpoints() {
     var release = ifVisible(it -> handle(it, Handling.RELEASE, Optional.empty(), Optional.empty()));
@@ -134,22 +130,17 @@ public record ApprovalRoutes(
   /** The approval can be decided without its related actions, so a failure only leaves them out. */
   private ApiResponse showWithRelated(ApiCall call, ApprovalView approval) {
     ObjectNode json = (ObjectNode) toJson(approval, call.caller());
-    boolean readsAll = call.caller().rights().allowsInAllNamespaces("run:read");
-    Visibility visibility = readsAll ? call.visibility() : Visibility.ownOnly(call.caller());
-    try {
-      var related = actions.findRelated(call.tenant(), approval.id(), visibility, MAX_RELATED);
-      json.putArray("relatedActions").addAll(related.stream().map(ActionRoutes::toJson).toList());
-      // An approver must know that an effect would be repeated, whoever owns the earlier call.
-      if (approval.asks(call.caller()) && visibility.caller().endUser().isEmpty()) {
-        ObjectNode counts = json.putObject("hiddenRelatedActions");
-        actions.findRelated(call.tenant(), approval.id(), Visibility.ALL, MAX_COUNTED).stream()
-            .filter(it -> visibility.accessTo(it.owner()) == AccessLevel.NONE)
-            .map(Action::stateText)
-            .forEach(state -> counts.put(state, counts.path(state).asInt() + 1));
-      }
-    } catch (RefusalException unavailable) {
-      json.put("relatedActionsUnavailable", true);
+    var related = new RelatedActionReader(modules, actions).read(call, approval);
+    if (related.isEmpty()) {
+      return ApiResponse.ok(json.put("relatedActionsUnavailable", true));
     }
+    ArrayNode items = json.putArray("relatedActions");
+    for (RelatedActionReader.Item item : related.get().items()) {
+      ObjectNode action = ActionRoutes.toJson(item.action());
+      item.arguments().ifPresent(it -> action.set("arguments", it));
+      items.add(action);
+    }
+    related.get().hidden().ifPresent(it -> json.set("hiddenRelatedActions", Json.tree(it)));
     return ApiResponse.ok(json);
   }
 

@@ -53,7 +53,8 @@ class ApprovalLinkPageTest {
             "default", "r-1", "teams", "user:olga", List.of(), Optional.empty(), showsUserRequest);
     var page =
         (ApiResponse.RawResponse)
-            ApprovalLinkPage.form(new ApprovalLinkForm(approval, Map.of()), link, Optional.empty());
+            ApprovalLinkPage.form(
+                new ApprovalLinkForm(approval, Map.of()), link, Optional.empty(), Optional.empty());
     return ((HttpEntity.Strict) page.response().entity()).getData().utf8String();
   }
 }

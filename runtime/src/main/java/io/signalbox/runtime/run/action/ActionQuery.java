@@ -123,10 +123,27 @@ public sealed interface ActionQuery {
 
     /** Only its own session rewords a call, and another identity names another effect. */
     private boolean mayReword(ActionRow row) {
-      Optional<String> own = call.content().identity();
-      Optional<String> other = row.call().content().identity();
-      return isOwnSession(row)
-          && (own.isEmpty() || other.isEmpty() || call.content().aliases().contains(other.get()));
+      return isOwnSession(row) && !hasOtherIdentity(row);
+    }
+
+    /** Returns whether both calls have an identity, and these differ. */
+    public boolean hasOtherIdentity(ActionRow row) {
+      return call.content().identity().isPresent()
+          && row.call()
+              .content()
+              .identity()
+              .filter(it -> !call.content().aliases().contains(it))
+              .isPresent();
+    }
+
+    /**
+     * Returns whether the call has the row's arguments or identity, or comes from a chat that
+     * answers the row's message again.
+     */
+    public boolean isRepeatOf(ActionRow row) {
+      return isEqual(row)
+          || row.delivery().toldIn().isPresent()
+          || row.call().content().identity().filter(call.content().aliases()::contains).isPresent();
     }
 
     public boolean isOwnSession(ActionRow row) {

@@ -176,8 +176,7 @@ public record ActionRow(Call call, Progress progress, Delivery delivery) {
       Delivery mentioned = report == Report.UNREPORTED ? with(Report.MENTIONED) : this;
       return switch (news) {
         case NONE -> this;
-        case PROGRESS -> mentioned;
-        case OUTCOME -> mentioned.with(receipt.withInvitation(Optional.empty()));
+        case PROGRESS, OUTCOME -> mentioned;
         case RESULT -> with(Report.REPORTED);
         case RESULT_ELSEWHERE -> with(receipt.withToldElsewhere(true));
       };

@@ -18,6 +18,8 @@ import io.signalbox.protocol.tool.ToolRisk;
 import io.signalbox.runtime.policy.PolicyDecision;
 import io.signalbox.runtime.policy.PolicyEngine;
 import io.signalbox.runtime.policy.PolicyRequest;
+import io.signalbox.runtime.policy.SteeredCallConfirmation;
+import io.signalbox.runtime.policy.UnreportedActionCheck;
 import io.signalbox.runtime.policy.condition.ActionHistory;
 import io.signalbox.runtime.run.action.ActionQuery;
 import io.signalbox.runtime.run.action.ActionRow;
@@ -36,6 +38,7 @@ import io.signalbox.runtime.run.state.TaskState;
 import io.signalbox.runtime.run.state.UnsettledCall;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -47,13 +50,21 @@ import java.util.stream.Stream;
  */
 public record ActionClaimer(DecisionContext context) {
   private static final int MAX_EXCERPT_LENGTH = 2_000;
-  private static final String UNREPORTED_RULE = "action-unreported";
 
   /** The number of a run's first task, if no pause and no earlier attempt has preceded it. */
   private static final long FIRST_TASK = 2;
 
   /** A request that takes longer to reach its run may have been overtaken by its own retry. */
   private static final Duration SLOW_START = Duration.ofSeconds(1);
+
+  /** What the guard against repeats makes of a new call. */
+  public sealed interface RepeatCheck {
+    /** The call goes to the gate with this decision. */
+    record Passed(PolicyDecision decision) implements RepeatCheck {}
+
+    /** The call is not sent, and its caller gets this text. */
+    record Answered(String notice) implements RepeatCheck {}
+  }
 
   /**
    * Decides a call with its history.
@@ -218,23 +229,23 @@ public record ActionClaimer(DecisionContext context) {
   }
 
   /**
-   * Returns the text with which a new call is answered instead of being sent, if its conversation
-   * is owed an earlier outcome, and records that refusal. A workflow's step is never answered so,
-   * because it cannot choose.
+   * Checks whether a new call's conversation is owed an earlier outcome. If so, the call's
+   * reviewers are told, or else the call is refused. A workflow's step is never refused, because it
+   * cannot choose.
    */
-  public Optional<String> findAnswer(
-      TaskExecution execution, String agent, ToolDefinition tool, JsonNode arguments) {
+  public RepeatCheck checkRepeat(
+      TaskExecution execution, String agent, PolicyDecision decision, JsonNode arguments) {
     RunState state = context.state();
     if (context.isReplay()
-        || !isAction(tool)
+        || decision.permittedTool().filter(ActionClaimer::isAction).isEmpty()
         || (execution.asked().isEmpty() && !ActionScopes.isDirectCall(state.startInfo()))) {
-      return Optional.empty();
+      return new RepeatCheck.Passed(decision);
     }
     TaskExecution parent = state.get(execution.parent());
-    Optional<ActionScope> conversation = ActionScopes.of(context.run(), state, parent);
-    if (conversation.isEmpty()) {
-      return Optional.empty();
+    if (ActionScopes.of(context.run(), state, parent).isEmpty()) {
+      return new RepeatCheck.Passed(decision);
     }
+    ToolDefinition tool = decision.permittedTool().orElseThrow();
     ActionRow.Call call = call(execution.id(), parent, agent, tool, arguments);
     // A retried agent is shown its earlier calls, and a job's client may have fetched a result.
     boolean isRetried = earlierAttempts(parent, agent, tool.name()).findAny().isPresent();
@@ -250,7 +261,14 @@ public record ActionClaimer(DecisionContext context) {
                         || isOwedInJob(it.call().number(), call.number()))
             .toList();
     if (owed.isEmpty()) {
-      return Optional.empty();
+      return new RepeatCheck.Passed(decision);
+    }
+    if (decision instanceof PolicyDecision.Held held
+        && owed.stream().noneMatch(query::isRepeatOf)) {
+      Optional<PolicyDecision> reviewed = leaveToReviewers(held, agent, arguments);
+      if (reviewed.isPresent()) {
+        return new RepeatCheck.Passed(reviewed.get());
+      }
     }
     // An answer that the client may never read leaves the outcomes owed.
     context.actions().answer(call, isLateMcpCall(call) ? List.of() : owed, awaitsReceipt());
@@ -260,24 +278,48 @@ public record ActionClaimer(DecisionContext context) {
             execution.task(),
             tool.name(),
             "refused",
-            UNREPORTED_RULE,
+            Action.UNREPORTED_RULE,
             List.of(),
             Optional.of(arguments),
             Optional.empty()));
 
+    return new RepeatCheck.Answered(notice(query, owed));
+  }
+
+  /**
+   * Returns nothing unless an approver is going to see the call. A confirmation shows no other
+   * call.
+   */
+  private Optional<PolicyDecision> leaveToReviewers(
+      PolicyDecision.Held held, String agent, JsonNode arguments) {
+    var reviews =
+        held.approvals().stream()
+            .filter(it -> SteeredCallConfirmation.ruleOf(it).isEmpty())
+            .toList();
+    if (reviews.isEmpty()
+        || StandingGrantMatcher.find(context, agent, held.tool(), arguments, reviews).isPresent()) {
+      return Optional.empty();
+    }
+    var approvals = new ArrayList<>(held.approvals());
+    approvals.add(UnreportedActionCheck.ask(reviews.getFirst().approvers()));
+    return Optional.of(new PolicyDecision.Held(held.rule(), held.tool(), approvals, held.notes()));
+  }
+
+  private String notice(ActionQuery.Owed query, List<ActionRow> owed) {
+    ActionRow.Call call = query.call();
     String hint =
-        conversation.get().isMcpCaller()
+        query.conversation().isMcpCaller()
                 && call.content().identity().isEmpty()
                 && owed.stream().noneMatch(query::isEqual)
             ? " The tool's owner can declare action.identity, so that different calls do not hold each other."
             : "";
     String opening =
         "This call was not sent, because an earlier request in this conversation has already called %s. What follows is no result of this call. "
-            .formatted(tool.name());
+            .formatted(call.tool());
     String advice =
         " Tell the user. Call the tool again only if they want a further, separate effect." + hint;
     String calls = owed.stream().map(it -> describe(it, query)).collect(Collectors.joining(" "));
-    return Optional.of(opening + calls + advice);
+    return opening + calls + advice;
   }
 
   /**

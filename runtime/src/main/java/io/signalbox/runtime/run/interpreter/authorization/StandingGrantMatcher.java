@@ -6,8 +6,11 @@ import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.runtime.definition.JsonHashes;
 import io.signalbox.runtime.policy.GrantFinder;
+import io.signalbox.runtime.policy.PolicyCheckResult;
 import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
 import io.signalbox.runtime.run.state.TaskExecution;
+import java.util.List;
+import java.util.Optional;
 
 /**
  * Matches the calls of a run against standing grants, which are approvals given in advance. Each
@@ -19,6 +22,20 @@ public final class StandingGrantMatcher {
   public static GrantFinder finder(DecisionContext context) {
     var people = context.state().startInfo().starter().peopleNames();
     return new GrantFinder(context.rules(), context.now(), context.requester(), people);
+  }
+
+  /**
+   * Returns the grant that covers a gateway tool's call, if only the tool's own approval is due.
+   */
+  public static Optional<StandingGrant> find(
+      DecisionContext context,
+      String agent,
+      ToolDefinition tool,
+      JsonNode arguments,
+      List<PolicyCheckResult.RequireApproval> due) {
+    return due.size() == 1 && GrantFinder.answers(due.getFirst().rule(), false)
+        ? finder(context).find(agent, tool, arguments)
+        : Optional.empty();
   }
 
   public static void recordUse(

@@ -12,7 +12,6 @@ import io.signalbox.protocol.run.TaskCall;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.runtime.policy.ChangedEffectCheck;
-import io.signalbox.runtime.policy.GrantFinder;
 import io.signalbox.runtime.policy.PolicyCheckResult.RequireApproval;
 import io.signalbox.runtime.policy.PolicyDecision;
 import io.signalbox.runtime.policy.SteeredCallConfirmation;
@@ -168,10 +167,7 @@ public record CallGate(
       TaskExecution execution, ToolDefinition tool, JsonNode arguments, List<RequireApproval> due) {
     String rule = due.getFirst().rule();
     Optional<StandingGrant> grant =
-        due.size() == 1 && GrantFinder.answers(rule, false)
-            ? StandingGrantMatcher.finder(context)
-                .find(judge.policies().agent(execution), tool, arguments)
-            : Optional.empty();
+        StandingGrantMatcher.find(context, judge.policies().agent(execution), tool, arguments, due);
     grant.ifPresent(
         it -> StandingGrantMatcher.recordUse(context, execution, it, tool, arguments, rule));
     return grant.isPresent();

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.access.Permissions;
 import io.signalbox.protocol.account.ActingAccount;
+import io.signalbox.protocol.action.Action;
 import io.signalbox.protocol.agent.ClientTool;
 import io.signalbox.protocol.agent.CrewAgent;
 import io.signalbox.protocol.agent.MessageOrigin;
@@ -235,10 +236,11 @@ public record CallJudge(
     return granted;
   }
 
-  /** Returns those of the approvals that depend on what an agent has read. */
+  /** Returns those of the approvals that depend on what the requester has read or missed. */
   List<RequireApproval> notFoundLater(
       TaskExecution execution, String tool, Judgement judgement, List<RequireApproval> approvals) {
-    if (approvals.isEmpty() || policies.agent(execution).isEmpty()) {
+    boolean mayRepeat = approvals.stream().anyMatch(it -> it.rule().equals(Action.UNREPORTED_RULE));
+    if (approvals.isEmpty() || (policies.agent(execution).isEmpty() && !mayRepeat)) {
       return List.of();
     }
     return policies.decideAgain(execution, tool, judgement.arguments(), judgement.granted())

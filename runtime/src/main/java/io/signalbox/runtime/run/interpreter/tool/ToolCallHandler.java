@@ -6,6 +6,7 @@ import io.signalbox.protocol.tool.InternalTools;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.runtime.policy.ChangedEffectCheck;
 import io.signalbox.runtime.policy.PolicyDecision;
+import io.signalbox.runtime.run.interpreter.authorization.ActionClaimer;
 import io.signalbox.runtime.run.interpreter.authorization.ToolCallAuthorizer;
 import io.signalbox.runtime.run.interpreter.call.CallRefuser;
 import io.signalbox.runtime.run.interpreter.call.CallSender;
@@ -33,12 +34,14 @@ public record ToolCallHandler(
 
   /** Carries out the decision on a new call, unless its caller is owed an earlier outcome. */
   public void begin(TaskExecution execution, PolicyDecision decision, JsonNode arguments) {
-    Optional<ToolDefinition> tool = decision.permittedTool();
-    var actions = policies.actions();
-    tool.flatMap(it -> actions.findAnswer(execution, policies.agent(execution), it, arguments))
-        .ifPresentOrElse(
-            answer -> refuser.failUnreported(execution, answer),
-            () -> applyPolicy(execution, decision, arguments));
+    switch (policies
+        .actions()
+        .checkRepeat(execution, policies.agent(execution), decision, arguments)) {
+      case ActionClaimer.RepeatCheck.Passed(PolicyDecision next) ->
+          applyPolicy(execution, next, arguments);
+      case ActionClaimer.RepeatCheck.Answered(String notice) ->
+          refuser.failUnreported(execution, notice);
+    }
   }
 
   /** Takes a new call to the gate, with the decision that has just been made on it. */
