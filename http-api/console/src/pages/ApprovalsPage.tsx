@@ -21,6 +21,7 @@ import dialog from '../forms/Forms.module.css'
 import css from './ApprovalsPage.module.css'
 import { toStops, callEffects, changes, heldModelContent, holdingRules, isGrantable, summarizeArguments, otherDetails, untrustedReason, name, next, reasons, describeOutcome, describeReasonReader, describeRequest, parseArgument, requestDetails, steeredFindings, votes, formatArgument, type Approval, type Arguments } from './decision'
 import { ActionTable, describeHiddenActions } from './ActionTable'
+import { HoldAdvice } from './HoldAdvice'
 import { PlanDifferences } from './PlanDifferences'
 import { Delegate, StandingGrant } from './ApprovalDialogs'
 import { ApprovalForm, isReadable } from './ApprovalForm'
@@ -189,6 +190,7 @@ function ApprovalDetails({ id }: { id: string }) {
         {edited.length > 0 && faulty.length === 0 && <p className={css.changed}>You have edited the arguments. {votes(approval).length > 0 && `${joinWords(votes(approval).map(({ by }) => name(by)))} must approve again, because the earlier approval covered the old arguments.`}</p>}
       </section>}
       <PlanDifferences approval={seen} />
+      <HoldAdvice approval={seen} />
       {moved.length > 0 && open && (
         <section className={css.moved} role="alert">
           <h3><Warning size={16} aria-hidden />The arguments changed while you were reviewing them</h3>

@@ -11,10 +11,11 @@ import { RefreshError } from '../ui/RefreshError'
 import { ResourceLink } from '../ui/ResourceLink'
 import { Page } from '../ui/Shell'
 import { StatusBadge } from '../ui/StatusBadge'
+import { TextWithCode } from '../ui/TextWithCode'
 import { moment } from '../ui/time'
 import { heading } from '../workflow/names'
 import { Customers } from './Customers'
-import { badgeOf, isDegradation, STATES, type Problem } from './describe'
+import { badgeOf, isDegradation, isTaintHold, STATES, type Problem } from './describe'
 import { Examples } from './Examples'
 import { ProblemChart } from './ProblemChart'
 import css from './Problems.module.css'
@@ -62,7 +63,11 @@ function ProblemView({ id }: { id: string }) {
     </>
   )
   return (
-    <Page title={<span className={css.words}>{problem.title}</span>} lead={problem.summary} actions={actions}>
+    <Page
+      title={<span className={css.words}>{problem.title}</span>}
+      lead={<TextWithCode text={problem.summary} />}
+      actions={actions}
+    >
       <RefreshError error={error} />
       {change.error && <Notice tone="failure">{change.error.message}</Notice>}
       {problem.state !== 'open' && (
@@ -71,7 +76,7 @@ function ProblemView({ id }: { id: string }) {
       <Facts problem={problem} />
       <RepairProgress problem={id} />
       <ProblemChart problem={problem} />
-      <Suspect problem={problem} />
+      {!isTaintHold(problem) && <Suspect problem={problem} />}
       <Examples problem={problem} />
       <Customers problem={problem} />
     </Page>

@@ -22,13 +22,20 @@ export const KINDS: Record<Problem['kind'], string> = {
   cost: 'Costlier',
 }
 
+/** Whether a problem consists of taint holds that people approved. */
+export const isTaintHold = ({ code }: Problem): boolean => code === 'taint_hold'
+
 /** Whether the calls of a problem still succeed. */
-export const isDegradation = ({ kind }: Problem): boolean => ['fallback', 'latency', 'cost'].includes(kind)
+export const isDegradation = (problem: Problem): boolean =>
+  isTaintHold(problem) || ['fallback', 'latency', 'cost'].includes(problem.kind)
 
 /** An open problem is labelled by its kind, and any other by its state. */
 export function badgeOf(problem: Problem): { state: State; word: string } {
   if (problem.state === 'open')
-    return { state: isDegradation(problem) ? 'caution' : 'failed', word: KINDS[problem.kind] }
+    return {
+      state: isDegradation(problem) ? 'caution' : 'failed',
+      word: isTaintHold(problem) ? 'Often held' : KINDS[problem.kind],
+    }
   return { state: problem.state === 'resolved' ? 'done' : 'waits', word: STATES[problem.state] }
 }
 

@@ -78,6 +78,7 @@ function ServerForm({ stored }: { stored?: Schemas['McpServerDefinition'] }) {
             <SelectInput label="Risk of its tools" value={draft.risk} options={RISKS} onChange={set('risk')} />
             <CheckInput checked={draft.trustAnnotations} onChange={set('trustAnnotations')}>Trust the risk that the server declares for each tool instead</CheckInput>
           </MoreFields>
+          {!stored && <p className="quiet">Once its tools are listed, you are asked whether outsiders can write to their results. Until then, the results are untrusted.</p>}
           <Failure error={save.error} />
           <div className={css.buttons}>
             <Button type="submit" look="main" isDisabled={save.isPending}>{stored ? 'Save' : 'Add server'}</Button>

@@ -10,6 +10,8 @@ import { definitionOf, editable, json, parseName } from '../ui/formValues'
 import { FailsWhenInput } from './FailsWhenInput'
 import { SecretInput } from './fields'
 import type { Risk, Tool } from './toolSources'
+import { trustChange } from './trust'
+import { TrustInput } from './TrustInputs'
 import { withUrlArguments } from './urlArguments'
 import { AccessFields, type Access } from './AccessFields'
 import { UserAuthenticationFields } from './UserAuthenticationFields'
@@ -30,6 +32,7 @@ export function HttpToolForm() {
   const { description, method, url, secret, scheme, keyName } = form
   const [user, setUser] = useState<Schemas['UserAuthentication']>()
   const [access, setAccess] = useState<Access>({})
+  const [trusted, setTrusted] = useState(false)
   const maySendSecrets = usePermissions()('admin:tool:write')
 
   async function save() {
@@ -38,7 +41,7 @@ export function HttpToolForm() {
     const parameters = withUrlArguments({ type: 'object' }, url)
     const credential = secret === '' ? undefined : { secret, scheme, ...(needsKeyName(scheme) && { keyName }) }
     const failsWhen = form.failsWhen.trim() || undefined
-    return saveTool(name, { kind: 'http', description, failsWhen, risk: METHOD_RISKS[method], parameters, config: { method, url: url.trim(), credential, ...access, ...(user && { authentication: { user } }) } })
+    return saveTool(name, { kind: 'http', description, failsWhen, ...trustChange(undefined, trusted), risk: METHOD_RISKS[method], parameters, config: { method, url: url.trim(), credential, ...access, ...(user && { authentication: { user } }) } })
   }
 
   return (
@@ -50,6 +53,7 @@ export function HttpToolForm() {
       <TextInput label="Description" value={description} onChange={set('description')} hint="A model reads this to decide when to call the tool." />
       <TextInput label="URL" value={url} onChange={set('url')} placeholder="https://api.example.com/orders/{id}"
         hint="Each {name} becomes an argument. Other arguments go into the query or the JSON body." />
+      <TrustInput trusted={trusted} onChange={setTrusted} />
       <FailsWhenInput value={form.failsWhen} onChange={set('failsWhen')} />
       {maySendSecrets && secret === '' && <CheckInput checked={!!user} onChange={(isOn) => setUser(isOn ? { method: 'token' } : undefined)}>Call it under each person’s own account</CheckInput>}
       {user && <UserAuthenticationFields value={user} onChange={setUser} />}
@@ -84,6 +88,7 @@ export function HttpRequestForm({ tool, done }: { tool: Tool; done: (saved: unkn
 
 const EXAMPLE = {
   kind: 'sql', description: 'Looks up an order', risk: 'read', parameters: { type: 'object', properties: { id: { type: 'string' } } },
+  taint: { results: 'untrusted' },
   config: { datasource: 'shop', query: 'select * from orders where id = :id' },
 }
 

@@ -14,6 +14,8 @@ import { inheritedApproval, isNewWrite } from './inheritedApproval'
 import { DocumentChanges, OperationChooser, type Selection } from './OperationChooser'
 import { SCHEMES } from './OwnToolForms'
 import css from './Tools.module.css'
+import { isTrusted, withTrust } from './trust'
+import { TrustList } from './TrustInputs'
 import { AccessFields, type Access } from './AccessFields'
 import { UserAuthenticationFields } from './UserAuthenticationFields'
 
@@ -45,10 +47,12 @@ export function ServiceForm({ stored, preview, source, scheme, children }: Servi
   const [form, setForm] = useState({
     name: stored?.name ?? suggestName(preview.title), baseUrl: preview.baseUrl ?? '', secret: stored?.secret ?? '', approvers: ['role:admin'],
   })
+  const [trusted, setTrusted] = useState(() => selection.chosen.filter((id) => isTrusted(stored?.tools?.[id])))
   const [user, setUser] = useState(stored?.authentication?.user)
   const [access, setAccess] = useState<Access>({ authentication: user ? undefined : stored?.authentication, tls: stored?.tls })
   const set = <K extends keyof typeof form>(key: K) => (value: (typeof form)[K]) => setForm((now) => ({ ...now, [key]: value }))
   const chosen = preview.operations.filter(({ id }) => selection.chosen.includes(id))
+  const chosenIds = chosen.map(({ id }) => id)
   const security = chosen.find((it) => it.security)?.security
   const inherited = (it: (typeof chosen)[number]) => inheritedApproval(stored, preview.operations, it)
   const needsApprovers = chosen.some((it) => selection.guarded.includes(it.id) && storedApprovers(it.id).length === 0 && !inherited(it))
@@ -83,7 +87,7 @@ export function ServiceForm({ stored, preview, source, scheme, children }: Servi
       const body = {
         description: stored?.description, prefix: stored?.prefix, timeout: stored?.timeout,
         ...source, documentDigest: preview.documentDigest, baseUrl: form.baseUrl.trim(),
-        operations: chosen.map(({ id }) => id), tools: overrides(), ...access,
+        operations: chosenIds, tools: withTrust(overrides(), chosenIds, trusted), ...access,
         ...(user ? { authentication: { user } } : form.secret !== '' && { secret: form.secret, ...scheme }),
       }
       return unwrap(gateway.PUT('/v1/openapi-services/{name}', { params: { path: { name } }, body }))
@@ -112,6 +116,7 @@ export function ServiceForm({ stored, preview, source, scheme, children }: Servi
           {inheriting.length > 0 && <Notice>These new tools get the approvers of the existing tools: {inheriting.join(', ')}.</Notice>}
           {unguarded.length > 0 && <Notice>These new tools change data and have no approvers: {unguarded.join(', ')}. Select “Needs approval” to add approvers.</Notice>}
           {needsApprovers && <ApproversInput values={form.approvers} onChange={set('approvers')} />}
+          {chosen.length > 0 && <TrustList items={chosenIds} trusted={trusted} onChange={setTrusted} />}
           <Failure error={save.error} />
           <SaveWarnings saved={save.data} />
           <div className={css.buttons}>

@@ -1,7 +1,9 @@
 import { useQueryClient } from '@tanstack/react-query'
+import { useState } from 'react'
 import { gateway, unwrap, type Schemas } from '../api/gateway'
 import { usePermissions } from '../api/permissions'
 import { ActionDialog } from '../forms/ActionDialog'
+import { DialogButton, DialogForm } from '../forms/dialogs'
 import { ShareButton } from '../teams/Ownership'
 import { ButtonLink } from '../ui/Button'
 import { DeleteDialog } from '../ui/DeleteDialog'
@@ -10,9 +12,12 @@ import { StatusBadge } from '../ui/StatusBadge'
 import { Card } from '../ui/Table'
 import { Raw } from '../ui/Value'
 import { countOf } from '../ui/quantities'
+import { serverDefinition } from './mcpDraft'
 import css from './Tools.module.css'
-import type { Tool } from './toolSources'
+import { sourceOf, type Tool } from './toolSources'
 import { ToolTable } from './ToolTable'
+import { isTrusted } from './trust'
+import { TrustList } from './TrustInputs'
 
 /** An imported OpenAPI service and its tools. */
 export function ServiceCard({ service, tools }: { service: Schemas['OpenApiService']; tools: Tool[] }) {
@@ -43,11 +48,14 @@ const HEALTH = {
 export function ServerCard({ server, tools }: { server: Schemas['McpServer']; tools: Tool[] }) {
   const { name, health, trouble, changes } = server
   const may = usePermissions()
+  const items = tools.flatMap((tool) => sourceOf(tool).item ?? [])
+  const undeclared = items.filter((item) => !serverDefinition(server).tools?.[item]?.taint)
   const actions = (
     <>
       {changes.length > 0 && may('admin:mcp-server:accept') && <ReviewChanges server={server} />}
       {may('admin:mcp-server:write') && (
         <>
+          {items.length > 0 && <DialogButton button="Declare trust …" look="plain"><ServerTrustForm server={server} items={items} /></DialogButton>}
           <ButtonLink href={`/tools/-mcp/${name}`}>Edit</ButtonLink>
           <DeleteDialog kind="mcp-server" name={name} remove={() => unwrap(gateway.DELETE('/v1/mcp-servers/{name}', { params: { path: { name } } }))}>
             <p>This also deletes its tools.</p>
@@ -61,9 +69,22 @@ export function ServerCard({ server, tools }: { server: Schemas['McpServer']; to
       {trouble && health === 'down' && <Notice tone="failure"><span className={css.prose}>{trouble}</span></Notice>}
       <SaveWarnings saved={server} />
       {changes.length > 0 && <Notice>The server has changed {countOf(changes.length, 'item')}. They are blocked until an administrator accepts them.</Notice>}
+      {undeclared.length > 0 && may('admin:mcp-server:write') && <Notice>Can outsiders write to the results of these tools? Select “Declare trust” to answer for {countOf(undeclared.length, 'tool')}. Undeclared results stay untrusted.</Notice>}
       <ToolTable label={`Tools of ${name}`} tools={tools} empty={describeNoTools(server)} />
     </Card>
   )
+}
+
+/** Stores an answer for every listed tool, so that the question returns only for new ones. */
+function ServerTrustForm({ server, items }: { server: Schemas['McpServer']; items: string[] }) {
+  const [trusted, setTrusted] = useState(() => items.filter((item) => isTrusted(serverDefinition(server).tools?.[item])))
+  async function save() {
+    const params = { path: { name: server.name } }
+    const { tools = {}, ...stored } = serverDefinition(await unwrap(gateway.GET('/v1/mcp-servers/{name}', { params })))
+    const answers = items.map((item) => [item, { ...tools[item], taint: { ...tools[item]?.taint, trusted: trusted.includes(item) } }])
+    return unwrap(gateway.PUT('/v1/mcp-servers/{name}', { params, body: { ...stored, tools: { ...tools, ...Object.fromEntries(answers) } } }))
+  }
+  return <DialogForm title={`Declare the trust of ${server.name}`} send={save}><TrustList items={items} trusted={trusted} onChange={setTrusted} /></DialogForm>
 }
 
 /** The list of tools is loaded separately and can lag, so only the server's own offer shows that it has none. */

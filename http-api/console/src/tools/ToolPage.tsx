@@ -23,6 +23,8 @@ import { ToolApproval } from './ToolApproval'
 import { approversOf, hasOwnRules, permissionFor, saveRules } from './toolRules'
 import css from './Tools.module.css'
 import { RISKS, sourceOf, type Tool } from './toolSources'
+import { isTrusted, trustChange } from './trust'
+import { TrustInput } from './TrustInputs'
 import { TryTool } from './TryTool'
 
 const OUTCOMES = { idempotent: 'Retry the call', probe: 'Check whether the call took effect', ask: 'Ask a person', fail: 'Fail the call' }
@@ -72,6 +74,7 @@ export default function ToolPage() {
           source: `${SOURCES[source.kind]} ${source.name}`,
           ...((path ?? url) && { request: `${method?.toUpperCase() ?? ''} ${path ?? url}`.trim() }),
           risk: RISKS[tool.risk],
+          ...(!isUseOnly(tool) && { results: isTrusted(tool) ? 'Trusted, because outsiders cannot write to them' : 'Untrusted' }),
           ...(tool.failsWhen && { failsWhen: tool.failsWhen }),
           ...(tool.confirm && { confirmation: 'The end user confirms each call, before any approval' }),
           ...(tool.ownership && { team: describeOwnership(tool.ownership) }),
@@ -116,12 +119,14 @@ function SettingsForm({ tool }: { tool: Tool }) {
   const confirmed = tool.confirm ?? false
   const [confirm, setConfirm] = useState(confirmed)
   const [failsWhen, setFailsWhen] = useState(tool.failsWhen ?? '')
+  const [trusted, setTrusted] = useState(isTrusted(tool))
   const [seconds, setSeconds] = useState(String(secondsOf(tool.timeout)))
   function save() {
     // An unchanged value is not stored, so that the tool keeps following its service or server.
     const timeout = parseAmount('Timeout in seconds', seconds) ?? 0
     return saveRules(tool, {
       ...(risk !== tool.risk && { risk }),
+      ...trustChange(tool, trusted),
       ...(confirm !== confirmed && { confirm }),
       ...(timeout !== secondsOf(tool.timeout) && { timeout: `PT${timeout}S` }),
       ...(failsWhen !== (tool.failsWhen ?? '') && { failsWhen: failsWhen.trim() || undefined }),
@@ -130,6 +135,7 @@ function SettingsForm({ tool }: { tool: Tool }) {
   return (
     <DialogForm title={`Edit ${tool.name}`} send={save}>
       <SelectInput label="Risk" value={risk} options={RISKS} onChange={setRisk} hint="Choose “Read-only” only if a call changes nothing and may be repeated." />
+      <TrustInput trusted={trusted} onChange={setTrusted} />
       <TextInput label="Timeout in seconds" kind="number" value={seconds} onChange={setSeconds} />
       <FailsWhenInput value={failsWhen} onChange={setFailsWhen} />
       <CheckInput checked={confirm} onChange={setConfirm}>The end user confirms each call, so only an agent in a chat can make it</CheckInput>

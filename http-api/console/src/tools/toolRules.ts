@@ -9,7 +9,7 @@ type Policy = Schemas['Policy']
 /** The policy that holds the approvers of tools whose definition cannot be changed. */
 const APPROVAL_POLICY = 'tool-approvals'
 
-export interface RuleChange { approvers?: string[]; approval?: Schemas['ApprovalPolicy']; confirm?: boolean; risk?: Risk; timeout?: string; failsWhen?: string }
+export interface RuleChange { approvers?: string[]; approval?: Schemas['ApprovalPolicy']; confirm?: boolean; risk?: Risk; timeout?: string; failsWhen?: string; taint?: Schemas['ToolTaint'] }
 
 /** Tells whether the tool has a definition or an override in which its rules can be stored. */
 export function hasOwnRules(tool: Tool): boolean {
