@@ -38,7 +38,7 @@ public record TaintAdvice(String text, List<String> tools, List<String> localToo
     String names =
         Stream.concat(tools.stream(), localTools.stream()).collect(Collectors.joining(", "));
     String text =
-        "If outsiders cannot write to the results of %s, an administrator can declare them trusted with `signalbox tools trust %s`."
+        "If outsiders cannot write to the results of %s, an administrator can declare `taint: {results: trusted}` with `signalbox tools trust %s`."
             .formatted(names, String.join(" ", words));
     return new TaintAdvice(text, tools, localTools);
   }

@@ -50,6 +50,10 @@ record TaintAdvisor(PolicyRequest request, TaintEvidence evidence) {
         TaintAdvice.toTrust(
             tools.stream().filter(it -> !isLocal(it)).toList(),
             tools.stream().filter(this::isLocal).toList());
+    if (sourcesOfFindings().anyMatch(it -> it.startsWith("description of tool "))) {
+      advice =
+          advice.followedBy("Read the tools' descriptions first, because they become trusted too.");
+    }
     return advice.followedBy(
         hasOtherSources()
             ? "The agent has also read other untrusted content, which can still cause a hold."
