@@ -87,6 +87,71 @@ class GuardrailJourney {
     }
   }
 
+  private interface HostedScenario {
+    void run(HostedRedactionScenarios scenarios) throws Exception;
+  }
+
+  private void withHostedAgent(String name, HostedScenario scenario) throws Exception {
+    try (var scenarios = new HostedRedactionScenarios(admin, name)) {
+      scenario.run(scenarios);
+      scenarios.assertNoPromptHasAnAddress();
+    } finally {
+      admin.send("DELETE", "/v1/guardrails/" + name, "");
+    }
+  }
+
+  @Test
+  void aCustomerAndAListedToolGetTheValuesOfEarlierMessages() throws Exception {
+    withHostedAgent("shop", HostedRedactionScenarios::restoreValuesForTheCustomerAndTheListedTool);
+  }
+
+  @Test
+  void nobodyGainsAValueThroughAPseudonym() throws Exception {
+    withHostedAgent("bank", HostedRedactionScenarios::keepValuesFromThoseWhoHaveNotSentThem);
+  }
+
+  @Test
+  void anErasedValueIsNotResolvedLater() throws Exception {
+    withHostedAgent("archive", HostedRedactionScenarios::forgetTheValuesOfAnErasedRun);
+  }
+
+  @Test
+  void aLongSessionStaysRedacted() throws Exception {
+    withHostedAgent(
+        "diary", HostedRedactionScenarios::redactSummariesAndAskAServiceOnlyAboutNewText);
+  }
+
+  @Test
+  void neitherAToolsFileNorACutValueReachesTheProvider() throws Exception {
+    withHostedAgent("files", HostedRedactionScenarios::leaveOutWhatNoDetectorCanRead);
+  }
+
+  @Test
+  void aHandoffKeepsItsSendersRedaction() throws Exception {
+    withHostedAgent("desk", HostedRedactionScenarios::carryTheRedactionThroughAHandoff);
+  }
+
+  @Test
+  void restoringNeitherTripsNorAvoidsOtherChecks() throws Exception {
+    withHostedAgent("strict", HostedRedactionScenarios::passAPseudonymWhereACheckWouldStopItsValue);
+  }
+
+  @Test
+  void taintTrackingSeesThroughPseudonyms() throws Exception {
+    withHostedAgent("pages", HostedRedactionScenarios::trackTheTaintOfRedactedValues);
+  }
+
+  @Test
+  void aPlanHasRealValues() throws Exception {
+    withHostedAgent("plans", HostedRedactionScenarios::restoreThePlanOfATaintRule);
+  }
+
+  @Test
+  void aCrewsChatIsRedactedAndRestored() throws Exception {
+    withHostedAgent("inner", it -> it.restoreValuesInACrewsChat(true));
+    withHostedAgent("outer", it -> it.restoreValuesInACrewsChat(false));
+  }
+
   private interface LocalScenario {
     void run(LocalToolGuardrailScenarios scenarios) throws Exception;
   }

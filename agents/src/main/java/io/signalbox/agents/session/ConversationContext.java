@@ -1,11 +1,15 @@
 package io.signalbox.agents.session;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.agents.session.HandoffLoader.HandedConversation;
 import io.signalbox.analysis.taint.ContentTrust;
+import io.signalbox.protocol.Json;
 import io.signalbox.protocol.agent.Attachment;
 import io.signalbox.protocol.conversation.Remark;
 import io.signalbox.protocol.run.ShownContent;
 import java.util.List;
+import java.util.function.BiFunction;
+import java.util.function.BiPredicate;
 import java.util.stream.Stream;
 
 /**
@@ -48,6 +52,55 @@ record ConversationContext(
             .filter(it -> !it.text().equals(message))
             .toList();
     return new ConversationContext(newer.reversed(), 0, handed, sensitive);
+  }
+
+  /**
+   * Returns the context without the texts and files that do not pass.
+   *
+   * @param passes tests a part, and is told whether the agent cannot do without it
+   */
+  ConversationContext filter(BiPredicate<JsonNode, Boolean> passes) {
+    BiFunction<String, Boolean, String> text =
+        (it, isRequired) ->
+            it.isEmpty() || passes.test(Json.object().put("conversation", it), isRequired)
+                ? it
+                : "[withheld by a guardrail]";
+    BiFunction<List<Attachment>, Boolean, List<Attachment>> files =
+        (all, isRequired) ->
+            all.stream()
+                .filter(
+                    it ->
+                        passes.test(
+                            Json.object().set(Attachment.FIELD, Attachment.toJson(List.of(it))),
+                            isRequired))
+                .toList();
+    var remarks =
+        messages.stream()
+            .map(
+                it ->
+                    new ShownMessage(
+                        it.remark(), text.apply(it.text(), true), files.apply(it.files(), false)));
+    var turns =
+        handed.turns().stream()
+            .map(
+                it ->
+                    new PlainTurn(
+                        text.apply(it.message(), false),
+                        text.apply(it.input(), false),
+                        text.apply(it.calls(), false),
+                        text.apply(it.reply(), false),
+                        files.apply(it.media(), false)));
+    var checked =
+        new HandedConversation(
+            handed.origin(),
+            text.apply(handed.notes(), false),
+            turns.toList(),
+            text.apply(handed.request(), false),
+            text.apply(handed.work(), true),
+            files.apply(handed.files(), true),
+            handed.shown(),
+            handed.senders());
+    return new ConversationContext(remarks.toList(), leftOut, checked, sensitive);
   }
 
   /** Returns the files of the conversation and of the handoffs. */

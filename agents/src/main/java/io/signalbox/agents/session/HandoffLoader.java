@@ -69,8 +69,10 @@ record HandoffLoader(
     String work = String.join("", TokenShares.shorten(parts, maxTokens / 2));
     var allFiles = links.stream().flatMap(HandoffLoader::files).distinct();
     List<Attachment> files = allFiles.limit(Attachment.MAX_COUNT).toList();
+    var senders = links.stream().map(it -> it.exchange().received()).toList();
     if (direct.isEmpty()) {
-      return new HandedConversation(Optional.empty(), "", List.of(), "", work, files, List.of());
+      return new HandedConversation(
+          Optional.empty(), "", List.of(), "", work, files, List.of(), senders);
     }
     Link first = direct.getFirst();
     SessionHistory history = sessions.load(journals, first.session()).shownHistory();
@@ -115,7 +117,7 @@ record HandoffLoader(
             : notes + "\n(" + omitted + " exchanges after the first are left out.)";
     String request = PromptTokens.shorten(request(first), maxTokens / 2);
     return new HandedConversation(
-        Optional.of(first.session()), summary, turns, request, work, files, shown);
+        Optional.of(first.session()), summary, turns, request, work, files, shown, senders);
   }
 
   /** Returns whether the sender of a message between agents had read only trusted content. */
@@ -233,6 +235,7 @@ record HandoffLoader(
    * @param work the messages that those agents were answering, and their calls for them
    * @param files the attachments of those messages and the files in the results of those calls
    * @param shown the turns and the notes, as the run needs them
+   * @param senders the messages of those agents, which name their guardrails
    */
   record HandedConversation(
       Optional<SessionId> origin,
@@ -241,8 +244,10 @@ record HandoffLoader(
       String request,
       String work,
       List<Attachment> files,
-      List<ShownContent> shown) {
+      List<ShownContent> shown,
+      List<SessionEvent.MessageReceived> senders) {
     static final HandedConversation NONE =
-        new HandedConversation(Optional.empty(), "", List.of(), "", "", List.of(), List.of());
+        new HandedConversation(
+            Optional.empty(), "", List.of(), "", "", List.of(), List.of(), List.of());
   }
 }

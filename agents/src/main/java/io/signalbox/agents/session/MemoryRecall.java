@@ -9,6 +9,7 @@ import io.signalbox.protocol.agent.SessionEvent;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.tool.InternalTools;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 
 /**
  * The search for memories that precedes a turn. The session requests it from the run as a call of
@@ -43,9 +44,14 @@ final class MemoryRecall {
 
   /** Returns the search for a message. Its query is complete only if the blobs are loaded. */
   static ModelAnswer.Call call(SessionEvent.MessageReceived received) {
+    return call(received, UnaryOperator.identity());
+  }
+
+  static ModelAnswer.Call call(
+      SessionEvent.MessageReceived received, UnaryOperator<String> redaction) {
     var arguments =
         Json.object()
-            .put("query", PromptTokens.shorten(query(received), MAX_QUERY_TOKENS))
+            .put("query", PromptTokens.shorten(redaction.apply(query(received)), MAX_QUERY_TOKENS))
             .put("limit", received.agent().abilities().recall().orElseThrow());
     return new ModelAnswer.Call(InternalTools.RECALL_CALL_ID, InternalTools.SEARCH, arguments);
   }

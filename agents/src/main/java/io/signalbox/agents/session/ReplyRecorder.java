@@ -180,15 +180,16 @@ record ReplyRecorder(SharedAgentServices services, BlobStore blobs, GuardrailEnf
     services.memories().add(new MemoryScope(session.tenant(), scope), notes);
   }
 
-  private static void addNotes(
+  private void addNotes(
       SessionId session,
       AgentExchange exchange,
       String text,
       String by,
       boolean trusted,
       List<MemoryService.NewMemory> into) {
+    String kept = SessionGuardrails.forMemory(guardrails, exchange, text);
     for (String part :
-        Splitter.fixedLength(MemoryNote.MAX_TEXT_LENGTH).omitEmptyStrings().split(text)) {
+        Splitter.fixedLength(MemoryNote.MAX_TEXT_LENGTH).omitEmptyStrings().split(kept)) {
       var note =
           new MemoryNote(
               part,

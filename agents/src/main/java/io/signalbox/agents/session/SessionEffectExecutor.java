@@ -1,5 +1,6 @@
 package io.signalbox.agents.session;
 
+import io.signalbox.agents.guardrail.Redactor;
 import io.signalbox.protocol.agent.ModelAnswer;
 import io.signalbox.protocol.agent.SessionCommand;
 import io.signalbox.protocol.run.Outcome;
@@ -10,6 +11,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -122,13 +124,16 @@ record SessionEffectExecutor(
           || MemoryRecall.isCall(request.call().id())
           || exchange.recalled().isPresent()
           || exchange.messageContext().attachments().isPresent()
-          || !exchange.settled().isEmpty();
+          || !exchange.settled().isEmpty()
+          || !pseudonyms().isEmpty();
     }
 
     RunCommand.RequestTool build() {
       ModelAnswer.Call call = withQuery();
       Optional<List<ShownContent>> shown =
-          blocks() ? Optional.of(shownContents()).filter(it -> !it.isEmpty()) : Optional.empty();
+          blocks()
+              ? Optional.of(withPseudonyms(shownContents())).filter(it -> !it.isEmpty())
+              : Optional.empty();
       var packed = shown.map(it -> ShownContent.pack(it, dependencies.blobs().limit()));
       return new RunCommand.RequestTool(
           state.id(),
@@ -146,6 +151,30 @@ record SessionEffectExecutor(
       return index > 0 ? Optional.of(writes.get(index - 1)) : Optional.empty();
     }
 
+    private Set<String> pseudonyms() {
+      return Redactor.findPseudonyms(request.call().arguments());
+    }
+
+    /** Taint tracking finds the source of a call's pseudonym only in content that has it too. */
+    private List<ShownContent> withPseudonyms(List<ShownContent> shown) {
+      if (pseudonyms().isEmpty()) {
+        return shown;
+      }
+      var values =
+          Blocking.await(
+              dependencies.guardrails().pseudonyms().resolve(request.run(), pseudonyms()));
+      var received = resolve(exchange().received()).withResolvedMessage();
+      // The run knows the current message only with its values.
+      Stream<ShownContent> current =
+          Stream.of(
+                  ShownContent.of(
+                      ShownContent.Kind.TASK, received.vouched().orElse(received.message()), false))
+              .filter(it -> !Redactor.conceal(it.value(), values).equals(it.value()));
+      return Stream.concat(current, shown.stream())
+          .map(it -> it.withValue(Redactor.conceal(it.value(), values)))
+          .toList();
+    }
+
     private AgentExchange exchange() {
       return state.open(request.key()).orElseThrow();
     }
@@ -153,7 +182,9 @@ record SessionEffectExecutor(
     /** The query of a recall is the message, which may be stored as a blob. */
     private ModelAnswer.Call withQuery() {
       return MemoryRecall.isCall(request.call().id())
-          ? MemoryRecall.call(resolve(exchange().received()).withResolvedMessage())
+          ? MemoryRecall.call(
+              resolve(exchange().received()).withResolvedMessage(),
+              it -> SessionGuardrails.forMemory(dependencies.guardrails(), exchange(), it))
           : request.call();
     }
 

@@ -10,7 +10,9 @@ import io.signalbox.agents.guardrail.enforcement.GuardrailRefusals;
 import io.signalbox.agents.trace.SpanContentGate;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.Refusal;
+import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.agent.Attachment;
 import io.signalbox.protocol.agent.Mailbox;
 import io.signalbox.protocol.agent.MessageContext;
@@ -30,6 +32,7 @@ import io.signalbox.protocol.tool.InternalTools;
 import io.signalbox.protocol.tool.ToolDefinition;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
@@ -55,8 +58,14 @@ record SessionGuardrails(GuardrailEnforcer guardrails, BlobStore blobs) {
     return message.guards().map(it -> it.inspects(GuardrailStage.INPUT)).orElse(false);
   }
 
-  /** Checks the message, its data and its schemas together. It blocks. */
-  CheckedMessage checkInput(Converse message) {
+  /**
+   * Checks the message, its data and its schemas together. The session keeps the original text,
+   * because {@link PromptRedactor} redacts each request. It blocks.
+   *
+   * @param isFinalized false while a node of release 0.6 may serve the session, which would send a
+   *     stored original to the provider
+   */
+  CheckedMessage checkInput(SessionId session, Converse message, boolean isFinalized) {
     AppliedGuardrails guards = message.guards().orElseThrow();
     String tenant = message.run().tenant();
     // Large values arrive as blob references and are checked like all others.
@@ -68,12 +77,12 @@ record SessionGuardrails(GuardrailEnforcer guardrails, BlobStore blobs) {
         .brief()
         .flatMap(MessageContext::attachments)
         .ifPresent(it -> content.set(Attachment.FIELD, it));
-    var ofMessage = guardrails.inspect(message.run(), GuardrailStage.INPUT, guards, content);
-    ObjectNode schemas = MessageSchemas.of(resolved);
+    var ofMessage = guardrails.inspectMessage(message.run(), session, guards, content);
+    ObjectNode schemas = schemasOf(resolved);
     var ofSchemas =
         schemas.isEmpty()
             ? new GuardrailEnforcer.Inspection(schemas, Optional.empty(), "")
-            : guardrails.inspectSchemas(message.run(), guards, schemas);
+            : guardrails.inspectSchemas(message.run(), session, guards, schemas);
     var inspection = ofMessage.withFindingsOf(ofSchemas);
     if (!inspection.passed()) {
       var refused = GuardrailRefusals.toOutcome(inspection.report(), inspection.reason());
@@ -81,18 +90,54 @@ record SessionGuardrails(GuardrailEnforcer guardrails, BlobStore blobs) {
           new RunCommand.Performed(message.key(), message.attempt(), refused, inspection.report());
       return new CheckedMessage(Optional.empty(), Optional.of(answer));
     }
-    JsonNode allowed = inspection.content();
+    JsonNode allowed = isFinalized ? content : inspection.content();
+    JsonNode data = (hasDataOfApplication(message) ? inspection.content() : allowed).path("data");
     Optional<RunCommand> noticed =
         inspection.report().map(it -> new RunCommand.Noticed(message.key(), it));
-    if (allowed == content && ofSchemas.content() == schemas) {
+    if (allowed == content && data.equals(content.path("data"))) {
       return new CheckedMessage(Optional.of(message), noticed);
     }
     Optional<JsonNode> files = Optional.ofNullable(allowed.get(Attachment.FIELD));
-    Converse checked =
-        MessageSchemas.replace(message, ofSchemas.content())
-            .withCheckedContent(allowed.path("message").asText(), allowed.path("data"), files);
+    Converse checked = message.withCheckedContent(allowed.path("message").asText(), data, files);
     Converse stored = Blocking.await(blobs.externalize(tenant, checked));
     return new CheckedMessage(Optional.of(stored), noticed);
+  }
+
+  /** An end user has not sent the data that an application adds, so no reply may restore it. */
+  private static boolean hasDataOfApplication(Converse message) {
+    return message.origin().flatMap(it -> it.owner().endUser()).isPresent()
+        && message.brief().filter(MessageContext::readInBrowser).isEmpty();
+  }
+
+  /**
+   * Applies the checks that block or hold input to an agent's context. An earlier turn that does
+   * not pass is withheld, because it would otherwise block every later handoff. So is a file of
+   * another member. It blocks.
+   *
+   * @throws RefusalException if any other part does not pass
+   */
+  ConversationContext checkContext(
+      SessionEvent.MessageReceived message, ConversationContext context) {
+    var guards =
+        message
+            .guards()
+            .map(AppliedGuardrails::stoppingChecks)
+            .filter(it -> it.inspects(GuardrailStage.INPUT));
+    if (guards.isEmpty() || context.equals(ConversationContext.EMPTY)) {
+      return context;
+    }
+    List<JsonNode> parts = new ArrayList<>();
+    context.filter((part, _) -> parts.add(part));
+    Map<JsonNode, String> reasons =
+        guardrails.messages().findRefusals(message.run(), guards.get(), parts);
+    return context.filter(
+        (part, isRequired) -> {
+          String reason = reasons.get(part);
+          if (reason != null && isRequired) {
+            throw new RefusalException(new Refusal.NotAllowed(reason, "guardrail"));
+          }
+          return reason == null;
+        });
   }
 
   /**
@@ -120,7 +165,7 @@ record SessionGuardrails(GuardrailEnforcer guardrails, BlobStore blobs) {
 
   /**
    * Checks an edit with the guardrails of its message. An edit cannot wait for an approval, so held
-   * text is refused. It blocks.
+   * text is refused. The message's sender has not written it, so it is stored redacted. It blocks.
    */
   CheckedEdit checkEdit(RunId run, AppliedGuardrails guards, SessionEvent.Steered edit) {
     // An approval of the original text does not cover the new one.
@@ -144,6 +189,15 @@ record SessionGuardrails(GuardrailEnforcer guardrails, BlobStore blobs) {
         .claimed()
         .map(it -> it.isTextual() ? it : TextNode.valueOf(it.toString()))
         .orElseGet(() -> TextNode.valueOf(resolved.message()));
+  }
+
+  /** Returns the text as memory may get it, which other sessions and an embedding model read. */
+  static String forMemory(GuardrailEnforcer guardrails, AgentExchange exchange, String text) {
+    var received = exchange.received();
+    return received.guards().filter(AppliedGuardrails::redacts).isPresent()
+            || HandoffLoader.source(exchange).isPresent()
+        ? guardrails.conceal(received.run(), text)
+        : text;
   }
 
   /** Returns whether a person must approve this reply first. */
@@ -225,52 +279,20 @@ record SessionGuardrails(GuardrailEnforcer guardrails, BlobStore blobs) {
         : Optional.empty();
   }
 
-  /** Reads and replaces the schemas of a message that a workflow can compute from its data. */
-  private static final class MessageSchemas {
-    private static final String REPLY = "reply";
-    private static final String FINISH = "finish";
-    private static final String HANDOFFS = "handoffs";
-
-    /** Returns the schemas by the name of their argument. */
-    static ObjectNode of(Converse message) {
-      ObjectNode schemas = Json.object();
-      message.agent().outputSchema().ifPresent(it -> schemas.set(REPLY, it));
-      for (ToolDefinition tool : message.tools()) {
-        if (tool.name().equals(InternalTools.FINISH)) {
-          schemas.set(FINISH, tool.parameters());
-        } else if (tool.name().equals(InternalTools.HANDOFF)) {
-          schemas.set(HANDOFFS, tool.parameters().at("/properties/to/enum"));
-        }
+  /**
+   * Returns the schemas that a workflow can compute from its data, by the name of their argument.
+   */
+  private static ObjectNode schemasOf(Converse message) {
+    ObjectNode schemas = Json.object();
+    message.agent().outputSchema().ifPresent(it -> schemas.set("reply", it));
+    for (ToolDefinition tool : message.tools()) {
+      if (tool.name().equals(InternalTools.FINISH)) {
+        schemas.set("finish", tool.parameters());
+      } else if (tool.name().equals(InternalTools.HANDOFF)) {
+        schemas.set("handoffs", tool.parameters().at("/properties/to/enum"));
       }
-      return schemas;
     }
-
-    /** Returns the message with schemas in the form that {@link #of} returns. */
-    static Converse replace(Converse message, JsonNode schemas) {
-      return new Converse(
-          message.run(),
-          message.key(),
-          message.attempt(),
-          message.agent().with(message.agent().model(), Optional.ofNullable(schemas.get(REPLY))),
-          message.tools().stream().map(it -> replace(it, schemas)).toList(),
-          message.message(),
-          message.data(),
-          message.claimed(),
-          message.vouched(),
-          message.guards(),
-          message.origin(),
-          message.brief());
-    }
-
-    private static ToolDefinition replace(ToolDefinition tool, JsonNode schemas) {
-      return switch (tool.name()) {
-        case InternalTools.FINISH -> InternalTools.withParameters(tool, schemas.path(FINISH));
-        case InternalTools.HANDOFF ->
-            InternalTools.withAllowedValues(
-                tool, "to", schemas.path(HANDOFFS).valueStream().map(JsonNode::asText).toList());
-        default -> tool;
-      };
-    }
+    return schemas;
   }
 
   /**

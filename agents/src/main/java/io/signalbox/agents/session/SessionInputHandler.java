@@ -6,11 +6,13 @@ import io.signalbox.protocol.Json;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.agent.MessageContext;
 import io.signalbox.protocol.agent.SessionCommand;
 import io.signalbox.protocol.agent.SessionEvent;
 import io.signalbox.protocol.agent.SessionEventBatch;
 import io.signalbox.protocol.agent.SessionOwners;
+import io.signalbox.protocol.cluster.FormatLevel;
 import io.signalbox.protocol.journal.JournalRow;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunCommand;
@@ -70,7 +72,7 @@ record SessionInputHandler(
               .map(target -> checkEdit(target, it))
               .orElseGet(() -> steer(state, it.act(), it.replyTo(), now));
       case EditChecked it -> onEditChecked(state, it, now);
-      case SessionCommand.Converse it when needsInputCheck(state, it) -> checkInput(it);
+      case SessionCommand.Converse it when needsInputCheck(state, it) -> checkInput(state.id(), it);
       case InputChecked it -> onInputChecked(state, it, now);
       case SessionCommand.Converse it ->
           writer.persistDecision(state, decider.converse(state, it, now), now);
@@ -90,10 +92,14 @@ record SessionInputHandler(
   }
 
   private ReplyEffect<JournalRow<SessionEventBatch>, SessionState> checkInput(
-      SessionCommand.Converse it) {
+      SessionId session, SessionCommand.Converse it) {
+    boolean isFinalized = FormatLevel.of(context.getSystem()).atLeast(10);
     writer.executor.offload(
         "check the message " + it.key() + " with its guardrails",
-        () -> new InputChecked(it, Optional.of(dependencies.sessionGuardrails().checkInput(it))),
+        () ->
+            new InputChecked(
+                it,
+                Optional.of(dependencies.sessionGuardrails().checkInput(session, it, isFinalized))),
         new InputChecked(it, Optional.empty()));
     return writer.effects.noReply();
   }

@@ -2,33 +2,22 @@ package io.signalbox.agents.session;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.signalbox.agents.guardrail.enforcement.GuardrailEnforcer;
 import io.signalbox.agents.model.provider.ModelRequest;
 import io.signalbox.agents.model.provider.StreamedOutput;
-import io.signalbox.agents.session.HandoffLoader.HandedConversation;
 import io.signalbox.agents.trace.SpanContentGate;
 import io.signalbox.protocol.Json;
-import io.signalbox.protocol.Refusal;
-import io.signalbox.protocol.RefusalException;
-import io.signalbox.protocol.agent.Attachment;
 import io.signalbox.protocol.agent.ModelAnswer;
 import io.signalbox.protocol.agent.SessionCommand;
-import io.signalbox.protocol.agent.SessionEvent;
 import io.signalbox.protocol.blob.BlobStore;
-import io.signalbox.protocol.guardrail.AppliedGuardrails;
 import io.signalbox.protocol.guardrail.GuardrailStage;
 import io.signalbox.protocol.quota.LimitExceeded;
 import io.signalbox.protocol.recording.RecordedHistory;
 import io.signalbox.protocol.run.Usage;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Iterator;
-import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Stream;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
@@ -271,25 +260,26 @@ final class SessionModelCaller {
       SessionState state,
       AgentExchange exchange,
       Optional<StreamedOutput> live) {
-    ModelRequest load() {
+    PromptRedactor.RedactedPrompt load() {
       String tenant = state.id().tenant();
       BlobStore blobs = dependencies.blobs();
       AgentExchange loaded = Blocking.await(blobs.resolve(tenant, exchange)).withResolvedMessage();
       boolean summarises =
           exchange.purpose(exchange.asked()).equals(Optional.of(SessionStepPlanner.SUMMARY));
-      ConversationContext context = ConversationContext.EMPTY;
-      if (!summarises) {
-        var inspector = new ContextInspector(dependencies.guardrails(), exchange.received());
-        int maxTokens = ContextWindow.contextTokens(state, exchange);
-        context = inspector.inspect(dependencies.contextLoader().load(exchange, maxTokens));
-      }
+      ConversationContext given =
+          dependencies.contextLoader().load(exchange, ContextWindow.contextTokens(state, exchange));
+      ConversationContext context =
+          summarises
+              ? ConversationContext.EMPTY
+              : dependencies.sessionGuardrails().checkContext(exchange.received(), given);
       SessionHistory stored = Blocking.await(blobs.resolve(tenant, state.shownHistory()));
       var history =
           new SessionHistory(
               dependencies.deletedMemories().apply(exchange, stored.turns()), stored.earlier());
       Optional<JsonNode> remoteReply = exchange.isRemote() ? findRemoteReply() : Optional.empty();
-      return new PromptBuilder(state.withHistory(history), loaded, context, remoteReply)
-          .request(live);
+      var prompt = new PromptBuilder(state.withHistory(history), loaded, context, remoteReply);
+      return new PromptRedactor(dependencies, prompt, given.handed().senders())
+          .redact(prompt.request(live));
     }
 
     /** A trial's first message follows the reply that the recorded session had got before it. */
@@ -319,107 +309,6 @@ final class SessionModelCaller {
       return answer instanceof ModelAnswer.Failed it && it.overflowed()
           ? it.withPromptTokens(PromptTokens.of(request))
           : answer;
-    }
-  }
-
-  /**
-   * Applies an agent's input guardrails to its context, because that is input like the message. It
-   * blocks, so call it on a virtual thread.
-   */
-  private record ContextInspector(
-      GuardrailEnforcer guardrails, SessionEvent.MessageReceived message) {
-    /** Guardrails scan a limited number of characters at once. */
-    private static final int MAX_BATCH_LENGTH = 100_000;
-
-    private static final String WITHHELD = "[withheld by a guardrail]";
-
-    /**
-     * Returns the context after redaction. An earlier turn that does not pass is withheld, because
-     * it would otherwise block every later handoff. So is a file of another member.
-     *
-     * @throws RefusalException if any other part does not pass
-     */
-    ConversationContext inspect(ConversationContext context) {
-      if (context.equals(ConversationContext.EMPTY)
-          || message.guards().filter(it -> it.inspects(GuardrailStage.INPUT)).isEmpty()) {
-        return context;
-      }
-      HandedConversation handed = context.handed();
-      List<String> said =
-          context.messages().stream().map(ConversationContext.ShownMessage::text).toList();
-      Iterator<String> remarks = texts(said, true).iterator();
-      List<String> history = new ArrayList<>(List.of(handed.notes()));
-      handed.turns().forEach(it -> history.addAll(it.texts()));
-      Iterator<String> earlier = texts(history, false).iterator();
-      boolean isRemote =
-          message.agent().model().startsWith("a2a/")
-              || message.agent().abilities().fallbacks().stream()
-                  .anyMatch(it -> it.startsWith("a2a/"));
-      String notes = earlier.next();
-      List<PlainTurn> turns = new ArrayList<>();
-      for (PlainTurn turn : handed.turns()) {
-        var media = files(turn.media(), false);
-        turns.add(
-            new PlainTurn(earlier.next(), earlier.next(), earlier.next(), earlier.next(), media));
-      }
-      List<ConversationContext.ShownMessage> shown = new ArrayList<>();
-      for (ConversationContext.ShownMessage it : context.messages()) {
-        var files = it.files().stream().flatMap(file -> files(List.of(file), false).stream());
-        shown.add(
-            new ConversationContext.ShownMessage(it.remark(), remarks.next(), files.toList()));
-      }
-      var checked =
-          new HandedConversation(
-              handed.origin(),
-              notes,
-              turns,
-              // Only a remote agent is shown the request apart from the work, which begins with it.
-              isRemote ? texts(List.of(handed.request()), true).getFirst() : "",
-              texts(List.of(handed.work()), true).getFirst(),
-              files(handed.files(), true),
-              handed.shown());
-      return new ConversationContext(
-          List.copyOf(shown), context.leftOut(), checked, context.sensitive());
-    }
-
-    private List<Attachment> files(List<Attachment> files, boolean required) {
-      return files.isEmpty()
-          ? files
-          : check(Json.object().set(Attachment.FIELD, Attachment.toJson(files)), required)
-              .map(it -> Attachment.listOf(it.path(Attachment.FIELD)))
-              .orElse(List.of());
-    }
-
-    /** Inspects the texts together, and halves a list that is too long or does not pass. */
-    private List<String> texts(List<String> texts, boolean required) {
-      if (texts.stream().allMatch(String::isEmpty)) {
-        return texts;
-      }
-      if (texts.size() == 1 || texts.stream().mapToInt(String::length).sum() <= MAX_BATCH_LENGTH) {
-        Optional<JsonNode> passed =
-            check(Json.object().set("conversation", Json.tree(texts)), required);
-        if (passed.isPresent()) {
-          return passed.get().path("conversation").valueStream().map(JsonNode::asText).toList();
-        }
-      }
-      int half = texts.size() / 2;
-      return half == 0
-          ? List.of(WITHHELD)
-          : Stream.concat(
-                  texts(texts.subList(0, half), required).stream(),
-                  texts(texts.subList(half, texts.size()), required).stream())
-              .toList();
-    }
-
-    private Optional<JsonNode> check(JsonNode content, boolean required) {
-      AppliedGuardrails guards = message.guards().orElseThrow();
-      // An approval of the message does not cover this context.
-      var uncleared = new AppliedGuardrails(guards.where(), guards.rules(), false);
-      var inspection = guardrails.inspect(message.run(), GuardrailStage.INPUT, uncleared, content);
-      if (required && !inspection.passed()) {
-        throw new RefusalException(new Refusal.NotAllowed(inspection.reason(), "guardrail"));
-      }
-      return Optional.of(inspection.content()).filter(_ -> inspection.passed());
     }
   }
 }

@@ -55,17 +55,19 @@ record SessionModelService(
       MessageReceived message,
       SpanContentGate spans,
       CompletionStage<Done> stop,
-      Supplier<ModelRequest> prompt,
+      Supplier<PromptRedactor.RedactedPrompt> prompt,
       BiFunction<ModelRequest, ModelAnswer, ModelAnswer> finish) {
     CompletableFuture<ModelAnswer> result = new CompletableFuture<>();
     Runnable work =
         () -> {
           try (var _ =
               Traces.enter(message.run(), message.origin().flatMap(MessageOrigin::trace))) {
-            ModelRequest request = prompt.get();
+            var redacted = prompt.get();
+            ModelRequest request = redacted.request();
             var call =
                 new HostedModelCall(modelCalls, model, key, message, request).stoppedBy(stop);
-            result.complete(finish.apply(request, spans.apply(call::execute)));
+            ModelAnswer answer = redacted.restorer().apply(spans.apply(call::execute));
+            result.complete(finish.apply(request, answer));
           } catch (CancellationException e) {
             result.cancel(false);
           } catch (RefusalException e) {

@@ -1,6 +1,9 @@
 package io.signalbox.agents.session;
 
 import io.signalbox.protocol.Sha256;
+import java.util.List;
+import java.util.function.UnaryOperator;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
 /**
@@ -17,6 +20,9 @@ final class UntrustedText {
 
   private static final int ID_LENGTH = 20;
 
+  private static final Pattern TAG =
+      Pattern.compile("<outside-([0-9a-f]{20})>\n|\n</outside-([0-9a-f]{20})>");
+
   /** A model might not compare the ids, so the content may not contain such a tag at all. */
   private static final Pattern TAG_START = Pattern.compile("(?i)<(?=[\\s/]{0,20}outside-)");
 
@@ -29,5 +35,31 @@ final class UntrustedText {
     String content = text.indexOf('<') < 0 ? text : TAG_START.matcher(text).replaceAll("&lt;");
     String id = Sha256.hex(scope + "\n" + content).substring(0, ID_LENGTH);
     return "<outside-" + id + ">\n" + content + "\n</outside-" + id + ">";
+  }
+
+  /**
+   * Changes the parts of a text in their order. Changed content gets new tags, because the old id
+   * would confirm a guess of the old content.
+   */
+  static String map(
+      String scope, String text, UnaryOperator<String> plain, UnaryOperator<String> enclosed) {
+    StringBuilder result = new StringBuilder();
+    List<MatchResult> tags = TAG.matcher(text).results().toList();
+    int position = 0;
+    for (int i = 1; i < tags.size(); i++) {
+      MatchResult open = tags.get(i - 1);
+      MatchResult close = tags.get(i);
+      if (open.group(1) != null && open.group(1).equals(close.group(2))) {
+        result.append(plain.apply(text.substring(position, open.start())));
+        String content = text.substring(open.end(), close.start());
+        String changed = enclosed.apply(content);
+        position = close.end();
+        result.append(
+            changed.equals(content)
+                ? text.substring(open.start(), position)
+                : enclose(scope, changed));
+      }
+    }
+    return result.append(plain.apply(text.substring(position))).toString();
   }
 }

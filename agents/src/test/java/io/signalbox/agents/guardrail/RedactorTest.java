@@ -14,9 +14,11 @@ import io.signalbox.protocol.guardrail.GuardrailCheck;
 import io.signalbox.protocol.guardrail.GuardrailStage;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -75,5 +77,16 @@ class RedactorTest {
             .collect(Collectors.toMap(it -> it, _ -> "#"));
 
     assertThat(Redactor.apply(content, found, pseudonyms).asText()).isEqualTo(redacted);
+  }
+
+  @Test
+  void everyStartOfAStreamIsAStartOfTheRestoredText() {
+    String written = "Is [EMAIL_0123456789] right [Y], or [EMAIL_abcdefghjk]?";
+    String restored = "Is ada@example.org right [Y], or [EMAIL_abcdefghjk]?";
+    var values = Map.of("[EMAIL_0123456789]", "ada@example.org");
+    for (int end = 0; end < written.length(); end++) {
+      assertThat(restored).startsWith(Redactor.restoreStart(written.substring(0, end), values));
+    }
+    assertThat(Redactor.restoreStart(written, values)).isEqualTo(restored);
   }
 }

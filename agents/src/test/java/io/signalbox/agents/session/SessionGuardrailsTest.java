@@ -23,6 +23,10 @@ class SessionGuardrailsTest {
   private final InMemoryBlobStore blobs = new InMemoryBlobStore();
   private final SessionGuardrails talk = new SessionGuardrails(TestGuardrails.standard(), blobs);
 
+  private SessionGuardrails.CheckedMessage check(SessionCommand.Converse message) {
+    return talk.checkInput(SessionFixtures.SESSION, message, true);
+  }
+
   private SessionCommand.Converse large(GuardrailAction action) {
     JsonNode data =
         Json.object().put("note", "x ".repeat(20_000) + "card 4111 1111 1111 1111").put("n", 1);
@@ -67,12 +71,14 @@ class SessionGuardrailsTest {
 
   @Test
   void largeDataIsBlockedLikeSmall() {
-    assertThat(talk.checkInput(large(GuardrailAction.BLOCK)).message()).isEmpty();
+    assertThat(check(large(GuardrailAction.BLOCK)).message()).isEmpty();
   }
 
   @Test
-  void largeDataIsRedactedAndStaysExternalized() {
-    var heard = talk.checkInput(large(GuardrailAction.REDACT)).message().orElseThrow();
+  void aMessageIsStoredRedactedOnlyWhileAnEarlierReleaseMayServeItsSession() {
+    var message = large(GuardrailAction.REDACT);
+    assertThat(check(message).message()).containsSame(message);
+    var heard = talk.checkInput(SessionFixtures.SESSION, message, false).message().orElseThrow();
     assertThat(BlobExternalizer.findReferences(heard)).isNotEmpty();
     JsonNode data = blobs.resolve("default", heard).toCompletableFuture().join().data();
     assertThat(data.path("note").asText()).endsWith("]").contains("[CARD_").doesNotContain("4111");
@@ -102,17 +108,13 @@ class SessionGuardrailsTest {
   @Test
   void dataThatAWorkflowPutsIntoTheSchemasOfACallIsInspected() {
     String card = "4111 1111 1111 1111";
-    assertThat(talk.checkInput(withSchemas(GuardrailAction.BLOCK, card, "b")).message()).isEmpty();
-    assertThat(talk.checkInput(withSchemas(GuardrailAction.BLOCK, "a", card)).message()).isEmpty();
+    assertThat(check(withSchemas(GuardrailAction.BLOCK, card, "b")).message()).isEmpty();
+    assertThat(check(withSchemas(GuardrailAction.BLOCK, "a", card)).message()).isEmpty();
     var clean = withSchemas(GuardrailAction.BLOCK, "a", "b");
-    assertThat(talk.checkInput(clean).message()).containsSame(clean);
+    assertThat(check(clean).message()).containsSame(clean);
 
-    var checked = talk.checkInput(withSchemas(GuardrailAction.REDACT, card, card));
-    var heard = checked.message().orElseThrow();
-    assertThat(heard.agent().outputSchema().orElseThrow().path("const").asText())
-        .startsWith("[CARD_");
-    assertThat(heard.tools().getFirst().parameters().path("const").asText()).startsWith("[CARD_");
-    assertThat(heard.message()).isEqualTo("Choose");
+    var checked = check(withSchemas(GuardrailAction.REDACT, card, card));
+    assertThat(checked.message()).isPresent();
     assertThat(checked.runCommand()).isPresent();
   }
 }

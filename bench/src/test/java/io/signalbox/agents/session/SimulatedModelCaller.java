@@ -89,17 +89,21 @@ final class SimulatedModelCaller {
     }
     AgentExchange exchange = state.active().get();
     var prompt = new PromptLoader(dependencies, state, exchange, Optional.empty());
-    ModelRequest request = prompt.load();
+    var redacted = prompt.load();
+    ModelRequest request = redacted.request();
     ModelAnswer answer =
         prompt.complete(
             request,
-            new HostedModelCall(
-                    dependencies.modelCalls(),
-                    dependencies.model(),
-                    call.key + "/" + cluster.nextNumber(),
-                    exchange.received(),
-                    request)
-                .execute());
+            redacted
+                .restorer()
+                .apply(
+                    new HostedModelCall(
+                            dependencies.modelCalls(),
+                            dependencies.model(),
+                            call.key + "/" + cluster.nextNumber(),
+                            exchange.received(),
+                            request)
+                        .execute()));
     call.billed = answer.usage();
     Optional<Duration> limitDelay = SessionModelService.limitDelay(answer);
     if (limitDelay.isPresent()) {

@@ -3,6 +3,7 @@ package io.signalbox.protocol.guardrail;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * The guardrails that accompany a call or message to its executor.
@@ -43,6 +44,34 @@ public record AppliedGuardrails(
   /** Returns whether any guardrail lets the tool receive original values of this kind. */
   public boolean reveals(String tool, String kind) {
     return rules.stream().flatMap(it -> it.reveal().stream()).anyMatch(it -> it.allows(tool, kind));
+  }
+
+  /** Returns whether any guardrail lets the call's target receive some original values. */
+  public boolean revealsToTarget() {
+    return rules.stream()
+        .flatMap(it -> it.reveal().stream())
+        .anyMatch(it -> it.lists(where.target()));
+  }
+
+  /** Returns a copy with other guardrails. */
+  public AppliedGuardrails withRules(List<Guardrail> others) {
+    return new AppliedGuardrails(where, others, cleared, reviewed);
+  }
+
+  /** Returns those guardrails of a message that also apply to its agent's call of the tool. */
+  public AppliedGuardrails forTool(String tool, List<String> namedByAgent) {
+    return withRules(
+        rules.stream()
+            .filter(it -> it.coversTool(tool) || namedByAgent.contains(it.name()))
+            .toList());
+  }
+
+  /** Returns only the checks that block or hold content, without any approval. */
+  public AppliedGuardrails stoppingChecks() {
+    Predicate<GuardrailCheck> stops = it -> it.action().compareTo(GuardrailAction.ASK) >= 0;
+    var stopping =
+        rules.stream().map(it -> it.withChecks(it.checks().stream().filter(stops).toList()));
+    return new AppliedGuardrails(where, stopping.toList(), false);
   }
 
   /** Returns whether a check may hold all of the content at the stage for an approval. */

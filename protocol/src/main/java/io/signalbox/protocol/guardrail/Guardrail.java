@@ -81,6 +81,28 @@ public record Guardrail(
         onBlock);
   }
 
+  /** Returns a copy with other checks, for which a notice replaces the content that they block. */
+  public Guardrail withNotices(List<GuardrailCheck> other, GuardrailAction whenUnavailable) {
+    return new Guardrail(
+        name,
+        namespaces,
+        agents,
+        tools,
+        other,
+        reveal,
+        approvers,
+        whenUnavailable,
+        teams,
+        principals,
+        models,
+        Optional.of(OnBlock.NOTICE));
+  }
+
+  /** Returns whether {@code tools} covers one of the gateway's tools. */
+  public boolean coversTool(String tool) {
+    return matches(tools, tool);
+  }
+
   /** Returns whether a notice replaces a blocked part of a model request. */
   public boolean replacesBlockedInput() {
     return onBlock.isPresent();
@@ -126,7 +148,7 @@ public record Guardrail(
   private boolean matchesLocation(Location where) {
     return where.namespaces().stream().anyMatch(it -> matches(namespaces, it))
         && matches(agents, where.agent())
-        && (where.target().isEmpty() || matches(tools, where.target()));
+        && (where.target().isEmpty() || coversTool(where.target()));
   }
 
   private static boolean matches(List<String> patterns, String name) {
@@ -147,8 +169,12 @@ public record Guardrail(
 
     /** Returns whether the tool may receive original values of this kind. */
     public boolean allows(String tool, String kind) {
-      return tools.stream().anyMatch(it -> GlobPattern.matches(it, tool))
-          && (kinds.isEmpty() || kinds.contains(kind));
+      return lists(tool) && (kinds.isEmpty() || kinds.contains(kind));
+    }
+
+    /** Returns whether the tool may receive original values of any kind. */
+    public boolean lists(String tool) {
+      return tools.stream().anyMatch(it -> GlobPattern.matches(it, tool));
     }
   }
 

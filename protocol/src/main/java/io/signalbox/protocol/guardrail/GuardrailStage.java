@@ -5,7 +5,7 @@ import java.util.Locale;
 
 /** The point at which content is inspected. */
 public enum GuardrailStage {
-  /** A message to an agent, before its session accepts it. */
+  /** A model request, or a message to an agent before its session accepts it. */
   @JsonProperty("input")
   INPUT,
   /** The arguments of an outbound call or a local tool call, before they are sent. */

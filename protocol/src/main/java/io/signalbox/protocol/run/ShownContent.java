@@ -62,6 +62,11 @@ public record ShownContent(
     return new ShownContent(kind, TextNode.valueOf(text), sensitive, Optional.empty());
   }
 
+  /** Returns a copy with another value. */
+  public ShownContent withValue(JsonNode other) {
+    return new ShownContent(kind, other, sensitive, call, trusted);
+  }
+
   /**
    * Writes the contents as chunks of JSON lines. All chunks but the last exceed {@code blobLimit},
    * so they travel as blobs, and they stay the same while contents are appended.

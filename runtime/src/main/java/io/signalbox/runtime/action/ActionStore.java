@@ -5,12 +5,12 @@ import com.google.common.util.concurrent.Uninterruptibles;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.action.Action;
 import io.signalbox.protocol.blob.BlobExternalizer;
-import io.signalbox.protocol.connection.SecretValue;
 import io.signalbox.protocol.mcp.McpRunIds;
 import io.signalbox.protocol.outage.NodeClock;
 import io.signalbox.protocol.tool.ActionDeclaration;
 import io.signalbox.runtime.action.ActionTable.Stored;
 import io.signalbox.runtime.encryption.ContentKeyStore;
+import io.signalbox.runtime.encryption.DigestKey;
 import io.signalbox.runtime.policy.condition.ActionHistory.Totals;
 import io.signalbox.runtime.run.action.ActionLedger;
 import io.signalbox.runtime.run.action.ActionLedger.Facts;
@@ -20,8 +20,6 @@ import io.signalbox.runtime.run.action.ActionRow.Report;
 import io.signalbox.runtime.storage.Database;
 import io.signalbox.runtime.storage.Sql;
 import java.math.BigDecimal;
-import java.nio.charset.StandardCharsets;
-import java.security.SecureRandom;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -29,7 +27,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -64,10 +61,6 @@ public final class ActionStore {
 
   /** The most actions of a window whose amounts one claim reads from their journals. */
   private static final int MAX_FILLED = 100;
-
-  private static final SecureRandom RANDOM = new SecureRandom();
-  private static final int KEY_BYTES = 32;
-  private static final String KEY_ID = "action|key";
 
   private static final Duration LOCK_TIMEOUT = Duration.ofSeconds(20);
   static final String LOCK =
@@ -454,37 +447,9 @@ public final class ActionStore {
   /** Returns facts with only the key of the digests, which the first call creates. It blocks. */
   Facts requireKey() {
     if (empty.isEmpty()) {
-      empty = Optional.of(Facts.empty(database.callOrRefuse(this::readKey)));
+      empty = Optional.of(Facts.empty(database.callOrRefuse(it -> DigestKey.read(it, keys))));
     }
     return empty.orElseThrow();
-  }
-
-  private String readKey(Connection connection) throws SQLException {
-    Sql.execute(connection, "select pg_advisory_xact_lock(hashtextextended(?, 155))", KEY_ID);
-    Optional<String> stored =
-        Sql.first(
-            connection,
-            "select ciphertext, encrypted, master, wrapped from action_key"
-                + " left join content_key on persistence_id = ?",
-            row ->
-                row.getBoolean("encrypted")
-                    ? keys.decrypt(row).text()
-                    : new String(row.getBytes("ciphertext"), StandardCharsets.UTF_8),
-            KEY_ID);
-    if (stored.isPresent()) {
-      return stored.get();
-    }
-    byte[] random = new byte[KEY_BYTES];
-    RANDOM.nextBytes(random);
-    String key = HexFormat.of().formatHex(random);
-    Sql.update(
-        connection,
-        "insert into action_key (ciphertext, encrypted) values (?, ?)",
-        keys.isEnabled()
-            ? keys.encrypt(connection, KEY_ID, new SecretValue(key))
-            : key.getBytes(StandardCharsets.UTF_8),
-        keys.isEnabled());
-    return key;
   }
 
   /**

@@ -1,6 +1,5 @@
 package io.signalbox.agents.guardrail.enforcement;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.agents.trace.ToolCallSpan;
 import io.signalbox.protocol.agent.ClientTool;
 import io.signalbox.protocol.guardrail.AppliedGuardrails;
@@ -42,13 +41,30 @@ public record GuardedCallExecutor(GuardrailEnforcer enforcer) {
         };
     ToolCallSpan span = ToolCallSpan.start(request);
     Performed performed = span.run(() -> executeGuarded(request, request.guards().get(), observed));
-    span.finish(performed.outcome(), isUnchanged.get() && performed.guarded().isEmpty());
+    // A session has already restored the values in its agent's arguments.
+    boolean isRestored =
+        request
+            .guards()
+            .filter(it -> it.revealsToTarget() && !it.where().agent().isEmpty())
+            .isPresent();
+    span.finish(
+        performed.outcome(), isUnchanged.get() && !isRestored && performed.guarded().isEmpty());
     return performed;
   }
 
   private Performed executeGuarded(
       Perform request, AppliedGuardrails guardrails, Function<Perform, Outcome> executor) {
-    if (request.mode() == Perform.Mode.PROBE || request.hasToolOfKind(ClientTool.ANSWER_KIND)) {
+    if (request.mode() == Perform.Mode.PROBE) {
+      // A probe for a pseudonym would find nothing, and the call would be sent a second time.
+      var probe = enforcer.reveal(request.run(), guardrails, request.arguments());
+      Outcome found =
+          probe.refusal().isPresent()
+              ? new Outcome.Unknown(
+                  "The probe was not sent, because a pseudonym could not be resolved.")
+              : executor.apply(request.withArguments(probe.arguments()));
+      return inspectResult(request, guardrails, found, Optional.empty());
+    }
+    if (request.hasToolOfKind(ClientTool.ANSWER_KIND)) {
       return inspectResult(request, guardrails, executor.apply(request), Optional.empty());
     }
     var inspection =
@@ -57,10 +73,11 @@ public record GuardedCallExecutor(GuardrailEnforcer enforcer) {
       Outcome refused = GuardrailRefusals.toOutcome(inspection.report(), inspection.reason());
       return new Performed(request.key(), request.attempt(), refused, inspection.report());
     }
-    JsonNode arguments = enforcer.reveal(request.run(), guardrails, inspection.content());
-    Outcome outcome =
-        executor.apply(
-            arguments == request.arguments() ? request : request.withArguments(arguments));
+    var revealed = enforcer.reveal(request.run(), guardrails, inspection.content());
+    if (revealed.refusal().isPresent()) {
+      return toResult(request, revealed.refusal().get(), inspection.report());
+    }
+    Outcome outcome = executor.apply(request.withArguments(revealed.arguments()));
     // A client tool has no result yet.
     return request.hasToolOfKind(ClientTool.KIND)
         ? toResult(request, outcome, inspection.report())

@@ -2,12 +2,16 @@ package io.signalbox.agents.guardrail.enforcement;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.TextNode;
+import com.google.common.collect.ImmutableBiMap;
+import com.google.common.collect.Maps;
+import io.signalbox.agents.guardrail.AppliedCheck;
 import io.signalbox.agents.guardrail.DetectorDescriptor;
 import io.signalbox.agents.guardrail.DetectorRegistry;
 import io.signalbox.agents.guardrail.GuardrailEvaluator;
 import io.signalbox.agents.guardrail.Redactor;
 import io.signalbox.formats.file.EmbeddedFile;
 import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.guardrail.AppliedGuardrails;
 import io.signalbox.protocol.guardrail.Guardrail;
 import io.signalbox.protocol.guardrail.GuardrailAction;
@@ -18,6 +22,8 @@ import io.signalbox.protocol.guardrail.GuardrailStage;
 import io.signalbox.protocol.guardrail.PseudonymStore;
 import io.signalbox.protocol.guardrail.PseudonymStore.SensitiveValue;
 import io.signalbox.protocol.outage.DatabaseOutage;
+import io.signalbox.protocol.run.Outcome;
+import io.signalbox.protocol.support.concurrent.Blocking;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Base64;
@@ -32,6 +38,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -47,6 +54,7 @@ public final class GuardrailEnforcer {
   private final DatabaseOutage outage;
   private final Duration timeout;
   private final List<String> skippedMediaTypes;
+  private final MessageInspector messages = new MessageInspector(this);
 
   /**
    * Creates an enforcer that waits up to the timeout for the pseudonym store.
@@ -77,6 +85,17 @@ public final class GuardrailEnforcer {
             DetectorRegistry.of(detectors), settings.maxCharacters(), settings.scanTimeout());
     return new GuardrailEnforcer(
         evaluator, pseudonyms, outage, settings.requestTimeout(), settings.skippedMediaTypes());
+  }
+
+  /**
+   * Returns the node's inspector of model requests, which remembers the messages that it has read.
+   */
+  public MessageInspector messages() {
+    return messages;
+  }
+
+  public PseudonymStore pseudonyms() {
+    return pseudonyms;
   }
 
   /** Returns the detectors that checks can name. */
@@ -115,11 +134,42 @@ public final class GuardrailEnforcer {
         run, stage, guardrails, content, values -> assign(run, Optional.empty(), values));
   }
 
-  /** Inspects schemas as {@code input}, with the checks that apply to those of a model call. */
-  public Inspection inspectSchemas(RunId run, AppliedGuardrails guardrails, JsonNode schemas) {
+  /** Inspects a message to an agent. Its run keeps the values under the session's pseudonyms. */
+  public Inspection inspectMessage(
+      RunId run, SessionId session, AppliedGuardrails guardrails, JsonNode content) {
+    return inspect(
+        run,
+        GuardrailStage.INPUT,
+        guardrails,
+        content,
+        values -> assignInSession(run, session, values));
+  }
+
+  /** Inspects a message's schemas, with the checks that apply to those of a model call. */
+  public Inspection inspectSchemas(
+      RunId run, SessionId session, AppliedGuardrails guardrails, JsonNode schemas) {
     var checks = guardrails.rules().stream().map(this::withDefinitionChecks).toList();
-    var applied = new AppliedGuardrails(guardrails.where(), checks, false);
-    return inspect(run, GuardrailStage.INPUT, applied, schemas);
+    return inspectMessage(
+        run, session, new AppliedGuardrails(guardrails.where(), checks, false), schemas);
+  }
+
+  private Optional<Map<SensitiveValue, String>> assignInSession(
+      RunId run, SessionId session, Set<SensitiveValue> values) {
+    try {
+      Map<SensitiveValue, String> names = await(pseudonyms.derive(session, values));
+      await(pseudonyms.adopt(run, ImmutableBiMap.copyOf(names).inverse(), true));
+      return Optional.of(names);
+    } catch (TimeoutException | ExecutionException e) {
+      LOG.warn("Could not store the pseudonyms of run {}. The message is blocked.", run, e);
+      return Optional.empty();
+    }
+  }
+
+  /** Returns the text with pseudonyms in place of the values that the run has stored. */
+  public String conceal(RunId run, String text) {
+    return Redactor.conceal(
+            TextNode.valueOf(text), Blocking.await(pseudonyms.findAll(List.of(run))))
+        .asText();
   }
 
   private Guardrail withDefinitionChecks(Guardrail rule) {
@@ -178,6 +228,14 @@ public final class GuardrailEnforcer {
     return new Inspection(redacted, report, evaluation.describeFindings());
   }
 
+  /** Returns a hosted agent's input, which may contain files, as the detectors read it. */
+  GuardrailEvaluator.Piece inputPiece(AppliedGuardrails guardrails, JsonNode content) {
+    InspectedFiles files = InspectedFiles.of(GuardrailStage.INPUT, guardrails, content);
+    var checks = AppliedCheck.at(GuardrailStage.INPUT, guardrails.rules());
+    return new GuardrailEvaluator.Piece(
+        files.content(), checks, files.hasUnreadable(this::skipsFilesOf), false, false);
+  }
+
   boolean skipsFilesOf(String mediaType) {
     return skippedMediaTypes.stream().anyMatch(mediaType::startsWith);
   }
@@ -225,31 +283,34 @@ public final class GuardrailEnforcer {
   }
 
   /**
-   * Returns the content with the original values restored for the pseudonyms that the target tool
-   * may see.
+   * The arguments with the original values that their tool may see.
+   *
+   * @param refusal present if such a value is missing, so that the call must not be sent
    */
-  public JsonNode reveal(RunId run, AppliedGuardrails guardrails, JsonNode content) {
-    String tool = guardrails.where().target();
-    if (guardrails.rules().stream().allMatch(it -> it.reveal().isEmpty())) {
-      return content;
+  record Revealed(JsonNode arguments, Optional<Outcome.Failed> refusal) {}
+
+  Revealed reveal(RunId run, AppliedGuardrails guardrails, JsonNode arguments) {
+    if (!guardrails.revealsToTarget()) {
+      return new Revealed(arguments, Optional.empty());
     }
-    var found = Redactor.findPseudonyms(content);
-    if (found.isEmpty()) {
-      return content;
-    }
+    Predicate<String> isRevealed =
+        it -> guardrails.reveals(guardrails.where().target(), PseudonymStore.kindOf(it));
+    var wanted =
+        Redactor.findCopies(arguments).stream().filter(isRevealed).collect(Collectors.toSet());
     try {
-      Map<String, String> values = new HashMap<>();
-      await(pseudonyms.resolve(run, found))
-          .forEach(
-              (name, sensitive) -> {
-                if (guardrails.reveals(tool, sensitive.kind())) {
-                  values.put(name, sensitive.value());
-                }
-              });
-      return Redactor.restore(content, values);
+      var values =
+          Maps.transformValues(await(pseudonyms.resolve(run, wanted)), SensitiveValue::value);
+      JsonNode restored = Redactor.restore(arguments, values);
+      var unresolved =
+          Redactor.findUnresolved(restored, values.keySet()).stream().filter(isRevealed);
+      return new Revealed(restored, unresolved.findFirst().map(GuardrailRefusals::unresolved));
     } catch (TimeoutException | ExecutionException e) {
-      LOG.warn("Could not resolve the pseudonyms of run {}. They are left in place.", run, e);
-      return content;
+      LOG.warn("Could not resolve the pseudonyms of run {}. The call is not sent.", run, e);
+      String detail =
+          "The call was not sent, because the pseudonym store did not respond. Retry later.";
+      return new Revealed(
+          arguments,
+          Optional.of(GuardrailRefusals.unavailable(detail, GuardrailRefusals.PSEUDONYM_RULE)));
     }
   }
 

@@ -15,6 +15,9 @@ import java.util.regex.Pattern;
  * Builds the outcome of a call or message that a guardrail stops. The gateway itself refuses it.
  */
 public final class GuardrailRefusals {
+  /** The rule that refuses a call with a pseudonym in place of a value that its tool needs. */
+  public static final String PSEUDONYM_RULE = "guardrail:pseudonym";
+
   private static final Optional<Duration> RETRY_AFTER = Optional.of(Duration.ofSeconds(2));
 
   private GuardrailRefusals() {}
@@ -28,16 +31,31 @@ public final class GuardrailRefusals {
       String detail =
           "A guardrail service is unavailable, so the content was not checked. Retry later. Cause: "
               + reason;
-      WorkflowError error =
-          WorkflowError.standard("communication", 503, "Unavailable", detail, "")
-              .withRule(rule(report))
-              .withCode(ErrorCode.UNAVAILABLE)
-              .withRetryAfter(RETRY_AFTER);
-      return new Outcome.Failed("communication", 503, detail, RETRY_AFTER, Optional.of(error));
+      return unavailable(detail, rule(report));
     }
+    return notAllowed(reason, rule(report));
+  }
+
+  static Outcome.Failed unresolved(String pseudonym) {
+    return notAllowed(
+        "The call was not sent, because the real value of the placeholder %s cannot be restored. Read or ask for the value again, and copy its placeholder exactly, with the brackets."
+            .formatted(pseudonym),
+        PSEUDONYM_RULE);
+  }
+
+  static Outcome.Failed unavailable(String detail, String rule) {
+    WorkflowError error =
+        WorkflowError.standard("communication", 503, "Unavailable", detail, "")
+            .withRule(rule)
+            .withCode(ErrorCode.UNAVAILABLE)
+            .withRetryAfter(RETRY_AFTER);
+    return new Outcome.Failed("communication", 503, detail, RETRY_AFTER, Optional.of(error));
+  }
+
+  private static Outcome.Failed notAllowed(String reason, String rule) {
     WorkflowError error = WorkflowError.standard("authorization", 403, "Not allowed", reason, "");
     return new Outcome.Failed(
-        "authorization", 403, reason, Optional.empty(), Optional.of(error.withRule(rule(report))));
+        "authorization", 403, reason, Optional.empty(), Optional.of(error.withRule(rule)));
   }
 
   /** Returns the name of the rule that refuses, which is that of the most severe finding. */

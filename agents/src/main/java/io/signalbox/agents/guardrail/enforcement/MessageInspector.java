@@ -1,6 +1,7 @@
 package io.signalbox.agents.guardrail.enforcement;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.collect.Maps;
 import com.google.common.collect.Streams;
 import io.signalbox.agents.guardrail.AppliedCheck;
 import io.signalbox.agents.guardrail.DetectorRegistry;
@@ -12,6 +13,7 @@ import io.signalbox.agents.guardrail.content.MessageContent;
 import io.signalbox.agents.guardrail.content.ModelDocument;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.Sha256;
 import io.signalbox.protocol.guardrail.AppliedGuardrails;
 import io.signalbox.protocol.guardrail.Guardrail;
@@ -24,6 +26,7 @@ import io.signalbox.protocol.guardrail.GuardrailStage;
 import io.signalbox.protocol.guardrail.PseudonymStore;
 import io.signalbox.protocol.guardrail.PseudonymStore.SensitiveValue;
 import io.signalbox.protocol.llm.wire.RawJson;
+import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.text.pii.DetectorMatch;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -75,17 +78,32 @@ public final class MessageInspector {
    * @param isStored false if nothing about the call may be stored, not even its pseudonyms
    * @param client absent if no client executes tools for this call
    * @param isConversation whether the model can continue after a notice in place of some content
+   * @param session present if the request is that of a hosted agent
    */
   public record InspectedCall(
       RunId run,
       Optional<PseudonymStore.CallScope> scope,
       boolean isStored,
       Optional<LocalClient> client,
-      boolean isConversation) {
+      boolean isConversation,
+      Optional<SessionScope> session) {
+    /** Returns the call of a hosted agent. */
+    public static InspectedCall ofSession(RunId run, SessionScope session) {
+      return new InspectedCall(
+          run, Optional.empty(), true, Optional.empty(), true, Optional.of(session));
+    }
+
     private String conversation() {
       return scope.map(it -> it.thread() + (it.inJob() ? run.text() : "")).orElse(run.text());
     }
   }
+
+  /**
+   * The session whose pseudonyms a request uses.
+   *
+   * @param earlier the values that were redacted in it, whose messages may have left the request
+   */
+  public record SessionScope(SessionId id, Set<SensitiveValue> earlier) {}
 
   /**
    * The result for a request or response.
@@ -122,7 +140,7 @@ public final class MessageInspector {
     }
   }
 
-  public MessageInspector(GuardrailEnforcer enforcer) {
+  MessageInspector(GuardrailEnforcer enforcer) {
     this.enforcer = enforcer;
   }
 
@@ -133,12 +151,7 @@ public final class MessageInspector {
     List<Flagged> flagged = evaluateRequest(call, guards, request);
     List<Flagged> reported = new ArrayList<>();
     for (Flagged it : flagged) {
-      Optional<Passage> earlier = passed.find(it.key());
-      boolean isSettled =
-          it.evaluation().verdict() == Verdict.PASSED
-              ? earlier.isPresent() && request.isAnswered(it.message())
-              : earlier.equals(Optional.of(Passage.APPROVED));
-      if (!isSettled || !it.evaluation().isConclusive()) {
+      if (!isSettled(call, request, it) || !it.evaluation().isConclusive()) {
         reported.add(it);
       }
     }
@@ -151,6 +164,36 @@ public final class MessageInspector {
       reported.forEach(it -> remember(it, call.scope().get().inJob()));
     }
     return result;
+  }
+
+  /** Returns whether the message's findings have been reported or approved before. */
+  private boolean isSettled(InspectedCall call, ModelDocument request, Flagged it) {
+    Optional<Passage> earlier = passed.find(it.key());
+    if (it.evaluation().verdict() != Verdict.PASSED) {
+      return earlier.equals(Optional.of(Passage.APPROVED));
+    }
+    boolean isAnswered = request.isAnswered(it.message());
+    // A session reports the findings in a message when it accepts that message.
+    return call.session().isPresent()
+        ? isAnswered || (!it.message().origin().isResult() && it.notices().byPart().isEmpty())
+        : isAnswered && earlier.isPresent();
+  }
+
+  /** Returns the reason for each part of a hosted agent's input that the guardrails stop. */
+  public Map<JsonNode, String> findRefusals(
+      RunId run, AppliedGuardrails guards, List<JsonNode> parts) {
+    String version = digest(run.tenant(), Json.tree(guards.rules()));
+    Map<String, JsonNode> byKey = new LinkedHashMap<>();
+    parts.forEach(it -> byKey.put(digest(version, it), it));
+    Map<JsonNode, String> reasons = new HashMap<>();
+    evaluateOnce(run, guards, Maps.transformValues(byKey, it -> enforcer.inputPiece(guards, it)))
+        .forEach(
+            (key, found) -> {
+              if (found.verdict() != Verdict.PASSED) {
+                reasons.put(Objects.requireNonNull(byKey.get(key)), found.describeFindings());
+              }
+            });
+    return reasons;
   }
 
   /** Inspects a response as {@code output}. An approval of the request does not cover it. */
@@ -179,8 +222,7 @@ public final class MessageInspector {
     RequestChecks checks = new RequestChecks(guards.rules(), enforcer.detectors(), call.client());
     String version = digest(call.run().tenant(), Json.tree(guards.rules()));
     Map<MessageContent, String> keys = new LinkedHashMap<>();
-    Map<String, Evaluation> known = new HashMap<>();
-    Map<String, Piece> unknown = new LinkedHashMap<>();
+    Map<String, Piece> pieces = new LinkedHashMap<>();
     for (MessageContent message : inspected(request)) {
       RequestChecks.Selection selected = checks.of(message.origin());
       if (selected.checks().isEmpty()) {
@@ -191,22 +233,9 @@ public final class MessageInspector {
       keys.put(message, key);
       boolean mayReplace =
           selected.checks().stream().anyMatch(it -> BlockNotices.replaces(it.rule(), it.stage()));
-      results
-          .find(key)
-          .ifPresentOrElse(
-              it -> known.put(key, it),
-              () -> unknown.put(key, piece(message, selected.checks(), mayReplace)));
+      pieces.put(key, piece(message, selected.checks(), mayReplace));
     }
-    var pieces = List.copyOf(unknown.values());
-    Streams.forEachPair(
-        unknown.keySet().stream(),
-        enforcer.evaluator().evaluateAll(call.run(), guards.where(), pieces).stream(),
-        (key, found) -> {
-          known.put(key, found);
-          if (found.isConclusive()) {
-            results.put(key, found.findings().isEmpty() ? Evaluation.CLEAN : found);
-          }
-        });
+    Map<String, Evaluation> known = evaluateOnce(call.run(), guards, pieces);
     Map<String, Integer> occurrences = new HashMap<>();
     List<Flagged> flagged = new ArrayList<>();
     keys.forEach(
@@ -227,16 +256,53 @@ public final class MessageInspector {
   }
 
   /**
-   * A client sends back the calls in which it got restored values. Those values are redacted there
-   * again, even if no check reads calls or its detector misses them in that context.
+   * Returns the evaluations by key. The detectors read only the pieces that are new to this node.
+   */
+  private Map<String, Evaluation> evaluateOnce(
+      RunId run, AppliedGuardrails guards, Map<String, Piece> pieces) {
+    Map<String, Evaluation> known = new HashMap<>();
+    Map<String, Piece> unknown = new LinkedHashMap<>();
+    pieces.forEach(
+        (key, piece) ->
+            results
+                .find(key)
+                .ifPresentOrElse(it -> known.put(key, it), () -> unknown.put(key, piece)));
+    Streams.forEachPair(
+        unknown.keySet().stream(),
+        enforcer
+            .evaluator()
+            .evaluateAll(run, guards.where(), List.copyOf(unknown.values()))
+            .stream(),
+        (key, found) -> {
+          known.put(key, found);
+          if (found.isConclusive()) {
+            results.put(key, found.findings().isEmpty() ? Evaluation.CLEAN : found);
+          }
+        });
+    return known;
+  }
+
+  /**
+   * A client sends back the calls in which it got restored values, and a session also its replies
+   * and summaries. Those values are redacted there again, even if no check reads such parts or its
+   * detector misses them in that context.
    */
   private static List<Change> changes(
       InspectedCall call, ModelDocument request, List<Flagged> flagged) {
     Map<MessageContent, Change> changes = new LinkedHashMap<>();
     flagged.forEach(it -> changes.put(it.message(), Change.of(it)));
-    Set<SensitiveValue> values = call.client().isEmpty() ? Set.of() : valuesOf(changes.values());
+    Set<SensitiveValue> values = new LinkedHashSet<>();
+    if (call.client().isPresent() || call.session().isPresent()) {
+      values.addAll(valuesOf(changes.values()));
+      call.session().ifPresent(it -> values.addAll(it.earlier()));
+    }
     for (MessageContent it : values.isEmpty() ? List.<MessageContent>of() : request.messages()) {
-      if (it.origin().kind() == ContentOrigin.Kind.CALL && it.unreadableType().isEmpty()) {
+      ContentOrigin.Kind kind = it.origin().kind();
+      boolean mayRepeat =
+          call.session().isPresent()
+              ? kind != ContentOrigin.Kind.DEFINITION
+              : kind == ContentOrigin.Kind.CALL;
+      if (mayRepeat && it.unreadableType().isEmpty()) {
         Change own = changes.getOrDefault(it, new Change(it, Map.of(), Map.of()));
         var redactions = Redactor.withOccurrences(it.content(), own.redactions(), values);
         changes.put(it, new Change(it, redactions, own.notices()));
@@ -306,7 +372,9 @@ public final class MessageInspector {
     Optional<Map<SensitiveValue, String>> names =
         values.isEmpty() || !call.isStored()
             ? Optional.of(PseudonymStore.unstored(values))
-            : enforcer.assign(call.run(), call.scope(), values);
+            : call.session()
+                .map(it -> Blocking.await(enforcer.pseudonyms().derive(it.id(), values)))
+                .or(() -> enforcer.assign(call.run(), call.scope(), values));
     if (names.isEmpty()) {
       GuardrailEnforcer.Inspection failed =
           GuardrailEnforcer.redactionFailed(

@@ -341,7 +341,8 @@ final class ClientModelCall implements ModelCall<ObjectNode, RunCommand.Performe
           Optional.empty());
     }
     ModelGuardrails.Checked<ObjectNode> output =
-        node.guardrails().checkResponse(context, response.body());
+        node.guardrails()
+            .checkResponse(context, ModelGuardrails.restorePlan(context, input, response.body()));
     if (output.refusal().isPresent()) {
       return performed(report.refused(output.refusal().get()), output.report());
     }

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.base.Suppliers;
 import io.signalbox.agents.guardrail.Redactor;
 import io.signalbox.agents.guardrail.enforcement.GuardedCallExecutor;
+import io.signalbox.agents.guardrail.enforcement.GuardrailRefusals;
 import io.signalbox.agents.guardrail.enforcement.LocalCallInspector;
 import io.signalbox.agents.guardrail.enforcement.LocalClient;
 import io.signalbox.agents.guardrail.enforcement.MessageInspector;
@@ -13,6 +14,7 @@ import io.signalbox.formats.codec.LocalCallFormats;
 import io.signalbox.formats.codec.WorkingDirectoryFinder;
 import io.signalbox.protocol.guardrail.AppliedGuardrails;
 import io.signalbox.protocol.guardrail.GuardrailReport;
+import io.signalbox.protocol.guardrail.PseudonymStore;
 import io.signalbox.protocol.llm.ModelApi;
 import io.signalbox.protocol.local.LocalCallDecision;
 import io.signalbox.protocol.local.LocalToolCall;
@@ -38,7 +40,7 @@ record LocalCallGuardrails(
     AppliedGuardrails guards,
     LocalClient client,
     Map<String, String> originals) {
-  private static final String PSEUDONYM_RULE = "guardrail:pseudonym";
+
   private static final String UNRESTORED =
       "the call has a placeholder whose real value cannot be restored, so it would damage data."
           + " Read the value again, and copy its placeholder exactly";
@@ -104,11 +106,14 @@ record LocalCallGuardrails(
       written.put(call.arguments(), before.get(i).arguments());
       boolean isUnreadable = call.defect().isPresent() && !originals.isEmpty();
       if (isUnreadable
+          || lacksValue(call)
           || restore(before.get(i)).filter(it -> !it.equals(call.arguments())).isPresent()
           || (guards.redacts()
               && Redactor.findPseudonyms(call.arguments()).stream().anyMatch(isLost))) {
         denials.put(
-            i, LocalCallDecision.deny(call.id(), PSEUDONYM_RULE, call.defect().orElse(UNRESTORED)));
+            i,
+            LocalCallDecision.deny(
+                call.id(), GuardrailRefusals.PSEUDONYM_RULE, call.defect().orElse(UNRESTORED)));
       } else if (call.arguments().toString().contains(MessageInspector.NOTICE_START)
           && isLost.test(MessageInspector.NOTICE_START)) {
         denials.put(i, LocalCallDecision.deny(call.id(), NOTICE_RULE, COPIED_NOTICE));
@@ -126,6 +131,16 @@ record LocalCallGuardrails(
             ? GuardedCallExecutor.mergeReports(verdicts.report(), output)
             : GuardedCallExecutor.mergeReports(output, verdicts.report());
     return new GuardedReply(restored, denials, approvers, written, report);
+  }
+
+  /** A tool that {@code reveal} lists gets no pseudonym, not even one that its client has sent. */
+  private boolean lacksValue(LocalToolCall call) {
+    return Redactor.findUnresolved(call.arguments(), originals.keySet()).stream()
+        .anyMatch(
+            it ->
+                originals.containsKey(it)
+                    || call.names()
+                        .anyMatch(name -> guards.reveals(name, PseudonymStore.kindOf(it))));
   }
 
   /** Returns the restored arguments, if they differ. A gateway tool follows {@code reveal}. */

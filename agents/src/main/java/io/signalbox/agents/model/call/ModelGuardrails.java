@@ -3,6 +3,7 @@ package io.signalbox.agents.model.call;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.base.Suppliers;
+import io.signalbox.agents.guardrail.Redactor;
 import io.signalbox.agents.guardrail.content.ModelDocument;
 import io.signalbox.agents.guardrail.enforcement.GuardrailEnforcer;
 import io.signalbox.agents.guardrail.enforcement.GuardrailRefusals;
@@ -33,8 +34,7 @@ import java.util.function.Supplier;
 /**
  * Applies guardrails to a model call in any API: the request is checked as {@code input} and the
  * response as {@code output}, and the client's own tool calls as {@code arguments} and {@code
- * result}. One instance serves all calls of a node, because it remembers the messages that it has
- * inspected.
+ * result}.
  */
 final class ModelGuardrails {
   private final MessageInspector inspector;
@@ -66,7 +66,7 @@ final class ModelGuardrails {
   ModelGuardrails(GuardrailEnforcer guardrails, BiPredicate<String, String> isGatewayTool) {
     this.isGatewayTool = isGatewayTool;
     this.localCalls = new LocalCallInspector(guardrails);
-    this.inspector = new MessageInspector(guardrails);
+    this.inspector = guardrails.messages();
   }
 
   Checked<ClientRequest> checkRequest(ModelCallContext context) {
@@ -115,7 +115,7 @@ final class ModelGuardrails {
               && names.get().stream().noneMatch(rule::coversLocalTool);
       rules.add(isUnrelated ? rule.withChecks(forTools) : rule);
     }
-    return new AppliedGuardrails(guards.where(), rules, guards.cleared(), guards.reviewed());
+    return guards.withRules(rules);
   }
 
   private static GuardrailCheck forToolsOnly(GuardrailCheck check) {
@@ -160,6 +160,18 @@ final class ModelGuardrails {
         && PassThroughEndpoint.of(context.request().api())
             .map(it -> it.output().hasText())
             .orElse(context.request().api().isConversation());
+  }
+
+  /**
+   * Restores the values in a hosted agent's plan, which is compared with real arguments. Its other
+   * requests are those of its session, so only a planning call has an agent here.
+   */
+  static ObjectNode restorePlan(
+      ModelCallContext context, Checked<ClientRequest> input, ObjectNode response) {
+    boolean isPlan =
+        context.reference().isEmpty()
+            && context.call().guards().filter(it -> !it.where().agent().isEmpty()).isPresent();
+    return isPlan ? (ObjectNode) Redactor.restore(response, input.originals()) : response;
   }
 
   Checked<ObjectNode> checkResponse(ModelCallContext context, ObjectNode response) {
@@ -214,6 +226,11 @@ final class ModelGuardrails {
     var scope = context.reference().filter(it -> !it.countsTokens()).map(scopeOf);
     boolean isConversation = context.request().api().isConversation();
     return new MessageInspector.InspectedCall(
-        context.call().run(), scope, !context.countsTokens(), localClient(context), isConversation);
+        context.call().run(),
+        scope,
+        !context.countsTokens(),
+        localClient(context),
+        isConversation,
+        Optional.empty());
   }
 }

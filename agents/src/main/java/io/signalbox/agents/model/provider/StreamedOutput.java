@@ -1,6 +1,7 @@
 package io.signalbox.agents.model.provider;
 
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 
 /**
  * The text and reasoning that a model has streamed so far for one response. One thread writes it
@@ -17,6 +18,7 @@ public final class StreamedOutput {
   private final StringBuilder reasoningSoFar = new StringBuilder();
 
   private final Consumer<String> listener;
+  private UnaryOperator<String> view = UnaryOperator.identity();
 
   public StreamedOutput() {
     this(_ -> {});
@@ -28,6 +30,11 @@ public final class StreamedOutput {
    */
   public StreamedOutput(Consumer<String> listener) {
     this.listener = listener;
+  }
+
+  /** Changes what readers get. A longer text must extend the result for a shorter one. */
+  public synchronized void showThrough(UnaryOperator<String> change) {
+    view = change;
   }
 
   /** Discards the output because another model takes over. */
@@ -48,14 +55,14 @@ public final class StreamedOutput {
   }
 
   public synchronized String text() {
-    return truncate(textSoFar);
+    return truncate(view.apply(textSoFar.toString()));
   }
 
   public synchronized String reasoning() {
-    return truncate(reasoningSoFar);
+    return truncate(view.apply(reasoningSoFar.toString()));
   }
 
-  private static String truncate(StringBuilder text) {
+  private static String truncate(String text) {
     int end = Math.min(text.length(), MAX_LENGTH);
     return text.substring(
         0, end > 0 && Character.isHighSurrogate(text.charAt(end - 1)) ? end - 1 : end);

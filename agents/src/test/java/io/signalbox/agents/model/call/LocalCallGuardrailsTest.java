@@ -110,7 +110,7 @@ class LocalCallGuardrailsTest {
   @Test
   void aValueThatAnotherRequestOfTheJobBroughtIsNeverRestored() {
     fixture.job = Optional.of("shared");
-    fixture.reveal = Optional.of(new Guardrail.Reveal(List.of("*"), List.of()));
+
     assertThat(text(fixture.chat(EMAIL))).contains(PSEUDONYM);
 
     var quoted = reply(ModelApi.CHAT, PSEUDONYM, "Write", PSEUDONYM);
@@ -120,6 +120,19 @@ class LocalCallGuardrailsTest {
     var guessed = reply(ModelApi.CHAT, "nothing", "Write", PSEUDONYM);
     assertThat(guessed.denials()).containsOnlyKeys(0);
     assertThat(guessed.response().body().toString()).doesNotContain(EMAIL);
+  }
+
+  @Test
+  void aToolThatShouldGetRealValuesGetsNoPseudonym() {
+    fixture.job = Optional.of("shared");
+    fixture.reveal = Optional.of(new Guardrail.Reveal(List.of("Write"), List.of("email")));
+    assertThat(reply(ModelApi.CHAT, EMAIL, "Write", PSEUDONYM).denials()).isEmpty();
+    assertThat(reply(ModelApi.CHAT, EMAIL, "Write", "EMAIL_0000000001").denials()).hasSize(1);
+    assertThat(reply(ModelApi.CHAT, EMAIL, "Write", "[EMAIL_000000001]").denials()).hasSize(1);
+    assertThat(reply(ModelApi.CHAT, EMAIL, "Write", "EMAIL_4711471147").denials()).isEmpty();
+    var quoted = reply(ModelApi.CHAT, PSEUDONYM, "Write", PSEUDONYM);
+    assertThat(quoted.denials()).hasSize(1);
+    assertThat(quoted.response().body().toString()).doesNotContain(EMAIL);
   }
 
   @Test

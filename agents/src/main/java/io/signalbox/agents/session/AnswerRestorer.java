@@ -1,0 +1,202 @@
+package io.signalbox.agents.session;
+
+import com.fasterxml.jackson.core.io.JsonStringEncoder;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.TextNode;
+import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
+import com.google.common.collect.Streams;
+import io.signalbox.agents.guardrail.Redactor;
+import io.signalbox.agents.guardrail.enforcement.GuardrailEnforcer;
+import io.signalbox.agents.model.provider.ModelRequest;
+import io.signalbox.agents.model.provider.PromptMessage;
+import io.signalbox.protocol.agent.AgentDefinition;
+import io.signalbox.protocol.agent.ClientTool;
+import io.signalbox.protocol.agent.ModelAnswer;
+import io.signalbox.protocol.agent.SessionEvent;
+import io.signalbox.protocol.guardrail.AppliedGuardrails;
+import io.signalbox.protocol.guardrail.GuardrailStage;
+import io.signalbox.protocol.guardrail.PseudonymStore;
+import io.signalbox.protocol.guardrail.PseudonymStore.SensitiveValue;
+import io.signalbox.protocol.llm.wire.RawJson;
+import io.signalbox.protocol.support.concurrent.Blocking;
+import io.signalbox.protocol.tool.InternalTools;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Puts the values that were redacted in one request back into the model's answer, before the
+ * session journals it. Readers, policies and taint tracking therefore see real values. A tool gets
+ * a value that came with a message only if {@code reveal} lists it. A value that the session does
+ * not hold, such as one from a redacted result, stays a pseudonym until a call is sent. It blocks.
+ *
+ * @param request the request before its redaction
+ * @param originals the values that were redacted in it, by their pseudonyms
+ * @param stored the values that the runs of the session have stored, by their pseudonyms
+ */
+record AnswerRestorer(
+    GuardrailEnforcer enforcer,
+    AppliedGuardrails guards,
+    PromptBuilder prompt,
+    ModelRequest request,
+    Map<String, String> originals,
+    Map<String, SensitiveValue> stored) {
+  /** Lets a check of results give a value the pseudonym under which the model already knows it. */
+  void shareWithResults(RawJson redacted) {
+    if (guards.redacts() && guards.inspects(GuardrailStage.RESULT)) {
+      adopt(Redactor.findPseudonyms(redacted.tree()).stream(), false);
+    }
+  }
+
+  /** Restores what the model has written so far. It does not block. */
+  String restoreStreamed(String text) {
+    return Redactor.restoreStart(text, forText());
+  }
+
+  ModelAnswer restore(ModelAnswer answer) {
+    return switch (answer) {
+      case ModelAnswer.Text it ->
+          new ModelAnswer.Text(
+              restoreText(it.content()),
+              restore(GuardrailStage.OUTPUT, guards, it.metadata(), originals),
+              it.usage(),
+              it.attached(),
+              it.attachments());
+      case ModelAnswer.ToolCalls it ->
+          new ModelAnswer.ToolCalls(
+              restoreText(it.content()),
+              it.calls().stream().map(this::restoreCall).toList(),
+              it.metadata(),
+              it.usage(),
+              it.attached());
+      case ModelAnswer.Failed it -> it;
+    };
+  }
+
+  /** A check that would stop a sender's value lets its pseudonym pass, so that one stays. */
+  private JsonNode restore(
+      GuardrailStage stage,
+      AppliedGuardrails checks,
+      JsonNode written,
+      Map<String, String> values) {
+    Set<String> sent =
+        Redactor.findPseudonyms(written).stream()
+            .filter(it -> values.containsKey(it) && wasSent(it))
+            .collect(Collectors.toSet());
+    // The run needs these in order to keep the values out of memories.
+    adopt(sent.stream(), true);
+    JsonNode restored = Redactor.restore(written, values);
+    return sent.isEmpty()
+            || enforcer.inspect(received().run(), stage, checks.stoppingChecks(), restored).passed()
+        ? restored
+        : Redactor.restore(written, Maps.filterKeys(values, it -> !sent.contains(it)));
+  }
+
+  private String restoreText(String text) {
+    return restore(GuardrailStage.OUTPUT, guards, TextNode.valueOf(text), forText()).asText();
+  }
+
+  /** A reply with an output schema has to remain valid JSON. */
+  private Map<String, String> forText() {
+    return request.agent().outputSchema().isEmpty()
+        ? originals
+        : Maps.transformValues(
+            originals, it -> new String(JsonStringEncoder.getInstance().quoteAsString(it)));
+  }
+
+  private ModelAnswer.Call restoreCall(ModelAnswer.Call call) {
+    String tool = call.tool();
+    AppliedGuardrails ofCall =
+        received()
+            .guards()
+            .orElseGet(() -> guards.withRules(List.of()))
+            .forTool(tool, received().agent().abilities().guardrails());
+    boolean isReply =
+        tool.equals(InternalTools.FINISH)
+            || (tool.equals(InternalTools.HANDOFF) && prompt.exchange().inConversation());
+    Map<String, String> permitted =
+        Maps.filterKeys(
+            originals,
+            it ->
+                staysInChat(tool)
+                    || ofCall.reveals(tool, PseudonymStore.kindOf(it))
+                    || isAgentsOwn(it));
+    JsonNode written =
+        Redactor.withBrackets(call.arguments(), Sets.union(originals.keySet(), stored.keySet()));
+    JsonNode arguments =
+        isReply
+            ? restore(GuardrailStage.OUTPUT, guards, written, originals)
+            : restore(GuardrailStage.ARGUMENTS, ofCall, written, permitted);
+    // The executor resolves the others for this tool, or for that of an agent which gets them.
+    adopt(Redactor.findPseudonyms(arguments).stream(), true);
+    return new ModelAnswer.Call(call.id(), tool, arguments);
+  }
+
+  /** Returns whether only the sender, or models behind the same redaction, read the arguments. */
+  private boolean staysInChat(String tool) {
+    return tool.equals(InternalTools.PIN)
+        || (tool.startsWith(InternalTools.CREW)
+            && PromptRedactor.coversEveryAgent(guards, received().agent()))
+        || received().tools().stream()
+            .anyMatch(it -> it.name().equals(tool) && ClientTool.runsInClient(it));
+  }
+
+  /** Returns whether the value came with a message. */
+  private boolean wasSent(String pseudonym) {
+    ConversationContext context = prompt.context();
+    return stored.containsKey(pseudonym)
+        || occursIn(
+            pseudonym,
+            Streams.concat(
+                prompt.state().memory().stream().map(RememberedTurn::fullMessage),
+                context.handed().turns().stream().map(PlainTurn::message),
+                context.messages().stream()
+                    .filter(it -> it.remark().session().isEmpty())
+                    .map(ConversationContext.ShownMessage::text)));
+  }
+
+  /** Returns whether the value comes only from the agent's definition, tools or memories. */
+  private boolean isAgentsOwn(String pseudonym) {
+    AgentDefinition agent = received().agent();
+    Stream<TurnRecord> turns =
+        Stream.concat(
+            Stream.of(TurnRecord.of(prompt.exchange())),
+            prompt.state().memory().stream().flatMap(it -> it.work().stream()));
+    return !wasSent(pseudonym)
+        && occursIn(
+            pseudonym,
+            Streams.concat(
+                Stream.of(agent.role(), agent.goal(), agent.instructions()),
+                request.messages().stream()
+                    .map(it -> it instanceof PromptMessage.Tool result ? result.text() : ""),
+                request.tools().stream().map(it -> it.description() + it.parameters()),
+                turns.flatMap(it -> it.input().recalled().stream()).map(JsonNode::toString)));
+  }
+
+  private boolean occursIn(String pseudonym, Stream<String> texts) {
+    String value = Objects.requireNonNull(originals.get(pseudonym));
+    return texts.anyMatch(it -> it.contains(value));
+  }
+
+  /** Passes those of the pseudonyms that belong to this session on to the message's run. */
+  private void adopt(Stream<String> pseudonyms, boolean keepValues) {
+    Map<String, SensitiveValue> values = new HashMap<>();
+    pseudonyms.forEach(
+        name ->
+            Optional.ofNullable(originals.get(name))
+                .map(it -> new SensitiveValue(PseudonymStore.kindOf(name), it))
+                .or(() -> Optional.ofNullable(stored.get(name)))
+                .ifPresent(it -> values.put(name, it)));
+    Blocking.await(enforcer.pseudonyms().adopt(received().run(), values, keepValues));
+  }
+
+  private SessionEvent.MessageReceived received() {
+    return prompt.exchange().received();
+  }
+}
