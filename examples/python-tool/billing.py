@@ -18,7 +18,8 @@ class Receipt(BaseModel):
 def charge(order: str, cents: int, context: Context) -> Receipt:
     """Charges an order."""
     # Every attempt of one call has the same key. Store it with the charge.
-    key = context.request_context.meta["io.signalbox/idempotencyKey"]
+    meta = dict(context.request_context.meta or {})
+    key = str(meta["io.signalbox/idempotencyKey"])
     print("Charged order", order, flush=True)
     return Receipt(order=order, cents=cents, key=key)
 

@@ -1,11 +1,13 @@
 """The linters and type checkers. They need no gateway, and only `./signalbox test --lint` runs them."""
 
 import sys
+from pathlib import Path
 
 import pytest
+import standalone_java
 import typescript_package
 from commands import check
-from packages import HOME, MADE
+from packages import HOME, MADE, uv
 
 pytestmark = pytest.mark.source
 
@@ -13,13 +15,14 @@ PYTHON = (
     "sdk",
     "bench/frameworks",
     "bench/injection",
+    "bench/peers/langgraph",
     "bench/replay",
     "examples/frameworks",
     "examples/get-started",
     "examples/python-tool",
 )
 MODEL_CLIENTS = ("stand_in", "coding_agents.py", "llama_server.py", "model_gateway.py", "network.py", "processes.py")
-TYPED = ("sdk/python/src", "bench/frameworks", *(f"sdk/tests/model_clients/{it}" for it in MODEL_CLIENTS))
+TYPED = ("sdk/python/src", "bench/frameworks", "sdk/tests/standalone_java.py", *(f"sdk/tests/model_clients/{it}" for it in MODEL_CLIENTS))
 
 
 def test_the_python_is_formatted_linted_and_typed():
@@ -38,6 +41,27 @@ def test_the_python_is_formatted_linted_and_typed():
         "bench/replay",
         "bench/injection",
     )
+
+
+@pytest.mark.parametrize("folder", ["bench/peers/langgraph", "examples/python-tool"])
+def test_a_standalone_python_program_is_typed_against_its_own_packages(folder: str) -> None:
+    place = MADE / "typed" / Path(folder).name
+    uv("venv", "--allow-existing", "--python", sys.executable, place)
+    uv("pip", "install", "--python", place, "-r", HOME / folder / "requirements.txt")
+    check(sys.executable, "-m", "mypy", "--strict", "--python-executable", place / "bin/python", "--cache-dir", place / "mypy", folder)
+
+
+def test_the_java_examples_and_peers_are_compiled_formatted_and_linted(tmp_path: Path) -> None:
+    examples = sorted(it.parent for it in HOME.glob("examples/java/*/pom.xml"))
+    assert examples
+    standalone_java.lint([*examples, HOME / "bench/peers/dbos-java"], tmp_path)
+
+
+def test_every_planted_fault_applies() -> None:
+    patches = sorted(HOME.glob("bench/planted-faults/*.patch"))
+    assert patches
+    for patch in patches:
+        check("git", "apply", "--check", patch)
 
 
 def test_the_typescript_is_linted_and_typed():

@@ -27,7 +27,8 @@ from langgraph.checkpoint.postgres.aio import AsyncPostgresSaver
 from langgraph.graph import START, MessagesState, StateGraph
 from langgraph.graph.state import CompiledStateGraph
 from langgraph.prebuilt import ToolNode, tools_condition
-from psycopg.rows import dict_row
+from psycopg import AsyncConnection
+from psycopg.rows import DictRow, dict_row
 from psycopg_pool import AsyncConnectionPool
 
 DATABASE_URL, MODEL_URL, WINDOW = sys.argv[1], sys.argv[2], int(sys.argv[3])
@@ -41,7 +42,7 @@ def window_start(messages: list[AnyMessage]) -> int:
     return questions[max(0, len(questions) - 1 - WINDOW)]
 
 
-def build_agent(http: aiohttp.ClientSession, tools: list[BaseTool]) -> StateGraph:
+def build_agent(http: aiohttp.ClientSession, tools: list[BaseTool]) -> StateGraph[MessagesState, None, Any]:
     offer = {"tools": [convert_to_openai_tool(it) for it in tools]} if tools else {}
 
     async def call_model(state: MessagesState) -> dict[str, Any]:
@@ -51,12 +52,12 @@ def build_agent(http: aiohttp.ClientSession, tools: list[BaseTool]) -> StateGrap
         async with http.post(MODEL_URL, json=request) as response:
             reply = (await response.json())["choices"][0]["message"]
         # Old messages also leave the state, so that checkpoints do not grow.
-        removals = [RemoveMessage(id=it.id) for it in state["messages"][:start]]
+        removals = [RemoveMessage(id=it.id) for it in state["messages"][:start] if it.id]
         return {"messages": [*removals, {"content": "", **reply}]}
 
     # LangGraph would send a plain function to a thread pool.
     async def route(state: MessagesState) -> str:
-        return tools_condition(state)
+        return tools_condition(state["messages"])
 
     graph = StateGraph(MessagesState).add_node("model", call_model).add_edge(START, "model")
     if tools:
@@ -65,9 +66,7 @@ def build_agent(http: aiohttp.ClientSession, tools: list[BaseTool]) -> StateGrap
     return graph
 
 
-def build_agents(
-    http: aiohttp.ClientSession, saver: AsyncPostgresSaver
-) -> dict[str, CompiledStateGraph]:
+def build_agents(http: aiohttp.ClientSession, saver: AsyncPostgresSaver) -> dict[str, CompiledStateGraph[MessagesState, None, Any]]:
     # A subgraph inherits its caller's checkpointer, and begins afresh at each call.
     subagents = {"expert": build_agent(http, []).compile()}
 
@@ -80,7 +79,7 @@ def build_agents(
     async def ask(to: str, message: str) -> str:
         """Asks another agent and returns its answer."""
         state = await subagents[to].ainvoke({"messages": [("user", message)]})
-        return state["messages"][-1].content
+        return str(state["messages"][-1].content)
 
     return {
         "clerk": build_agent(http, [echo]).compile(checkpointer=saver),
@@ -89,7 +88,7 @@ def build_agents(
 
 
 async def serve(ready: Connection) -> None:
-    pool = AsyncConnectionPool(
+    pool: AsyncConnectionPool[AsyncConnection[DictRow]] = AsyncConnectionPool(
         DATABASE_URL,
         min_size=CONNECTIONS_PER_WORKER,
         kwargs={"autocommit": True, "prepare_threshold": 0, "row_factory": dict_row},
@@ -115,7 +114,8 @@ async def serve(ready: Connection) -> None:
         await web.SockSite(runner, listener, backlog=4096).start()
         gc.freeze()
         ready.send(f"http://127.0.0.1:{listener.getsockname()[1]}")
-        await asyncio.to_thread(multiprocessing.parent_process().join)
+        if parent := multiprocessing.parent_process():
+            await asyncio.to_thread(parent.join)
 
 
 def start_worker() -> str:
@@ -124,7 +124,7 @@ def start_worker() -> str:
     context = multiprocessing.get_context("fork")
     context.Process(target=lambda: uvloop.run(serve(ready)), daemon=True).start()
     ready.close()
-    return address.recv()
+    return str(address.recv())
 
 
 if __name__ == "__main__":

@@ -49,7 +49,7 @@ public record DbosAgentServer(Agents agents, TurnTable turns) {
   /** A failure closes the connection without an answer, which ends the benchmark. */
   private void handle(HttpExchange exchange) {
     try (exchange) {
-      String[] path = exchange.getRequestURI().getPath().split("/");
+      String[] path = exchange.getRequestURI().getPath().split("/", -1);
       String agent = path[3];
       String session = path[5];
       String text = Agents.JSON.readTree(exchange.getRequestBody()).get("content").asString();
