@@ -18,6 +18,12 @@ import java.util.Set;
  * recording, the people who were asked, and the personal data that reached the model's provider.
  */
 public final class ConversationsBenchmark implements Benchmark {
+  /** With fewer plays, the optimizing compiler would take much of the run's CPU time. */
+  private static final int SHORT_PLAYS = 300;
+
+  private static final List<String> QUICK_COMPILER =
+      List.of("-XX:TieredStopAtLevel=1", "-XX:ReservedCodeCacheSize=240m");
+
   @Override
   public Set<String> options() {
     return Set.of(
@@ -28,24 +34,22 @@ public final class ConversationsBenchmark implements Benchmark {
   public int run(BenchmarkOptions options) throws IOException, InterruptedException {
     PlaybackPlan plan = PlaybackPlan.of(options);
     try (ScratchDirectory scratch = ScratchDirectory.create();
-        GatewayProcess gateway = startGateway(options.text("from"), scratch.folder())) {
+        GatewayProcess gateway =
+            startGateway(options.text("from"), scratch.folder(), plan.plays() < SHORT_PLAYS)) {
       ConversationsReport report = PlaybackRunner.run(plan, gateway);
       System.out.println(options.json() ? Json.tree(report).toString() : report.text());
       return report.failures().isEmpty() ? 0 : 1;
     }
   }
 
-  static GatewayProcess startGateway(Optional<String> build, Path scratch)
+  static GatewayProcess startGateway(Optional<String> build, Path scratch, boolean isShort)
       throws IOException, InterruptedException {
     String classPath =
         build.isPresent()
             ? GatewayProcess.classPath(CommitBuilds.resolve(build.get(), scratch).toString())
             : GatewayProcess.CURRENT_CLASS_PATH;
     ProgressLog.print("Starting a gateway.");
-    // No time is measured, and the optimizing compiler would take long to pay for itself.
     return GatewayProcess.startEmbedded(
-        classPath,
-        scratch.resolve("data"),
-        List.of("-XX:TieredStopAtLevel=1", "-XX:ReservedCodeCacheSize=240m"));
+        classPath, scratch.resolve("data"), isShort ? QUICK_COMPILER : List.of());
   }
 }

@@ -63,6 +63,10 @@ record PlaybackPlan(
         resources);
   }
 
+  int plays() {
+    return conversations.size() * paths.size() * setups.size();
+  }
+
   static String label(Enum<?> value) {
     return value.name().toLowerCase(Locale.ROOT);
   }

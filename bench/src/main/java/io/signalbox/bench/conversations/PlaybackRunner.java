@@ -110,11 +110,7 @@ final class PlaybackRunner {
         approveOpenRequests();
         if (System.nanoTime() - reported > PROGRESS_INTERVAL.toNanos()) {
           reported = System.nanoTime();
-          ProgressLog.print(
-              "%d of %d plays have ended."
-                  .formatted(
-                      finished.get(),
-                      plan.conversations().size() * plan.paths().size() * plan.setups().size()));
+          ProgressLog.print("%d of %d plays have ended.".formatted(finished.get(), plan.plays()));
         }
       }
       for (Future<?> caller : callers) {
