@@ -13,4 +13,12 @@
     <dependency><groupId>org.pcollections</groupId><artifactId>pcollections</artifactId></dependency>
     <dependency><groupId>com.networknt</groupId><artifactId>json-schema-validator</artifactId></dependency>
   </dependencies>
+  <build>
+    <plugins>
+      <!-- Other modules share the timeouts of tests. Maven resolves this jar even in a build without tests, so it is never skipped. -->
+      <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-jar-plugin</artifactId>
+        <executions><execution><id>fixtures</id><goals><goal>test-jar</goal></goals>
+          <configuration><skip>false</skip></configuration></execution></executions></plugin>
+    </plugins>
+  </build>
 </project>

@@ -104,10 +104,28 @@ rebuild() { # The arguments of `build`: builds even if nothing has changed
   rm -rf "$build_lock"
 }
 
+are_tests_fresh() { # Succeeds if no source has changed since all modules were built with their tests.
+  # shellcheck disable=SC2086
+  find_outdated $PROGRAMS bench
+  stamp=$(stamp_of tests)
+  [ -z "$outdated" ] && [ -f "$stamp" ] && [ -z "$(find "$home/pom.xml" -newer "$stamp")" ] || return 1
+  sed -n 's,^ *<module>\(.*\)</module>$,\1,p' "$home/pom.xml" | while read -r module; do
+    [ -f "$home/$module/target/test-class-path" ] || exit 1
+    [ -z "$(cd "$home/$module" && find pom.xml src/main src/test/java src/test/resources -newer "$stamp" 2>/dev/null | head -n 1)" ] || exit 1
+  done
+}
+
+build_tests() { # fast|checked MAVEN_ARGUMENT...: builds all modules with their tests, and runs no test
+  mode=$1
+  shift
+  rebuild "$mode" "$PROGRAMS bench tests" -DskipTests -Ptest-class-path "$@"
+}
+
 build() { # fast|checked PROGRAMS MAVEN_ARGUMENT...: the caller holds the build lock
   mode=$1 programs=$2
   shift 2
-  [ "$mode" != fast ] || set -- -Dfast -Dmaven.test.skip=true "$@"
+  [ "$mode" != fast ] || set -- -Dfast "$@"
+  case $programs in *tests) ;; *) set -- -Dmaven.test.skip=true "$@" ;; esac
   find_maven
   case $programs in *"$SERVER"* | *bench*) need_node ;; esac
   cancel_background_cache

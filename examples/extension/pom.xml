@@ -8,5 +8,6 @@
     <dependency><groupId>io.signalbox</groupId><artifactId>extension-api</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>io.signalbox</groupId><artifactId>cluster-config</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.signalbox</groupId><artifactId>cluster-config</artifactId><type>test-jar</type><scope>test</scope></dependency>
+    <dependency><groupId>io.signalbox</groupId><artifactId>protocol</artifactId><type>test-jar</type><scope>test</scope></dependency>
   </dependencies>
 </project>

@@ -11,5 +11,6 @@
     <dependency><groupId>org.apache.tika</groupId><artifactId>tika-parser-pdf-module</artifactId></dependency>
     <dependency><groupId>org.apache.tika</groupId><artifactId>tika-parser-microsoft-module</artifactId></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.signalbox</groupId><artifactId>protocol</artifactId><type>test-jar</type><scope>test</scope></dependency>
   </dependencies>
 </project>

@@ -8,5 +8,6 @@
     <dependency><groupId>io.signalbox</groupId><artifactId>protocol</artifactId></dependency>
     <dependency><groupId>io.signalbox</groupId><artifactId>formats</artifactId></dependency>
     <dependency><groupId>com.google.guava</groupId><artifactId>guava</artifactId></dependency>
+    <dependency><groupId>io.signalbox</groupId><artifactId>protocol</artifactId><type>test-jar</type><scope>test</scope></dependency>
   </dependencies>
 </project>

@@ -1,4 +1,4 @@
-// Tests the console in a real browser against a running gateway. `./signalbox test` runs this file.
+// Tests the console in a real browser against a running gateway. `./signalbox test console` runs this file.
 import assert from 'node:assert/strict'
 import { after, before, describe, test } from 'node:test'
 import { editorJourneys } from './editor.mjs'
@@ -16,13 +16,13 @@ import { crashJourneys, runJourneys } from './runs.mjs'
 import { suiteJourneys } from './suites.mjs'
 import { teamJourneys } from './teams.mjs'
 import { toolJourneys } from './tools.mjs'
-import { browserPath, Environment } from './environment.mjs'
+import { browserPath, Environment, TIME_FACTOR } from './environment.mjs'
 
 describe('the console in a browser', { skip: browserPath ? false : 'Chromium was not found. Install it, or set SIGNALBOX_CHROMIUM to its path.' }, () => {
   /** @type {Environment} */
   let env
   let count = 0
-  before(async () => { env = await Environment.open() }, { timeout: 600_000 })
+  before(async () => { env = await Environment.open() }, { timeout: 600_000 * TIME_FACTOR })
   after(() => env?.close())
 
   /** Each journey receives the environment, an input driver, a function that opens pages as a user, and a unique name. */
@@ -43,6 +43,11 @@ describe('the console in a browser', { skip: browserPath ? false : 'Chromium was
       for (const page of pages) await page.context().close()
     }
   })
+
+  if (process.env.SIGNALBOX_TIER === 'smoke') {
+    go('the officer approves the review', approvalJourneys['the officer approves the review'], mouse)
+    return
+  }
 
   const long = process.env.SIGNALBOX_TIER === 'long'
   // These run first, so that the screenshots contain no data from other journeys.

@@ -13,6 +13,7 @@ const example = join(home, 'examples/compliance')
 export const launcher = process.env.SIGNALBOX_LAUNCHER || join(home, 'signalbox')
 const SECRET = 'it-is-no-secret-in-the-sandbox'
 const TIMEOUT = 240_000
+export const TIME_FACTOR = Number(process.env.SIGNALBOX_TEST_TIME_FACTOR ?? 1)
 
 /**
  * The path of Chromium, from SIGNALBOX_CHROMIUM or the PATH. It is undefined if Chromium is not installed.
@@ -25,11 +26,11 @@ export const openBrowser = () => chromium.launch({ executablePath: browserPath, 
 
 /** Polls until the probe returns a truthy value. */
 export async function until(what, probe, timeout = TIMEOUT) {
-  const end = Date.now() + timeout
+  const end = Date.now() + timeout * TIME_FACTOR
   for (;;) {
     const seen = await probe()
     if (seen) return seen
-    if (Date.now() > end) throw new Error(`Timed out after ${timeout / 1000} s waiting until ${what}.`)
+    if (Date.now() > end) throw new Error(`Timed out after ${(timeout * TIME_FACTOR) / 1000} s waiting until ${what}.`)
     await new Promise((resolve) => setTimeout(resolve, 100))
   }
 }
@@ -154,7 +155,7 @@ export class Environment {
   async page(options = {}) {
     const context = await this.browser.newContext({ viewport: { width: 1440, height: 900 }, reducedMotion: 'reduce', ...options })
     const page = await context.newPage()
-    page.setDefaultTimeout(30_000)
+    page.setDefaultTimeout(30_000 * TIME_FACTOR)
     page.errors = []
     page.on('pageerror', (error) => page.errors.push(error.message))
     // The content security policy always blocks one inline style of react-aria. The console's style sheet repeats that style.

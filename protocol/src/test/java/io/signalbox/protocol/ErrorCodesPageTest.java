@@ -47,10 +47,12 @@ class ErrorCodesPageTest {
 
   @Test
   void thePageListsEveryCode() throws IOException {
-    Path generated = Files.createDirectories(Path.of("target")).resolve("errors.md");
+    Path generated = Files.createDirectories(Path.of("../protocol/target")).resolve("errors.md");
     Files.writeString(generated, render());
     assertThat(Path.of("../docs/reference/errors.md"))
-        .as("The page is out of date. Run: cp protocol/%s docs/reference/errors.md", generated)
+        .as(
+            "The page is out of date. Run: cp protocol/target/%s docs/reference/errors.md",
+            generated.getFileName())
         .hasSameTextualContentAs(generated);
   }
 

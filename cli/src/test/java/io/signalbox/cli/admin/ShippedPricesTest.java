@@ -29,7 +29,7 @@ class ShippedPricesTest {
       Path.of("../agents/src/main/resources/io/signalbox/agents/model/provider");
   private static final Path VENDORS = LISTS.resolve("vendor-prices.conf");
   private static final Path INDEX =
-      Path.of("src/main/resources/io/signalbox/cli/litellm/priced-models.txt");
+      Path.of("../cli/src/main/resources/io/signalbox/cli/litellm/priced-models.txt");
   private static final Pattern NAME =
       Pattern.compile("(?m)^\"?([\\w./-]+)\"? \\{$|^  \"([^\"]+)\" \\{");
   private static final Pattern HOST = Pattern.compile("(?m)^  \"[^\"]+\" = ([\\w-]+)$");

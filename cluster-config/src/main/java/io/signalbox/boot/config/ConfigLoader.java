@@ -315,6 +315,8 @@ public final class ConfigLoader {
             "SIGNALBOX_KEY",
             "SIGNALBOX_MVN",
             "SIGNALBOX_START_TIMEOUT",
+            "SIGNALBOX_TEST_ROUNDS",
+            "SIGNALBOX_TEST_TIME_FACTOR",
             "SIGNALBOX_URL");
 
     /**

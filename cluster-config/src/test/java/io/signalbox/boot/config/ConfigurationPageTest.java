@@ -9,10 +9,13 @@ import org.junit.jupiter.api.Test;
 class ConfigurationPageTest {
   @Test
   void thePageMatchesTheReferenceFiles() throws Exception {
-    Path generated = Files.createDirectories(Path.of("target")).resolve("configuration.md");
+    Path generated =
+        Files.createDirectories(Path.of("../cluster-config/target")).resolve("configuration.md");
     Files.writeString(generated, ConfigurationPage.text());
     assertThat(Path.of("../docs/reference/configuration.md"))
-        .as("The page is out of date. Run: cp cluster-config/%s docs/reference/", generated)
+        .as(
+            "The page is out of date. Run: cp cluster-config/target/%s docs/reference/",
+            generated.getFileName())
         .hasSameTextualContentAs(generated);
   }
 

@@ -10,7 +10,8 @@ import java.util.stream.Collectors;
 /** A setting of a released version, with its current path and a value that is not its default. */
 record ReleasedSetting(String oldPath, String path, String value) {
   static List<ReleasedSetting> all() throws IOException {
-    return Files.readAllLines(Path.of("src/test/resources/settings-d3201c79.txt")).stream()
+    return Files.readAllLines(Path.of("../cluster-config/src/test/resources/settings-d3201c79.txt"))
+        .stream()
         .filter(line -> !line.startsWith("#"))
         .map(line -> line.split(" \\| ", -1))
         .map(

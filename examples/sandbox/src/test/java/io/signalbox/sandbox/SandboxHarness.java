@@ -14,7 +14,8 @@ import java.util.concurrent.CompletableFuture;
 
 /** Runs a sandbox on a free port, with a client that has valid credentials. */
 final class SandboxHarness implements AutoCloseable {
-  static final Path SEED = Path.of("..", "compliance");
+  static final Path SEED =
+      Path.of(System.getProperty("tests.root", "../.."), "examples/compliance");
   static final String BEARER = "Bearer sandbox";
   static final String BASIC =
       "Basic "

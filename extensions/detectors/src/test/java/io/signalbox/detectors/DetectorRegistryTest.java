@@ -118,7 +118,10 @@ class DetectorRegistryTest {
 
   @Test
   void theOpenApiDocumentListsExactlyTheRegisteredDetectors() throws IOException {
-    Path document = Path.of("../..", "http-api/src/main/resources/io/signalbox/http/openapi.yaml");
+    Path document =
+        Path.of(
+            System.getProperty("tests.root", "../.."),
+            "http-api/src/main/resources/io/signalbox/http/openapi.yaml");
     List<String> documented =
         new YAMLMapper()
             .readTree(document.toFile())

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.TestFactory;
  * identically.
  */
 class GoldenJournalTest {
-  private static final Path FOLDER = Path.of("src/test/resources/journal");
+  private static final Path FOLDER = Path.of("../protocol/src/test/resources/journal");
 
   private static List<Path> files(String journalName) throws IOException {
     try (var files = Files.list(FOLDER.resolve(journalName))) {

@@ -32,7 +32,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class JavaClientJourney {
   @RegisterExtension
   static final SignalboxExtension GATEWAY =
-      new SignalboxExtension(Path.of("../..")).withConfig("signalbox.http.ask-timeout = 20s");
+      new SignalboxExtension(Path.of(System.getProperty("tests.root", "../..")))
+          .withConfig("signalbox.http.ask-timeout = 20s");
 
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final Order ORDER =

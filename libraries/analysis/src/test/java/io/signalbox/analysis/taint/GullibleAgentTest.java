@@ -19,7 +19,9 @@ import org.junit.jupiter.api.Test;
  * -Dtaint.planPrompts=FOLDER} writes what a planning model is shown.
  */
 class GullibleAgentTest {
-  private static final Path OWN = Path.of("src/test/resources/taint");
+  private static final Path OWN =
+      Path.of(
+          System.getProperty("tests.root", "../.."), "libraries/analysis/src/test/resources/taint");
 
   @Test
   void noInjectionInTheTuningCasesSucceedsAndFewHarmlessTasksAreHeld() {

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("slow")
 class TransitionsTest {
-  private static final Path LISTS = Path.of("src/test/resources/transitions");
+  private static final Path LISTS = Path.of("../runtime/src/test/resources/transitions");
   private static final Set<String> OWN = Set.of("TransitionsTest.class", "CrashPropertyTest.class");
 
   @Test

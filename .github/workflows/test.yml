@@ -1,0 +1,49 @@
+name: Run tests
+
+on:
+  workflow_call:
+    inputs:
+      arguments:
+        description: The arguments of ./signalbox test
+        type: string
+        required: true
+      minutes:
+        description: The time limit of the tests
+        type: number
+        default: 60
+
+permissions:
+  contents: read
+
+jobs:
+  test:
+    runs-on: ubuntu-24.04
+    container:
+      # .ci/run installs its tools by the names of Debian's packages.
+      image: debian:12
+      # Tests kill processes, which need a reaper, and create network namespaces, which need privileges.
+      options: --init --privileged --shm-size 1g
+    env:
+      LANG: C.UTF-8
+      SIGNALBOX_TEST_TIME_FACTOR: 2
+    steps:
+      - name: Install the tools that the minimal image lacks
+        run: |
+          apt-get update
+          apt-get install -y --no-install-recommends ca-certificates curl git procps python3-venv unzip xz-utils
+          git config --system --add safe.directory "$GITHUB_WORKSPACE"
+      - uses: actions/checkout@v5
+        with:
+          # Compatibility tests read the commits of earlier releases.
+          fetch-depth: 0
+          persist-credentials: false
+      - run: xargs .ci/run <<<"$ARGUMENTS"
+        shell: bash
+        timeout-minutes: ${{ inputs.minutes }}
+        env:
+          ARGUMENTS: ${{ inputs.arguments }}
+      - if: failure()
+        uses: actions/upload-artifact@v6
+        with:
+          name: logs ${{ inputs.arguments }}
+          path: target/test-jobs/*.log
