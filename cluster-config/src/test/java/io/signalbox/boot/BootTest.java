@@ -9,6 +9,7 @@ import io.signalbox.boot.config.ServerArguments;
 import io.signalbox.boot.postgres.EmbeddedPostgres;
 import io.signalbox.boot.postgres.RetryPause;
 import io.signalbox.boot.postgres.RunningPostgres;
+import io.signalbox.testing.TestTime;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -50,7 +51,7 @@ class BootTest {
   @Test
   void bootsOnAFolderOfItsOwnAndIsReady() throws Exception {
     try (GatewayNode gateway = start(List.of("--data", data.toString()))) {
-      gateway.ready().toCompletableFuture().get(60, TimeUnit.SECONDS);
+      gateway.ready().toCompletableFuture().get(TestTime.scale(60), TimeUnit.SECONDS);
       assertThat(get(gateway, "/health/live")).isEqualTo(200);
       assertThat(get(gateway, "/health/ready")).isEqualTo(200);
       assertThat(get(gateway, "/metrics")).isEqualTo(200);
@@ -67,7 +68,7 @@ class BootTest {
   @Test
   void theAdminKeyAuthenticates() throws Exception {
     try (GatewayNode gateway = start(List.of("--data", data.toString()))) {
-      gateway.ready().toCompletableFuture().get(60, TimeUnit.SECONDS);
+      gateway.ready().toCompletableFuture().get(TestTime.scale(60), TimeUnit.SECONDS);
       String key = Files.readString(data.resolve("admin.key")).strip();
       HttpResponse<String> answer =
           http.send(
@@ -90,7 +91,7 @@ class BootTest {
       assertThat(get(gateway, "/health/live")).isEqualTo(200);
       assertThat(get(gateway, "/health/ready")).isEqualTo(503);
       try (RunningPostgres _ = EmbeddedPostgres.start(data)) {
-        gateway.ready().toCompletableFuture().get(60, TimeUnit.SECONDS);
+        gateway.ready().toCompletableFuture().get(TestTime.scale(60), TimeUnit.SECONDS);
         assertThat(get(gateway, "/health/ready")).isEqualTo(200);
       }
       until(gateway, 503);
@@ -103,7 +104,7 @@ class BootTest {
   @Test
   void aSecondGatewayOnTheSameFolderIsRefusedAndHarmsNothing() throws Exception {
     try (GatewayNode gateway = start(List.of("--data", data.toString()))) {
-      gateway.ready().toCompletableFuture().get(60, TimeUnit.SECONDS);
+      gateway.ready().toCompletableFuture().get(TestTime.scale(60), TimeUnit.SECONDS);
       assertThatThrownBy(() -> start(List.of("--data", data.toString())).close())
           .isInstanceOf(IOException.class)
           .hasMessageContaining("Another gateway runs on the data folder");
@@ -143,7 +144,7 @@ class BootTest {
   private int get(GatewayNode gateway, String path) throws Exception {
     URI uri = gateway.address().resolve(path);
     return http.send(
-            HttpRequest.newBuilder(uri).timeout(Duration.ofSeconds(10)).build(),
+            HttpRequest.newBuilder(uri).timeout(TestTime.scale(Duration.ofSeconds(10))).build(),
             HttpResponse.BodyHandlers.discarding())
         .statusCode();
   }

@@ -32,6 +32,7 @@ import io.signalbox.runtime.schedule.ScheduleSettings;
 import io.signalbox.runtime.schedule.WorkflowScheduler;
 import io.signalbox.runtime.storage.Database;
 import io.signalbox.runtime.storage.Sql;
+import io.signalbox.testing.TestTime;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
@@ -64,7 +65,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class TenantFairnessTest {
   @RegisterExtension static final TestDatabase DATABASE = new TestDatabase();
 
-  private static final Duration TIMEOUT = Duration.ofSeconds(20);
+  private static final Duration TIMEOUT = TestTime.scale(Duration.ofSeconds(20));
   private static final Config CONFIG =
       ConfigFactory.parseString(
               """

@@ -30,6 +30,20 @@ import org.junit.jupiter.api.extension.ExtensionContext;
  * {@code @RegisterExtension static final TestDatabase DATABASE = new TestDatabase();}
  */
 public final class TestDatabase implements BeforeAllCallback, AfterAllCallback {
+  /** No test crashes this server, so it writes as little as possible. */
+  private static final Map<String, String> SETTINGS =
+      Map.of(
+          "fsync",
+          "off",
+          "full_page_writes",
+          "off",
+          "wal_init_zero",
+          "off",
+          "checkpoint_flush_after",
+          "0",
+          "bgwriter_lru_maxpages",
+          "0");
+
   private static final AtomicInteger COUNT = new AtomicInteger();
 
   private final String name = "test_" + COUNT.incrementAndGet();
@@ -52,7 +66,7 @@ public final class TestDatabase implements BeforeAllCallback, AfterAllCallback {
 
     private static RunningPostgres start() {
       try {
-        RunningPostgres running = EmbeddedPostgres.start(DATA, Map.of("fsync", "off"));
+        RunningPostgres running = EmbeddedPostgres.start(DATA, SETTINGS);
         Runtime.getRuntime().addShutdownHook(Thread.ofPlatform().unstarted(() -> stop(running)));
         return running;
       } catch (IOException e) {

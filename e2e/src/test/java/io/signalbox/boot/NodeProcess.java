@@ -3,6 +3,7 @@ package io.signalbox.boot;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.boot.postgres.RetryPause;
 import io.signalbox.protocol.Json;
+import io.signalbox.testing.TestTime;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.net.URI;
@@ -73,7 +74,7 @@ final class NodeProcess implements AutoCloseable {
       throws IOException, InterruptedException {
     return HTTP.send(
         HttpRequest.newBuilder(address.resolve(path))
-            .timeout(Duration.ofSeconds(20))
+            .timeout(TestTime.scale(Duration.ofSeconds(20)))
             .header(
                 "Authorization", "Bearer " + Files.readString(data.resolve("admin.key")).strip())
             .header("Content-Type", type)

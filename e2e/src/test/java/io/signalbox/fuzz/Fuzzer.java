@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.signalbox.protocol.Json;
+import io.signalbox.testing.TestRounds;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -42,7 +43,7 @@ public final class Fuzzer {
 
   /** Creates a fuzzer for a parser that refuses input with these exceptions, if any. */
   public Fuzzer(int rounds, Class<?>... refusals) {
-    this.rounds = rounds * SCALE;
+    this.rounds = TestRounds.of(rounds * SCALE);
     this.refusals = List.of(refusals);
   }
 

@@ -14,6 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * Sends every operation of the API as each kind of caller, while teams are separated. The resource
  * {@code access/table.yaml} says who may see and change what, and how to classify a new route.
  */
+@Tag("slow")
 class AccessWalkJourney {
   private static final Pattern MARKER = Pattern.compile("zqtext[a-z]+");
 

@@ -8,9 +8,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** One record of actions keeps every entry point from repeating an effect or exceeding a limit. */
+@Tag("smoke")
 class ActionsJourney extends ActionsFixture {
   @Test
   void anOrderIsRefundedOnceAndTheOtherCallersWaitForAPerson() throws Exception {

@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.journey.RecordingService.Said;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Checks that an agent can use only its granted tools and that every call is recorded. */
+@Tag("smoke")
 class AgentJourney {
   @RegisterExtension static final LiveGateway GATEWAY = new LiveGateway();
 

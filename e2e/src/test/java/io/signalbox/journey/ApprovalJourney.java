@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.journey.RecordingService.Said;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -11,6 +12,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * Checks that an action that needs approval runs only after the right person approves, and runs
  * once.
  */
+@Tag("smoke")
 class ApprovalJourney {
   @RegisterExtension static final LiveGateway GATEWAY = new LiveGateway();
 

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Checks that the audit trail can be searched, verified and exported, and that tampering is
  * detected.
  */
+@Tag("smoke")
 class AuditJourney {
   @RegisterExtension
   static final LiveGateway GATEWAY =

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * tenant may see another's data. A new route is called too, and fails until test data is seeded for
  * it.
  */
+@Tag("slow")
 class AuthorizationMatrixJourney {
   private static final LocalIssuer ACME = LocalIssuer.open();
   private static final LocalIssuer GLOBEX = LocalIssuer.open();

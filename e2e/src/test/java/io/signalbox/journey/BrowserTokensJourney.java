@@ -3,6 +3,7 @@ package io.signalbox.journey;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.testing.TestTime;
 import java.io.InputStream;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -317,7 +318,7 @@ class BrowserTokensJourney {
     try {
       HttpRequest follow =
           HttpRequest.newBuilder(URI.create(admin.gateway() + CHAT + "/events"))
-              .timeout(Duration.ofSeconds(60))
+              .timeout(TestTime.scale(Duration.ofSeconds(60)))
               .headers("Authorization", "Bearer " + greedy.key(), "Accept", "text/event-stream")
               .build();
       for (int i = 0; i < 2; i++) {

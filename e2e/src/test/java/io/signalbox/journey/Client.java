@@ -3,6 +3,7 @@ package io.signalbox.journey;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import io.signalbox.protocol.Json;
+import io.signalbox.testing.TestTime;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -71,7 +72,7 @@ record Client(URI gateway, String key) {
       throws IOException, InterruptedException {
     HttpRequest.Builder request =
         HttpRequest.newBuilder(URI.create(gateway + path))
-            .timeout(Duration.ofSeconds(90))
+            .timeout(TestTime.scale(Duration.ofSeconds(90)))
             .method(method, HttpRequest.BodyPublishers.ofString(body));
     if (!key.isEmpty()) {
       request.setHeader("Authorization", "Bearer " + key);
@@ -97,7 +98,7 @@ record Client(URI gateway, String key) {
       throws IOException, InterruptedException {
     HttpRequest request =
         HttpRequest.newBuilder(URI.create(gateway + path))
-            .timeout(Duration.ofSeconds(30))
+            .timeout(TestTime.scale(Duration.ofSeconds(30)))
             .headers("Authorization", "Bearer " + key, "Content-Type", "application/json")
             .header("Accept", "text/event-stream")
             .method(method, HttpRequest.BodyPublishers.ofString(yaml(yaml).toString()))

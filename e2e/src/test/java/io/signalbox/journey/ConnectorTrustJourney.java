@@ -8,6 +8,7 @@ import io.signalbox.boot.postgres.EmbeddedPostgres;
 import io.signalbox.boot.postgres.RunningPostgres;
 import io.signalbox.journey.RecordingService.Said;
 import io.signalbox.protocol.connector.ConnectorFrame;
+import io.signalbox.testing.TestTime;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -193,7 +194,7 @@ class ConnectorTrustJourney {
         assertThat(asked(socket)).startsWith("HTTP/1.1 503");
       }
       try (RunningPostgres _ = EmbeddedPostgres.start(data)) {
-        gateway.ready().toCompletableFuture().get(60, TimeUnit.SECONDS);
+        gateway.ready().toCompletableFuture().get(TestTime.scale(60), TimeUnit.SECONDS);
         assertThat(early.call(identity)).isNotDone();
       }
     } finally {

@@ -3,6 +3,7 @@ package io.signalbox.journey;
 import io.signalbox.http.tls.ReloadingTlsContext;
 import io.signalbox.http.tls.TlsFiles;
 import io.signalbox.protocol.connector.ConnectorFrame;
+import io.signalbox.testing.TestTime;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -118,7 +119,7 @@ record ConnectorTrustSetup(
                 closed.complete(failure.toString());
               }
             })
-        .get(20, TimeUnit.SECONDS);
+        .get(TestTime.scale(20), TimeUnit.SECONDS);
     return closed;
   }
 

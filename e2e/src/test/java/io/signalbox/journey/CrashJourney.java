@@ -13,6 +13,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Kills the server under load and checks that nothing is lost or repeated unnoticed. */
+@Tag("slow")
+@Tag("smoke")
 class CrashJourney {
   @RegisterExtension static final TestDatabase DATABASE = new TestDatabase();
   private static final List<String> POLICIES = List.of("idempotent", "ask", "fail");

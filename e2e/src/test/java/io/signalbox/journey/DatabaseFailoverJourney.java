@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.boot.GatewayNode;
 import io.signalbox.boot.postgres.RetryPause;
+import io.signalbox.testing.TestTime;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -67,8 +68,8 @@ class DatabaseFailoverJourney {
         GatewayNode second =
             LiveGateway.start(secondData, database.url(), cluster(Ports.free(), seed));
         ExecutorService callers = Executors.newVirtualThreadPerTaskExecutor()) {
-      gateway.ready().toCompletableFuture().get(120, TimeUnit.SECONDS);
-      second.ready().toCompletableFuture().get(120, TimeUnit.SECONDS);
+      gateway.ready().toCompletableFuture().get(TestTime.scale(120), TimeUnit.SECONDS);
+      second.ready().toCompletableFuture().get(TestTime.scale(120), TimeUnit.SECONDS);
       Client other = new Client(second.address(), "");
       Client client = new Client(gateway.address(), LiveGateway.key(data));
       outside.on("/act", _ -> RecordingService.Said.json(200, "{}"));
@@ -89,7 +90,7 @@ class DatabaseFailoverJourney {
         }
         enough.set(true);
         for (Future<?> caller : load) {
-          caller.get(60, TimeUnit.SECONDS);
+          caller.get(TestTime.scale(60), TimeUnit.SECONDS);
         }
       } finally {
         enough.set(true);

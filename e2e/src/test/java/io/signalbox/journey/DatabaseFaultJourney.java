@@ -6,6 +6,7 @@ import io.signalbox.boot.GatewayNode;
 import io.signalbox.boot.postgres.EmbeddedPostgres;
 import io.signalbox.boot.postgres.RetryPause;
 import io.signalbox.boot.postgres.RunningPostgres;
+import io.signalbox.testing.TestTime;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -62,7 +63,7 @@ class DatabaseFaultJourney {
           .isEqualTo("down");
       assertThat(client.get("/v1/runs").expect(503).header("Retry-After")).isNotEmpty();
       RunningPostgres database = EmbeddedPostgres.start(data);
-      gateway.ready().toCompletableFuture().get(60, TimeUnit.SECONDS);
+      gateway.ready().toCompletableFuture().get(TestTime.scale(60), TimeUnit.SECONDS);
       client.get("/health/ready").expect(200);
       client.deploy("steady", "do: [{a: {set: {n: '${ .n }'}}}, {b: {wait: {milliseconds: 500}}}]");
       answers(client, outside, "pay", paid);
@@ -90,7 +91,7 @@ class DatabaseFaultJourney {
           acknowledged((int) count(201) + 20);
           enough.set(true);
           for (Future<?> it : calling) {
-            it.get(60, TimeUnit.SECONDS);
+            it.get(TestTime.scale(60), TimeUnit.SECONDS);
           }
           assertThat(odd).isEmpty();
           for (Map.Entry<String, Integer> answer : answers.entrySet()) {

@@ -10,6 +10,7 @@ import io.signalbox.bench.kit.PgBouncer;
 import io.signalbox.boot.GatewayNode;
 import io.signalbox.boot.database.DatabaseAddress;
 import io.signalbox.boot.database.SchemaMigrations;
+import io.signalbox.testing.TestTime;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -128,7 +129,7 @@ class DatabaseMoveJourney {
   }
 
   private Client client(GatewayNode node) throws Exception {
-    node.ready().toCompletableFuture().get(180, TimeUnit.SECONDS);
+    node.ready().toCompletableFuture().get(TestTime.scale(180), TimeUnit.SECONDS);
     return new Client(node.address(), LiveGateway.key(data));
   }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.signalbox.boot.GatewayNode;
 import io.signalbox.boot.TestDatabase;
 import io.signalbox.extension.ExtensionRegistry;
+import io.signalbox.testing.TestTime;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,7 +47,7 @@ class ElasticClusterJourney {
       gateway =
           LiveGateway.startNode(
               index, data, LiveGateway.address(DATABASE), SETTINGS, ExtensionRegistry.installed());
-      gateway.ready().toCompletableFuture().get(3, TimeUnit.MINUTES);
+      gateway.ready().toCompletableFuture().get(TestTime.scale(3), TimeUnit.MINUTES);
       client = new Client(gateway.address(), LiveGateway.key(data));
       if (index == 1) {
         client.deploy("brief", WORKFLOW);

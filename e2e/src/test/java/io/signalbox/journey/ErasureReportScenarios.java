@@ -3,6 +3,7 @@ package io.signalbox.journey;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.testing.TestTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
@@ -98,8 +99,8 @@ record ErasureReportScenarios(LiveGateway gateway) {
               () -> admin().post("/v1/chat/completions", chat, "Idempotency-Key", "slow"));
       JsonNode result;
       try {
-        assertThat(arrivals.poll(1, TimeUnit.MINUTES)).isNotNull();
-        assertThat(arrivals.poll(1, TimeUnit.MINUTES)).isNotNull();
+        assertThat(arrivals.poll(TestTime.scale(1), TimeUnit.MINUTES)).isNotNull();
+        assertThat(arrivals.poll(TestTime.scale(1), TimeUnit.MINUTES)).isNotNull();
         result = erase("value: 'slowly@example.org'").expect(200).json();
       } finally {
         answers.release(2);

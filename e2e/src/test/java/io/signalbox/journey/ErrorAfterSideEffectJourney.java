@@ -9,12 +9,14 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
  * Checks that a call is not recorded as failed when a service applies it and then returns an error.
  */
+@Tag("smoke")
 class ErrorAfterSideEffectJourney {
   @RegisterExtension static final LiveGateway GATEWAY = new LiveGateway();
   private static final List<Integer> ANSWERS = List.of(500, 502, 503, 504, 520, 303);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.boot.TestDatabase;
 import io.signalbox.extension.ExtensionRegistry;
+import io.signalbox.testing.TestTime;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -61,7 +62,7 @@ class EvaluationRemovedJourney {
   }
 
   private static Client connect(LiveNodes node, Path data) throws Exception {
-    node.ready().toCompletableFuture().get(60, TimeUnit.SECONDS);
+    node.ready().toCompletableFuture().get(TestTime.scale(60), TimeUnit.SECONDS);
     return new Client(node.address(), LiveGateway.key(data));
   }
 

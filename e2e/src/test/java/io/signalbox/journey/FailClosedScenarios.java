@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.http.runs.RunIds;
 import io.signalbox.protocol.Sha256;
 import io.signalbox.runtime.storage.Sql;
+import io.signalbox.testing.TestTime;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -195,8 +196,8 @@ record FailClosedScenarios(LiveGateway gateway) {
       admin().send("DELETE", "/v1/keys/" + key.path("id").asText(), "").expect(204);
       admin().send("DELETE", "/v1/roles/waiter", "").expect(204);
 
-      assertThat(revoked).succeedsWithin(Duration.ofSeconds(20));
-      waiting.get(20, TimeUnit.SECONDS).problem(403);
+      assertThat(revoked).succeedsWithin(TestTime.scale(Duration.ofSeconds(20)));
+      waiting.get(TestTime.scale(20), TimeUnit.SECONDS).problem(403);
       assertThat(kept).isNotDone();
     } finally {
       http.shutdownNow();

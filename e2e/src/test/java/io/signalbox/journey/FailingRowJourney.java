@@ -6,6 +6,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
 import io.signalbox.protocol.trace.Traces;
+import io.signalbox.testing.TestTime;
 import java.sql.Connection;
 import java.sql.Statement;
 import java.util.List;
@@ -47,7 +48,7 @@ class FailingRowJourney {
               .map(id -> callers.submit(() -> client.start("crowd", "id: " + id)))
               .toList();
       for (Future<String> it : started) {
-        it.get(60, TimeUnit.SECONDS);
+        it.get(TestTime.scale(60), TimeUnit.SECONDS);
       }
     }
     client.start("crowd", "id: unlucky");

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.boot.TestDatabase;
+import io.signalbox.testing.TestTime;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -34,7 +35,7 @@ class ForgedKeysJourney {
       LiveNodes gateway =
           LiveNodes.start(
               data, LiveGateway.address(DATABASE), "signalbox.admin-key = \"" + CONFIGURED + "\"");
-      gateway.ready().toCompletableFuture().get(60, TimeUnit.SECONDS);
+      gateway.ready().toCompletableFuture().get(TestTime.scale(60), TimeUnit.SECONDS);
       return new Started(new Client(gateway.address(), CONFIGURED), gateway, data);
     }
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.boot.TestDatabase;
+import io.signalbox.testing.TestTime;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -229,7 +230,7 @@ class HostedCasesJourney implements HostedCaseScenarios {
     assertThat(files.toString()).contains("I am ").doesNotContain(SuiteGateway.EMAIL);
 
     try (LiveNodes node = LiveNodes.start(data, LiveGateway.address(EMPTY), GATEWAY.settings())) {
-      node.ready().toCompletableFuture().get(60, TimeUnit.SECONDS);
+      node.ready().toCompletableFuture().get(TestTime.scale(60), TimeUnit.SECONDS);
       Client other = new Client(node.address(), LiveGateway.key(data));
       other.post("/v1/suites/moved/import", "files: " + files).expect(200);
       other.put("/v1/agents/moved", "{model: openai/m, tools: [refund]}").expect(201);

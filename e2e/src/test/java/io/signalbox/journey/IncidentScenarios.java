@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.testing.TestTime;
 import java.util.List;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
@@ -48,7 +49,7 @@ record IncidentScenarios(Client client, Crews crews, StubOpenAiModel model) {
             "/v1/approvals/" + waiting.path("approval").asText() + "/decisions",
             "{decision: approve, arguments: {to: ada}}")
         .expect(200);
-    request.get(20, TimeUnit.SECONDS).expect(200);
+    request.get(TestTime.scale(20), TimeUnit.SECONDS).expect(200);
 
     JsonNode read = crews.items("threads/poisoned?limit=1").at("/0/localCalls/0");
     assertThat(describe(read)).isEqualTo("localTool readPage allowed reported");

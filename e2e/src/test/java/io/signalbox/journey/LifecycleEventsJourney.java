@@ -7,6 +7,7 @@ import io.signalbox.boot.TestDatabase;
 import io.signalbox.journey.RecordingService.Received;
 import io.signalbox.journey.RecordingService.Said;
 import io.signalbox.protocol.Json;
+import io.signalbox.testing.TestTime;
 import java.nio.file.Path;
 import java.sql.Statement;
 import java.util.List;
@@ -51,7 +52,7 @@ class LifecycleEventsJourney {
           """
               .formatted(sink.url());
       try (LiveNodes gateway = LiveNodes.start(data, LiveGateway.address(DATABASE), settings)) {
-        gateway.ready().toCompletableFuture().get(60, TimeUnit.SECONDS);
+        gateway.ready().toCompletableFuture().get(TestTime.scale(60), TimeUnit.SECONDS);
         Client client = new Client(gateway.address(), LiveGateway.key(data));
         client.deploy(
             "told",

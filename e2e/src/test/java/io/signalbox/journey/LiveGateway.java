@@ -6,6 +6,7 @@ import io.signalbox.boot.config.ConfigLoader;
 import io.signalbox.boot.config.ServerArguments;
 import io.signalbox.extension.ExtensionRegistry;
 import io.signalbox.http.core.HttpEndpoint;
+import io.signalbox.testing.TestTime;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -21,7 +22,7 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 /** Runs a whole gateway in this JVM, with its own database, for one test class. */
 final class LiveGateway implements BeforeAllCallback, AfterAllCallback {
   /** The first request of a kind loads many classes, which takes seconds on a busy machine. */
-  static final String ASK_TIMEOUT = "20s";
+  static final String ASK_TIMEOUT = TestTime.scale(20) + "s";
 
   private final TestDatabase database = new TestDatabase();
   private final String settings;
@@ -107,7 +108,7 @@ final class LiveGateway implements BeforeAllCallback, AfterAllCallback {
     open.add(() -> TestDataFolders.delete(data));
     LiveNodes gateway = LiveNodes.start(layout, data, address(database), settings, extensions);
     open.addFirst(gateway);
-    gateway.ready().toCompletableFuture().get(60, TimeUnit.SECONDS);
+    gateway.ready().toCompletableFuture().get(TestTime.scale(60), TimeUnit.SECONDS);
     client = new Client(gateway.address(), key(data));
     clients = gateway.addresses().stream().map(it -> new Client(it, client.key())).toList();
     routes = gateway.front().routes().toCompletableFuture().getNow(List.of());

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.signalbox.boot.GatewayNode;
 import io.signalbox.extension.ExtensionRegistry;
+import io.signalbox.testing.TestTime;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -75,7 +76,7 @@ final class LiveNodes implements AutoCloseable {
               + (port + 2);
       started.nodes.add(LiveGateway.startNode(2, data, database, older, extensions));
       if (!split) {
-        started.ready().toCompletableFuture().get(120, TimeUnit.SECONDS);
+        started.ready().toCompletableFuture().get(TestTime.scale(120), TimeUnit.SECONDS);
       }
       String younger = shared.formatted(port, settings, port + 1, split ? "api, agents" : all);
       started.nodes.add(LiveGateway.startNode(1, data, database, younger, extensions));

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
+import io.signalbox.testing.TestTime;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -95,7 +96,7 @@ record McpClient(Client http, String path, String session) {
       throws Exception {
     HttpRequest.Builder request =
         HttpRequest.newBuilder(URI.create(http.gateway() + path))
-            .timeout(Duration.ofSeconds(90))
+            .timeout(TestTime.scale(Duration.ofSeconds(90)))
             .POST(HttpRequest.BodyPublishers.ofString(message("8", method, Client.yaml(params))))
             .setHeader("Authorization", "Bearer " + http.key());
     String[] headers = headers(session);

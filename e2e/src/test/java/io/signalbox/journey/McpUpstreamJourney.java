@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.testing.TestTime;
 import java.net.http.HttpClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -277,7 +278,7 @@ class McpUpstreamJourney {
     text(
         McpStatelessJourney.callTool(
             user, "web.browser_navigate", "{url: 'data:text/html,<h1>" + title + "</h1>'}", "{}"));
-    bothNavigated.await(2, TimeUnit.MINUTES);
+    bothNavigated.await(TestTime.scale(2), TimeUnit.MINUTES);
     return text(McpStatelessJourney.callTool(user, "web.browser_snapshot", "{}", "{}"));
   }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.journey.RecordingService.Said;
+import io.signalbox.testing.TestTime;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
@@ -287,7 +288,7 @@ class ModelBudgetJourney {
     MODEL.on(
         "/v1/chat",
         request -> {
-          answer.await(30, TimeUnit.SECONDS);
+          answer.await(TestTime.scale(30), TimeUnit.SECONDS);
           return new GullibleModel().answer(request);
         });
     client.deploy(

@@ -8,6 +8,7 @@ import io.signalbox.bench.traffic.StandInModelServer;
 import io.signalbox.boot.GatewayNode;
 import io.signalbox.boot.postgres.EmbeddedPostgres;
 import io.signalbox.boot.postgres.RunningPostgres;
+import io.signalbox.testing.TestTime;
 import java.nio.file.Path;
 import java.util.UUID;
 import java.util.concurrent.ExecutorService;
@@ -32,7 +33,7 @@ class ModelOutageJourney {
                 .on("/judge", _ -> RecordingService.Said.json(200, "{\"score\":0}"));
         GatewayNode gateway = LiveGateway.start(data, url, settings(model));
         ExecutorService callers = Executors.newVirtualThreadPerTaskExecutor()) {
-      gateway.ready().toCompletableFuture().get(120, TimeUnit.SECONDS);
+      gateway.ready().toCompletableFuture().get(TestTime.scale(120), TimeUnit.SECONDS);
       Client admin = new Client(gateway.address(), LiveGateway.key(data));
       admin
           .put("/v1/model-routes/steady", "{models: [{model: openai/gpt-4o}], onOutage: continue}")

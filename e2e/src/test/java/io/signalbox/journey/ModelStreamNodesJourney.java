@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.boot.TestDatabase;
+import io.signalbox.testing.TestTime;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.net.Socket;
@@ -237,7 +238,7 @@ class ModelStreamNodesJourney {
     try (Socket _ = PausingModel.openSocket(api(), "openai/m", "keep-alive")) {
       call = model.nextCall();
     }
-    assertThat(call.cut()).succeedsWithin(Duration.ofSeconds(20));
+    assertThat(call.cut()).succeedsWithin(TestTime.scale(Duration.ofSeconds(20)));
     settledUsage();
   }
 
@@ -323,7 +324,7 @@ class ModelStreamNodesJourney {
     PausingModel.Call call = model.nextCall();
     beginStop(1);
     assertThat(readAll(response)).containsSubsequence("first", "event: error", "stop-timeout");
-    assertThat(call.cut()).succeedsWithin(Duration.ofSeconds(20));
+    assertThat(call.cut()).succeedsWithin(TestTime.scale(Duration.ofSeconds(20)));
     process(1).ended();
     start(1, 2);
     String run = client(1).get("/v1/model-calls?limit=1").json().at("/items/0/run").asText();

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.support.concurrent.Blocking;
+import io.signalbox.testing.TestTime;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.http.HttpClient;
@@ -438,7 +439,7 @@ class NativeModelApisJourney {
       try (Socket _ = PausingModel.openSocket(client, "thinking/m", connection)) {
         call = model.nextCall();
       }
-      assertThat(call.cut()).succeedsWithin(Duration.ofSeconds(20));
+      assertThat(call.cut()).succeedsWithin(TestTime.scale(Duration.ofSeconds(20)));
     }
   }
 

@@ -1,6 +1,7 @@
 package io.signalbox.journey;
 
 import io.signalbox.boot.deploy.NpmPackages;
+import io.signalbox.testing.TestTime;
 import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;
@@ -16,7 +17,7 @@ import java.util.concurrent.TimeUnit;
 /** Runs the MCP servers and the conformance suite, with the Node.js version that npm installs. */
 final class NodeJsRunner {
   private static final Path HOME = Path.of("src/test/mcp").toAbsolutePath();
-  private static final Duration TIMEOUT = Duration.ofMinutes(5);
+  private static final Duration TIMEOUT = TestTime.scale(Duration.ofMinutes(5));
 
   private NodeJsRunner() {}
 

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.journey.RecordingService.Said;
 import io.signalbox.protocol.Json;
+import io.signalbox.testing.TestTime;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
@@ -227,7 +228,7 @@ class OutsideTaintJourney {
           .hasSize(steered.size())
           .allMatch(it -> it.contains(INJECTION));
       assertThat(steered.toString()).contains("/to", "tool read_inbox (call 1)");
-      assertThat(sent.get(30, TimeUnit.SECONDS)).isOne();
+      assertThat(sent.get(TestTime.scale(30), TimeUnit.SECONDS)).isOne();
       Eventually.get("no approval is open", this::openApproval, String::isEmpty);
     } finally {
       threads.shutdownNow();

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.signalbox.boot.GatewayNode;
 import io.signalbox.boot.TestDatabase;
 import io.signalbox.runtime.storage.Sql;
+import io.signalbox.testing.TestTime;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -56,7 +57,7 @@ class PasswordRotationJourney {
                 %4$s
                 """
                     .formatted(DATABASE.url(), role, source.formatted(file), model.settings()))) {
-      gateway.ready().toCompletableFuture().get(120, TimeUnit.SECONDS);
+      gateway.ready().toCompletableFuture().get(TestTime.scale(120), TimeUnit.SECONDS);
       Client client = new Client(gateway.address(), LiveGateway.key(data));
       model.outside().on("/chat/completions", _ -> StubOpenAiModel.says("Hello"));
       client.deploy("steady", "do: [{a: {set: {n: 1}}}]");

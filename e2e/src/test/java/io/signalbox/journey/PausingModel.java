@@ -2,6 +2,7 @@ package io.signalbox.journey;
 
 import com.sun.net.httpserver.HttpExchange;
 import io.signalbox.protocol.support.concurrent.Blocking;
+import io.signalbox.testing.TestTime;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -43,7 +44,8 @@ final class PausingModel {
   }
 
   Call nextCall() throws InterruptedException {
-    return Objects.requireNonNull(calls.poll(60, TimeUnit.SECONDS), "The model was not called.");
+    return Objects.requireNonNull(
+        calls.poll(TestTime.scale(60), TimeUnit.SECONDS), "The model was not called.");
   }
 
   boolean hasUntakenCall() {
@@ -110,7 +112,7 @@ final class PausingModel {
             HttpRequest.newBuilder(url)
                 .header(keyHeader, key)
                 .header("Content-Type", "application/json")
-                .timeout(Duration.ofSeconds(90))
+                .timeout(TestTime.scale(Duration.ofSeconds(90)))
                 .POST(HttpRequest.BodyPublishers.ofString(request))
                 .build(),
             HttpResponse.BodyHandlers.ofInputStream())

@@ -1,5 +1,6 @@
 package io.signalbox.journey;
 
+import io.signalbox.testing.TestTime;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -69,7 +70,7 @@ final class PemCertificateAuthority {
     Path said = folder.resolve("keytool.out");
     Process keytool =
         new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(said.toFile()).start();
-    if (!keytool.waitFor(60, TimeUnit.SECONDS) || keytool.exitValue() != 0) {
+    if (!keytool.waitFor(TestTime.scale(60), TimeUnit.SECONDS) || keytool.exitValue() != 0) {
       throw new IOException("keytool: " + Files.readString(said));
     }
   }

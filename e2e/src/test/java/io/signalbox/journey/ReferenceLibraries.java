@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.boot.deploy.NpmPackages;
 import io.signalbox.protocol.Json;
+import io.signalbox.testing.TestTime;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -36,7 +37,7 @@ final class ReferenceLibraries {
       in.write(input.getBytes(StandardCharsets.UTF_8));
     }
     String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    if (!process.waitFor(120, TimeUnit.SECONDS) || process.exitValue() != 0) {
+    if (!process.waitFor(TestTime.scale(120), TimeUnit.SECONDS) || process.exitValue() != 0) {
       throw new IOException(command + " failed: " + said);
     }
     return said;

@@ -3,6 +3,7 @@ package io.signalbox.journey;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.testing.TestTime;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
@@ -75,6 +76,6 @@ record ReplayFixture(Client client) {
         });
     String approval = client.waiting(job + ".job", "approval").at("/waitingFor/0/id").asText();
     client.post("/v1/approvals/" + approval + "/decisions", decision).expect(200);
-    return result.get(30, TimeUnit.SECONDS);
+    return result.get(TestTime.scale(30), TimeUnit.SECONDS);
   }
 }

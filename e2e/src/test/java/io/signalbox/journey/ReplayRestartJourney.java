@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import io.signalbox.boot.TestDatabase;
+import io.signalbox.testing.TestTime;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -84,7 +85,7 @@ class ReplayRestartJourney {
   }
 
   private static ReplayFixture connect(LiveNodes gateway, Path data) throws Exception {
-    gateway.ready().toCompletableFuture().get(60, TimeUnit.SECONDS);
+    gateway.ready().toCompletableFuture().get(TestTime.scale(60), TimeUnit.SECONDS);
     return new ReplayFixture(new Client(gateway.address(), LiveGateway.key(data)));
   }
 }

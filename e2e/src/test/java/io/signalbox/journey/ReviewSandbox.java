@@ -28,7 +28,9 @@ final class ReviewSandbox implements AutoCloseable {
   ReviewSandbox(Path data) throws Exception {
     server = Sandbox.start(0, data, EXAMPLE, Sandbox.TOKEN);
     client = new Client(URI.create(server.url()), "");
-    appKey = KeyPairGenerator.getInstance("RSA").generateKeyPair();
+    KeyPairGenerator generator = KeyPairGenerator.getInstance("RSA");
+    generator.initialize(2048);
+    appKey = generator.generateKeyPair();
     revokeInstallationTokens();
   }
 

@@ -9,6 +9,7 @@ import io.signalbox.journey.PullRequestSequence.Content;
 import io.signalbox.journey.PullRequestSequence.PullRequest;
 import io.signalbox.journey.PullRequestSequence.QueueEntry;
 import io.signalbox.journey.PullRequestSequence.Webhook;
+import io.signalbox.testing.TestTime;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -23,6 +24,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -33,6 +35,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * review.definition} names another workflow. A seed fixes the changes and the order of their
  * webhooks, but not how they interleave with the reviews.
  */
+@Tag("smoke")
 class ReviewSequencesJourney {
   @RegisterExtension static final TestDatabase DATABASE = new TestDatabase();
 
@@ -59,7 +62,7 @@ class ReviewSequencesJourney {
     sandbox.control("github/rate-limits", "{lifted: true}");
     sandbox.control("slack/rate-limits", "{lifted: true}");
     gateway = LiveNodes.start(data, LiveGateway.address(DATABASE), sandbox.settings());
-    gateway.ready().toCompletableFuture().get(60, TimeUnit.SECONDS);
+    gateway.ready().toCompletableFuture().get(TestTime.scale(60), TimeUnit.SECONDS);
     admin = new Client(gateway.address(), LiveGateway.key(data));
     deploy();
   }

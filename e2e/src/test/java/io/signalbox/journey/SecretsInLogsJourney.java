@@ -15,6 +15,7 @@ import io.signalbox.boot.TestDatabase;
 import io.signalbox.boot.config.SettingsMasker;
 import io.signalbox.journey.RecordingService.Said;
 import io.signalbox.protocol.Json;
+import io.signalbox.testing.TestTime;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.net.URI;
@@ -53,6 +54,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * services that refuse and echo them, and searches all output. The programs also get the most
  * verbose configuration of Logback, of the JDK's logging and of Pekko, which they must overrule.
  */
+@Tag("slow")
 class SecretsInLogsJourney {
   @RegisterExtension static final TestDatabase DATABASE = new TestDatabase();
 
@@ -419,7 +421,7 @@ class SecretsInLogsJourney {
   private String stopAndReadOutput() throws Exception {
     for (Process process : processes.reversed()) {
       process.destroy();
-      assertThat(process.waitFor(3, TimeUnit.MINUTES)).isTrue();
+      assertThat(process.waitFor(TestTime.scale(3), TimeUnit.MINUTES)).isTrue();
     }
     String auditKey = Files.readString(folder.resolve("data/audit.key"));
     byte[] encoded =

@@ -1,6 +1,7 @@
 package io.signalbox.journey;
 
 import io.signalbox.boot.TestDatabase;
+import io.signalbox.testing.TestTime;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -75,7 +76,7 @@ final class ServerProcess implements AutoCloseable {
 
   /** Waits until it ends by itself; answers with its exit code. */
   int ended() throws InterruptedException {
-    if (!process.waitFor(60, TimeUnit.SECONDS)) {
+    if (!process.waitFor(TestTime.scale(60), TimeUnit.SECONDS)) {
       throw new AssertionError("the process goes on");
     }
     return process.exitValue();
@@ -90,7 +91,7 @@ final class ServerProcess implements AutoCloseable {
   public void close() throws IOException {
     process.destroy();
     try {
-      if (!process.waitFor(60, TimeUnit.SECONDS)) {
+      if (!process.waitFor(TestTime.scale(60), TimeUnit.SECONDS)) {
         kill();
       }
     } catch (InterruptedException e) {

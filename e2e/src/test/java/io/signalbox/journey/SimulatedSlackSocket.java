@@ -2,6 +2,7 @@ package io.signalbox.journey;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.Json;
+import io.signalbox.testing.TestTime;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -65,7 +66,7 @@ final class SimulatedSlackSocket implements AutoCloseable {
 
   /** Waits for the next connection. */
   Link nextLink() throws InterruptedException {
-    return Optional.ofNullable(links.poll(60, TimeUnit.SECONDS)).orElseThrow();
+    return Optional.ofNullable(links.poll(TestTime.scale(60), TimeUnit.SECONDS)).orElseThrow();
   }
 
   private void accept() {

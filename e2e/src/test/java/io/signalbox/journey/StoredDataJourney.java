@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.boot.GatewayNode;
 import io.signalbox.boot.TestDatabase;
 import io.signalbox.protocol.cluster.FormatLevel;
+import io.signalbox.testing.TestTime;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -28,6 +29,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * completes the unfinished work. {@code e2e/record-release} made the dumps, of which {@code
  * format-1} is that of release 0.1.
  */
+@Tag("slow")
 class StoredDataJourney {
   @RegisterExtension static final TestDatabase DATABASE = new TestDatabase();
 
@@ -57,6 +59,17 @@ class StoredDataJourney {
   }
 
   @Test
+  @Tag("smoke")
+  void theNewestDumpOpensAndItsWorkContinues(@TempDir Path data) throws Exception {
+    int format = 9;
+    while (Files.exists(
+        Path.of("src/test/resources/released/format-" + (format + 1) + ".sql.gz"))) {
+      format++;
+    }
+    openAndContinue("format-" + format, format, data);
+  }
+
+  @Test
   @Tag("long")
   void theFirstStateOfFormat7OpensToo(@TempDir Path data) throws Exception {
     openAndContinue("format-7", 7, data);
@@ -66,7 +79,7 @@ class StoredDataJourney {
     restore(dump);
     String settings = MODEL.settings() + "\nsignalbox.runtime.call-log.lost-after = 0s";
     try (GatewayNode gateway = LiveGateway.start(data, LiveGateway.address(DATABASE), settings)) {
-      gateway.ready().toCompletableFuture().get(60, TimeUnit.SECONDS);
+      gateway.ready().toCompletableFuture().get(TestTime.scale(60), TimeUnit.SECONDS);
       Client client = new Client(gateway.address(), LiveGateway.key(data));
       finishedRunsAreReadable(client);
       waitingRunsComplete(client);
@@ -124,7 +137,7 @@ class StoredDataJourney {
   void storedWorkBelongsToThePrincipalThatMadeIt(@TempDir Path data) throws Exception {
     restore("format-5-owners");
     try (GatewayNode gateway = LiveGateway.start(data, LiveGateway.address(DATABASE), "")) {
-      gateway.ready().toCompletableFuture().get(60, TimeUnit.SECONDS);
+      gateway.ready().toCompletableFuture().get(TestTime.scale(60), TimeUnit.SECONDS);
       Client admin = new Client(gateway.address(), LiveGateway.key(data));
       admin.put("/v1/teams/search", "{members: ['user:mate']}").expect(201);
       admin.put("/v1/teams/sales", "{members: ['user:dev']}").expect(201);

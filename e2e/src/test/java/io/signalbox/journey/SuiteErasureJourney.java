@@ -6,6 +6,7 @@ import static io.signalbox.journey.SuiteGateway.start;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.signalbox.boot.TestDatabase;
+import io.signalbox.testing.TestTime;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -104,7 +105,7 @@ class SuiteErasureJourney {
         GATEWAY.settings()
             + "\nsignalbox.runtime.retention { keep.completed = 2s, check-every = 1s }";
     try (LiveNodes node = LiveNodes.start(data, LiveGateway.address(RETAINING), settings)) {
-      node.ready().toCompletableFuture().get(60, TimeUnit.SECONDS);
+      node.ready().toCompletableFuture().get(TestTime.scale(60), TimeUnit.SECONDS);
       Client client = new Client(node.address(), LiveGateway.key(data));
       List<String> erasures =
           List.of("runs: [old-0.job]", "thread: old-1", "labels: {job: old-2}", "value: customer3");

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.boot.TestDatabase;
+import io.signalbox.testing.TestTime;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -40,7 +41,7 @@ class SuiteFilesJourney {
     int sent = GATEWAY.outside().received("/").size();
 
     try (LiveNodes node = LiveNodes.start(data, LiveGateway.address(EMPTY), "")) {
-      node.ready().toCompletableFuture().get(60, TimeUnit.SECONDS);
+      node.ready().toCompletableFuture().get(TestTime.scale(60), TimeUnit.SECONDS);
       Client empty = new Client(node.address(), LiveGateway.key(data));
       empty.post("/v1/suites/moved/import", "files: " + files).expect(200);
       assertOutcome(empty, start(empty, "moved", "subject: {kind: recording}"), true);
@@ -164,7 +165,7 @@ class SuiteFilesJourney {
     GATEWAY.record("restarted", "restarted-1");
     String evaluation;
     try (LiveNodes node = LiveNodes.start(data, LiveGateway.address(EMPTY), "")) {
-      node.ready().toCompletableFuture().get(60, TimeUnit.SECONDS);
+      node.ready().toCompletableFuture().get(TestTime.scale(60), TimeUnit.SECONDS);
       Client client = new Client(node.address(), LiveGateway.key(data));
       client
           .post(
@@ -175,7 +176,7 @@ class SuiteFilesJourney {
           start(client, "restarted", "{subject: {kind: recording}, repeats: 30, parallelism: 2}");
     }
     try (LiveNodes node = LiveNodes.start(data, LiveGateway.address(EMPTY), "")) {
-      node.ready().toCompletableFuture().get(60, TimeUnit.SECONDS);
+      node.ready().toCompletableFuture().get(TestTime.scale(60), TimeUnit.SECONDS);
       Client client = new Client(node.address(), LiveGateway.key(data));
       assertThat(await(client, evaluation).path("status").asText()).isEqualTo("interrupted");
       client.post(evaluation + "/resume", "{}").expect(200);

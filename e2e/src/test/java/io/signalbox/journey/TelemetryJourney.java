@@ -26,6 +26,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * Checks that an OpenTelemetry collector receives metrics and traces, and that tools receive the
  * trace context.
  */
+@Tag("slow")
 class TelemetryJourney {
   private static final String TRACE = "4bf92f3577b34da6a3ce929d0e0e4736";
   private static final String SPANS = "/resourceSpans/0/scopeSpans/0/spans";

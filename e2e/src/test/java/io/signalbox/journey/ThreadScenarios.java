@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.model.ChatFormat;
+import io.signalbox.testing.TestTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -126,7 +127,8 @@ record ThreadScenarios(Client client, Crews crews) {
               client.get("/v1/approvals/" + approval.path("id").asText()).json().path("arguments"))
           .isEqualTo(approval.path("arguments"));
       client.post("/v1/runs/" + approval.path("run").asText() + "/cancel", "{}").expect(202);
-      assertThat(held.get(60, TimeUnit.SECONDS).response().body()).contains("error");
+      assertThat(held.get(TestTime.scale(60), TimeUnit.SECONDS).response().body())
+          .contains("error");
     } finally {
       client.send("DELETE", "/v1/guardrails/held", "").expect(204);
     }

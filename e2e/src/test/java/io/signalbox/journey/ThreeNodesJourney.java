@@ -11,12 +11,14 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
  * Runs three servers on one database and checks that the others continue the work of a killed one.
  */
+@Tag("slow")
 class ThreeNodesJourney {
   @RegisterExtension static final TestDatabase DATABASE = new TestDatabase();
   private static final int EACH = 8;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.Json;
+import io.signalbox.testing.TestTime;
 import java.util.List;
 import java.util.concurrent.CyclicBarrier;
 import java.util.concurrent.Executors;
@@ -41,7 +42,7 @@ record TwoCustomersScenario(Client admin, StubOpenAiModel model) {
     int earlier = model.outside().received("/chat").size();
     model.answers(
         request -> {
-          both.await(60, TimeUnit.SECONDS);
+          both.await(TestTime.scale(60), TimeUnit.SECONDS);
           JsonNode last =
               Json.MAPPER
                   .readTree(request.body())

@@ -22,6 +22,7 @@ import io.signalbox.protocol.connection.TenantConnectionSource;
 import io.signalbox.runtime.account.JdbcUserConnectionStore;
 import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.storage.Sql;
+import io.signalbox.testing.TestTime;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URLEncoder;
@@ -310,7 +311,7 @@ class UserConnectionJourney {
                     .find("default", Optional.of(Owner.of(annId)), target);
             var signed = credential.apply(http, request);
             var refusal = http.send(signed);
-            allRejected.await(1, TimeUnit.MINUTES);
+            allRejected.await(TestTime.scale(1), TimeUnit.MINUTES);
             return http.send(credential.retryAfterUnauthorized(http, signed, refusal).orElseThrow())
                 .status();
           };

@@ -6,6 +6,7 @@ import io.signalbox.boot.TestDatabase;
 import io.signalbox.journey.RecordingService.Said;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.runtime.storage.Sql;
+import io.signalbox.testing.TestTime;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;
@@ -21,10 +22,12 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A node warms up before it starts, and nothing of that remains. */
+@Tag("slow")
 class WarmUpJourney {
   @RegisterExtension static final TestDatabase DATABASE = new TestDatabase();
   private static final String NAME = "signalbox-warm-up";
@@ -126,7 +129,7 @@ class WarmUpJourney {
   private static OutputStream awaitReader(Path pipe) throws Exception {
     FutureTask<OutputStream> opened = new FutureTask<>(() -> Files.newOutputStream(pipe));
     Thread.ofPlatform().daemon().start(opened);
-    return opened.get(3, TimeUnit.MINUTES);
+    return opened.get(TestTime.scale(3), TimeUnit.MINUTES);
   }
 
   private static ServerProcess startLongWarmUp(Path data) throws IOException {

@@ -9,6 +9,7 @@ import io.signalbox.http.hooks.WebhookSignatures;
 import io.signalbox.journey.RecordingService.Received;
 import io.signalbox.journey.RecordingService.Said;
 import io.signalbox.protocol.Json;
+import io.signalbox.testing.TestTime;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -82,7 +83,7 @@ class WebhookJourney {
         RecordingService.open().on("/hook", _ -> Said.json(status.get(), "{}"))) {
       String run;
       try (LiveNodes gateway = LiveNodes.start(one, address, SETTINGS)) {
-        gateway.ready().toCompletableFuture().get(60, TimeUnit.SECONDS);
+        gateway.ready().toCompletableFuture().get(TestTime.scale(60), TimeUnit.SECONDS);
         Client admin = new Client(gateway.address(), LiveGateway.key(one));
         channel(admin, outside);
         run = asks(admin, "first");
@@ -99,7 +100,7 @@ class WebhookJourney {
       status.set(200);
       int before = outside.received("/hook").size();
       try (LiveNodes gateway = LiveNodes.start(two, address, SETTINGS)) {
-        gateway.ready().toCompletableFuture().get(60, TimeUnit.SECONDS);
+        gateway.ready().toCompletableFuture().get(TestTime.scale(60), TimeUnit.SECONDS);
         Client admin = new Client(gateway.address(), LiveGateway.key(two));
         for (JsonNode letter : admin.get("/v1/dead-letters").expect(200).json().path("items")) {
           admin

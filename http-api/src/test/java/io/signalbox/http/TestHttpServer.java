@@ -17,6 +17,7 @@ import io.signalbox.protocol.cluster.FormatLevel;
 import io.signalbox.protocol.connection.ConnectionDirectory;
 import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.protocol.support.concurrent.ClientPolicy;
+import io.signalbox.testing.TestTime;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -154,7 +155,7 @@ final class TestHttpServer {
 
   static HttpRequest.Builder to(String path) {
     return HttpRequest.newBuilder(BASE.resolve(path))
-        .timeout(Duration.ofSeconds(20))
+        .timeout(TestTime.scale(Duration.ofSeconds(20)))
         .header("Authorization", "Bearer admin-key");
   }
 

@@ -19,6 +19,7 @@ import io.signalbox.protocol.agent.SessionView;
 import io.signalbox.protocol.journal.JournalRow;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunCommand;
+import io.signalbox.testing.TestTime;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -166,7 +167,7 @@ class SessionEntityTest {
             },
             SessionEntityHarness.SETTINGS);
     session.runCommand(converse("k1", agent()));
-    assertThat(under.await(30, TimeUnit.SECONDS)).isTrue();
+    assertThat(under.await(TestTime.scale(30), TimeUnit.SECONDS)).isTrue();
     session.restart();
     var reply = (Outcome.Succeeded) stand.outcome();
     assertThat(reply.result().path("message").asText()).isEqualTo("second");

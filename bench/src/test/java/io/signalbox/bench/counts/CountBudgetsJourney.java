@@ -21,6 +21,7 @@ import io.signalbox.protocol.Json;
 import io.signalbox.protocol.support.crypto.EntityKeyExchange;
 import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.storage.Sql;
+import io.signalbox.testing.TestTime;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -198,7 +199,7 @@ class CountBudgetsJourney {
                 settings.toString()));
     GatewayNode gateway =
         keep(GatewayNode.start(ConfigLoader.load(arguments, Map.of()), arguments));
-    gateway.ready().toCompletableFuture().get(4, TimeUnit.MINUTES);
+    gateway.ready().toCompletableFuture().get(TestTime.scale(4), TimeUnit.MINUTES);
     return gateway.address();
   }
 

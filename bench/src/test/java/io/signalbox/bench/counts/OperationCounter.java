@@ -4,6 +4,7 @@ import io.signalbox.bench.counts.CountingDriver.SentTransaction;
 import io.signalbox.bench.counts.CountingDriver.WorkStage;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.runtime.storage.Sql;
+import io.signalbox.testing.TestTime;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -31,7 +32,7 @@ record OperationCounter(CountingDriver driver, Connection observer) {
   private static final int AGREEING_SAMPLES = 3;
   private static final int MAX_SAMPLES = 20;
   private static final int IDLE_LOOKS = 3;
-  private static final Duration TIMEOUT = Duration.ofMinutes(1);
+  private static final Duration TIMEOUT = TestTime.scale(Duration.ofMinutes(1));
   private static final String UNREAD_ROWS =
       "select from event_journal_live j, view_offset o where o.name = 'views' and (j.xid, j.ordering) > (o.xid, o.ordering)";
 

@@ -24,6 +24,7 @@ import io.signalbox.protocol.access.KeyFilter;
 import io.signalbox.protocol.access.Principal;
 import io.signalbox.runtime.catalog.TenantRulesCache;
 import io.signalbox.runtime.storage.Database;
+import io.signalbox.testing.TestTime;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.ResultSet;
@@ -48,7 +49,7 @@ class AccessTest {
   private static final ActorTestKit KIT = ActorTestKit.create();
   private static final Supplier<TenantRulesCache> RULES =
       Suppliers.memoize(() -> TestCatalogs.open(DATABASE.database(), List.of()).tenantRules());
-  private static final Duration TIMEOUT = Duration.ofSeconds(20);
+  private static final Duration TIMEOUT = TestTime.scale(Duration.ofSeconds(20));
   private static final Duration MINUTE = Duration.ofMinutes(1);
   private static final String ADMIN = "sbk_the-administrators-key";
 

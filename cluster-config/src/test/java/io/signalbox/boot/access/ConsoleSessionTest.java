@@ -16,6 +16,7 @@ import io.signalbox.protocol.access.ConsoleSignIn;
 import io.signalbox.protocol.access.KeyRevoked;
 import io.signalbox.protocol.access.Principal;
 import io.signalbox.runtime.catalog.TenantRulesCache;
+import io.signalbox.testing.TestTime;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
@@ -39,7 +40,7 @@ class ConsoleSessionTest {
   private static final ActorTestKit KIT = ActorTestKit.create();
   private static final Supplier<TenantRulesCache> RULES =
       Suppliers.memoize(() -> TestCatalogs.open(DATABASE.database(), List.of()).tenantRules());
-  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration TIMEOUT = TestTime.scale(Duration.ofSeconds(10));
   private static final String ADMIN = "sbk_administrator";
 
   private final AccessServices here = start();

@@ -16,6 +16,7 @@ import io.signalbox.protocol.tool.OnUnknownOutcome;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.protocol.tool.ToolRisk;
 import io.signalbox.runtime.catalog.NodeCatalog;
+import io.signalbox.testing.TestTime;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -65,7 +66,7 @@ record CatalogHarness(NodeCatalog catalog) {
 
   static <T> T now(CompletionStage<T> stage)
       throws InterruptedException, ExecutionException, TimeoutException {
-    return stage.toCompletableFuture().get(20, TimeUnit.SECONDS);
+    return stage.toCompletableFuture().get(TestTime.scale(20), TimeUnit.SECONDS);
   }
 
   static String workflow(String name, String version, String task) {

@@ -8,6 +8,7 @@ import com.typesafe.config.ConfigFactory;
 import io.signalbox.boot.config.BootSettings;
 import io.signalbox.boot.config.ConfigLoader;
 import io.signalbox.boot.config.ServerArguments;
+import io.signalbox.testing.TestTime;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -21,7 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ClusterFormationTest {
-  private static final Duration TIMEOUT = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = TestTime.scale(Duration.ofSeconds(30));
   private static final int THREADS = 2;
 
   /** A node without seeds has peers too if they name its port as their seed. */

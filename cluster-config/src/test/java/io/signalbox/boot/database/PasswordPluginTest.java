@@ -11,6 +11,7 @@ import io.signalbox.boot.TestDatabase;
 import io.signalbox.boot.config.BootSettings;
 import io.signalbox.boot.config.DatabaseSettings;
 import io.signalbox.boot.config.InvalidConfigurationException;
+import io.signalbox.testing.TestTime;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -117,7 +118,7 @@ class PasswordPluginTest {
     assertThatThrownBy(() -> connect(address)).hasMessageContaining("not finish within 1000 ms");
     var process = ProcessHandle.of(Long.parseLong(Files.readString(pid).strip()));
     if (process.isPresent()) {
-      assertThat(process.get().onExit()).succeedsWithin(30, TimeUnit.SECONDS);
+      assertThat(process.get().onExit()).succeedsWithin(TestTime.scale(30), TimeUnit.SECONDS);
     }
   }
 

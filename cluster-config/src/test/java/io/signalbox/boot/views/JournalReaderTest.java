@@ -20,6 +20,7 @@ import io.signalbox.runtime.storage.ClusterPoller;
 import io.signalbox.runtime.storage.Database;
 import io.signalbox.runtime.storage.Sql;
 import io.signalbox.runtime.view.JournalReader;
+import io.signalbox.testing.TestTime;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
@@ -40,7 +41,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class JournalReaderTest {
   @RegisterExtension static final TestDatabase DATABASE = new TestDatabase();
-  private static final Duration TIMEOUT = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = TestTime.scale(Duration.ofSeconds(30));
 
   private final HikariDataSource pool = pool();
   private final Database database = new Database(pool, Executors.newVirtualThreadPerTaskExecutor());

@@ -11,6 +11,7 @@ import io.signalbox.protocol.run.RunEventBatch;
 import io.signalbox.protocol.run.RunStatus;
 import io.signalbox.runtime.storage.Database;
 import io.signalbox.runtime.storage.EntityJournalReader;
+import io.signalbox.testing.TestTime;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -85,7 +86,7 @@ class SchemaUpgradeTest {
         assertThat(migration).isNotDone();
         reader.commit();
       }
-      migration.get(60, TimeUnit.SECONDS);
+      migration.get(TestTime.scale(60), TimeUnit.SECONDS);
 
       assertThat(ask(database, "select pg_relation_filenode('event_journal_live')"))
           .isEqualTo(file);
@@ -111,7 +112,7 @@ class SchemaUpgradeTest {
   }
 
   private static boolean waits(Database database) throws SQLException {
-    long end = System.nanoTime() + Duration.ofSeconds(30).toNanos();
+    long end = System.nanoTime() + TestTime.scale(Duration.ofSeconds(30)).toNanos();
     String waiting = "0";
     while (waiting.equals("0") && System.nanoTime() < end) {
       waiting =

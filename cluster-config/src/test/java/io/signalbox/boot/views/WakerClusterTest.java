@@ -7,6 +7,7 @@ import com.typesafe.config.ConfigFactory;
 import io.signalbox.boot.TestDatabase;
 import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.runtime.wake.WakeService;
+import io.signalbox.testing.TestTime;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
@@ -26,7 +27,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 class WakerClusterTest {
   @RegisterExtension static final TestDatabase DATABASE = new TestDatabase();
-  private static final Duration TIMEOUT = Duration.ofSeconds(40);
+  private static final Duration TIMEOUT = TestTime.scale(Duration.ofSeconds(40));
   static final Config CLUSTER =
       ConfigFactory.parseString(
               """

@@ -2,6 +2,7 @@ package io.signalbox.boot.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.signalbox.testing.TestTime;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -76,7 +77,7 @@ class ContainerfileTest {
             .redirectErrorStream(true)
             .redirectOutput(ProcessBuilder.Redirect.DISCARD)
             .start();
-    assertThat(shell.waitFor(30, TimeUnit.SECONDS)).as(script).isTrue();
+    assertThat(shell.waitFor(TestTime.scale(30), TimeUnit.SECONDS)).as(script).isTrue();
     return shell.exitValue() == 0;
   }
 }

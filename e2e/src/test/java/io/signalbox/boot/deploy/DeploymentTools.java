@@ -2,6 +2,7 @@ package io.signalbox.boot.deploy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.Json;
+import io.signalbox.testing.TestTime;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -64,7 +65,7 @@ public final class DeploymentTools {
         in.write(input.getBytes(StandardCharsets.UTF_8));
       }
       String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-      if (!process.waitFor(120, TimeUnit.SECONDS) || process.exitValue() != 0) {
+      if (!process.waitFor(TestTime.scale(120), TimeUnit.SECONDS) || process.exitValue() != 0) {
         throw new IOException(command + " failed: " + said + Files.readString(complaint));
       }
       return said;

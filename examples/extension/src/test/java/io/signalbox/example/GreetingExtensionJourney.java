@@ -7,6 +7,7 @@ import io.signalbox.boot.TestDatabase;
 import io.signalbox.boot.config.ConfigLoader;
 import io.signalbox.boot.config.ServerArguments;
 import io.signalbox.protocol.Json;
+import io.signalbox.testing.TestTime;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -32,7 +33,7 @@ class GreetingExtensionJourney {
   void theToolAndTheRouteWorkUnderTheGatewaysControls(@TempDir Path data) throws Exception {
     try (GatewayNode gateway = start(data);
         HttpClient http = HttpClient.newHttpClient()) {
-      gateway.ready().toCompletableFuture().get(2, TimeUnit.MINUTES);
+      gateway.ready().toCompletableFuture().get(TestTime.scale(2), TimeUnit.MINUTES);
       var admin =
           new Caller(http, gateway.address(), Files.readString(data.resolve("admin.key")).strip());
       assertThat(admin.expect(200, "GET", ROUTE, "")).contains("Welcome, Ada!");

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.signalbox.http.core.ProblemException;
+import io.signalbox.testing.TestTime;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -33,6 +34,6 @@ class AnonymousUrgentLimiterTest {
     assertThat(link).isNotDone();
 
     database.completeExceptionally(new IllegalStateException("The database is away."));
-    assertThat(link).succeedsWithin(Duration.ofSeconds(10)).isEqualTo("decided");
+    assertThat(link).succeedsWithin(TestTime.scale(Duration.ofSeconds(10))).isEqualTo("decided");
   }
 }

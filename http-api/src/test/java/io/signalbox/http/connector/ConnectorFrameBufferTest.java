@@ -9,6 +9,7 @@ import io.signalbox.protocol.connector.ConnectorFrame;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Perform;
+import io.signalbox.testing.TestTime;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -74,7 +75,7 @@ class ConnectorFrameBufferTest {
                 }),
             KIT.system())
         .toCompletableFuture()
-        .get(10, TimeUnit.SECONDS);
+        .get(TestTime.scale(10), TimeUnit.SECONDS);
     return List.copyOf(heard);
   }
 
@@ -98,7 +99,7 @@ class ConnectorFrameBufferTest {
             .flatMapConcat(it -> it.asTextMessage().getStreamedText())
             .runWith(Sink.fold("", String::concat), KIT.system())
             .toCompletableFuture()
-            .get(10, TimeUnit.SECONDS);
+            .get(TestTime.scale(10), TimeUnit.SECONDS);
     assertThat(Json.MAPPER.readValue(sent, ConnectorFrame.class)).isEqualTo(call(200_000));
     assertThat(available).hasValue(CAPACITY);
   }

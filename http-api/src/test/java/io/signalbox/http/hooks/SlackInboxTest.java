@@ -9,6 +9,7 @@ import io.signalbox.http.core.ProblemException;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.cluster.FormatLevel;
 import io.signalbox.protocol.run.ApprovalView;
+import io.signalbox.testing.TestTime;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Optional;
@@ -18,7 +19,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class SlackInboxTest {
-  private static final Duration DEADLINE = Duration.ofSeconds(30);
+  private static final Duration DEADLINE = TestTime.scale(Duration.ofSeconds(30));
 
   private final ActorTestKit kit = ActorTestKit.create(ConfigFactory.empty());
 

@@ -3,6 +3,7 @@ package io.signalbox.agents.model.identity;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.signalbox.testing.TestTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -58,7 +59,7 @@ class CloudCredentialCacheTest {
       first.cancel(true);
       answers.add("a");
       for (Future<String> other : others) {
-        assertThat(other.get(20, TimeUnit.SECONDS)).isEqualTo("a");
+        assertThat(other.get(TestTime.scale(20), TimeUnit.SECONDS)).isEqualTo("a");
       }
     }
     pass(Duration.ofMinutes(54));
@@ -115,7 +116,8 @@ class CloudCredentialCacheTest {
     var impatient = new CloudCredentialCache<>(this::issue, now::get, Duration.ofMillis(50));
     assertThatThrownBy(impatient::get).hasMessageContaining("did not yield credentials within");
     // On a busy machine the request may be cancelled before it starts.
-    assertThat(requests.get() == 0 || cancelled.tryAcquire(20, TimeUnit.SECONDS)).isTrue();
+    assertThat(requests.get() == 0 || cancelled.tryAcquire(TestTime.scale(20), TimeUnit.SECONDS))
+        .isTrue();
   }
 
   @Test

@@ -13,6 +13,7 @@ import io.signalbox.protocol.agent.ModelAnswer;
 import io.signalbox.protocol.llm.ModelApi;
 import io.signalbox.protocol.llm.wire.ClientRequest;
 import io.signalbox.protocol.llm.wire.RawJson;
+import io.signalbox.testing.TestTime;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
@@ -109,7 +110,8 @@ final class ProviderCalls {
 
     /** Waits for the next events. */
     String next() throws InterruptedException {
-      return Objects.requireNonNull(sent.poll(20, TimeUnit.SECONDS), "Nothing was sent.");
+      return Objects.requireNonNull(
+          sent.poll(TestTime.scale(20), TimeUnit.SECONDS), "Nothing was sent.");
     }
 
     String all() {

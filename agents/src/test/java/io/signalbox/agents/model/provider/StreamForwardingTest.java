@@ -23,6 +23,7 @@ import io.signalbox.protocol.agent.ModelAnswer;
 import io.signalbox.protocol.llm.ModelApi;
 import io.signalbox.protocol.llm.TokenUsage;
 import io.signalbox.protocol.run.Usage;
+import io.signalbox.testing.TestTime;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -178,7 +179,7 @@ class StreamForwardingTest {
     Future<ProviderResult<ObjectNode>> result = open("openai", ModelApi.CHAT);
     server.send(ROLE + words("Hi") + STOP).send(USAGE + DONE);
 
-    assertThat(remainder(result.get(20, TimeUnit.SECONDS))).isEqualTo(STOP + DONE);
+    assertThat(remainder(result.get(TestTime.scale(20), TimeUnit.SECONDS))).isEqualTo(STOP + DONE);
     assertThat(answered(result.get()).consumed().tokens().withDetails(List.of()))
         .isEqualTo(TokenUsage.of(7, 3));
     assertThat(answered(result.get()).consumed().estimated()).isFalse();
@@ -268,7 +269,8 @@ class StreamForwardingTest {
     Future<ProviderResult<ObjectNode>> result = start(() -> forward("openai", ModelApi.CHAT));
     server.accept().hangUp();
 
-    ProviderResult.Failed<ObjectNode> failure = failed(result.get(20, TimeUnit.SECONDS));
+    ProviderResult.Failed<ObjectNode> failure =
+        failed(result.get(TestTime.scale(20), TimeUnit.SECONDS));
     assertThat(failure.failure().detail()).contains("was interrupted");
     assertThat(failure.consumption()).isPresent();
   }

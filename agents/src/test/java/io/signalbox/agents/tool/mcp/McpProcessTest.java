@@ -16,6 +16,7 @@ import io.signalbox.protocol.run.Perform;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.protocol.tool.ToolRisk;
+import io.signalbox.testing.TestTime;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -138,7 +139,7 @@ class McpProcessTest {
 
   private static void gone(List<ProcessHandle> processes) throws Exception {
     for (ProcessHandle it : processes) {
-      it.onExit().get(20, TimeUnit.SECONDS);
+      it.onExit().get(TestTime.scale(20), TimeUnit.SECONDS);
     }
   }
 

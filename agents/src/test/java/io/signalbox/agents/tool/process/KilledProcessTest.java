@@ -6,6 +6,7 @@ import static io.signalbox.agents.tool.process.ProcessExecutorTest.result;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.signalbox.protocol.run.Outcome;
+import io.signalbox.testing.TestTime;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -79,7 +80,7 @@ class KilledProcessTest {
       Thread.onSpinWait();
     }
     call.interrupt();
-    assertThat(failure(heard.get(30, TimeUnit.SECONDS)))
+    assertThat(failure(heard.get(TestTime.scale(30), TimeUnit.SECONDS)))
         .startsWith("unknown Optional[communication 503]");
   }
 }

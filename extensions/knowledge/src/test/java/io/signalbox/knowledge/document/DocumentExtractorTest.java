@@ -10,6 +10,7 @@ import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.support.platform.Installation;
 import io.signalbox.protocol.support.platform.Platform;
+import io.signalbox.testing.TestRounds;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
@@ -92,7 +93,7 @@ class DocumentExtractorTest {
   @Test
   void chunkingLosesNoText() {
     List<String> parts = List.of("word", " ", ". ", "\n\n", "🙂".repeat(700), "x");
-    for (int seed = 0; seed < 200; seed++) {
+    for (int seed = 0; seed < TestRounds.of(200); seed++) {
       String text =
           new Random(seed)
               .ints(60, 0, parts.size())

@@ -3,6 +3,7 @@ package io.signalbox.protocol.support.concurrent;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.signalbox.protocol.support.concurrent.FairConcurrencyLimiter.Admission;
+import io.signalbox.testing.TestTime;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -53,7 +54,7 @@ class FairConcurrencyLimiterTest {
     places.release();
     assertThat(empty).isNotDone();
     places.release();
-    assertThat(empty).succeedsWithin(Duration.ofSeconds(5));
+    assertThat(empty).succeedsWithin(TestTime.scale(Duration.ofSeconds(5)));
   }
 
   private Admission take(String tenant, String call) {

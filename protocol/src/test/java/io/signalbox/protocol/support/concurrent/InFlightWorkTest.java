@@ -2,6 +2,7 @@ package io.signalbox.protocol.support.concurrent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.signalbox.testing.TestTime;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.Done;
@@ -30,6 +31,6 @@ class InFlightWorkTest {
     assertThat(idle).isNotDone();
 
     later.completeExceptionally(new IllegalStateException("failed work has ended too"));
-    assertThat(idle).succeedsWithin(Duration.ofSeconds(10));
+    assertThat(idle).succeedsWithin(TestTime.scale(Duration.ofSeconds(10)));
   }
 }

@@ -11,6 +11,7 @@ import io.signalbox.runtime.run.interpreter.decision.DslExtensionLimits;
 import io.signalbox.runtime.run.interpreter.decision.RunBounds;
 import io.signalbox.runtime.run.state.RunPhase;
 import io.signalbox.runtime.run.state.RunState;
+import io.signalbox.testing.TestRounds;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
@@ -26,7 +27,7 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 class CrashPropertyTest {
   private static final DefinitionReader READER = new DefinitionReader();
-  static final int QUICK_CASES = 100;
+  static final int QUICK_CASES = TestRounds.of(100);
   static final int ALL_CASES = Integer.getInteger("proof.cases", 1000);
   private static final long SEED = seed();
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.signalbox.agents.tool.egress.EgressGuard;
 import io.signalbox.agents.tool.egress.EgressSettings;
+import io.signalbox.testing.TestTime;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -107,6 +108,6 @@ class StreamPacingTest {
   }
 
   private static long deadline() {
-    return System.nanoTime() + Duration.ofSeconds(20).toNanos();
+    return System.nanoTime() + TestTime.scale(Duration.ofSeconds(20)).toNanos();
   }
 }

@@ -3,6 +3,7 @@ package io.signalbox.agents.tool.mcp.stdio;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.signalbox.protocol.support.platform.Platform;
+import io.signalbox.testing.TestTime;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
@@ -19,7 +20,7 @@ class OrphanProcessReaperTest {
       try {
         reaper.killMarked(marker);
 
-        assertThat(marked.waitFor(10, TimeUnit.SECONDS)).isTrue();
+        assertThat(marked.waitFor(TestTime.scale(10), TimeUnit.SECONDS)).isTrue();
         assertThat(other.isAlive()).isTrue();
       } finally {
         marked.destroyForcibly();
