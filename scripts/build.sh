@@ -134,6 +134,7 @@ build() { # fast|checked PROGRAMS MAVEN_ARGUMENT...: the caller holds the build 
   log=$output/build.log
   : >"$log"
   touch "$output/build.begun"
+  rm -f "$(stamp_of linted)" # The test runner leaves this mark when a build has passed the linters and the formatter.
   for program in $programs; do rm -rf "$(stamp_of "$program")" "${home:?}/$program/target/lib"; done
   (cd "$home" && PATH=$build_path exec "$mvn" -B -ntp -T 1C "$@") >>"$log" 2>&1 &
   maven=$!

@@ -81,7 +81,7 @@ class McpProcessTest {
   }
 
   private McpTransportConfig server(String... moments) {
-    List<String> line = new ArrayList<>(List.of("src/test/resources/mcp/server.py"));
+    List<String> line = new ArrayList<>(List.of("../agents/src/test/resources/mcp/server.py"));
     line.addAll(List.of(moments));
     return new McpTransportConfig.Stdio(
         "python3",
