@@ -10,7 +10,6 @@ import io.signalbox.protocol.agent.SessionEvent;
 import io.signalbox.protocol.agent.SessionWait;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.tool.InternalTools;
-import io.signalbox.testing.TestRounds;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -29,7 +28,7 @@ class SessionWaitsPropertyTest {
   @Test
   void everyChatEndsAndTellsTheTruthAboutItsWaits() {
     Set<String> seen = new HashSet<>();
-    for (int seed = 0; seed < Integer.getInteger("seeds", TestRounds.of(40)); seed++) {
+    for (int seed = 0; seed < Integer.getInteger("seeds", 40); seed++) {
       try {
         seen.addAll(new Chat(seed).play());
       } catch (AssertionError | RuntimeException e) {
