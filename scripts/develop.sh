@@ -10,7 +10,15 @@ run_tests() {
   find_java
   find_maven
   need_node
-  PATH=$build_path SIGNALBOX_MVN=$mvn exec "$home/e2e/run-tests" "$@"
+  export PATH="$build_path" SIGNALBOX_MVN="$mvn"
+  case ${1:-} in
+    --release) check=release_check ;;
+    --compatibility) check=compatibility ;;
+    *) exec "$home/e2e/run-tests" "$@" ;;
+  esac
+  python3 -c 'import sys; sys.exit(sys.version_info < (3, 11))' 2>/dev/null || fail "$1 needs Python." "Install Python 3.11 or newer."
+  shift
+  exec python3 "$home/e2e/release/$check.py" "$@"
 }
 
 package() {

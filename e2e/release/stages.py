@@ -1,0 +1,88 @@
+"""Lists the stages that a release must pass."""
+
+import subprocess
+from collections.abc import Iterator
+from dataclasses import dataclass
+from pathlib import Path
+
+from compatibility import released_sources, select_journeys
+from repository import LAST_RELEASE, Commit
+
+TEST = "./signalbox test"
+ALL_DOCS = ("",)
+JOURNEY_DOCS = ("docs/reference/permissions.md", "docs/operations/alerts.md")
+#: The prefixes of the pages that a stage reads. The other pages are absent while it runs.
+DOCS = {
+    "ci/unit": ALL_DOCS,
+    "ci/smoke": JOURNEY_DOCS,
+    "ci/journeys": JOURNEY_DOCS,
+    "ci/sdk": ("sdk/",),
+    "long/GetStartedJourney": ("docs/get-started/", "docs/guides/"),
+    "long/sdk/test_java_examples": ("docs/guides/own-code.md",),
+    "long/two-nodes": JOURNEY_DOCS,
+    "coverage": ALL_DOCS,
+    "archive": ALL_DOCS,
+}
+CONFORMANCE = ("ConformanceKitTest", "ConformanceKitJourney", "JqSuiteTest")
+#: These are tools that print figures for a user's own files.
+MEASUREMENTS = ("CodingAgentsPolicyTest#measure", "RecordedSessionsTest#*")
+JOURNEYS_PER_STAGE = 8
+SEED_STAGES = 10
+HISTORIES_PER_STAGE = 5000
+
+
+@dataclass(frozen=True)
+class Stage:
+    """A shell command that runs in a built copy of the commit."""
+
+    name: str
+    command: str
+    #: Patterns of the JUnit reports that must exist afterwards. Without any, the exit code alone decides.
+    reports: tuple[str, ...] = ("TEST-*.xml",)
+    #: The variables that name folders of data from outside the repository.
+    data: tuple[str, ...] = ()
+    #: Patterns of the tests that are not this stage's to run.
+    may_skip: tuple[str, ...] = (*MEASUREMENTS, *(f"{it}#*" for it in CONFORMANCE))
+
+    @property
+    def docs(self) -> tuple[str, ...]:
+        return DOCS.get(self.name, ())
+
+
+def plan(commit: Commit) -> Iterator[Stage]:
+    for name in subprocess.check_output([commit.repository / "e2e/run-tests", "--stages"], text=True, timeout=60).split():
+        yield Stage(f"ci/{name}", f"{TEST} --stage {name}")
+    reports = tuple(f"TEST-*.{it}.xml" for it in CONFORMANCE)
+    yield Stage("conformance", f"{TEST} {','.join(CONFORMANCE)}", reports, data=("SIGNALBOX_CTK", "JQ_TESTS"), may_skip=())
+    journeys, _ = select_journeys(released_sources())
+    for number, start in enumerate(range(0, len(journeys), JOURNEYS_PER_STAGE), 1):
+        names = " ".join(journeys[start : start + JOURNEYS_PER_STAGE])
+        yield Stage(f"compatibility/{number}", f"{TEST} --compatibility {names}", reports=())
+    yield from _simulations(commit)
+    yield from _long_tier(commit)
+    yield Stage("coverage", f"{TEST} --coverage", reports=("TEST-*.CoverageJourney.xml",))
+    archive = "rm -rf target/distribution && ./signalbox package && deploy/rehearse target/distribution/signalbox-*.tar.gz"
+    yield Stage("archive", archive, reports=())
+
+
+def _simulations(commit: Commit) -> Iterator[Stage]:
+    for path in map(Path, commit.files):
+        if path.match("bench/planted-faults/*.patch"):
+            yield Stage(f"planted/{path.stem}", f"bench/planted-faults/run {path.stem}", reports=())
+    # New code gets new seeds. The same code gets the same ones, so a second attempt cannot evade a violation.
+    first = int(commit.hash(())[:12], 16)
+    for index in range(SEED_STAGES):
+        yield Stage(f"seeds/{index + 1}", f"bench/simulate {HISTORIES_PER_STAGE} {first + index * HISTORIES_PER_STAGE}", reports=())
+
+
+def _long_tier(commit: Commit) -> Iterator[Stage]:
+    options = f"-Dtests.tags=long -Dsignalbox.upgrade.from={LAST_RELEASE} -Dsignalbox.rollback.from={LAST_RELEASE}"
+    for name in sorted({it.stem for it in commit.containing('@Tag("long")', "*.java")}):
+        yield Stage("rollback" if name == "PartitionsJourney" else f"long/{name}", f"{TEST} --long {name} {options}")
+    for path in commit.containing("pytest.mark.long", "sdk/tests/*.py"):
+        command = f"SIGNALBOX_BACKGROUND_CACHE=off sdk/examine target/client-reports -m long -k {path.name}"
+        yield Stage(f"long/sdk/{path.stem}", command)
+    # Without a network namespace, the tests with Keycloak end before they write a report.
+    yield Stage("long/console", f"{TEST} --long console", reports=("TEST-keycloak.*", "TEST-mcp-sign-in.*"))
+    split = "-Dtests.excludedTags=long -Dtests.nodes=split -Dsignalbox.cluster.max-message-size=16MiB"
+    yield Stage("long/two-nodes", f"{TEST} --long 'io/signalbox/journey/*Journey' {split}")
