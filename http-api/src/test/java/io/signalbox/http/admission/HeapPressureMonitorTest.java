@@ -3,6 +3,8 @@ package io.signalbox.http.admission;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.signalbox.http.admission.AdmissionController.HeapPressureMonitor;
+import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryUsage;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -13,9 +15,13 @@ class HeapPressureMonitorTest {
   /** Content with what is in use now, and with half of {@code MUCH} besides. */
   private static HeapPressureMonitor watch() {
     System.gc();
-    Runtime heap = Runtime.getRuntime();
-    double most = heap.totalMemory() - heap.freeMemory() + MUCH / 2.0;
-    return new HeapPressureMonitor(most / heap.maxMemory());
+    MemoryUsage old =
+        ManagementFactory.getMemoryPoolMXBeans().stream()
+            .filter(it -> it.getName().matches(".*(Old|Tenured).*"))
+            .findFirst()
+            .orElseThrow()
+            .getUsage();
+    return new HeapPressureMonitor((old.getUsed() + MUCH / 2.0) / old.getMax());
   }
 
   @Test
