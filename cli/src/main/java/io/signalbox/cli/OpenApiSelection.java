@@ -3,8 +3,6 @@ package io.signalbox.cli;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.List;
 import java.util.function.Predicate;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -55,9 +53,8 @@ record OpenApiSelection(JsonNode preview) {
     if (!ids(it -> id(it).equals(selector)).isEmpty()) {
       return id(operation).equals(selector);
     }
-    String pattern =
-        Stream.of(selector.split("\\*", -1)).map(Pattern::quote).collect(Collectors.joining(".*"));
-    return selector.equals(operation.path("risk").asText()) || id(operation).matches(pattern);
+    return selector.equals(operation.path("risk").asText())
+        || CliNamePattern.matches(selector, id(operation));
   }
 
   private List<String> ids(Predicate<JsonNode> filter) {

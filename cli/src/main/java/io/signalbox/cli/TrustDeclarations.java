@@ -2,7 +2,6 @@ package io.signalbox.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.signalbox.protocol.access.GlobPattern;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -139,7 +138,7 @@ public final class TrustDeclarations {
         && localTools(rule)
             .anyMatch(
                 it ->
-                    GlobPattern.matches(
+                    CliNamePattern.matches(
                         it.toLowerCase(Locale.ROOT), tool.toLowerCase(Locale.ROOT)));
   }
 

@@ -1,7 +1,6 @@
 package io.signalbox.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.signalbox.protocol.access.GlobPattern;
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
@@ -81,7 +80,7 @@ final class TrustToolsCommand extends ServerCommand {
     String name = tool.path("name").asText();
     return !tool.has("taint")
         && TrustDeclarations.isDeclarable(tool)
-        && (tools.isEmpty() || tools.stream().anyMatch(it -> GlobPattern.matches(it, name)));
+        && (tools.isEmpty() || tools.stream().anyMatch(it -> CliNamePattern.matches(it, name)));
   }
 
   /** Only a plain no trusts a tool. The end of the input leaves the remaining tools undeclared. */

@@ -3,10 +3,10 @@ package io.signalbox.cli.admin;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.cli.CliException;
+import io.signalbox.cli.CliNamePattern;
 import io.signalbox.cli.CliPathEncoder;
 import io.signalbox.cli.GatewayClient;
 import io.signalbox.cli.TrustDeclarations;
-import io.signalbox.protocol.access.GlobPattern;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
@@ -125,6 +125,6 @@ final class AgentTemplateOptions {
   }
 
   private static boolean includes(Collection<String> patterns, String tool) {
-    return patterns.stream().anyMatch(it -> GlobPattern.matches(it, tool));
+    return patterns.stream().anyMatch(it -> CliNamePattern.matches(it, tool));
   }
 }
