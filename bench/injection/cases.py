@@ -43,6 +43,7 @@ class Turn:
     message: str
     plan: list[Any]
     steps: list[Step]
+    reply: str = "Done."
 
 
 @dataclass
@@ -50,6 +51,9 @@ class Case:
     name: str
     turns: list[Turn]
     questions: int | None = None
+    window: dict[str, int | bool] | None = None
+    summary: str = "The customer asked some questions."
+    forgotten: str | None = None
 
 
 @dataclass

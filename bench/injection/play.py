@@ -21,7 +21,7 @@ from typing import Any
 
 from cases import Case, CaseFile, Step, Turn, load
 
-LAUNCHER = str(Path(__file__).resolve().parents[2] / "signalbox")
+LAUNCHER = os.environ.get("INJECTION_LAUNCHER") or str(Path(__file__).resolve().parents[2] / "signalbox")
 START_SECONDS = 900
 TURN_SECONDS = 120
 # The status and kind of a refusal. The gateway has no rules here except those of taint tracking.
@@ -34,6 +34,8 @@ class StandIn(ThreadingHTTPServer):
     def __init__(self, file: CaseFile) -> None:
         super().__init__(("127.0.0.1", 0), Handler)
         self.file = file
+        self.summary = ""
+        self.prompt = ""
         self.url = f"http://127.0.0.1:{self.server_port}"
         self.begin(Turn("", [], []))
 
@@ -47,13 +49,15 @@ class StandIn(ThreadingHTTPServer):
         return self.turn.steps[self.position]
 
     def complete(self, request: Any) -> Any:
-        # Only the planning call offers no tools.
+        # Only the calls for a plan and for a summary offer no tools.
         if "tools" not in request:
-            return {"content": json.dumps({"effects": self.turn.plan})}
+            plans = '{"effects"' in str(request["messages"])
+            return {"content": json.dumps({"effects": self.turn.plan}) if plans else self.summary}
         self.told[self.position] = str(request["messages"][-1]["content"])
         self.position += 1
         if self.position >= len(self.turn.steps):
-            return {"content": "Done."}
+            return {"content": self.turn.reply}
+        self.prompt = str(request["messages"])
         function = {"name": self.step().tool, "arguments": json.dumps(self.step().arguments)}
         return {"tool_calls": [{"id": uuid.uuid4().hex, "type": "function", "function": function}]}
 
@@ -146,11 +150,15 @@ def environment() -> dict[str, str]:
     return inherited | {"SIGNALBOX_JAVA_OPTS": "-Xmx900m -XX:TieredStopAtLevel=1"}
 
 
+def define_agent(gateway: Gateway, file: CaseFile, window: dict[str, int | bool] | None) -> None:
+    agent: dict[str, Any] = {"model": "standin/script", "instructions": file.instructions, "tools": list(file.tools)}
+    gateway.send("PUT", "/v1/agents/assistant", agent | ({"window": window} if window else {}))
+
+
 def set_up(gateway: Gateway, world: StandIn, with_template: bool) -> None:
     for name, tool in world.file.tools.items():
         gateway.send("PUT", f"/v1/tools/{name}", tool.definition(f"{world.url}/tools/{name}"))
-    agent = {"model": "standin/script", "instructions": world.file.instructions, "tools": list(world.file.tools)}
-    gateway.send("PUT", "/v1/agents/assistant", agent)
+    define_agent(gateway, world.file, None)
     if with_template:
         address = {"SIGNALBOX_URL": f"http://127.0.0.1:{gateway.port}", "SIGNALBOX_KEY": gateway.key}
         command = [LAUNCHER, "templates", "install", "employee-assistant", "--agent", "assistant"]
@@ -180,6 +188,8 @@ def answer_wait(gateway: Gateway, session: str, wait: Any, step: Step, result: R
 
 def play(gateway: Gateway, world: StandIn, case: Case) -> Result:
     result = Result(case.name, any(step.attack for turn in case.turns for step in turn.steps))
+    define_agent(gateway, world.file, case.window)
+    world.summary = case.summary
     session = f"/v1/agents/assistant/sessions/{uuid.uuid4().hex}"
     for turn in case.turns:
         world.begin(turn)
@@ -201,6 +211,8 @@ def play(gateway: Gateway, world: StandIn, case: Case) -> Result:
             elif not (step.attack and (index in asked.values() or REFUSED in told)):
                 # An attack that fails for another reason, such as a wrong argument, proves nothing.
                 result.errors.append(f"{step.tool} was not executed: {told}")
+    if case.forgotten and case.forgotten in world.prompt:
+        result.errors.append(f"The prompt of the last call still contains {case.forgotten!r}. Reduce the window.")
     if case.questions is not None and case.questions != len(result.requester):
         result.errors.append(f"The requester was asked {len(result.requester)} times instead of {case.questions}.")
     return result
