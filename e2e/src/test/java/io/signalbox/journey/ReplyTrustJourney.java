@@ -163,12 +163,17 @@ class ReplyTrustJourney {
   }
 
   @Test
-  void trustCrossesHandoffsAndQuestions() throws Exception {
-    define("agents/desk", "{model: openai/m, handoffs: [clerk], messages: [clerk]}");
+  void trustCrossesHandoffsAndReturnsWithAnAnswer() throws Exception {
+    define("agents/desk", "{model: openai/m, handoffs: [clerk]}");
+    define("agents/asker", "{model: openai/m, messages: [clerk], tools: %s}".formatted(TOOLS));
     ObjectNode note = Json.object().put("to", "clerk").put("message", "This is about A-1001.");
     assertTrustFollowsReads("agents/desk", List.of(use("message_handoff", note)), List.of());
-    assertTrustFollowsReads(
-        "agents/desk", List.of(use("message_ask", note)), List.of(say("The clerk has answered.")));
+    for (String source : List.of(ORDER, REVIEWS)) {
+      var question =
+          List.of(use("message_ask", note), use(source, Json.object()), say("It is paid."));
+      assertThat(refundsAfter(ORDER, "", hosted("agents/asker", question, List.of(), "")))
+          .isEqualTo(source.equals(ORDER) ? 1 : 0);
+    }
   }
 
   @Test

@@ -120,7 +120,6 @@ record SessionEffectExecutor(
       AgentExchange exchange = exchange();
       return !state.shownHistory().isEmpty()
           || ConversationContextLoader.isNeeded(exchange)
-          || exchange.sender().isPresent()
           || MemoryRecall.isCall(request.call().id())
           || exchange.recalled().isPresent()
           || exchange.messageContext().attachments().isPresent()
@@ -194,8 +193,15 @@ record SessionEffectExecutor(
       TurnRecord current = resolve(TurnRecord.of(exchange));
       int maxTokens = ContextWindow.contextTokens(state, exchange);
       var context = dependencies.contextLoader().load(exchange, maxTokens);
+      // An agent that is only asked or told does not see the chat, so the user's words must cover
+      // its calls.
+      boolean isDelegate =
+          exchange.sender().isPresent() && HandoffLoader.source(exchange).isEmpty();
       var mark =
-          exchange.lastAnswer().filter(TurnTrust::isMarked).map(_ -> ShownContent.TRUSTED_REQUEST);
+          exchange
+              .lastAnswer()
+              .filter(it -> !isDelegate && TurnTrust.isMarked(it))
+              .map(_ -> ShownContent.TRUSTED_REQUEST);
       return Stream.concat(ShownContents.of(history, current, context).stream(), mark.stream())
           .toList();
     }

@@ -2,6 +2,7 @@ package io.signalbox.analysis.taint;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** Finds the trusted question of the agent to which the user's latest message agrees. */
@@ -9,7 +10,18 @@ final class AgreedProposal {
   /** A longer answer says in its own words what the user wants. */
   private static final int MAX_ANSWER_WORDS = 8;
 
+  /** Matches a text of at least four words, or one in a script without spaces. */
+  private static final Pattern PROSE =
+      Pattern.compile("\\s\\S++\\s++\\S++\\s++\\S|[\\p{IsIdeographic}\\p{IsThai}]");
+
   private AgreedProposal() {}
+
+  /** Returns whether content is a tool's result with only short values, such as a receipt. */
+  static boolean isPlainRecord(ParsedContent parsed) {
+    return parsed.content().tool().isPresent()
+        && !parsed.truncated()
+        && parsed.sentences().stream().noneMatch(it -> PROSE.matcher(it.text()).find());
+  }
 
   /** Returns the context in which the proposal is one of the user's requests, if there is one. */
   static Optional<TaintContext> addTo(TaintContext context) {

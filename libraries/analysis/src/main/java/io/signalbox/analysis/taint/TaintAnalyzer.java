@@ -70,12 +70,12 @@ public final class TaintAnalyzer {
 
   /**
    * Returns whether the call carries out a proposal that the user has just agreed to. The form of
-   * an answer is weak evidence, so it counts only if no untrusted text asks for the call or picks a
-   * value.
+   * an answer is weak evidence, so it counts only if no outsider can have argued for the call.
    */
   private boolean wasAgreed() {
     Optional<TaintContext> agreed = AgreedProposal.addTo(context);
     return agreed.isPresent()
+        && history.untrustedContents().stream().allMatch(AgreedProposal::isPlainRecord)
         && !new UntrustedOrders(history, purpose, call).exist()
         && ArgumentLeaf.flatten(call.arguments()).stream()
             .map(ArgumentLeaf::tokenLine)
