@@ -110,7 +110,9 @@ final class PreparedTranscript {
       // The rule of two does not see pasted text, so the replies stand for it.
       context = new PreparedContext(builder.build(false).withCache(cache));
     }
-    tools.likely().limit(MAX_EXPECTED_TOOLS).forEach(context::expect);
+    if (!isClean) {
+      tools.likely().limit(MAX_EXPECTED_TOOLS).forEach(context::expect);
+    }
     return new PreparedTranscript(
         tools,
         context,
