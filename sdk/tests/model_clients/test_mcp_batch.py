@@ -47,11 +47,13 @@ def test_all_refunds_of_one_reply_reach_the_approver(
     with network.suspended():
         coding_agents.install()
     caller = gateway.new_caller("model:anthropic/*:call", "mcp:*", "tool:refund:call")
-    server = {"type": "http", "url": f"{gateway.url}/mcp", "headers": {"Authorization": f"Bearer {caller.key}"}}
+    server = {"type": "http", "url": f"{gateway.url}/mcp", "headers": {"Authorization": f"Bearer {caller.key}"}, "alwaysLoad": True}
     plain = coding_agents.claude_code(gateway.url, caller.key, None, f"Refund the orders {' '.join(ORDERS)} with {TOOL}.")
     options = ["--mcp-config", json.dumps({"mcpServers": {"shop": server}}), "--allowedTools", TOOL]
 
-    output = replace(plain, command=plain.command + options).run(tmp_path, tmp_path)
+    # With its tool search, Claude Code would not offer the tool in the first request.
+    environment = {**plain.environment, "ENABLE_TOOL_SEARCH": "false"}
+    output = replace(plain, command=plain.command + options, environment=environment).run(tmp_path, tmp_path)
 
     approvals = [gateway.ask("GET", f"/v1/approvals/{it}") for it in re.findall(r"waiting for approval (\S+-\d+)", output)]
     assert [it["arguments"]["order"] for it in approvals] == ORDERS, output

@@ -292,6 +292,19 @@ class ActionsJourney extends ActionsFixture {
   }
 
   @Test
+  void anMcpClientsDifferentMessagesToAnAgentAllReachTheApprover() throws Exception {
+    putTool(tool, "approvers: ['role:admin']");
+    admin.put("/v1/agents/" + tool, "{model: openai/m, tools: [%s]}".formatted(tool)).expect(201);
+    McpClient client = McpClient.open(admin);
+    for (String order : List.of("K-1", "K-2", "K-3")) {
+      MODEL.answers(_ -> StubOpenAiModel.calls(tool, "{order: " + order + "}"));
+      assertThat(client.call("agent." + tool, "message: Pay " + order).toString())
+          .contains("Not done yet");
+    }
+    awaitActions("awaitingDecision", 3);
+  }
+
+  @Test
   void aPlainCallIsListedForItsOwnerUntilItIsErased() throws Exception {
     putTool(tool, "");
     call(tool, "{}").expect(200);

@@ -25,7 +25,7 @@ class MigrationLocksTest {
         .matcher(sql)
         .results()
         .map(it -> it.group(1))
-        .filter(table -> !sql.contains("create table " + table + " "))
+        .filter(table -> !sql.matches("(?s).*create (unlogged )?table " + table + " .*"))
         .toList();
   }
 
