@@ -9,6 +9,7 @@ import io.signalbox.bench.kit.ScratchDirectory;
 import io.signalbox.protocol.Json;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -49,7 +50,9 @@ public final class ConversationsBenchmark implements Benchmark {
             ? GatewayProcess.classPath(CommitBuilds.resolve(build.get(), scratch).toString())
             : GatewayProcess.CURRENT_CLASS_PATH;
     ProgressLog.print("Starting a gateway.");
-    return GatewayProcess.startEmbedded(
-        classPath, scratch.resolve("data"), isShort ? QUICK_COMPILER : List.of());
-  }
+List<String> flags = new ArrayList<>(isShort ? QUICK_COMPILER : List.of());
+// No time is measured, so a cold gateway on a busy machine must not count as a fault.
+flags.add("-Dsignalbox.http.ask-timeout=20s");
+return GatewayProcess.startEmbedded(classPath, scratch.resolve("data"), flags);
+}
 }

@@ -1,6 +1,7 @@
 package io.signalbox.bench.conversations;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.TextNode;
 import io.signalbox.bench.conversations.ConversationOutcome.Question;
 import java.io.IOException;
 import java.util.HashSet;
@@ -30,11 +31,18 @@ final class HostedChatClient implements ConversationPlayback.Agent {
     long deadline = System.nanoTime() + PlaybackClient.TIMEOUT.toNanos();
     while (true) {
       // The same messageId returns the state of the same turn.
-      JsonNode response = client.send("POST", session + "/messages", body);
+      JsonNode response;
+try {
+response = client.send("POST", session + "/messages", body);
+} catch (PlaybackClient.UnavailableException e) {
+response = TextNode.valueOf(e.toString());
+}
       if (response.has("reply")) {
         return response.at("/reply/message").asText();
       }
       if (System.nanoTime() - deadline > 0) {
+// Otherwise the turn could take the replies of this agent's next conversation.
+client.send("POST", session + "/interrupt");
         throw new IOException("The turn did not end in time: " + response);
       }
       if (response.path("waitingFor").findValuesAsText("kind").contains("confirmation")) {
