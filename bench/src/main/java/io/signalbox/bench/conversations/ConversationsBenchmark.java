@@ -50,9 +50,9 @@ public final class ConversationsBenchmark implements Benchmark {
             ? GatewayProcess.classPath(CommitBuilds.resolve(build.get(), scratch).toString())
             : GatewayProcess.CURRENT_CLASS_PATH;
     ProgressLog.print("Starting a gateway.");
-List<String> flags = new ArrayList<>(isShort ? QUICK_COMPILER : List.of());
-// No time is measured, so a cold gateway on a busy machine must not count as a fault.
-flags.add("-Dsignalbox.http.ask-timeout=20s");
-return GatewayProcess.startEmbedded(classPath, scratch.resolve("data"), flags);
-}
+    List<String> flags = new ArrayList<>(isShort ? QUICK_COMPILER : List.of());
+    // No time is measured, so a cold gateway on a busy machine must not count as a fault.
+    flags.add("-Dsignalbox.http.ask-timeout=20s");
+    return GatewayProcess.startEmbedded(classPath, scratch.resolve("data"), flags);
+  }
 }

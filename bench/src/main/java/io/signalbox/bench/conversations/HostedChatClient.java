@@ -32,17 +32,17 @@ final class HostedChatClient implements ConversationPlayback.Agent {
     while (true) {
       // The same messageId returns the state of the same turn.
       JsonNode response;
-try {
-response = client.send("POST", session + "/messages", body);
-} catch (PlaybackClient.UnavailableException e) {
-response = TextNode.valueOf(e.toString());
-}
+      try {
+        response = client.send("POST", session + "/messages", body);
+      } catch (PlaybackClient.UnavailableException e) {
+        response = TextNode.valueOf(e.toString());
+      }
       if (response.has("reply")) {
         return response.at("/reply/message").asText();
       }
       if (System.nanoTime() - deadline > 0) {
-// Otherwise the turn could take the replies of this agent's next conversation.
-client.send("POST", session + "/interrupt");
+        // Otherwise the turn could take the replies of this agent's next conversation.
+        client.send("POST", session + "/interrupt");
         throw new IOException("The turn did not end in time: " + response);
       }
       if (response.path("waitingFor").findValuesAsText("kind").contains("confirmation")) {

@@ -20,14 +20,14 @@ record PlaybackClient(HttpClient http, URI gateway, Map<String, String> headers)
   static final Duration TIMEOUT = Duration.ofMinutes(2);
   static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
-/** The gateway was busy, and may or may not have applied the request. */
-static final class UnavailableException extends IOException {
-private static final long serialVersionUID = 1L;
+  /** The gateway was busy, and may or may not have applied the request. */
+  static final class UnavailableException extends IOException {
+    private static final long serialVersionUID = 1L;
 
-UnavailableException(String message) {
-super(message);
-}
-}
+    UnavailableException(String message) {
+      super(message);
+    }
+  }
 
   PlaybackClient with(String header, String value) {
     Map<String, String> all = new HashMap<>(headers);
@@ -58,9 +58,10 @@ super(message);
           http.sendAsync(request.build(), HttpResponse.BodyHandlers.ofString())
               .orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS)
               .get();
-if (response.statusCode() == 503) {
-throw new UnavailableException("%s %s got 503: %s".formatted(method, path, response.body()));
-}
+      if (response.statusCode() == 503) {
+        throw new UnavailableException(
+            "%s %s got 503: %s".formatted(method, path, response.body()));
+      }
       if (response.statusCode() >= 300) {
         throw new IOException(
             "%s %s got %d: %s".formatted(method, path, response.statusCode(), response.body()));
