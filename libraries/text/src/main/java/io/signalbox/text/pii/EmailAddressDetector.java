@@ -7,15 +7,21 @@ import java.util.regex.Pattern;
 
 /** Detects email addresses, both plain and obfuscated with words such as "[at]". */
 final class EmailAddressDetector implements PiiDetector {
-  private static final String LOCAL = "[\\p{L}\\p{N}][\\p{L}\\p{N}.!#$%&'*+/=?^_`{|}~-]{0,63}";
+  private static final String LOCAL =
+      "[\\p{L}\\p{N}](?:(?!\\.\\.)[\\p{L}\\p{N}.!#$%&'*+/=?^_`{|}~-]){0,63}";
+
+  /** Punctuation may precede an address, unless it joins the address to a word or a path. */
+  private static final String START = "(?<![\\p{L}\\p{N}/][.+_-]{0,2})";
+
   private static final String LABEL = "[\\p{L}\\p{N}](?:[\\p{L}\\p{N}-]{0,61}[\\p{L}\\p{N}])?";
   private static final Pattern PLAIN =
       Pattern.compile(
-          "(?<![\\p{L}\\p{N}.+_/-])(?:mailto:)?("
+          START
+              + "(?:mailto:)?("
               + LOCAL
               + "@(?:"
               + LABEL
-              + "\\.){1,8}(?:\\p{L}{2,24}|xn--[a-z0-9-]{2,50}))(?![\\p{L}\\p{N}_-]|@)");
+              + "\\.){1,8}(?:\\p{L}{2,24}|xn--[a-z0-9-]{2,50}))(?![_-]{0,2}[\\p{L}\\p{N}@])");
   private static final Pattern OBFUSCATED =
       Pattern.compile(
           "(?<![\\p{L}\\p{N}.])[\\p{L}\\p{N}._+-]{1,64} ?[\\[({<] ?(?:at|@) ?[\\])}>]"
@@ -33,14 +39,7 @@ final class EmailAddressDetector implements PiiDetector {
     if (text.indexOf('@') >= 0) {
       Matcher plain = PLAIN.matcher(text);
       while (plain.find()) {
-        boolean remote =
-            plain.end() < text.length() - 1
-                && text.charAt(plain.end()) == ':'
-                && text.charAt(plain.end() + 1) != ' '
-                && NOT_AN_EMAIL.matcher(plain.group(1)).matches();
-        if (!remote
-            && !NOT_AN_EMAIL.matcher(plain.group(1)).matches()
-            && !plain.group(1).contains("..")) {
+        if (!NOT_AN_EMAIL.matcher(plain.group(1)).matches()) {
           hits.add(new DetectorMatch("email", "email", plain.start(1), plain.end(1), 1));
         }
       }
