@@ -190,7 +190,6 @@ function ApprovalDetails({ id }: { id: string }) {
         {edited.length > 0 && faulty.length === 0 && <p className={css.changed}>You have edited the arguments. {votes(approval).length > 0 && `${joinWords(votes(approval).map(({ by }) => name(by)))} must approve again, because the earlier approval covered the old arguments.`}</p>}
       </section>}
       <PlanDifferences approval={seen} />
-      <HoldAdvice approval={seen} />
       {moved.length > 0 && open && (
         <section className={css.moved} role="alert">
           <h3><Warning size={16} aria-hidden />The arguments changed while you were reviewing them</h3>
@@ -199,6 +198,7 @@ function ApprovalDetails({ id }: { id: string }) {
         </section>
       )}
       <SteeringPassages findings={steeredFindings(seen)} />
+      <HoldAdvice approval={seen} />
       {details && <section aria-label="Details"><Fields value={details} links={!approval.tool} /></section>}
       {seen.schema && <ApprovalForm key={seen.argumentsHash} ref={form} schema={seen.schema} values={open ? values : (approval.arguments as Arguments)} onChange={open && !voted ? setData : undefined} />}
 

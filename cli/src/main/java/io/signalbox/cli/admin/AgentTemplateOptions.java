@@ -5,12 +5,15 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.cli.CliException;
 import io.signalbox.cli.CliNamePattern;
 import io.signalbox.cli.CliPathEncoder;
+import io.signalbox.cli.DisplayFormat;
 import io.signalbox.cli.GatewayClient;
+import io.signalbox.cli.TerminalWriter;
 import io.signalbox.cli.TrustDeclarations;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import picocli.CommandLine.Option;
@@ -20,6 +23,9 @@ import picocli.CommandLine.Option;
  * hosted agents, or to the callers and tools of an external one.
  */
 final class AgentTemplateOptions {
+  /** What the gateway stores under {@code tools} in a rule that has only local tools. */
+  private static final String NO_TOOL = ":none";
+
   @Option(
       names = "--team",
       split = ",",
@@ -99,6 +105,65 @@ final class AgentTemplateOptions {
     return new Resources(guardrail, rule, declare(gatewayTools, client));
   }
 
+  /** Refuses to replace the stored guardrail and taint rule with ones that cover less. */
+  static void requireCoverage(Resources next, Optional<JsonNode> guardrail, Optional<JsonNode> rule)
+      throws CliException {
+    Set<String> lost = new LinkedHashSet<>();
+    for (String field : List.of("agents", "tools", "localTools")) {
+      rule.ifPresent(it -> lost.addAll(omitted(it.path(field), next.taintRule().path(field))));
+    }
+    lost.remove(NO_TOOL);
+    // A request must match all of a guardrail's lists, and an empty list matches every request.
+    for (String field : List.of("agents", "teams", "principals")) {
+      JsonNode after = next.guardrail().path(field);
+      if (guardrail.isPresent() && !after.isEmpty()) {
+        JsonNode before = guardrail.get().path(field);
+        lost.addAll(before.isEmpty() ? List.of("other " + field) : omitted(before, after));
+      }
+    }
+    if (!lost.isEmpty()) {
+      throw CliException.local(
+          "Replacing the installation would end its protection of " + String.join(", ", lost) + ".",
+          "Repeat the earlier agents, callers and tools, or install separately with --name. To protect less, first delete the guardrail and the taint rule.");
+    }
+  }
+
+  private static List<String> omitted(JsonNode before, JsonNode after) {
+    List<String> patterns = DisplayFormat.texts(after);
+    return DisplayFormat.texts(before).stream().filter(it -> !includes(patterns, it)).toList();
+  }
+
+  /** An unknown caller is no error, because its team or key may be created later. */
+  void warnOfUnknownCallers(GatewayClient client) {
+    try {
+      for (String team : teams) {
+        if (!isListed(client, "/v1/teams", "name", team)) {
+          warnOfUnknown("team", team);
+        }
+      }
+      for (String principal : principals) {
+        if (!isListed(client, "/v1/keys", "principal", principal)
+            && !isListed(client, "/v1/people", "id", principal)) {
+          warnOfUnknown("principal", principal);
+        }
+      }
+    } catch (CliException e) {
+      TerminalWriter.warn("The teams and principals could not be checked. " + e.summary());
+    }
+  }
+
+  private static boolean isListed(GatewayClient client, String path, String field, String pattern)
+      throws CliException {
+    return client.getAll(path).stream()
+        .anyMatch(it -> CliNamePattern.matches(pattern, it.path(field).asText()));
+  }
+
+  private static void warnOfUnknown(String kind, String name) {
+    TerminalWriter.warn(
+        "The gateway knows no %s '%s'. If the name is misspelt, the agent's personal data is not replaced."
+            .formatted(kind, name));
+  }
+
   private TrustDeclarations declare(Set<String> gatewayTools, GatewayClient client)
       throws CliException {
     var declarations = new TrustDeclarations(client);
@@ -106,9 +171,14 @@ final class AgentTemplateOptions {
       if (includes(gatewayTools, tool)) {
         declarations.add(tool, true);
       } else if (!includes(localTools, tool)) {
+        List<String> all = Stream.concat(gatewayTools.stream(), localTools.stream()).toList();
         throw CliException.local(
             "'" + tool + "' in --trusted is not one of the agent's tools.",
-            "Name each tool in full, without *.");
+            all.isEmpty()
+                ? "The agent has no tools."
+                : "The agent has "
+                    + String.join(", ", all)
+                    + ". Name each tool in full, without *.");
       }
     }
     declarations.addLocal(trusted.stream().filter(it -> includes(localTools, it)).toList(), true);

@@ -123,6 +123,11 @@ public final class PolicyTemplatesCommand extends ServerCommand {
       approvers.forEach(resources.taintRule().putArray("approvers")::add);
       String rulePath = requireFreePath(client, "taint rule", "/v1/taint-rules");
       String guardrailPath = requireFreePath(client, "guardrail", "/v1/guardrails");
+      if (force) {
+        AgentTemplateOptions.requireCoverage(
+            resources, client.getUnless(404, guardrailPath), client.getUnless(404, rulePath));
+      }
+      agentOptions.warnOfUnknownCallers(client);
       ObjectNode stored = CliJson.object();
       stored.set("taintRule", client.put(rulePath, resources.taintRule()));
       stored.set("guardrail", client.put(guardrailPath, resources.guardrail()));
