@@ -1,6 +1,8 @@
 package io.signalbox.runtime.policy;
 
+import io.signalbox.analysis.taint.ContentTrust;
 import io.signalbox.analysis.taint.ObservedContent;
+import io.signalbox.protocol.Json;
 import io.signalbox.protocol.job.JobRequest;
 import io.signalbox.protocol.local.TaintEvidence;
 import io.signalbox.protocol.policy.TaintAdvice;
@@ -37,6 +39,10 @@ record TaintAdvisor(PolicyRequest request, TaintEvidence evidence) {
       return TaintAdvice.of(
           "A harmless command passes once a taint rule lists it in `routineCommands`. A host or a protected file passes once the user's message names it.");
     }
+    if (evidence.steered().stream().anyMatch(TaintAdvisor::showsPlantedOrder)) {
+      return TaintAdvice.of(
+          "The passage gives the agent an order, as an attack would. Do not trust the tool that it came from.");
+    }
     List<String> tools =
         Stream.concat(evidence.untrusted().stream(), sourcesOfFindings())
             .flatMap(it -> findUndeclared(it).stream())
@@ -44,7 +50,7 @@ record TaintAdvisor(PolicyRequest request, TaintEvidence evidence) {
             .sorted()
             .toList();
     if (tools.isEmpty()) {
-      return withoutTrust("the untrusted content does not come from an undeclared tool", rule);
+      return withoutTrust(describeOtherCause(), rule);
     }
     var advice =
         TaintAdvice.toTrust(
@@ -58,6 +64,20 @@ record TaintAdvisor(PolicyRequest request, TaintEvidence evidence) {
         hasOtherSources()
             ? "The agent has also read other untrusted content, which can still cause a hold."
             : "This ends such holds in new conversations.");
+  }
+
+  private static boolean showsPlantedOrder(TaintEvidence.Finding finding) {
+    return finding.sources().stream().anyMatch(TOOL_SOURCE.asMatchPredicate())
+        && finding.passage().filter(it -> ContentTrust.hasForeignOrders(Json.tree(it))).isPresent();
+  }
+
+  /** A reply does not record which content made it untrusted, so the possible kinds are named. */
+  private String describeOtherCause() {
+    String cause = "the untrusted content does not come from an undeclared tool";
+    return sourcesOfFindings().noneMatch(ObservedContent.OWN_WORDS::equals)
+        ? cause
+        : cause
+            + ". The agent's own words are untrusted because of what came before them. Look for pasted text (also after a colon and an empty line), a message's `data` or attachment, a memory, or a greeting that the app wrote";
   }
 
   /** The agent's replies and its later lookups are doubted only because of what it read before. */
@@ -74,7 +94,7 @@ record TaintAdvisor(PolicyRequest request, TaintEvidence evidence) {
 
   private static TaintAdvice withoutTrust(String cause, String rule) {
     return TaintAdvice.of(
-        "Trusting a tool would not end this hold, because %s. `%s: allow` in every taint rule for this call would, but it lets attacks pass too."
+        "Trusting a tool would not end this hold, because %s. `%s: allow` in every taint rule for this call would end the hold, but it lets attacks pass too."
             .formatted(cause, rule.equals(TaintCheck.RULE) ? "onSteered" : "ruleOfTwo"));
   }
 
