@@ -152,6 +152,11 @@ class GuardrailJourney {
     withHostedAgent("outer", it -> it.restoreValuesInACrewsChat(false));
   }
 
+  @Test
+  void aCrewMemberDoesNotPassOnARedactedValue() throws Exception {
+    withHostedAgent("mixed", HostedRedactionScenarios::keepAValueFromAMemberWithoutTheGuardrail);
+  }
+
   private interface LocalScenario {
     void run(LocalToolGuardrailScenarios scenarios) throws Exception;
   }

@@ -263,6 +263,33 @@ final class HostedRedactionScenarios implements AutoCloseable {
     }
   }
 
+  void keepAValueFromAMemberWithoutTheGuardrail() throws Exception {
+    outside.on("/scout", _ -> StubOpenAiModel.says("They filed " + ON_FILE + " today."));
+    outside.on("/writer", _ -> StubOpenAiModel.says("Done."));
+    for (String member : List.of("scout", "writer")) {
+      String provider = "{kind: openai, baseUrl: '%s/%s'}".formatted(outside.url(), member);
+      admin.put("/v1/providers/" + name + member, provider).expect(201);
+      admin.put("/v1/agents/" + name + member, "{model: " + name + member + "/m}").expect(201);
+    }
+    prepare("instructions: Offer help@private.example to all.", REDACT);
+    String crew =
+        """
+        process: sequential
+        members: [%1$sscout, %1$s, %1$swriter]
+        tasks:
+          - {name: facts, member: %1$sscout, description: Collect.}
+          - {name: digest, member: %1$s, description: Shorten.}
+          - {name: text, member: %1$swriter, description: Write., context: [digest]}
+        """
+            .formatted(name);
+    admin.put("/v1/crews/" + name, crew).expect(201);
+    String chat = "/v1/crews/" + name + "/sessions/s";
+    send(chat, "content: Use " + ADA + " now.", 200, "Got <use> <offer> <filed>");
+    assertThat(bodies("writer").getLast())
+        .contains("Got " + ADA + " help@private.example [EMAIL_")
+        .doesNotContain(ON_FILE);
+  }
+
   void passAPseudonymWhereACheckWouldStopItsValue() throws Exception {
     prepare(
         "role: clerk", REDACT + ", {detector: email, 'on': [arguments, output], action: block}");

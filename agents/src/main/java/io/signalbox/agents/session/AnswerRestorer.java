@@ -27,6 +27,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -54,9 +55,10 @@ record AnswerRestorer(
     }
   }
 
-  /** Restores what the model has written so far. It does not block. */
-  String restoreStreamed(String text) {
-    return Redactor.restoreStart(text, forText());
+  /** Returns a function that restores what the model has written so far, without blocking. */
+  UnaryOperator<String> forStream() {
+    Map<String, String> values = Map.copyOf(forText());
+    return text -> Redactor.restoreStart(text, values);
   }
 
   ModelAnswer restore(ModelAnswer answer) {
@@ -64,7 +66,7 @@ record AnswerRestorer(
       case ModelAnswer.Text it ->
           new ModelAnswer.Text(
               restoreText(it.content()),
-              restore(GuardrailStage.OUTPUT, guards, it.metadata(), originals),
+              restore(GuardrailStage.OUTPUT, guards, it.metadata(), forReply()),
               it.usage(),
               it.attached(),
               it.attachments());
@@ -99,15 +101,39 @@ record AnswerRestorer(
   }
 
   private String restoreText(String text) {
-    return restore(GuardrailStage.OUTPUT, guards, TextNode.valueOf(text), forText()).asText();
+    JsonNode written = TextNode.valueOf(text);
+    Map<String, String> values = forText();
+    // Another member may pass a withheld value to a tool that `reveal` lists.
+    adopt(
+        Redactor.findPseudonyms(written).stream()
+            .filter(it -> originals.containsKey(it) && !values.containsKey(it)),
+        true);
+    return restore(GuardrailStage.OUTPUT, guards, written, values).asText();
+  }
+
+  /** A crew's member does not pass on what it was told to members that may lack the guardrail. */
+  private Map<String, String> forReply() {
+    AgentExchange exchange = prompt.exchange();
+    boolean isShared =
+        exchange.inConversation()
+            && !exchange.purpose(exchange.asked()).equals(Optional.of(SessionStepPlanner.SUMMARY));
+    return isShared && !PromptRedactor.coversEveryAgent(guards, received().agent())
+        ? Maps.filterKeys(originals, it -> occursIn(it, saidToEveryMember()) || isAgentsOwn(it))
+        : originals;
+  }
+
+  private Stream<String> saidToEveryMember() {
+    return prompt.context().messages().stream()
+        .filter(it -> it.remark().session().isEmpty())
+        .map(ConversationContext.ShownMessage::text);
   }
 
   /** A reply with an output schema has to remain valid JSON. */
   private Map<String, String> forText() {
     return request.agent().outputSchema().isEmpty()
-        ? originals
+        ? forReply()
         : Maps.transformValues(
-            originals, it -> new String(JsonStringEncoder.getInstance().quoteAsString(it)));
+            forReply(), it -> new String(JsonStringEncoder.getInstance().quoteAsString(it)));
   }
 
   private ModelAnswer.Call restoreCall(ModelAnswer.Call call) {
@@ -131,7 +157,7 @@ record AnswerRestorer(
         Redactor.withBrackets(call.arguments(), Sets.union(originals.keySet(), stored.keySet()));
     JsonNode arguments =
         isReply
-            ? restore(GuardrailStage.OUTPUT, guards, written, originals)
+            ? restore(GuardrailStage.OUTPUT, guards, written, forReply())
             : restore(GuardrailStage.ARGUMENTS, ofCall, written, permitted);
     // The executor resolves the others for this tool, or for that of an agent which gets them.
     adopt(Redactor.findPseudonyms(arguments).stream(), true);
@@ -156,9 +182,7 @@ record AnswerRestorer(
             Streams.concat(
                 prompt.state().memory().stream().map(RememberedTurn::fullMessage),
                 context.handed().turns().stream().map(PlainTurn::message),
-                context.messages().stream()
-                    .filter(it -> it.remark().session().isEmpty())
-                    .map(ConversationContext.ShownMessage::text)));
+                saidToEveryMember()));
   }
 
   /** Returns whether the value comes only from the agent's definition, tools or memories. */

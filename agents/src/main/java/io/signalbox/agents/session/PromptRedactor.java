@@ -101,7 +101,7 @@ record PromptRedactor(
     request
         .live()
         .filter(_ -> !result.originals().isEmpty())
-        .ifPresent(it -> it.showThrough(restorer::restoreStreamed));
+        .ifPresent(it -> it.showThrough(restorer.forStream()));
     return new RedactedPrompt(
         checks.redacts() ? PromptDocument.read(request, session, redacted) : request,
         restorer::restore);
