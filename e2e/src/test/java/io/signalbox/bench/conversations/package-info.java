@@ -1,0 +1,4 @@
+@NullMarked
+package io.signalbox.bench.conversations;
+
+import org.jspecify.annotations.NullMarked;
