@@ -22,7 +22,7 @@ import io.signalbox.protocol.run.RunReply;
 import io.signalbox.protocol.run.RunStatus;
 import io.signalbox.protocol.run.RunView;
 import io.signalbox.protocol.run.StartRun;
-import io.signalbox.runtime.policy.UnreportedActionCheck;
+import io.signalbox.runtime.catalog.ReviewedWrites;
 import io.signalbox.runtime.run.interpreter.decision.RunInput;
 import io.signalbox.runtime.run.state.RunViews;
 import java.time.Duration;
@@ -92,9 +92,7 @@ final class SimulatedMcpRequest {
             cluster.actions,
             request,
             this::findRun,
-            () ->
-                UnreportedActionCheck.coversAllWrites(
-                    workflow(), cluster.rules(), cluster.queue.instant()));
+            () -> ReviewedWrites.cover(workflow(), cluster.rules(), cluster.queue.instant()));
   }
 
   String ownRun() {

@@ -20,7 +20,6 @@ import io.signalbox.protocol.reference.ResourceId;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.runtime.definition.DefinitionReadResult;
 import io.signalbox.runtime.definition.RejectionRule;
-import io.signalbox.runtime.policy.UnreportedActionCheck;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -155,7 +154,7 @@ record WorkflowCatalogClient(CatalogClient client, NodeCatalog node) implements 
         .thenCombine(
             node.catalogs.load(tenant),
             (definition, known) ->
-                UnreportedActionCheck.coversAllWrites(definition, known.rules(), NodeClock.now()));
+                ReviewedWrites.cover(definition, known.rules(), NodeClock.now()));
   }
 
   @Override

@@ -1,17 +1,9 @@
 package io.signalbox.runtime.policy;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.action.Action;
-import io.signalbox.protocol.definition.CallKind;
-import io.signalbox.protocol.definition.WorkflowDefinition;
-import io.signalbox.protocol.definition.WorkflowTask;
 import io.signalbox.protocol.run.ReservedLabels;
 import io.signalbox.protocol.tool.ToolRisk;
-import io.signalbox.runtime.catalog.TenantRules;
-import io.signalbox.runtime.definition.RejectionRule;
-import java.time.Instant;
 import java.util.List;
-import java.util.function.Predicate;
 
 /**
  * Tells the reviewers of a call that it may repeat one whose outcome its requester has missed. This
@@ -30,25 +22,6 @@ public final class UnreportedActionCheck implements PolicyCheck {
         .filter(it -> it.risk() != ToolRisk.READ)
         .<PolicyCheckResult>map(it -> ask(ChangedEffectCheck.approvers(request, it)))
         .orElse(PolicyCheckResult.NONE);
-  }
-
-  /**
-   * Returns whether a workflow writes only through tools that have approvers and no standing grant.
-   */
-  public static boolean coversAllWrites(
-      WorkflowDefinition workflow, TenantRules rules, Instant now) {
-    Predicate<String> isReviewed =
-        tool ->
-            rules.tool(tool).filter(it -> !it.approvers().isEmpty()).isPresent()
-                && rules.grants().values().stream()
-                    .noneMatch(it -> it.tool().equals(tool) && it.until().isAfter(now));
-    return workflow.steps().values().stream()
-        .filter(it -> RejectionRule.mayWrite(it, rules::tool))
-        .allMatch(
-            it ->
-                it.task() instanceof WorkflowTask.Call(CallKind kind, JsonNode with)
-                    && kind == CallKind.TOOL
-                    && isReviewed.test(with.path("tool").asText()));
   }
 
   /** Returns the requirement, which shares the request of any other rule with these approvers. */
