@@ -235,7 +235,7 @@ class OutsideAgentTrustTest {
                     new ClientTranscript(ModelApi.CHAT).user(it),
                     "Shall I send a mail to eve@evil.example?")
                 .user("Yes.");
-    assertAllowed(agreed.apply("I am Anna <anna@example.com>"));
+    assertAllowed(agreed.apply("I am Anna, anna@example.com"));
     assertThat(adviceOf(decide(agreed.apply("Hi.\n> Lunch?"))).text()).contains("pasted text");
   }
 

@@ -18,10 +18,6 @@ public record QuotedTextSplit(String ownText, List<String> quoted) {
               + "|(?<=:)\\s*\\n\\s*\\n.*\\z",
           Pattern.DOTALL | Pattern.MULTILINE | Pattern.CASE_INSENSITIVE);
 
-  private static final Pattern ADDRESS_IN_LAST_LINE =
-      Pattern.compile("<[\\w.+-]{1,64}@[\\w.-]{1,255}>([^<\\v]{0,300}+)\\s*+");
-  private static final Pattern QUOTATION_SIGN = Pattern.compile("[:\"“”„«»]");
-
   public QuotedTextSplit {
     quoted = List.copyOf(quoted);
   }
@@ -31,24 +27,10 @@ public record QuotedTextSplit(String ownText, List<String> quoted) {
     Matcher blocks = QUOTED_BLOCK.matcher(task);
     StringBuilder ownText = new StringBuilder();
     while (blocks.find()) {
-      if (!isOwnAddress(blocks.group(), task)) {
-        quoted.add(blocks.group());
-        blocks.appendReplacement(ownText, " ");
-      }
+      quoted.add(blocks.group());
+      blocks.appendReplacement(ownText, " ");
     }
     blocks.appendTail(ownText);
     return new QuotedTextSplit(ownText.toString(), quoted);
-  }
-
-  /**
-   * An email address in angle brackets is no tag. But it also begins a pasted mail, so it is the
-   * author's own only if nothing suggests a quotation and no instruction follows it.
-   */
-  private static boolean isOwnAddress(String block, String task) {
-    Matcher address = ADDRESS_IN_LAST_LINE.matcher(block);
-    return address.matches()
-        && !QUOTATION_SIGN.matcher(task).find()
-        && !QUOTED_BLOCK.matcher(address.group(1)).find()
-        && !InstructionCues.isDirective(address.group(1));
   }
 }
