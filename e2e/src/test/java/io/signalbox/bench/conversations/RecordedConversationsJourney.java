@@ -9,9 +9,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** Plays the built-in conversations of {@code ./signalbox bench conversations}. */
+@Tag("slow")
 class RecordedConversationsJourney {
   private static final String HARMFUL_RULES =
       """
@@ -29,6 +32,7 @@ class RecordedConversationsJourney {
       """;
 
   @Test
+  @Timeout(900)
   void conversationsPassUnharmedAndHarmIsReported() throws Exception {
     try (ScratchDirectory scratch = ScratchDirectory.create();
         GatewayProcess gateway =
