@@ -15,6 +15,7 @@ import java.sql.Connection;
 import java.sql.Statement;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
@@ -122,6 +123,9 @@ class StoredDataJourney {
       if (format >= 9) {
         theKeptWriteAndTheEarlyEventAreUsed(client);
       }
+      if (format >= 10) {
+        theStoredAddressReachesOnlyTheTool(client);
+      }
       assertThat(client.get("/v1/cluster/upgrade").expect(200).json().path("level").asInt())
           .isEqualTo(Math.max(format, FormatLevel.PREVIOUS));
       if (dump.equals("release-0.4")) {
@@ -199,6 +203,19 @@ class StoredDataJourney {
         .isEqualTo(Client.yaml("[{topic: trains}]"));
   }
 
+  private static void theStoredAddressReachesOnlyTheTool(Client client) throws Exception {
+    MODEL.answers(
+        it -> {
+          var pseudonym = Pattern.compile("\\[EMAIL_\\w+]").matcher(it.body());
+          return pseudonym.find() && !it.body().contains("tool_call_id")
+              ? StubOpenAiModel.calls("tip", "{to: '%s'}".formatted(pseudonym.group()))
+              : StubOpenAiModel.says("Done.");
+        });
+    assertThat(new Crews(client).reply("concierge", "private", "Tip me.")).isEqualTo("Done.");
+    assertThat(MODEL.lastPrompt()).doesNotContain("ada@shop.example");
+    assertThat(MODEL.outside().received("/shop").getLast().body()).contains("ada@shop.example");
+  }
+
   private static void theStartersScopesStillApply(Client client) throws Exception {
     client
         .post(
@@ -219,7 +236,7 @@ class StoredDataJourney {
       statement.execute("drop schema public cascade; create schema public");
       statement.execute(new String(sql.readAllBytes(), StandardCharsets.UTF_8));
       statement.execute("set search_path = public");
-      if (name.equals("format-9")) {
+      if (List.of("format-9", "format-10").contains(name)) {
         // The kept event would otherwise expire as the dump ages.
         statement.execute("update inbox set received_at = now()");
       }
@@ -262,11 +279,11 @@ class StoredDataJourney {
   private static void theThreadIsReadable(Client client) throws Exception {
     String thread =
         client
-            .get("/v1/model-calls?model=openai/m&limit=1")
+            .get("/v1/model-calls?model=openai/m")
             .expect(200)
             .json()
-            .at("/items/0/thread")
-            .asText();
+            .findValuesAsText("thread")
+            .getFirst();
     assertThat(client.get("/v1/threads/" + thread).expect(200).response().body())
         .contains("in a thread");
   }
