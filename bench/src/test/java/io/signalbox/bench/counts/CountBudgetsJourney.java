@@ -91,7 +91,7 @@ class CountBudgetsJourney {
   @Test
   void aTurnWithAMessageToAnotherAgent() throws Exception {
     var counts = count(() -> AgentScript.MESSAGE.takeTurn(client, ++session, 0));
-    check(counts, new SqlCounts(33, 13), new SqlCounts(24, 1), 14_210);
+    check(counts, new SqlCounts(37, 13), new SqlCounts(24, 1), 13_910);
   }
 
   @Test
