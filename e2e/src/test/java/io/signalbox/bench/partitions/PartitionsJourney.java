@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(value = 40, unit = TimeUnit.MINUTES)
 class PartitionsJourney {
   /** Each release sets this to its own commit, so that the next format is rolled back too. */
-  private static final String PREVIOUS_RELEASE = "fb894e642";
+  private static final String PREVIOUS_RELEASE = "9a3c54c17";
 
   @Test
   void partitionsKillsAndPausesCauseNoLossOrUnnoticedDuplicate() throws Exception {

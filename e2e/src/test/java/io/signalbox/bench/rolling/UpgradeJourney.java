@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @Tag("long")
 class UpgradeJourney {
-  private static final String LATEST_RELEASE = "fb894e642";
+  private static final String LATEST_RELEASE = "9a3c54c17";
 
   static List<String> releases() {
     return List.of(System.getProperty("signalbox.upgrade.from", LATEST_RELEASE).split(",", -1));
