@@ -7,7 +7,8 @@ from pathlib import Path
 
 from packages import HOME
 
-TIMEOUT = 600 * int(os.environ.get("SIGNALBOX_TEST_TIME_FACTOR", "1"))
+TIME_FACTOR = int(os.environ.get("SIGNALBOX_TEST_TIME_FACTOR", "1"))
+TIMEOUT = 600 * TIME_FACTOR
 
 
 def check(*command: str | Path, folder: Path = HOME, environment: Mapping[str, str] | None = None) -> None:

@@ -15,6 +15,7 @@ from a2a.server.request_handlers import DefaultRequestHandler
 from a2a.server.routes import create_agent_card_routes, create_jsonrpc_routes
 from a2a.server.tasks import InMemoryTaskStore, TaskUpdater
 from a2a.utils.errors import TaskNotCancelableError, TaskNotFoundError
+from commands import TIME_FACTOR
 from starlette.applications import Starlette
 
 State = types.TaskState
@@ -28,7 +29,7 @@ def version(request):
 @pytest.fixture
 def connect(gateway, version):
     async def to(skill, streaming):
-        http = httpx.AsyncClient(headers={"Authorization": "Bearer " + gateway.admin}, timeout=60)
+        http = httpx.AsyncClient(headers={"Authorization": "Bearer " + gateway.admin}, timeout=60 * TIME_FACTOR)
         card = await A2ACardResolver(http, f"{gateway.url}/a2a/{skill}" + "/0.3" * (version == "0.3")).get_agent_card()
         card.supported_interfaces.remove(next(it for it in card.supported_interfaces if it.protocol_version != version))
         return await create_client(card, ClientConfig(streaming=streaming, httpx_client=http))
@@ -72,7 +73,7 @@ def test_a_question_is_answered_followed_or_cancelled(connect, shop, version):
             await client.cancel_task(types.CancelTaskRequest(id=task.id))
         with pytest.raises(TaskNotFoundError):
             await client.get_task(types.GetTaskRequest(id="none"))
-        async with asyncio.timeout(60):  # lists are a moment behind, and 0.3 has none
+        async with asyncio.timeout(60 * TIME_FACTOR):  # lists are a moment behind, and 0.3 has none
             while version == "1.0" and not (await client.list_tasks(types.ListTasksRequest(context_id=task.context_id))).tasks:
                 pass
 

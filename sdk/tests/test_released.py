@@ -15,12 +15,12 @@ from string import Template
 from xml.etree import ElementTree
 
 import pytest
-from commands import check
+from commands import TIME_FACTOR, check
 from packages import HOME
 
 pytestmark = pytest.mark.long
 
-RELEASE = "fb894e642"
+RELEASE = "9a3c54c17"
 #: The release's long tests take much longer. `not source` includes them.
 MARKERS = os.environ.get("SIGNALBOX_RELEASED_TESTS", "not long and not source")
 CREWS = {
@@ -36,7 +36,9 @@ CREWS = {
 @pytest.fixture(scope="module")
 def release():
     """The files of the release, in which only the launcher is that of this build."""
-    if subprocess.run(["git", "cat-file", "-e", f"{RELEASE}^{{commit}}"], cwd=HOME, capture_output=True, timeout=60).returncode:
+    if subprocess.run(
+        ["git", "cat-file", "-e", f"{RELEASE}^{{commit}}"], cwd=HOME, capture_output=True, timeout=60 * TIME_FACTOR
+    ).returncode:
         pytest.skip(f"This clone lacks the commit {RELEASE}.")
     with tempfile.TemporaryDirectory(prefix="signalbox-released") as name:
         folder = Path(name)
@@ -68,7 +70,9 @@ class ExampleGateway:
 
     def command(self, *arguments, text=""):
         command = ["./signalbox", *arguments]
-        done = subprocess.run(command, cwd=self.folder, env=self.environment, input=text, capture_output=True, text=True, timeout=600)
+        done = subprocess.run(
+            command, cwd=self.folder, env=self.environment, input=text, capture_output=True, text=True, timeout=600 * TIME_FACTOR
+        )
         assert done.returncode == 0, done.stdout + done.stderr
         return done.stdout
 
@@ -78,11 +82,11 @@ class ExampleGateway:
     def request(self, path, body=None, headers=None):
         url, key = ((self.folder / "data" / it).read_text().strip() for it in ("url", "admin.key"))
         headers = {"Content-Type": "application/json", **(headers or {"Authorization": f"Bearer {key}"})}
-        with urllib.request.urlopen(urllib.request.Request(url + path, body, headers), timeout=60) as response:
+        with urllib.request.urlopen(urllib.request.Request(url + path, body, headers), timeout=60 * TIME_FACTOR) as response:
             return json.load(response)
 
     def wait_until(self, path, condition):
-        deadline = time.monotonic() + 120
+        deadline = time.monotonic() + 120 * TIME_FACTOR
         while not condition(found := self.request(path)):
             assert time.monotonic() < deadline, found
             threading.Event().wait(0.2)
@@ -113,7 +117,7 @@ def examples(release):
             try:
                 gateway.command("start", "--port", "0", "--config", "examples.conf")
                 gateway.deploy("beyond/*.yaml", "crews/*/agents/*.json", "crews/*/*.json", "crews/*/*.yaml")
-                gateway.deploy("compliance/internal.*.json", "compliance/reviewer.json", "compliance/*.yaml")
+                gateway.deploy("compliance/internal.*.json", "compliance/reviewer.json", "compliance/check-access.yaml", "compliance/review.yaml")
                 yield gateway
             finally:
                 gateway.command("stop")
@@ -144,7 +148,7 @@ def test_the_review_has_access(examples):
 
 def test_the_review_publishes_a_rejection_and_an_appeal(examples):
     def status():
-        with urllib.request.urlopen(examples.sandbox + "/_sandbox/received", timeout=60) as response:
+        with urllib.request.urlopen(examples.sandbox + "/_sandbox/received", timeout=60 * TIME_FACTOR) as response:
             return re.findall(r'"state": ?"(pending|success|failure|error)"', response.read().decode())[-1]
 
     body = (examples.folder / "examples/compliance/pull_request.json").read_bytes()

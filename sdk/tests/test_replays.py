@@ -10,6 +10,7 @@ from http.server import BaseHTTPRequestHandler, HTTPServer
 from xml.etree import ElementTree
 
 import pytest
+from commands import TIME_FACTOR
 from packages import HOME
 from signalbox import Client, SignalboxError, job, replay
 
@@ -76,7 +77,7 @@ def run(gateway, admin, shop, taped, tmp_path):
     def start(*command, wait=True, **more):
         options = {"cwd": tmp_path, "env": variables | more, "text": True, "stdout": subprocess.PIPE, "stderr": subprocess.PIPE}
         command = [HOME / it if it == "signalbox" else it for it in command]
-        return subprocess.run(command, timeout=200, **options) if wait else subprocess.Popen(command, **options)
+        return subprocess.run(command, timeout=200 * TIME_FACTOR, **options) if wait else subprocess.Popen(command, **options)
 
     yield start
     assert shop.effects[effects:] == []
@@ -243,7 +244,7 @@ def test_an_interrupt_stops_the_command_and_ends_the_work(run, admin, notes, tmp
     cli = run("signalbox", *verb, "--", "sh", "-c", "trap '' TERM; sleep 600 & echo $! > pid; wait", wait=False)
     child = (tmp_path / "pid").read_text().strip()
     cli.send_signal(signal.SIGINT)
-    output, _ = cli.communicate(timeout=60)
+    output, _ = cli.communicate(timeout=60 * TIME_FACTOR)
     assert (cli.returncode, output) == (130, "")
     assert subprocess.run(["ps", "-o", "stat=", "-p", child], capture_output=True, text=True).stdout.strip()[:1] in ("", "Z")
     if verb[0] == "replay":

@@ -10,7 +10,7 @@ import time
 from pathlib import Path
 
 import pytest
-from commands import check
+from commands import TIME_FACTOR, check
 from model_clients.processes import started
 from packages import HOME, python
 from shop import SETTLED
@@ -27,7 +27,7 @@ def jar(folder):
 
 
 def eventually(find, process=None, log=None):
-    deadline = time.monotonic() + 180
+    deadline = time.monotonic() + 180 * TIME_FACTOR
     while not (found := find()):
         assert time.monotonic() < deadline and (process is None or process.poll() is None), log and log.read_text()[-4000:]
         time.sleep(0.5)
@@ -105,7 +105,7 @@ def test_an_agent_outlives_a_kill_and_a_long_approval(framework, copy_out, maven
         with pytest.raises(subprocess.TimeoutExpired):
             print(agent.wait(LONG_APPROVAL), log.read_text())
         gateway.ask("POST", f"/v1/approvals/{approval['id']}/decisions", {"decision": "approve"})
-        assert agent.wait(120) == 0 and SETTLED in log.read_text(), log.read_text()
+        assert agent.wait(120 * TIME_FACTOR) == 0 and SETTLED in log.read_text(), log.read_text()
     assert shop.done(order) == {"note": 1, "collect": 1, "refund": 1}
     # A long wait adds a round in which the agent calls again, but no reply is paid for twice.
     steps = [step for its, step in shop.replies if its == order]

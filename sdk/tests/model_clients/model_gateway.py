@@ -12,6 +12,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
+from commands import TIME_FACTOR
 from packages import HOME
 
 from .processes import await_ready, started
@@ -37,7 +38,7 @@ class ModelGateway:
     def ask(self, method: str, path: str, body: Json | None = None) -> Any:
         headers = {"Authorization": f"Bearer {self.admin_key}", "Content-Type": "application/json"}
         request = urllib.request.Request(self.url + path, None if body is None else json.dumps(body).encode(), headers, method=method)
-        with urllib.request.urlopen(request, timeout=120) as response:
+        with urllib.request.urlopen(request, timeout=120 * TIME_FACTOR) as response:
             return json.loads(response.read() or "null")
 
     def new_caller(self, *permissions: str) -> Caller:
@@ -47,7 +48,7 @@ class ModelGateway:
 
     def usage(self, caller: Caller, calls: int) -> Json:
         """Returns the caller's totals once they cover that many calls, or after a minute. The log is written in batches."""
-        deadline = time.monotonic() + 60
+        deadline = time.monotonic() + 60 * TIME_FACTOR
         while True:
             rows = self.ask("GET", "/v1/usage?by=key")["items"]
             totals: Json = next((it for it in rows if it["key"] == caller.principal), {"calls": 0})

@@ -9,6 +9,8 @@ from collections.abc import Iterator, Mapping, Sequence
 from contextlib import contextmanager, suppress
 from pathlib import Path
 
+from commands import TIME_FACTOR
+
 TIMEOUT = 600
 
 
@@ -24,7 +26,7 @@ def started(command: Sequence[str | Path], folder: Path, environment: Mapping[st
     finally:
         process.terminate()
         with suppress(subprocess.TimeoutExpired):
-            process.wait(120)
+            process.wait(120 * TIME_FACTOR)
         with suppress(ProcessLookupError):
             os.killpg(process.pid, signal.SIGKILL)
 
@@ -32,7 +34,7 @@ def started(command: Sequence[str | Path], folder: Path, environment: Mapping[st
 def await_ready(process: subprocess.Popen[bytes], url: str, log: Path) -> None:
     deadline = time.monotonic() + TIMEOUT
     while process.poll() is None and time.monotonic() < deadline:
-        with suppress(OSError), urllib.request.urlopen(url, timeout=30):
+        with suppress(OSError), urllib.request.urlopen(url, timeout=30 * TIME_FACTOR):
             return
         with suppress(subprocess.TimeoutExpired):
             process.wait(0.5)

@@ -9,7 +9,7 @@ from pathlib import Path
 import anthropic
 import openai
 import pytest
-from commands import check
+from commands import TIME_FACTOR, check
 from packages import EXAMPLES, HOME, python
 
 from .sdk_clients import gemini_client
@@ -36,7 +36,7 @@ def key(gateway, stand_in, tmp_path_factory):
     check(HOME / "signalbox", "import-litellm", folder / "config.yaml", folder / "imported", environment=environment)
     check(HOME / "signalbox", "apply", folder / "imported", environment=environment)
     key = gateway.new_caller("model:*:call").key
-    deadline = time.monotonic() + 60
+    deadline = time.monotonic() + 60 * TIME_FACTOR
     while NAME not in [it.id for it in openai.OpenAI(base_url=f"{gateway.url}/openai/v1", api_key=key).models.list()]:
         assert time.monotonic() < deadline, "The imported route is not listed."
     return key
@@ -55,7 +55,7 @@ def test_the_azure_client_chats_streams_and_transcribes(gateway, key):
 def test_langchains_azure_client_works(langchain, gateway, key):
     program = Path(__file__).parent / "frameworks/langchain_azure.py"
     environment = {"AZURE_OPENAI_ENDPOINT": gateway.url, "AZURE_OPENAI_API_KEY": key}
-    done = subprocess.run([langchain, program, NAME], env=environment, capture_output=True, text=True, timeout=300)
+    done = subprocess.run([langchain, program, NAME], env=environment, capture_output=True, text=True, timeout=300 * TIME_FACTOR)
     assert done.returncode == 0, done.stderr[-4000:]
     whole, streamed = done.stdout.splitlines()
     assert whole and streamed == whole

@@ -9,6 +9,7 @@ from typing import Literal
 
 import openai
 import pytest
+from commands import TIME_FACTOR
 from packages import HOME
 from pydantic import BaseModel
 
@@ -93,7 +94,7 @@ def weather_service():
 
 def completed(gateway, namespace, name, **arguments):
     run = gateway.ask("POST", "/v1/runs", {"workflow": {"namespace": namespace, "name": name}, "input": arguments})
-    deadline = time.monotonic() + 900
+    deadline = time.monotonic() + 900 * TIME_FACTOR
     while run["status"] not in ("completed", "faulted") and time.monotonic() < deadline:
         time.sleep(1)
         run = gateway.ask("GET", f"/v1/runs/{run['id']}")

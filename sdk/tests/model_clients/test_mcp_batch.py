@@ -10,6 +10,7 @@ from pathlib import Path
 from queue import Queue
 
 import pytest
+from commands import TIME_FACTOR
 
 from . import coding_agents
 from .model_gateway import ModelGateway
@@ -61,5 +62,5 @@ def test_all_refunds_of_one_reply_reach_the_approver(
     assert refunded.empty()
     for approval in approvals:
         gateway.ask("POST", f"/v1/approvals/{approval['id']}/decisions", {"decision": "approve"})
-        assert refunded.get(timeout=60) == approval["arguments"]["order"]
+        assert refunded.get(timeout=60 * TIME_FACTOR) == approval["arguments"]["order"]
     assert refunded.empty()

@@ -8,11 +8,12 @@ import { test } from 'node:test'
 import { SignalboxAgent } from 'signalbox/ag-ui'
 import { ChatClient, SignalboxChat } from 'signalbox/ai-react'
 
+const TIME_FACTOR = Number(process.env.SIGNALBOX_TEST_TIME_FACTOR ?? 1)
 const EMPTY = { cursor: '1', messages: [], resume: false, pending: [], interrupts: [] }
 const inAnHour = () => new Date(Date.now() + 3_600_000).toISOString()
 
 async function until(probe) {
-  const end = Date.now() + 30_000
+  const end = Date.now() + 30_000 * TIME_FACTOR
   while (!probe()) {
     assert.ok(Date.now() < end, `Timed out waiting for ${probe}`)
     await new Promise((go) => setTimeout(go, 10))

@@ -13,6 +13,7 @@ import { Client, Session, data, job, replay } from 'signalbox'
 import { tools } from 'signalbox/ai'
 
 const { SIGNALBOX_URL: url, SIGNALBOX_KEY: apiKey, ADMIN_KEY: key } = process.env
+const TIME_FACTOR = Number(process.env.SIGNALBOX_TEST_TIME_FACTOR ?? 1)
 const CLEAR = 'Line is clear.'
 const all = async (stream) => { const got = []; for await (const it of stream) got.push(it); return got }
 
@@ -55,7 +56,7 @@ test('a session is followed from the cursor of its message, also with a browser 
   await assert.rejects(chat.answer('none', { confirmed: true }), { status: 404 })
 })
 
-test('an abort ends the events of a session while the client retries', { timeout: 20_000 }, async (t) => {
+test('an abort ends the events of a session while the client retries', { timeout: 20_000 * TIME_FACTOR }, async (t) => {
   const stop = new AbortController()
   const unavailable = createServer((_, response) => response.writeHead(503).end(() => stop.abort())).listen(0, '127.0.0.1')
   t.after(() => unavailable.close().closeAllConnections())

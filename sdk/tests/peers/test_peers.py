@@ -20,6 +20,7 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import pytest
+from commands import TIME_FACTOR
 from packages import python
 
 pytestmark = pytest.mark.long
@@ -57,7 +58,7 @@ class Peer:
         with ThreadPoolExecutor(1) as pool:
             line = pool.submit(self.process.stdout.readline)
             try:
-                assert line.result(timeout=60) == "working\n"
+                assert line.result(timeout=60 * TIME_FACTOR) == "working\n"
             finally:
                 self.process.kill()
         self.restart()
@@ -87,7 +88,7 @@ def fresh():
 
 
 def eventually(read, holds):
-    deadline = time.monotonic() + 45
+    deadline = time.monotonic() + 45 * TIME_FACTOR
     while not holds(value := read()):
         assert time.monotonic() < deadline, value
         time.sleep(0.1)

@@ -25,6 +25,7 @@ from opentelemetry.sdk.trace.export import SimpleSpanProcessor
 from packages import HOME
 from shop import MockShop
 
+TIME_FACTOR = int(os.environ.get("SIGNALBOX_TEST_TIME_FACTOR", "1"))
 PHOENIX = "http://127.0.0.1:6006"
 Span = dict[str, Any]
 tracer = trace.get_tracer("check")
@@ -41,12 +42,12 @@ def stock(item: str) -> str:
 def send(url: str, body: object = None, headers: dict[str, str] | None = None) -> bytes:
     data = None if body is None else json.dumps(body).encode()
     request = urllib.request.Request(url, data, {"Content-Type": "application/json", **(headers or {})})
-    with urllib.request.urlopen(request, timeout=90) as response:
+    with urllib.request.urlopen(request, timeout=90 * TIME_FACTOR) as response:
         return bytes(response.read())
 
 
 def eventually(attempt: Callable[[], object], seconds: int = 60) -> None:
-    deadline = time.monotonic() + seconds
+    deadline = time.monotonic() + seconds * TIME_FACTOR
     while time.monotonic() < deadline:
         with suppress(OSError, AssertionError):
             attempt()

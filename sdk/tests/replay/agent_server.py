@@ -21,6 +21,7 @@ from agent_changes import VERSIONS, WORKERS
 from mcp import ClientSession
 from mcp.types import CallToolResult, TextContent
 
+TIME_FACTOR = int(os.environ.get("SIGNALBOX_TEST_TIME_FACTOR", "1"))
 #: No request uses TLS, and loading the certificates for each HTTP client would take most of a run's time.
 NO_CERTIFICATES = {"SSL_CERT_FILE": "", "SSL_CERT_DIR": os.path.dirname(__file__)}
 
@@ -69,7 +70,7 @@ def openai_agents():
     async def run(change):
         model = OpenAIChatCompletionsModel("gpt-4o", AsyncOpenAI(**endpoint()))
         settings = ModelSettings(temperature=change.temperature)
-        async with MCPServerStreamableHttp(server(), client_session_timeout_seconds=60) as tools:
+        async with MCPServerStreamableHttp(server(), client_session_timeout_seconds=60 * TIME_FACTOR) as tools:
             agent = Agent(name="support", instructions=change.prompt, model=model, model_settings=settings, mcp_servers=[tools])
             await Runner.run(agent, environ["TASK"], max_turns=20)
 
@@ -83,7 +84,7 @@ def pydantic_ai():
     from pydantic_ai.providers.openai import OpenAIProvider
 
     async def run(change):
-        tools = MCPToolset(environ["TOOLS_URL"], headers=server()["headers"], init_timeout=60)
+        tools = MCPToolset(environ["TOOLS_URL"], headers=server()["headers"], init_timeout=60 * TIME_FACTOR)
         model = OpenAIChatModel("gpt-4o", provider=OpenAIProvider(**endpoint()))
         async with Agent(model, instructions=change.prompt, toolsets=[tools], model_settings={"temperature": change.temperature}) as agent:
             await agent.run(environ["TASK"])
@@ -113,7 +114,7 @@ async def run_once(run, connection):
     try:
         change = VERSIONS[version][re.search(r"order (\d+)", variables["TASK"])[1]]
         with patch.dict(environ, {**variables, **NO_CERTIFICATES}), plant(change):
-            await asyncio.wait_for(run(change), 180)
+            await asyncio.wait_for(run(change), 180 * TIME_FACTOR)
         connection.sendall(b"The agent has finished.")
     except Exception:
         connection.sendall(traceback.format_exc().encode())

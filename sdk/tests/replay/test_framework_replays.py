@@ -11,6 +11,7 @@ from pathlib import Path
 
 import pytest
 from agent_changes import ORDERS, REJECTED, VERSIONS, WORKERS
+from commands import TIME_FACTOR
 from gateway import running
 from packages import EXAMPLES, HOME, QUIET, python
 from returns_desk import TEXT, TOOLS, ReturnsDesk
@@ -76,7 +77,7 @@ class Recorded:
         self.gateway.ask("PUT", f"/jobs/{name}", {"task": task}, key)
         earlier = self.desk.done(order)
         variables = {"MODEL_URL": f"{url}/v1", "TOOLS_URL": f"{url}/mcp", "KEY": key, "TASK": task}
-        done = subprocess.run([*self.command, version], env=variables, capture_output=True, text=True, timeout=200)
+        done = subprocess.run([*self.command, version], env=variables, capture_output=True, text=True, timeout=200 * TIME_FACTOR)
         assert done.returncode == 0, done.stdout[-4000:]
         self.gateway.ask("DELETE", f"/jobs/{name}", None, key)
         return self.desk.done(order) - earlier
@@ -91,7 +92,7 @@ class Recorded:
 
     def cli(self, *arguments):
         variables = {**os.environ, "SIGNALBOX_URL": self.gateway.url, "SIGNALBOX_KEY": self.gateway.key}
-        done = subprocess.run([HOME / "signalbox", *arguments], env=variables, capture_output=True, text=True, timeout=900)
+        done = subprocess.run([HOME / "signalbox", *arguments], env=variables, capture_output=True, text=True, timeout=900 * TIME_FACTOR)
         print(done.stderr)
         return done
 

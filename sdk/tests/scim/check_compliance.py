@@ -7,6 +7,7 @@ from httpx2 import Client
 from scim2_client.engines.httpx2 import SyncSCIMClient
 from scim2_tester import CheckResult, Status, check_server
 
+TIME_FACTOR = int(os.environ.get("SIGNALBOX_TEST_TIME_FACTOR", "1"))
 MIN_CHECKS = 100
 
 
@@ -20,7 +21,7 @@ def adds_only_names(result: CheckResult) -> bool:
 
 def main() -> int:
     headers = {"Authorization": f"Bearer {os.environ['SCIM_KEY']}"}
-    with Client(base_url=f"{os.environ['SIGNALBOX_URL']}/scim/v2", headers=headers, timeout=60, trust_env=False) as http:
+    with Client(base_url=f"{os.environ['SIGNALBOX_URL']}/scim/v2", headers=headers, timeout=60 * TIME_FACTOR, trust_env=False) as http:
         results = check_server(SyncSCIMClient(http))
     failed = [it for it in results if it.status != Status.SUCCESS and not adds_only_names(it)]
     for result in failed:

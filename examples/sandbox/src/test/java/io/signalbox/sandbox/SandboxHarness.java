@@ -14,6 +14,9 @@ import java.util.concurrent.CompletableFuture;
 
 /** Runs a sandbox on a free port, with a client that has valid credentials. */
 final class SandboxHarness implements AutoCloseable {
+  static final long TIMEOUT_SECONDS =
+      20 * Long.parseLong(System.getenv().getOrDefault("SIGNALBOX_TEST_TIME_FACTOR", "1"));
+
   static final Path SEED =
       Path.of(System.getProperty("tests.root", "../.."), "examples/compliance");
   static final String BEARER = "Bearer sandbox";
@@ -64,7 +67,7 @@ final class SandboxHarness implements AutoCloseable {
   private HttpRequest request(String method, String path, String body, String... headers) {
     HttpRequest.Builder request =
         HttpRequest.newBuilder(URI.create(server.url() + path))
-            .timeout(Duration.ofSeconds(20))
+            .timeout(Duration.ofSeconds(TIMEOUT_SECONDS))
             .header("Content-Type", "application/json")
             .method(method, HttpRequest.BodyPublishers.ofString(body));
     return headers.length == 0 ? request.build() : request.headers(headers).build();

@@ -48,7 +48,8 @@ class SandboxTest {
       assertThat(answer).isNotDone();
       assertThat(rig.get("/_sandbox/received").at("/items/0/answer")).isEqualTo("held");
       assertThat(rig.post("/_sandbox/release", "").at("/released")).isEqualTo("1");
-      assertThat(answer.get(10, TimeUnit.SECONDS).at("/key")).isEqualTo("COMP-1");
+      assertThat(answer.get(SandboxHarness.TIMEOUT_SECONDS, TimeUnit.SECONDS).at("/key"))
+          .isEqualTo("COMP-1");
     }
   }
 
@@ -63,7 +64,7 @@ class SandboxTest {
         Thread.onSpinWait();
       }
       rig.post("/_sandbox/release", "{\"drop\": true}");
-      assertThatThrownBy(() -> answer.get(10, TimeUnit.SECONDS))
+      assertThatThrownBy(() -> answer.get(SandboxHarness.TIMEOUT_SECONDS, TimeUnit.SECONDS))
           .isInstanceOf(ExecutionException.class);
       var received = rig.get("/_sandbox/received");
       assertThat(received.at("/items/0/answer")).isEqualTo("lost");
@@ -78,7 +79,7 @@ class SandboxTest {
       var down = rig.post("/jira/rest/api/3/issue", ISSUE, "Authorization", BASIC);
       assertThat(down.status()).isEqualTo(503);
       assertThat(rig.get(COMMENTS, "Authorization", BEARER).status()).isEqualTo(200);
-      long until = System.nanoTime() + TimeUnit.SECONDS.toNanos(10);
+      long until = System.nanoTime() + TimeUnit.SECONDS.toNanos(SandboxHarness.TIMEOUT_SECONDS);
       int status = 503;
       while (status == 503 && System.nanoTime() < until) {
         status = rig.get("/jira/rest/api/3/myself", "Authorization", BASIC).status();

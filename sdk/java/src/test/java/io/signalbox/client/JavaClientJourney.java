@@ -35,7 +35,7 @@ class JavaClientJourney {
       new SignalboxExtension(Path.of(System.getProperty("tests.root", "../..")))
           .withConfig("signalbox.http.ask-timeout = 20s");
 
-  private static final Duration TIMEOUT = Duration.ofMinutes(2);
+  private static final Duration TIMEOUT = Duration.ofMinutes(ClientTestTime.scale(2));
   private static final Order ORDER =
       new Order("Zoë", new BigDecimal("19.99"), LocalDate.of(2026, 1, 31));
 

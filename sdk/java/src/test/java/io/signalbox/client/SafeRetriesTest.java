@@ -128,7 +128,7 @@ class SafeRetriesTest {
       pool.execute(() -> events.forEach(it -> {}));
       connected.await();
       assertThat(CompletableFuture.supplyAsync(() -> "done", pool))
-          .succeedsWithin(Duration.ofSeconds(30));
+          .succeedsWithin(Duration.ofSeconds(ClientTestTime.scale(30)));
     } finally {
       pool.shutdown();
     }
@@ -153,8 +153,8 @@ class SafeRetriesTest {
     var reader = CompletableFuture.runAsync(() -> events.forEach(it -> reading.countDown()));
     reading.await();
     events.close();
-    reader.get(30, TimeUnit.SECONDS);
-    assertThat(disconnected.await(30, TimeUnit.SECONDS)).isTrue();
+    reader.get(ClientTestTime.scale(30), TimeUnit.SECONDS);
+    assertThat(disconnected.await(ClientTestTime.scale(30), TimeUnit.SECONDS)).isTrue();
   }
 
   @Test
@@ -188,7 +188,7 @@ class SafeRetriesTest {
           requests.add(exchange);
           handlers[Math.min(requests.size(), handlers.length) - 1].handle(exchange);
         });
-    return new SignalboxClient(url, "key", Duration.ofMinutes(1), HTTP);
+    return new SignalboxClient(url, "key", Duration.ofMinutes(ClientTestTime.scale(1)), HTTP);
   }
 
   private List<String> headers(String name) {

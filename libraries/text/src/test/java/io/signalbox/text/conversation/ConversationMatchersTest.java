@@ -2,6 +2,7 @@ package io.signalbox.text.conversation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.signalbox.testing.TestTime;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Assertions;
@@ -180,7 +181,7 @@ class ConversationMatchersTest {
   @Test
   void longRepetitiveTextIsMatchedQuickly() {
     Assertions.assertTimeoutPreemptively(
-        Duration.ofSeconds(30),
+        Duration.ofSeconds(TestTime.scale(30)),
         () -> {
           for (String unit : List.of("_", "not DONE ", " ", "~", "a-")) {
             String text = "x" + unit.repeat(200_000 / unit.length()) + "x";
