@@ -31,6 +31,7 @@ do:
       with:
         title: Pay for the trip?
         approvers: [ 'role:boss' ]
+        onReject: continue
   - refused:
       if: .decision == "reject"
       raise:

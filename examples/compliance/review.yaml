@@ -4,7 +4,7 @@ document:
   dsl: '1.0.3'
   namespace: compliance
   name: pull-request-review
-  version: '4.0.0'
+  version: '4.0.1'
   title: Compliance review of a pull request
 
 do:
@@ -619,6 +619,7 @@ use:
                 approvers: ${ $context.settings.officers.approvers }
                 notify: ${ $context.settings.officers.notify + $context.repository.notify | unique }
                 expires: ${ $context.settings.officers.expires }
+                onReject: continue
                 escalate:
                   - after: ${ $context.settings.escalation.after }
                     to: ${ $context.settings.escalation.to }

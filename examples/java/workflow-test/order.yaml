@@ -5,5 +5,5 @@ do:
       with: {tool: billing.charge, arguments: {id: '${ .id }', cents: '${ .cents }'}}
   - review:
       call: approval
-      with: {title: '${ "Ship the order with \(.)?" }', approvers: ['role:admin']}
+      with: {title: '${ "Ship the order with \(.)?" }', approvers: ['role:admin'], onReject: continue}
       output: {as: '${ "\($input): \(.decision)" }'}

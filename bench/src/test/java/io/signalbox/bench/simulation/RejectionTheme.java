@@ -160,7 +160,11 @@ final class RejectionTheme implements Theme {
       with.put("quorum", quorum).put("expires", "PT1H").putArray("approvers").add("role:" + ROLE);
       with.putObject("data").put("note", "draft");
       ObjectNode write = Json.object().put("call", "tool");
-      write.putObject("with").put("tool", TOOL).putObject("arguments");
+      write
+          .putObject("with")
+          .put("tool", TOOL)
+          .putObject("arguments")
+          .put("note", "${ .data.note }");
       if (step.reaction() == Reaction.FAILS || step.reaction() == Reaction.CONTINUES) {
         with.put("onReject", step.reaction() == Reaction.FAILS ? "fail" : "continue");
       }

@@ -6,22 +6,38 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
  * Follows one object through expressions without evaluating them, and finds out whether they can
- * read certain of its fields. Copying the object is not reading it. Giving it to a function or an
- * operator is, because their results may depend on any field. Not thread-safe.
+ * read certain of its fields. Copying the object is not reading it. Giving it to an operator, or to
+ * a function that can see its fields, is. Not thread-safe.
  */
 public final class FieldTracker {
   private static final String ANY_KEY = "*";
   private static final int MAX_DEPTH = 12;
   private static final int MAX_PATHS = 64;
-  private static final Set<String> IGNORE_INPUT = Set.of("now", "empty", "infinite", "nan");
+  private static final int MAX_EXPANSIONS = 200;
+
+  /** The built-in functions with at most one argument that see no field's value in their input. */
+  private static final Pattern BLIND =
+      Pattern.compile(
+          "(now|empty|infinite|nan|env|builtins|halt|input.*|not|type|length|keys|keys_unsorted|paths)/0"
+              + "|(first|last|range|error|isempty|isvalid|add|fromstream|has|path)/1");
+
+  /** The only built-in functions with several arguments that use an object or array as input. */
+  private static final Pattern SEEING = Pattern.compile("(setpath|until|while|recurse|JOIN)/2");
+
   private static final Set<String> MERGE_OPERATORS = Set.of("+", "*", "//");
 
   private final Set<String> fields;
+
+  /** The functions that the current expression defines, and their parameters, by signature. */
+  private final Map<String, JqAst.Function> functions = new HashMap<>();
+
+  private int expansions;
   private boolean isRead;
 
   /** The paths within a value at which the object may be. Their number and length are limited. */
@@ -51,6 +67,11 @@ public final class FieldTracker {
               .map(it -> Stream.concat(Stream.of(key), it.stream()).toList()));
     }
 
+    /** Returns the places of the object's own part at this path. */
+    public Places at(List<String> path) {
+      return of(paths.stream().map(it -> Stream.concat(it.stream(), path.stream()).toList()));
+    }
+
     /** Returns the places in an array that has this value as an element. */
     public Places inArray() {
       return under(ANY_KEY);
@@ -73,6 +94,18 @@ public final class FieldTracker {
   /** Notes that every part of a value is read. */
   public void read(Places value) {
     isRead |= !value.isEmpty();
+  }
+
+  /** Notes that a schema checks the fields of this name anywhere in a value. */
+  public void check(Places value, String field) {
+    isRead |= !value.isEmpty() && fields.contains(field);
+  }
+
+  /** Notes the fields that URI templates among a call's arguments take from the input. */
+  public void uriTemplates(JsonNode arguments, Places input) {
+    isRead |=
+        input.paths().contains(List.<String>of())
+            && fields.stream().anyMatch(it -> arguments.toString().contains("{" + it + "}"));
   }
 
   /** Returns the places within any element of a value. */
@@ -115,6 +148,8 @@ public final class FieldTracker {
     if (input.isEmpty() && variables.values().stream().allMatch(Places::isEmpty)) {
       return Places.NOWHERE;
     }
+    functions.clear();
+    expansions = 0;
     try {
       return follow(JqParser.parse(Expressions.unwrap(text)), input, variables);
     } catch (JqLexer.SyntaxException | StackOverflowError _) {
@@ -168,12 +203,10 @@ public final class FieldTracker {
       }
       case JqAst.Label it -> of.apply(it.body());
       case JqAst.Define it -> {
-        read(follow(it.function().body(), Places.NOWHERE, variables));
+        define(it.function());
         yield of.apply(it.rest());
       }
-      case JqAst.Call it when IGNORE_INPUT.contains(it.name()) -> Places.NOWHERE;
-      case JqAst.Call it ->
-          readAll(Stream.concat(Stream.of(input), it.arguments().stream().map(of)));
+      case JqAst.Call it -> call(it, input, variables);
       case JqAst.Format _ -> readAll(Stream.of(input));
       case JqAst.Text it -> readAll(it.parts().stream().map(of));
       case JqAst.Negated it -> of.apply(it.target());
@@ -190,6 +223,47 @@ public final class FieldTracker {
                   of.apply(it.init()),
                   follow(new JqAst.Pipe(it.update(), it.extract()), Places.NOWHERE, variables)));
     };
+  }
+
+  private void define(JqAst.Function function) {
+    functions.put(function.name() + "/" + function.parameters().size(), function);
+  }
+
+  private Places call(JqAst.Call call, Places input, Map<String, Places> variables) {
+    List<JqAst> arguments = call.arguments();
+    String signature = call.name() + "/" + arguments.size();
+    JqAst.Function defined = functions.get(signature);
+    if (defined != null) {
+      return ++expansions > MAX_EXPANSIONS
+          ? Places.NOWHERE
+          : expand(defined, arguments, input, variables);
+    }
+    Places first = union(arguments.stream().limit(1).map(it -> follow(it, input, variables)));
+    return switch (signature) {
+      case "select/1", "debug/0", "debug/1", "stderr/0", "values/0", "objects/0", "del/1" -> input;
+      // The second argument gets the results of the first.
+      case "any/2", "all/2", "INDEX/2" ->
+          readAll(Stream.of(first, follow(arguments.get(1), first, variables)));
+      default -> {
+        boolean seesInput =
+            arguments.size() < 2
+                ? !BLIND.matcher(signature).matches()
+                : SEEING.matcher(signature).matches();
+        read(seesInput ? input.plus(first) : first);
+        yield readAll(arguments.stream().skip(1).map(it -> follow(it, input, variables)));
+      }
+    };
+  }
+
+  private Places expand(
+      JqAst.Function function, List<JqAst> arguments, Places input, Map<String, Places> variables) {
+    Map<String, Places> inner = new HashMap<>(variables);
+    for (int i = 0; i < arguments.size(); i++) {
+      String name = function.parameters().get(i).replace("$", "");
+      inner.merge(name, follow(arguments.get(i), input, variables), Places::plus);
+      define(new JqAst.Function(name, List.of(), arguments.get(i)));
+    }
+    return follow(function.body(), input, inner);
   }
 
   private Places assign(JqAst path, Places value, Function<JqAst, Places> of) {

@@ -3,12 +3,15 @@ package io.signalbox.protocol.run;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.Json;
 import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.approval.ApprovalTerms;
 import io.signalbox.protocol.encryption.ErasableContent;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * An approval request, which blocks a run until people decide on it.
@@ -56,6 +59,8 @@ public record ApprovalView(
   /** The field of a call's details that says that the sender of the message has confirmed it. */
   public static final String CONFIRMED_FIELD = "confirmed";
 
+  private static final int MAX_EDIT_DETAIL = 6;
+
   @JsonCreator
   public ApprovalView {
     approvers = List.copyOf(approvers);
@@ -72,6 +77,37 @@ public record ApprovalView(
   /** Returns whether it is the approval of a call that its client executes itself. */
   public boolean concernsLocalCall() {
     return tool.isPresent() && details.path(LOCAL_FIELD).asBoolean();
+  }
+
+  /**
+   * Returns the paths at which an edit differs from the arguments. A list counts as one value, and
+   * so does a nested object that is deep or has many changes.
+   */
+  public List<List<String>> changedPaths(JsonNode edited) {
+    return changedPaths(arguments.orElse(edited), edited, List.of());
+  }
+
+  private static List<List<String>> changedPaths(JsonNode was, JsonNode now, List<String> path) {
+    if (was.equals(Json::compareScalars, now)) {
+      return List.of();
+    }
+    if (!path.isEmpty() && (!was.isObject() || !now.isObject() || path.size() == MAX_EDIT_DETAIL)) {
+      return List.of(path);
+    }
+    List<List<String>> inner =
+        Stream.of(was, now)
+            .flatMap(JsonNode::propertyStream)
+            .map(Map.Entry::getKey)
+            .distinct()
+            .flatMap(
+                it ->
+                    changedPaths(
+                        was.path(it),
+                        now.path(it),
+                        Stream.concat(path.stream(), Stream.of(it)).toList())
+                        .stream())
+            .toList();
+    return path.isEmpty() || inner.size() <= MAX_EDIT_DETAIL ? inner : List.of(path);
   }
 
   /** Returns the delegations made so far. */
@@ -118,6 +154,8 @@ public record ApprovalView(
    *     are none
    * @param via the channel that delivered the vote, unless it was the API
    * @param onBehalfOf the approver who delegated to this person
+   * @param returnedEdits the changed fields of a task's data that a child run leaves to its parent
+   *     to read
    */
   public record Vote(
       String decision,
@@ -126,9 +164,23 @@ public record ApprovalView(
       Instant at,
       Optional<String> argumentsHash,
       Optional<String> via,
-      Optional<String> onBehalfOf) {
+      Optional<String> onBehalfOf,
+      Optional<List<String>> returnedEdits) {
     @JsonCreator
-    public Vote {}
+    public Vote {
+      returnedEdits = returnedEdits.map(List::copyOf);
+    }
+
+    public Vote(
+        String decision,
+        String by,
+        Optional<String> reason,
+        Instant at,
+        Optional<String> argumentsHash,
+        Optional<String> via,
+        Optional<String> onBehalfOf) {
+      this(decision, by, reason, at, argumentsHash, via, onBehalfOf, Optional.empty());
+    }
   }
 
   /** An approver's claim. No other approver can decide until it expires. */

@@ -21,8 +21,8 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * What a workflow can do with the decision that one of its tasks returns, on any path through the
- * definition. It follows the data through inputs, outputs, the context and variables.
+ * What a workflow can do with the decision or the edit that one of its tasks returns, on any path
+ * through the definition. It follows the data through inputs, outputs, the context and variables.
  *
  * @param isRead whether an expression, a schema or the receiver of a call can read the decision
  * @param isReturned whether the workflow's output can contain the decision
@@ -38,7 +38,20 @@ public record DecisionFlow(boolean isRead, boolean isReturned, List<WorkflowStep
 
   /** Follows the output of an approval, which lies at these places in the task's raw output. */
   public static DecisionFlow of(WorkflowDefinition definition, WorkflowStep source, Places places) {
-    Walker walker = new Walker(definition, source, places);
+    // The reason is the answer to a question.
+    return of(
+        definition,
+        source,
+        places,
+        RejectionRule.isQuestion(source)
+            ? Set.of(DECISION, "decisions", "reason")
+            : Set.of(DECISION, "decisions"));
+  }
+
+  /** Follows these fields of the object at these places. */
+  public static DecisionFlow of(
+      WorkflowDefinition definition, WorkflowStep source, Places places, Set<String> fields) {
+    Walker walker = new Walker(definition, source, places, fields);
     Data end;
     do {
       walker.hasChanged = false;
@@ -96,16 +109,11 @@ public record DecisionFlow(boolean isRead, boolean isReturned, List<WorkflowStep
     /** What the steps of the current composite task have left in the context at any time. */
     private Data passed = Data.BEFORE;
 
-    Walker(WorkflowDefinition definition, WorkflowStep source, Places places) {
+    Walker(WorkflowDefinition definition, WorkflowStep source, Places places, Set<String> fields) {
       this.definition = definition;
       this.source = source;
       this.places = places;
-      // The reason is the answer to a question.
-      tracker =
-          new FieldTracker(
-              RejectionRule.isQuestion(source)
-                  ? Set.of(DECISION, "decisions", "reason")
-                  : Set.of(DECISION, "decisions"));
+      tracker = new FieldTracker(fields);
     }
 
     Data known(String point) {
@@ -237,9 +245,7 @@ public record DecisionFlow(boolean isRead, boolean isReturned, List<WorkflowStep
         }
         case WorkflowTask.Call it -> {
           send(it.with(), value, scope);
-          if (it.with().toString().contains("{" + DECISION + "}")) {
-            tracker.field(value, DECISION); // A URI template takes its values from the input.
-          }
+          tracker.uriTemplates(it.with(), value);
           yield it.with().path("await").asBoolean(true) ? without : input;
         }
         case WorkflowTask.Emit it -> {
@@ -308,7 +314,7 @@ public record DecisionFlow(boolean isRead, boolean isReturned, List<WorkflowStep
 
     private void validate(WorkflowStep step, String section, Places value) {
       if (step.source().path(section).path("schema").findValue(DECISION) != null) {
-        tracker.read(value);
+        tracker.check(value, DECISION);
       }
     }
   }

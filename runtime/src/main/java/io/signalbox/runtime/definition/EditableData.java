@@ -6,13 +6,11 @@ import io.signalbox.protocol.Json;
 import io.signalbox.protocol.ValidationError;
 import io.signalbox.protocol.definition.WorkflowStep;
 import io.signalbox.protocol.definition.WorkflowTask;
+import io.signalbox.protocol.run.ApprovalView;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
-import java.util.stream.Stream;
 
 /**
  * The data that an approval task offers to edit. The request stores it in the place of a call's
@@ -76,14 +74,13 @@ public record EditableData(JsonNode data, JsonNode schema) {
   }
 
   /** Returns why this version of the data cannot be approved. Only the form's fields may change. */
-  public List<ValidationError> validate(JsonNode edited) {
+  public static List<ValidationError> validate(ApprovalView approval, JsonNode edited) {
+    JsonNode schema = approval.termsOrDefault().schema().orElseThrow();
     var errors = new ArrayList<>(ArgumentSchemaValidator.validate(schema, edited, "/arguments"));
-    Set<String> names = new TreeSet<>();
-    Stream.of(data, edited).forEach(it -> it.fieldNames().forEachRemaining(names::add));
-    for (String name : names) {
+    for (List<String> path : approval.changedPaths(edited)) {
+      String name = path.getFirst();
       JsonNode property = schema.path("properties").path(name);
-      boolean isFixed = property.isMissingNode() || property.path("readOnly").asBoolean();
-      if (isFixed && !data.path(name).equals(Json::compareScalars, edited.path(name))) {
+      if (property.isMissingNode() || property.path("readOnly").asBoolean()) {
         errors.add(new ValidationError("/arguments/" + name, "cannot be changed"));
       }
     }

@@ -30,23 +30,24 @@ public enum RejectionRule {
   public static final String FIELD = "onReject";
 
   private static final int MAX_CHECKED_APPROVALS = 50;
+  private static final String UNDECLARED =
+      "The approval '%s' does not say what a rejection or an expiry causes. Set onReject to fail or continue. To guard one tool call, put approval on that call instead.";
+  private static final String UNREAD =
+      "Nothing reads the decision of the approval '%s', so the same tasks follow a rejection as an approval. Test .decision in the next task, or set onReject to fail.";
+
+  /** Returns the rule that the step chooses. */
+  public static Optional<RejectionRule> declaredBy(WorkflowStep step) {
+    return Optional.ofNullable(arguments(step).get(FIELD))
+        .map(it -> it.asText().equals("continue") ? CONTINUE : FAIL);
+  }
 
   /**
-   * Returns the rule of an approval task, or of a task whose child returns an approval's output.
+   * Returns the rule that follows from what the workflow reads of a rejection or an edit.
    *
-   * @param places where the approval's output lies in the task's raw output
    * @param isAwaited whether a parent run continues with the workflow's output
    */
   public static RejectionRule of(
-      WorkflowDefinition definition,
-      WorkflowStep step,
-      Places places,
-      boolean isAwaited,
-      Function<String, Optional<ToolDefinition>> tools) {
-    if (isDeclared(step)) {
-      return arguments(step).path(FIELD).asText().equals("continue") ? CONTINUE : FAIL;
-    }
-    DecisionFlow flow = DecisionFlow.of(definition, step, places);
+      DecisionFlow flow, boolean isAwaited, Function<String, Optional<ToolDefinition>> tools) {
     if (flow.isRead()) {
       return CONTINUE;
     }
@@ -59,19 +60,21 @@ public enum RejectionRule {
     return FINISH;
   }
 
-  /** Returns a warning for each approval whose rejection would be lost or followed by a write. */
+  /** Warns of each approval that chooses no rule, or whose rejection nothing reads. */
   public static List<ValidationError> findWarnings(WorkflowDefinition definition) {
     return definition.steps().values().stream()
-        .filter(it -> isApproval(it) && !isDeclared(it))
+        .filter(it -> isApproval(it) && declaredBy(it).orElse(CONTINUE) != FAIL)
         .sorted(Comparator.comparing(WorkflowStep::pointer))
         .limit(MAX_CHECKED_APPROVALS)
-        .filter(it -> of(definition, it, Places.ROOT, true, _ -> Optional.empty()) == STOP)
+        .filter(
+            it ->
+                !(isDeclared(it) || isQuestion(it))
+                    || of(DecisionFlow.of(definition, it, Places.ROOT), true, _ -> Optional.empty())
+                        == STOP)
         .map(
             it ->
                 new ValidationError(
-                    it.pointer(),
-                    "Nothing reads the decision of the approval '%s', so a rejection or an expiry fails the run if a write could follow. Set onReject to fail or continue, or test .decision in the next task."
-                        .formatted(it.name())))
+                    it.pointer(), (isDeclared(it) ? UNREAD : UNDECLARED).formatted(it.name())))
         .toList();
   }
 

@@ -86,7 +86,10 @@ class RejectionTest {
     assertStopped(start(tasks, "").pass(Duration.ofMinutes(61)));
     RunSimulator approved = decide(start(tasks, ""), "approve");
     assertThat(approved.status()).isNotEqualTo(RunStatus.FAULTED);
-    assertThat(RejectionRule.findWarnings(approved.definition)).hasSize(1);
+    assertThat(RejectionRule.findWarnings(approved.definition)).isNotEmpty();
+    assertThat(RejectionRule.findWarnings(start(tasks, ", onReject: continue").definition))
+        .hasSize(1);
+    assertThat(RejectionRule.findWarnings(start(tasks, ", onReject: fail").definition)).isEmpty();
   }
 
   @ParameterizedTest
@@ -109,14 +112,95 @@ class RejectionTest {
   void aWorkflowThatReadsTheDecisionChoosesWhatFollows(String tasks) {
     RunSimulator play = decide(start(tasks, ""), "reject");
     assertThat(play.sent()).hasSize(1);
-    assertThat(RejectionRule.findWarnings(play.definition)).isEmpty();
+    assertThat(RejectionRule.findWarnings(play.definition)).hasSize(1);
+    assertThat(RejectionRule.findWarnings(start(tasks, ", onReject: continue").definition))
+        .isEmpty();
+  }
+
+  private static String paying(String expression) {
+    return "[a: {ASK}, b: {call: tool, with: {tool: pay, arguments: {n: '${ %s }'}}}]"
+        .formatted(expression);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "first($workflow.input[])",
+        "1 // error(\"none\")",
+        "[limit(1; range(3))]",
+        "pow(2; 3)",
+        "any(1, 2; . > 1)",
+        "select(true) | .by",
+        "length",
+        "def twice(f): f * 2; twice(4)",
+        "def f($n): if $n > 0 then f($n - 1) else 0 end; f(2)"
+      })
+  void aFunctionThatCannotSeeTheDecisionDoesNotReadIt(String expression) {
+    assertStopped(decide(start(paying(expression), ""), "reject"));
+    assertThat(decide(start(paying(expression), ""), "approve").sent()).hasSize(1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "first(.decision)",
+        "tojson",
+        "select(true)",
+        "[.] | any(.[]; .decision)",
+        "def f: .decision; f",
+        "def f($it): $it.decision; f(.)",
+        "def each(f): .[] | f; [.] | each(.decision)"
+      })
+  void aFunctionThatSeesTheDecisionReadsIt(String expression) {
+    assertThat(decide(start(paying(expression), ""), "reject").sent()).hasSize(1);
+  }
+
+  private static RunSimulator lowerAmount(String expression) {
+    RunSimulator play =
+        start(
+            paying(expression), ", onReject: fail, data: {to: ada, sum: {amount: 900, unit: EUR}}");
+    String edit = "{'to':'ada','sum':{'amount':200,'unit':'EUR'}}".replace('\'', '"');
+    return play.edit(
+        request(play).approvalId(), Optional.of(edit), Optional.empty(), "user:bob", "boss");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"900", "first(900)", ".decision", ".data.to", ".data.sum.unit"})
+  void anEditThatNothingReadsIsRefusedAndTheRequestStaysOpen(String expression) {
+    RunSimulator play = lowerAmount(expression);
+    assertThat(play.refusal.orElseThrow().toString()).contains("/arguments/sum/amount");
+    assertThat(play.sent()).isEmpty();
+    assertThat(request(play).terms().toString())
+        .contains("plannedCall")
+        .doesNotContain("workflowInput");
+    assertThat(decide(play, "approve").sent()).hasSize(1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {".", ".data", ".data.sum", ".data.sum.amount", ".data | tojson"})
+  void anEditThatIsReadIsSent(String expression) {
+    assertThat(
+            lowerAmount(expression)
+                .facts(RunEvent.CallDispatched.class)
+                .getFirst()
+                .arguments()
+                .toString())
+        .contains("200");
+  }
+
+  @Test
+  void aParentMustReadTheEditThatItsChildReturns() {
+    String edited =
+        REJECTION.replace("reject", "approve").replace("[]", "[{\"returnedEdits\":[\"amount\"]}]");
+    assertStopped(afterChild(paying(".decision").replace("ASK", "CHILD"), edited));
+    assertThat(afterChild(paying(".data.amount").replace("ASK", "CHILD"), edited).sent())
+        .hasSize(1);
   }
 
   @Test
   void aRunThatCannotWriteAnyMoreGoesOn() {
     RunSimulator last = decide(start("[a: {ASK}]", ""), "reject");
     assertThat(last.output().path("decision").asText()).isEqualTo("reject");
-    assertThat(RejectionRule.findWarnings(last.definition)).isEmpty();
     assertThat(
             decide(start("[a: {ASK}, b: {call: tool, with: {tool: look}}]", ""), "reject").sent())
         .hasSize(1);

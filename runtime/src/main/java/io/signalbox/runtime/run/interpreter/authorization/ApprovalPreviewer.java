@@ -15,6 +15,7 @@ import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.definition.WorkflowStep;
 import io.signalbox.protocol.definition.WorkflowTask;
 import io.signalbox.runtime.definition.DecisionFlow;
+import io.signalbox.runtime.definition.EditableData;
 import io.signalbox.runtime.definition.RejectionRule;
 import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
 import io.signalbox.runtime.run.interpreter.task.RejectionGuard;
@@ -43,7 +44,7 @@ public record ApprovalPreviewer(DecisionContext context) {
     DecisionFlow flow = DecisionFlow.of(context.definition(), step, Places.ROOT);
     List<WorkflowStep> later = flow.later();
     Optional<JsonNode> data =
-        step.source().path("with").has("details") || terms.schema().isPresent()
+        step.source().path("with").has("details")
             ? Optional.empty()
             : Optional.of(data(execution, step, later)).filter(it -> !it.isEmpty());
     String ifApproved =
@@ -110,7 +111,7 @@ public record ApprovalPreviewer(DecisionContext context) {
         .ifPresent(it -> show(data, "plannedCall", it));
     // An approver may not read the run, and older definitions rely on that to keep their inputs
     // private.
-    if (!RejectionRule.isDeclared(step)) {
+    if (!RejectionRule.isDeclared(step) || EditableData.isOffered(step)) {
       return data;
     }
     show(data, "workflowInput", runInput);

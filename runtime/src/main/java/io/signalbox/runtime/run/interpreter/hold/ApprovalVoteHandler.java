@@ -21,6 +21,7 @@ import io.signalbox.runtime.run.interpreter.authorization.LocalCallHandler;
 import io.signalbox.runtime.run.interpreter.authorization.ToolCallAuthorizer;
 import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
 import io.signalbox.runtime.run.interpreter.decision.RunInput;
+import io.signalbox.runtime.run.interpreter.task.RejectionGuard;
 import io.signalbox.runtime.run.state.GuardrailHold;
 import io.signalbox.runtime.run.state.LocalCallHolds;
 import io.signalbox.runtime.run.state.TaskExecution;
@@ -180,10 +181,10 @@ public record ApprovalVoteHandler(
 
   /** Edited arguments must match the tool's schema and pass the policies. */
   private Optional<Refusal> checkEditedArguments(OpenApproval open, RunInput.Decided vote) {
-    Optional<JsonNode> schema = open.approval().termsOrDefault().schema();
-    if (schema.isPresent() && vote.decision().equals("approve")) {
+    if (open.approval().termsOrDefault().schema().isPresent()
+        && vote.decision().equals("approve")) {
       return checkData(
-          new EditableData(open.approval().arguments().orElseThrow(), schema.get()), vote);
+          open.approval(), vote.arguments().or(open.approval()::arguments).orElseThrow());
     }
     if (vote.arguments().isEmpty()) {
       return Optional.empty();
@@ -229,8 +230,11 @@ public record ApprovalVoteHandler(
   }
 
   /** Unchanged data is checked too, because the workflow may have left a required field empty. */
-  private static Optional<Refusal> checkData(EditableData offered, RunInput.Decided vote) {
-    List<ValidationError> errors = offered.validate(vote.arguments().orElse(offered.data()));
+  private Optional<Refusal> checkData(ApprovalView approval, JsonNode data) {
+    List<ValidationError> errors = EditableData.validate(approval, data);
+    if (errors.isEmpty()) {
+      errors = new RejectionGuard(context).checkEdit(approval, data);
+    }
     var refusal =
         new Refusal.Invalid(
             "The data does not fit the form. Correct it, or reject the request.", errors);
@@ -255,7 +259,8 @@ public record ApprovalVoteHandler(
             context.now(),
             hash,
             decided.via(),
-            isApprover ? Optional.empty() : ApprovalRules.delegator(approval, voter));
+            isApprover ? Optional.empty() : ApprovalRules.delegator(approval, voter),
+            changed.flatMap(it -> new RejectionGuard(context).findReturnedEdits(approval, it)));
     long before = changed.isPresent() ? 0 : approval.approvals();
     boolean settled = vote.decision().equals("reject") || before + 1 >= approval.quorum();
     context.record(

@@ -1,26 +1,32 @@
 package io.signalbox.runtime.run.interpreter.task;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.collect.Iterables;
 import io.signalbox.jq.ExpressionException;
 import io.signalbox.jq.Expressions;
 import io.signalbox.jq.FieldTracker.Places;
 import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.ValidationError;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.definition.WorkflowStep;
 import io.signalbox.protocol.definition.WorkflowTask;
+import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.protocol.run.ParentRun;
 import io.signalbox.protocol.run.WorkflowError;
+import io.signalbox.runtime.definition.DecisionFlow;
 import io.signalbox.runtime.definition.RejectionRule;
 import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
 import io.signalbox.runtime.run.state.TaskExecution;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
 /**
- * Applies the {@link RejectionRule} to the raw output of an approval task or a child run. It keeps
- * no state: a run that must not write fails at that task, so a retry or a fork cannot get past it.
+ * Applies the {@link RejectionRule} to the rejections and edits in the raw output of an approval
+ * task or a child run. It keeps no state: a run that must not write fails at that task, so a retry
+ * or a fork cannot get past it.
  */
 public record RejectionGuard(DecisionContext context) {
   private static final String UNREAD_RULE = "unread-rejection";
@@ -33,8 +39,47 @@ public record RejectionGuard(DecisionContext context) {
 
   /** Returns the rule for an approval's output at these places of the step's raw output. */
   public RejectionRule ruleOf(WorkflowStep step, Places places) {
-    boolean isAwaited = context.state().startInfo().parent().filter(ParentRun::awaited).isPresent();
-    return RejectionRule.of(context.definition(), step, places, isAwaited, context.rules()::tool);
+    return RejectionRule.declaredBy(step)
+        .orElseGet(() -> ruleOf(DecisionFlow.of(context.definition(), step, places)));
+  }
+
+  private RejectionRule ruleOf(DecisionFlow flow) {
+    return RejectionRule.of(flow, isAwaited(), context.rules()::tool);
+  }
+
+  private boolean isAwaited() {
+    return context.state().startInfo().parent().filter(ParentRun::awaited).isPresent();
+  }
+
+  private DecisionFlow flowOfEdit(String task, Places output, List<String> path) {
+    Places owner = output.at(List.of("data")).at(path.subList(0, path.size() - 1));
+    return DecisionFlow.of(context.definition(), context.step(task), owner, Set.of(path.getLast()));
+  }
+
+  /** Returns an error for each changed value that nothing reads, if a write could follow. */
+  public List<ValidationError> checkEdit(ApprovalView approval, JsonNode edited) {
+    return approval.changedPaths(edited).stream()
+        .filter(it -> ruleOf(flowOfEdit(approval.task(), Places.ROOT, it)) == RejectionRule.STOP)
+        .map(
+            it ->
+                new ValidationError(
+                    "/arguments/" + String.join("/", it),
+                    "cannot be changed, because the workflow would ignore the change"))
+        .toList();
+  }
+
+  /** Returns the changed fields of a task's data that only the parent run can read, if any. */
+  public Optional<List<String>> findReturnedEdits(ApprovalView approval, JsonNode edited) {
+    return Optional.of(
+            approval.changedPaths(edited).stream()
+                .filter(
+                    it ->
+                        approval.tool().isEmpty()
+                            && isAwaited()
+                            && !flowOfEdit(approval.task(), Places.ROOT, it).isRead())
+                .map(List::getFirst)
+                .toList())
+        .filter(it -> !it.isEmpty());
   }
 
   /** Returns the error with which the task fails instead of completing with this output. */
@@ -45,21 +90,34 @@ public record RejectionGuard(DecisionContext context) {
         || (call.kind() != CallKind.APPROVAL && call.kind() != CallKind.WORKFLOW)) {
       return Optional.empty();
     }
-    Map<JsonNode, Places> rejections = findRejections(output, 0);
-    if (call.kind() == CallKind.WORKFLOW && !rejections.isEmpty()) {
+    Map<JsonNode, Places> decisions = findDecisions(output, 0);
+    if (call.kind() == CallKind.WORKFLOW && !decisions.isEmpty()) {
       // A child may only hand back a decision that this run has given to it.
       JsonNode given =
           call.with().path("await").asBoolean(true)
               ? inputOfChild(execution, call)
               : execution.input();
-      rejections.keySet().removeAll(findRejections(given, 0).keySet());
+      decisions.keySet().removeAll(findDecisions(given, 0).keySet());
     }
-    if (rejections.isEmpty()) {
+    for (var found : decisions.entrySet()) {
+      for (JsonNode field :
+          Iterables.concat(found.getKey().path("decisions").findValues("returnedEdits"))) {
+        if (isApproved(found.getKey())
+            && ruleOf(flowOfEdit(step.pointer(), found.getValue(), List.of(field.asText())))
+                == RejectionRule.STOP) {
+          String detail =
+              "An approver changed %s. The run was stopped, because the workflow does not read the new value."
+                  .formatted(field);
+          return Optional.of(error(step, detail, UNREAD_RULE));
+        }
+      }
+    }
+    decisions.keySet().removeIf(RejectionGuard::isApproved);
+    if (decisions.isEmpty()) {
       return Optional.empty();
     }
-    String detail = describe(rejections.keySet().iterator().next());
-    return switch (ruleOf(
-        step, rejections.values().stream().reduce(Places.NOWHERE, Places::plus))) {
+    String detail = describe(decisions.keySet().iterator().next());
+    return switch (ruleOf(step, decisions.values().stream().reduce(Places.NOWHERE, Places::plus))) {
       case CONTINUE, FINISH -> Optional.empty();
       case FAIL -> Optional.of(error(step, detail, "workflow-definition"));
       case STOP -> {
@@ -78,22 +136,28 @@ public record RejectionGuard(DecisionContext context) {
     }
   }
 
-  private static Map<JsonNode, Places> findRejections(JsonNode value, int depth) {
+  private static boolean isApproved(JsonNode output) {
+    return output.path("decision").asText().equals("approve");
+  }
+
+  /** Finds the outputs of approvals that have a rejection, or an edit that is still unread. */
+  private static Map<JsonNode, Places> findDecisions(JsonNode value, int depth) {
     Map<JsonNode, Places> found = new LinkedHashMap<>();
     if (value.path("decisions").isArray()
         && value.has("by")
         && value.has("at")
-        && Set.of("reject", "expire").contains(value.path("decision").asText())) {
+        && (value.path("decision").asText().matches("reject|expire")
+            || (isApproved(value) && value.findValue("returnedEdits") != null))) {
       found.put(value, Places.ROOT);
     } else if (depth < MAX_DEPTH && value.isArray()) {
       value.forEach(
           item ->
-              findRejections(item, depth + 1)
+              findDecisions(item, depth + 1)
                   .forEach((it, at) -> found.merge(it, at.inArray(), Places::plus)));
     } else if (depth < MAX_DEPTH) {
       value.forEachEntry(
           (key, field) ->
-              findRejections(field, depth + 1)
+              findDecisions(field, depth + 1)
                   .forEach((it, at) -> found.merge(it, at.under(key), Places::plus)));
     }
     return found;
