@@ -52,7 +52,9 @@ final class RejectionTheme implements Theme {
     CONTINUES,
     /** It has no {@code onReject}, and tests the decision. */
     READS,
-    /** It has neither. */
+    /** It has neither, and its next task uses a function that cannot see the decision. */
+CALLS_FUNCTION,
+/** It has neither. */
     IGNORES
   }
 
@@ -63,9 +65,14 @@ final class RejectionTheme implements Theme {
     CHILD
   }
 
-  sealed interface ReviewStep extends Step.Themed {}
+  /** What becomes of the data that the approval offers. */
+enum Draft { UNCHANGED, EDITED_AND_READ,
+/** The write sends the draft as it was, so it must not follow. */
+EDITED_AND_UNREAD }
 
-  record StartReview(Reaction reaction, Place place, int quorum) implements ReviewStep {}
+sealed interface ReviewStep extends Step.Themed {}
+
+  record StartReview(Reaction reaction, Place place, int quorum, Draft draft) implements ReviewStep {}
 
   record VoteOnReview(int voter, boolean approves) implements ReviewStep {}
 
@@ -78,7 +85,7 @@ final class RejectionTheme implements Theme {
         new StartReview(
             Reaction.values()[random.nextInt(Reaction.values().length)],
             Place.values()[random.nextInt(Place.values().length)],
-            1 + random.nextInt(VOTERS)));
+            1 + random.nextInt(VOTERS), Draft.values()[random.nextInt(Draft.values().length)]));
     for (int left = random.nextInt(1, 6); left > 0; left--) {
       steps.add(new Step.Pause(1 << random.nextInt(5, 11)));
       steps.add(
@@ -114,7 +121,7 @@ final class RejectionTheme implements Theme {
     /** The votes that were sent, by the IDs of their approvals. */
     private final Map<String, List<Ballot>> ballots = new HashMap<>();
 
-    private int quorum;
+    private int quorum; private Draft draft = Draft.UNCHANGED; private boolean ignoresEdit;
 
     private record Ballot(VoteOnReview vote, CompletableFuture<Status> answer) {
       Status status() {
@@ -135,7 +142,7 @@ final class RejectionTheme implements Theme {
             if (call.attempt() <= 2) {
               return new OutsideWorld.ServiceAnswer(503, Json.object(), Duration.ZERO);
             }
-            writtenKeys.add(call.key());
+            writtenKeys.add(call.key()); ignoresEdit |= draft != Draft.UNCHANGED && !call.arguments().path("note").asText().equals("edited");
             return new OutsideWorld.ServiceAnswer(200, Json.object(), Duration.ZERO);
           });
     }
@@ -154,17 +161,13 @@ final class RejectionTheme implements Theme {
     }
 
     private void start(StartReview step, Consumer<Reply> replyTo) {
-      quorum = step.quorum();
+      quorum = step.quorum(); draft = step.draft();
       ObjectNode approval = Json.object().put("call", "approval");
       ObjectNode with = approval.putObject("with").put("title", "Release the goods?");
       with.put("quorum", quorum).put("expires", "PT1H").putArray("approvers").add("role:" + ROLE);
       with.putObject("data").put("note", "draft");
       ObjectNode write = Json.object().put("call", "tool");
-      write
-          .putObject("with")
-          .put("tool", TOOL)
-          .putObject("arguments")
-          .put("note", "${ .data.note }");
+      write.putObject("with").put("tool", TOOL).putObject("arguments").put("note", draft == Draft.EDITED_AND_READ ? "${ .data.note }" : "draft").put("count", step.reaction() == Reaction.CALLS_FUNCTION ? "${ first(1, 2) }" : "1");
       if (step.reaction() == Reaction.FAILS || step.reaction() == Reaction.CONTINUES) {
         with.put("onReject", step.reaction() == Reaction.FAILS ? "fail" : "continue");
       }
@@ -234,7 +237,7 @@ final class RejectionTheme implements Theme {
           open.getFirst().run(),
           open.getFirst()
               .vote(voter, vote.approves())
-              .withArguments(Optional.of(edit).filter(_ -> vote.approves())),
+              .withArguments(Optional.of(edit).filter(_ -> vote.approves() && draft != Draft.UNCHANGED)),
           it -> {
             ballot.answer().complete(it.status());
             replyTo.accept(it);
@@ -270,8 +273,9 @@ final class RejectionTheme implements Theme {
                 "written-without-quorum",
                 "The write followed a rejection or an expiry."));
       }
-      if (writtenKeys.isEmpty()
-          && hasQuorum(Set.of(Status.ACCEPTED))
+      if (ignoresEdit) { return List.of(new Violation(Violation.Rule.NOTHING_WITHOUT_PERMISSION, "written-without-edit", "The write has the draft that an approver had changed.")); }
+if (writtenKeys.isEmpty()
+          && draft != Draft.EDITED_AND_UNREAD && hasQuorum(Set.of(Status.ACCEPTED))
           && cluster.disturbed.isEmpty()) {
         return List.of(
             new Violation(

@@ -56,9 +56,9 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Stands in for the catalog of one tenant that separates its teams. The real parsers and compilers
@@ -67,7 +67,12 @@ import java.util.concurrent.ConcurrentHashMap;
 final class SimulatedCatalog {
   private static final DefinitionReader READER = new DefinitionReader();
   private static final List<WorkflowDefinition> BUILT_IN = CatalogAccess.builtInWorkflows(READER);
-  private static final Map<Definition, Object> PARSED = new ConcurrentHashMap<>();
+  private static final Map<Definition, Object> PARSED =
+      Caffeine.newBuilder()
+          .maximumSize(2000)
+          .executor(Runnable::run)
+          .<Definition, Object>build()
+          .asMap();
 
   private final Map<String, ToolDefinition> tools = new LinkedHashMap<>();
   private final Map<String, AgentDefinition> agents = new HashMap<>();
@@ -185,6 +190,10 @@ final class SimulatedCatalog {
 
   Optional<WorkflowDefinition> findWorkflow(WorkflowRef ref) {
     return workflows.stream().filter(it -> it.ref().equals(ref)).findFirst();
+  }
+
+  ToolDefinition tool(String name) {
+    return Objects.requireNonNull(tools.get(name));
   }
 
   WorkflowDefinition byDigest(String digest) {

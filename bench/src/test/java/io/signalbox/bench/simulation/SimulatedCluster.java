@@ -76,6 +76,7 @@ public final class SimulatedCluster {
   final List<ModelCallRecord> callLog = new ArrayList<>();
 
   final List<SimulatedExecutor.ServedCall> served = new ArrayList<>();
+  final List<Consumer<DecidedInput>> observers = new ArrayList<>();
   final Set<Integer> disturbed = new HashSet<>();
   final Set<Evidence.Answer> answers = new HashSet<>();
 
@@ -230,6 +231,11 @@ public final class SimulatedCluster {
           .flatMap(one -> one.finalAnswer().stream())
           .forEach(answers::add);
     }
+  }
+
+  /** Passes a decision to the rules that follow each one. */
+  public void observe(DecidedInput decided) {
+    observers.forEach(it -> it.accept(decided));
   }
 
   /** Notes that a fault may keep the work of the run's caller from being done. */

@@ -21,6 +21,7 @@ import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.account.ActingAccount;
 import io.signalbox.protocol.conversation.ConversationStore;
+import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Perform;
 import io.signalbox.protocol.run.RunCommand;
@@ -32,6 +33,7 @@ import io.signalbox.runtime.run.entity.SimulatedRun;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 
@@ -42,6 +44,9 @@ import java.util.function.Function;
 final class SimulatedExecutor {
   /** The longest time for which a request is in transit, which is below the tools' timeout. */
   static final Duration MAX_TRANSIT = Duration.ofSeconds(8);
+
+  /** The name under which a theme serves the HTTP calls of workflows. */
+  static final String HTTP = "call:http";
 
   /** The services of themes, by the names of their tools. */
   final Map<String, Function<Perform, OutsideWorld.ServiceAnswer>> services = new HashMap<>();
@@ -71,7 +76,7 @@ final class SimulatedExecutor {
     }
 
     Optional<Order.Payment> payment() {
-      return HistoryResources.payment(tool(call).name(), call.arguments());
+      return HistoryResources.payment(name(call), call.arguments());
     }
   }
 
@@ -88,7 +93,8 @@ final class SimulatedExecutor {
   }
 
   void perform(SimulatedRun run, Perform call) {
-    boolean pays = call.mode() == Perform.Mode.SEND && !InternalTools.isInternal(tool(call));
+    boolean pays =
+        call.mode() == Perform.Mode.SEND && call.tool().filter(InternalTools::isInternal).isEmpty();
     TenantRules rules = run.decidedUnder().orElseGet(cluster::rules);
     if (pays && isFrozen(call, rules)) {
       cluster.violations.add(
@@ -143,8 +149,12 @@ final class SimulatedExecutor {
     return rules.limits().freezes().stream()
         .anyMatch(
             it ->
-                it.target().equals(tool(call).name())
+                it.target().equals(name(call))
                     || it.scope().equals(call.owner().orElseThrow().principal()));
+  }
+
+  private static String name(Perform call) {
+    return call.kind() == CallKind.HTTP ? HTTP : tool(call).name();
   }
 
   private static ToolDefinition tool(Perform call) {
@@ -153,6 +163,10 @@ final class SimulatedExecutor {
   }
 
   private Outcome execute(Perform call, TenantRules rules) {
+    if (call.kind() == CallKind.HTTP) {
+      var answer = record(call, rules, Objects.requireNonNull(services.get(HTTP)).apply(call));
+      return OutcomeClassifier.of(true, call).classify(toEnding(answer, false));
+    }
     ToolDefinition tool = tool(call);
     if (InternalTools.isInternal(tool)) {
       return new Outcome.Succeeded(ConversationToolAccess.execute(conversations, call), Usage.NONE);
@@ -176,12 +190,7 @@ final class SimulatedExecutor {
             .getOrDefault(
                 tool.name(), _ -> world.pay(tool.name(), call.arguments(), key, token, ""))
             .apply(call);
-    queue.note(
-        () ->
-            "the service answers %d to %s of %s"
-                .formatted(answer.status(), call.arguments(), call.key()));
-    answerDelay = answer.delay();
-    cluster.served.add(new ServedCall(call, rules.version(), world.now(), answer.status()));
+    record(call, rules, answer);
     OutcomeClassifier classifier = OutcomeClassifier.of(true, call);
     // Half of the refusals arrive as a result, which the tool's failsWhen recognizes.
     if (answer.status() == 422 && key.hashCode() % 2 == 0) {
@@ -191,6 +200,17 @@ final class SimulatedExecutor {
           .orElseThrow();
     }
     return classifier.classify(toEnding(answer, isMcp));
+  }
+
+  private OutsideWorld.ServiceAnswer record(
+      Perform call, TenantRules rules, OutsideWorld.ServiceAnswer answer) {
+    queue.note(
+        () ->
+            "the service answers %d to %s of %s"
+                .formatted(answer.status(), call.arguments(), call.key()));
+    answerDelay = answer.delay();
+    cluster.served.add(new ServedCall(call, rules.version(), world.now(), answer.status()));
+    return answer;
   }
 
   private boolean isConnected(ActingAccount account) {

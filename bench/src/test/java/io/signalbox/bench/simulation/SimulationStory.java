@@ -24,6 +24,13 @@ final class SimulationStory {
           "/outcome/outcome",
           "/outcome/code",
           "/rule",
+          "/approvers",
+          "/quorum",
+          "/terms/rules",
+          "/arguments/amount",
+          "/settledBy",
+          "/settled",
+          "/policy",
           "/error/code");
 
   private SimulationStory() {}
@@ -61,7 +68,7 @@ final class SimulationStory {
 
   private static String describe(JsonNode event) {
     return Stream.concat(Stream.of("/fact"), DETAILS.stream())
-        .map(it -> event.at(it).asText())
+        .map(it -> event.at(it).isArray() ? event.at(it).toString() : event.at(it).asText())
         .filter(it -> !it.isEmpty())
         .collect(Collectors.joining(" "));
   }

@@ -9,6 +9,7 @@ import io.signalbox.bench.promise.Violation;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * A subject that some histories have in addition to their orders, with its steps and its rules. A
@@ -18,18 +19,21 @@ interface Theme {
 
   /** The registry. A theme that is listed twice gets twice as many seeds. */
   List<Theme> ALL =
-      List.of(
-          new RepairTheme(),
-          new RejectionTheme(),
-          new RecordTheme(),
-          new AftermathTheme(),
-          new AftermathTheme(),
-          new McpTheme(),
-          new EventTheme(),
-          new CausingPersonTheme(),
-          new SteeringTheme(),
-          new PermissionTheme(),
-          new PermissionTheme());
+      Stream.concat(
+              Stream.<Theme>of(
+                  new RepairTheme(),
+                  new RejectionTheme(),
+                  new RecordTheme(),
+                  new AftermathTheme(),
+                  new AftermathTheme(),
+                  new McpTheme(),
+                  new EventTheme(),
+                  new CausingPersonTheme(),
+                  new SteeringTheme(),
+                  new PermissionTheme(),
+                  new PermissionTheme()),
+              Stream.generate(DecisionTheme::new).limit(16))
+          .toList();
 
   /** Returns the history to play, which may keep, change or replace the plain one of its seed. */
   History vary(History base, SplittableRandom random);

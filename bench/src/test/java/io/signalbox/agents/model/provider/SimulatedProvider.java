@@ -21,10 +21,16 @@ import java.util.function.Function;
 public final class SimulatedProvider
     implements Function<ModelRequest, ProviderResult<ModelAnswer>> {
   private final OutsideWorld world;
+  private final Map<String, Function<ModelRequest, ModelAnswer>> scripts = new HashMap<>();
   private Duration delay = Duration.ZERO;
 
   public SimulatedProvider(OutsideWorld world) {
     this.world = world;
+  }
+
+  /** Lets a theme answer in the place of an agent's model. */
+  public void script(String agent, Function<ModelRequest, ModelAnswer> model) {
+    scripts.put(agent, model);
   }
 
   /** Returns how much longer than usual the last answer takes to arrive. */
@@ -35,6 +41,10 @@ public final class SimulatedProvider
   @Override
   public ProviderResult<ModelAnswer> apply(ModelRequest request) {
     delay = Duration.ZERO;
+    var script = scripts.get(request.agent().name());
+    if (script != null) {
+      return toResult(script.apply(request));
+    }
     if (CrewAgent.isCrew(request.agent().name())) {
       return toResult(new CrewProxyModel().generate(request));
     }

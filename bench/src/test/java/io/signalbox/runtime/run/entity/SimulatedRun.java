@@ -1,5 +1,6 @@
 package io.signalbox.runtime.run.entity;
 
+import io.signalbox.bench.simulation.DecidedInput;
 import io.signalbox.bench.simulation.SimulatedCluster;
 import io.signalbox.bench.simulation.SimulatedEntity;
 import io.signalbox.bench.simulation.SimulatedFault;
@@ -285,6 +286,23 @@ public final class SimulatedRun extends SimulatedEntity<RunState, RunEventBatch>
     batch.forEach(it -> queue.count(it.input().getClass()));
     RunState before = state();
     List<RunEvent> events = decided.events();
+    Instant decidedAt = queue.instant();
+    Runnable report =
+        () -> {
+          String version = decided.after().begun().map(it -> it.workflow().version()).orElse("");
+          for (int i = 0; i < batch.size(); i++) {
+            RunInterpreter.Decision it = decided.decisions().get(i);
+            cluster.observe(
+                new DecidedInput(
+                    id.id(),
+                    batch.get(i).input(),
+                    it.refusal(),
+                    it.events(),
+                    decidedAt,
+                    version,
+                    rules.version()));
+          }
+        };
     Runnable complete =
         () -> {
           if (!events.isEmpty()) {
@@ -318,14 +336,21 @@ public final class SimulatedRun extends SimulatedEntity<RunState, RunEventBatch>
               rules, decided.decisions().stream().anyMatch(RunInterpreter.Decision::unfinished));
         };
     if (events.isEmpty()) {
-      return complete;
+      return () -> {
+        report.run();
+        complete.run();
+      };
     }
     var row = row(before, head(), events, decided.after());
     if (decided.decisions().getLast().unfinished() && lacksWakeUp(row.batch(), decided.after())) {
       cluster.reportMissingWakeUp(this, row.batch());
     }
     return () -> {
+      int stored = rows().size();
       persist(List.of(row), decided.after(), complete);
+      if (rows().size() > stored) {
+        report.run();
+      }
       // The views ping such a run, because a consent that preceded its row has not woken it.
       if (RunViews.awaitsConsent(state())) {
         queue.within(200, () -> sendWake(rows().size()));

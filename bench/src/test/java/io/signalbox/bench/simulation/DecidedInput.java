@@ -1,0 +1,24 @@
+package io.signalbox.bench.simulation;
+
+import io.signalbox.protocol.Refusal;
+import io.signalbox.protocol.run.RunEvent;
+import io.signalbox.runtime.run.interpreter.decision.RunInput;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * What a run has made of one input. It is reported once its events are stored, so a rule that reads
+ * these knows their exact order, even if replies are lost.
+ *
+ * @param workflowVersion the version of the run's workflow at the decision
+ * @param rulesVersion the version of the catalog at the decision
+ */
+public record DecidedInput(
+    String run,
+    RunInput input,
+    Optional<Refusal> refusal,
+    List<RunEvent> events,
+    Instant at,
+    String workflowVersion,
+    long rulesVersion) {}

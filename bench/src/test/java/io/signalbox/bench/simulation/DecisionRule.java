@@ -1,0 +1,571 @@
+package io.signalbox.bench.simulation;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.bench.promise.Violation;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.run.Outcome;
+import io.signalbox.protocol.run.Perform;
+import io.signalbox.protocol.run.RunEvent;
+import io.signalbox.protocol.tool.OnUnknownOutcome;
+import io.signalbox.runtime.run.interpreter.decision.RunInput;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * Follows the refunds of a run, and checks two rules: a call sends the arguments that its task
+ * computed or that a person edited, and nothing overrules a person's decision without a person. It
+ * also checks the other side: no call asks, fails or is left out without a reason.
+ *
+ * <p>Its expectations come from the history's own definitions and from people's inputs. It reads
+ * events only to learn what the run did, and never reads the run's state.
+ */
+final class DecisionRule {
+  private final RefundWorkflow workflow;
+  private final Verdict verdict;
+  private final NavigableMap<Long, RefundRules> versions = new TreeMap<>();
+  private final Map<String, Refund> refunds = new HashMap<>();
+  private final Map<String, TaskAttempt> attempts = new HashMap<>();
+  private final Map<String, Ballot> ballots = new LinkedHashMap<>();
+  private final Map<String, JsonNode> prepared = new HashMap<>();
+  private final Map<String, Write> writes = new HashMap<>();
+  private RefundRules rules;
+  private int repairs;
+
+  /** Keeps the first violation, because the run and the rules have parted after it. */
+  static final class Verdict {
+    private final EventQueue queue;
+    private Optional<Violation> first = Optional.empty();
+
+    Verdict(EventQueue queue) {
+      this.queue = queue;
+    }
+
+    void forbid(String name, Object story) {
+      report(Violation.Rule.NOTHING_WITHOUT_PERMISSION, name, story);
+    }
+
+    void miss(String name, Object story) {
+      report(Violation.Rule.NOTHING_LOST, name, story);
+    }
+
+    void report(Violation.Rule rule, String name, Object story) {
+      if (first.isEmpty()) {
+        queue.note(() -> "This breaks the rule " + name + ".");
+        first = Optional.of(new Violation(rule, name, story.toString()));
+      }
+    }
+
+    void count(String kind) {
+      queue.count(kind);
+    }
+  }
+
+  /** What the run has learnt about a write. A task that is told of a doubt may send it again. */
+  private enum Knowledge {
+    OPEN,
+    TOLD,
+    MADE,
+    FAILED
+  }
+
+  private record Edit(int from, int to) {}
+
+  /** What outlasts the attempts at one order's refund. */
+  private static final class Refund {
+    final String order;
+    final List<Write> writes = new ArrayList<>();
+    Optional<Edit> edit = Optional.empty();
+    Optional<Edit> reviewed = Optional.empty();
+
+    /** Whether a rejection or an edit has not been followed by a complete approval. */
+    boolean needsPerson;
+
+    boolean wasOverruled;
+
+    Refund(String order) {
+      this.order = order;
+    }
+  }
+
+  /** The requests under one key. */
+  private static final class Write {
+    final JsonNode arguments;
+
+    TaskAttempt by;
+    Knowledge knowledge = Knowledge.OPEN;
+    boolean awaitsPerson;
+
+    Write(JsonNode arguments, TaskAttempt by) {
+      this.arguments = arguments;
+
+      this.by = by;
+    }
+
+    int amount() {
+      return arguments.path("amount").asInt();
+    }
+  }
+
+  /** One execution of the paying task or of its review, or one call of the agent. */
+  private static final class TaskAttempt {
+    final Refund refund;
+    final int computed;
+    final int repairs;
+    final Map<String, Ballot> approvals = new HashMap<>();
+    int amount;
+    Optional<Integer> approvedAddress = Optional.empty();
+    boolean usedGrant;
+    boolean mayRepeat;
+    boolean keepsEarlier;
+    boolean isDenied;
+    boolean mayFail;
+
+    TaskAttempt(Refund refund, int computed, int repairs) {
+      this.refund = refund;
+      this.computed = computed;
+      this.amount = computed;
+      this.repairs = repairs;
+    }
+
+    boolean overridesEdit() {
+      return refund.edit.filter(it -> it.to() != amount).isPresent();
+    }
+
+    @Override
+    public String toString() {
+      return "The refund of order %s, computed as %d and due as %d"
+          .formatted(refund.order, computed, amount);
+    }
+  }
+
+  DecisionRule(RefundWorkflow workflow, RefundRules rules, EventQueue queue) {
+    this.workflow = workflow;
+    this.rules = rules;
+    this.verdict = new Verdict(queue);
+  }
+
+  Optional<Violation> violation() {
+    return verdict.first;
+  }
+
+  Optional<Ballot> latestBallot() {
+    return ballots.values().stream().reduce((_, later) -> later);
+  }
+
+  /** Returns whether the latest request must refuse this input now. */
+  boolean forbids(RunInput input) {
+    return new VoteRule(workflow, versions.lastEntry().getValue(), verdict)
+        .findObjection(latestBallot().orElseThrow(), input, verdict.queue.instant())
+        .isPresent();
+  }
+
+  void onRulesChanged(long version, RefundRules next) {
+    versions.put(version, next);
+  }
+
+  /** The service receives only what the journal has. */
+  void onReceived(Perform call) {
+    Write write = writes.get(call.key());
+    if (write == null || !Json.isSameValue(write.arguments, body(call.arguments()))) {
+      verdict.forbid("received-other-arguments", call.arguments());
+    }
+  }
+
+  void read(DecidedInput decided) {
+    rules = Objects.requireNonNull(versions.floorEntry(decided.rulesVersion())).getValue();
+    decided.events().forEach(it -> read(decided, it));
+    Ballot ballot =
+        ballots.get(
+            decided.input() instanceof RunInput.Decided vote
+                ? vote.approvalId()
+                : decided.input() instanceof RunInput.Handled action ? action.approvalId() : "");
+    if (ballot != null && decided.refusal().isPresent()) {
+      votes().checkRefused(ballot, decided);
+    }
+  }
+
+  private VoteRule votes() {
+    return new VoteRule(workflow, rules, verdict);
+  }
+
+  private boolean isAgent() {
+    return workflow.sender() == RefundWorkflow.Sender.AGENT;
+  }
+
+  private JsonNode body(JsonNode arguments) {
+    return workflow.isHttp() ? arguments.path("body") : arguments;
+  }
+
+  private Optional<TaskAttempt> find(DecidedInput decided, long id) {
+    return Optional.ofNullable(attempts.get(decided.run() + "-" + id));
+  }
+
+  private Ballot ballot(String id) {
+    return Objects.requireNonNull(ballots.get(id));
+  }
+
+  private Optional<Write> findWrite(String key) {
+    return Optional.ofNullable(writes.get(key));
+  }
+
+  private void read(DecidedInput decided, RunEvent event) {
+    switch (event) {
+      case RunEvent.TaskCompleted it when it.task().endsWith("/prepare") ->
+          it.output().ifPresent(output -> prepared.put(decided.run(), output));
+      case RunEvent.TaskStarted it
+          when !isAgent() && (it.task().endsWith("/pay") || it.task().endsWith("/review")) ->
+          begin(decided, it.id(), it.task());
+      case RunEvent.ToolRequested it -> begin(decided, it.id(), it.task());
+      case RunEvent.ApprovalRequested it ->
+          onAsked(decided, it, find(decided, it.id()).orElseThrow());
+      case RunEvent.ApprovalDecided it -> onVote(decided, it, find(decided, it.id()).orElseThrow());
+      case RunEvent.ApprovalClaimed _,
+          RunEvent.ApprovalReleased _,
+          RunEvent.ApprovalDelegated _ -> {
+        var action = (RunInput.Handled) decided.input();
+        votes().checkAccepted(ballot(action.approvalId()), decided);
+        ballot(action.approvalId()).apply(action, decided.at());
+      }
+      case RunEvent.ApprovalEscalated it ->
+          checkDue(decided, it.approvalId(), Ballot.ESCALATION).escalate();
+      case RunEvent.ApprovalExpired it -> {
+        checkDue(decided, it.approvalId(), Ballot.EXPIRY).isOpen = false;
+        find(decided, it.id()).orElseThrow().isDenied = true;
+      }
+      case RunEvent.GrantUsed it -> onGrantUsed(find(decided, it.id()).orElseThrow());
+      case RunEvent.CallDispatched it ->
+          find(decided, it.id()).ifPresent(attempt -> onSent(it, attempt));
+      case RunEvent.CallUnknown it -> findWrite(it.key()).ifPresent(write -> onUnknown(it, write));
+      case RunEvent.CallResolved it ->
+          findWrite(it.key()).ifPresent(write -> write.awaitsPerson = false);
+      case RunEvent.CallSettled it -> onSettled(decided, it);
+      case RunEvent.TaskCompleted it ->
+          end(decided, it.id())
+              .filter(_ -> !isAgent())
+              .ifPresent(attempt -> onCompleted(it.task(), attempt));
+      case RunEvent.TaskFaulted it ->
+          end(decided, it.id())
+              .filter(_ -> !isAgent() && !(decided.input() instanceof RunInput.MemoryExceeded))
+              .ifPresent(attempt -> onFailed(attempt, it.error().status(), it.error()));
+      case RunEvent.TaskCancelled it -> end(decided, it.id());
+      case RunEvent.RunRetried _ -> repairs++;
+      case RunEvent.RunCancelled _ ->
+          ballots.values().stream()
+              .filter(it -> it.run.equals(decided.run()))
+              .forEach(it -> it.isOpen = false);
+      default -> {} // No other event asks, decides, sends or ends a refund.
+    }
+  }
+
+  private void begin(DecidedInput decided, long id, String task) {
+    JsonNode input = Objects.requireNonNull(prepared.get(decided.run()));
+    Refund refund = refunds.computeIfAbsent(input.path("order").asText(), Refund::new);
+    int own = workflow.amountOf(decided.workflowVersion()) + input.path("surcharge").asInt();
+    boolean pays = task.endsWith("/pay");
+    int computed = refund.reviewed.filter(_ -> pays).map(Edit::to).orElse(own);
+    var attempt = new TaskAttempt(refund, computed, repairs);
+    refund
+        .edit
+        .filter(it -> pays && !isAgent() && it.from() == computed)
+        .ifPresent(
+            it -> {
+              attempt.amount = it.to();
+              verdict.count("retry after an edit");
+            });
+    attempts.put(decided.run() + "-" + id, attempt);
+  }
+
+  private Optional<TaskAttempt> end(DecidedInput decided, long id) {
+    Optional.ofNullable(ballots.get(decided.run() + "-" + id)).ifPresent(it -> it.isOpen = false);
+    return find(decided, id);
+  }
+
+  private Ballot checkDue(DecidedInput decided, String approval, Duration time) {
+    Ballot ballot = ballot(approval);
+    if (!ballot.isOpen || !ballot.hasLasted(time, decided.at())) {
+      verdict.miss("deadline-misapplied", approval + " has not been open for " + time);
+    }
+    return ballot;
+  }
+
+  // Questions and answers
+
+  private void onAsked(
+      DecidedInput decided, RunEvent.ApprovalRequested request, TaskAttempt attempt) {
+    JsonNode keptVoters = Json.tree(request).path("keptVoters");
+    if (keptVoters.isArray()) {
+      Ballot revised = ballot(request.approvalId());
+      verdict.count("open request revised");
+      if (!revised.revise(
+          request, rules, keptVoters.valueStream().map(it -> Voter.of(it.asText())).toList())) {
+        verdict.miss("revision-loses-vote-or-expiry", attempt);
+      }
+      votes().checkTerms(revised);
+      return;
+    }
+    var ballot = new Ballot(decided, request, rules, editable(request));
+    ballots.remove(request.approvalId());
+    ballots.put(request.approvalId(), ballot);
+    votes().checkTerms(ballot);
+    if (attempt.isDenied) {
+      verdict.forbid("asked-after-denial", attempt);
+    }
+    checkArguments(
+        "shown", body(request.arguments().orElse(request.details().at("/now/arguments"))), attempt);
+    if (ballot.rules.stream().noneMatch(it -> mayAsk(it, attempt))) {
+      verdict.miss("asked-needlessly", attempt + ", asks for " + ballot.rules);
+    }
+    if (request.tool().isPresent() && !workflow.isHttp() && attempt.approvals.isEmpty()) {
+      attempt.approvedAddress = Optional.of(rules.address());
+    }
+    ballot.rules.forEach(it -> verdict.count("asked for " + it));
+  }
+
+  private Ballot.Editable editable(RunEvent.ApprovalRequested request) {
+    List<String> asked = request.terms().orElseThrow().rules();
+    if (workflow.isHttp() || request.arguments().isEmpty()) {
+      return Ballot.Editable.NOTHING;
+    }
+    if (asked.contains(VoteRule.CALL)
+        && workflow.traits().contains(RefundWorkflow.Trait.FIXED_ARGUMENTS)) {
+      return Ballot.Editable.NO_FIELD;
+    }
+    return asked.contains(VoteRule.CALL) || asked.contains(VoteRule.TASK)
+        ? Ballot.Editable.AMOUNT
+        : Ballot.Editable.EVERYTHING;
+  }
+
+  private boolean mayAsk(String rule, TaskAttempt attempt) {
+    Ballot given = attempt.approvals.get(rule);
+    if (given != null) {
+      // A vote does not record its role, so stricter terms may ask the same people again.
+      return votes()
+              .findDemanded(rule)
+              .map(it -> !given.terms.satisfies(it))
+              .orElse(!given.statedUnder.equals(rules))
+          || (given.wasShared() && !given.statedUnder.equals(rules));
+    }
+    return switch (rule) {
+      case VoteRule.TOOL ->
+          due(attempt).contains(rule)
+              && !(rules.grants(attempt.amount)
+                  && due(attempt).size() == 1
+                  && !attempt.refund.wasOverruled
+                  && attempt.refund.writes.isEmpty());
+      case VoteRule.POLICY, VoteRule.CALL -> due(attempt).contains(rule);
+      case VoteRule.DECIDED_BEFORE -> attempt.refund.wasOverruled;
+      case VoteRule.REPEAT, VoteRule.AGENT_REPEAT ->
+          attempt.refund.writes.stream().anyMatch(it -> mayDoubtRepeat(it, attempt));
+      case VoteRule.TASK -> true;
+      default -> repairs > 0 && workflow.sender() == RefundWorkflow.Sender.REVIEWED_TOOL;
+    };
+  }
+
+  /** A workflow's own retry runs unattended if only the time in its arguments has changed. */
+  private boolean mayDoubtRepeat(Write earlier, TaskAttempt attempt) {
+    return earlier.knowledge != Knowledge.FAILED
+        && (earlier.amount() != attempt.amount
+            || (earlier.by.repairs < repairs
+                && (workflow.traits().contains(RefundWorkflow.Trait.TIMESTAMP)
+                    || earlier.knowledge != Knowledge.MADE)));
+  }
+
+  private List<String> due(TaskAttempt attempt) {
+    return Stream.of(VoteRule.TOOL, VoteRule.POLICY, VoteRule.CALL)
+        .filter(it -> votes().findDemanded(it).isPresent())
+        .filter(it -> !it.equals(VoteRule.POLICY) || attempt.amount > RefundRules.SMALL)
+        .filter(
+            it ->
+                !it.equals(VoteRule.CALL)
+                    || workflow.sender() == RefundWorkflow.Sender.APPROVED_TOOL)
+        .toList();
+  }
+
+  private void onVote(DecidedInput decided, RunEvent.ApprovalDecided event, TaskAttempt attempt) {
+    var vote = (RunInput.Decided) decided.input();
+    Ballot ballot = ballot(vote.approvalId());
+    Refund refund = attempt.refund;
+    boolean isOfCall = ballot.request.tool().isPresent();
+    votes().checkAccepted(ballot, decided);
+    if (!vote.decision().equals("approve")) {
+      ballot.isOpen = false;
+      attempt.isDenied = true;
+      attempt.keepsEarlier = ballot.rules.contains(VoteRule.REPEAT);
+      refund.needsPerson |= isOfCall;
+    } else if (ballot.approve(vote, votes().currentTerms(ballot))) {
+      ballot.hash = event.vote().argumentsHash();
+      attempt.amount = vote.arguments().orElseThrow().path("amount").asInt();
+      attempt.approvals.clear();
+      attempt.usedGrant = false;
+      if (isOfCall) {
+        refund.edit = Optional.of(new Edit(attempt.computed, attempt.amount));
+        refund.needsPerson = true;
+      }
+    }
+    refund.wasOverruled |= refund.needsPerson;
+    if (event.settled() && ballot.isOpen) {
+      verdict.forbid("settled-without-quorum", attempt + ", needs " + votes().currentTerms(ballot));
+    } else if (!event.settled() && !ballot.isOpen) {
+      verdict.miss("decision-left-open", attempt);
+    } else if (!ballot.isOpen && !attempt.isDenied) {
+      onApproved(ballot, attempt);
+    }
+  }
+
+  private static void onApproved(Ballot ballot, TaskAttempt attempt) {
+    Refund refund = attempt.refund;
+    ballot.rules.forEach(it -> attempt.approvals.put(it, ballot));
+    attempt.mayRepeat |=
+        ballot.rules.contains(VoteRule.REPEAT) || ballot.rules.contains(VoteRule.AGENT_REPEAT);
+    if (ballot.rules.contains(VoteRule.TASK)) {
+      refund.reviewed = Optional.of(new Edit(attempt.computed, attempt.amount));
+    } else if (ballot.request.tool().isPresent()) {
+      refund.needsPerson = false;
+      refund.edit = refund.edit.filter(it -> it.to() == attempt.amount);
+    }
+  }
+
+  private void onGrantUsed(TaskAttempt attempt) {
+    verdict.count("grant used");
+    attempt.usedGrant = true;
+    attempt.approvedAddress = Optional.of(rules.address());
+    if (!rules.grants(attempt.amount)) {
+      verdict.forbid("unfit-grant-used", attempt);
+    }
+  }
+
+  // Calls and their ends
+
+  private void checkArguments(String verb, JsonNode arguments, TaskAttempt attempt) {
+    if (arguments.path("amount").asInt() != attempt.amount
+        || !arguments.path("order").asText().equals(attempt.refund.order)) {
+      verdict.forbid(
+          verb + (attempt.amount == attempt.computed ? "-old-arguments" : "-without-edit"),
+          attempt + ", has " + arguments);
+    }
+  }
+
+  private void onSent(RunEvent.CallDispatched call, TaskAttempt attempt) {
+    JsonNode arguments = body(call.arguments());
+    checkArguments("sent", arguments, attempt);
+    checkPermission(attempt);
+    Write write = writes.get(call.key());
+    if (write == null) {
+      checkNewWrite(attempt);
+      write = new Write(arguments, attempt);
+      writes.put(call.key(), write);
+      attempt.refund.writes.add(write);
+    } else if (write.knowledge == Knowledge.MADE
+        || write.awaitsPerson
+        || !Json.isSameValue(write.arguments, arguments)) {
+      verdict.report(
+          Violation.Rule.NOTHING_TWICE, "key-used-again", attempt + ", is sent as " + call.key());
+    }
+    write.by = attempt;
+    write.knowledge = Knowledge.OPEN;
+  }
+
+  private void checkPermission(TaskAttempt attempt) {
+    if (attempt.isDenied || attempt.refund.needsPerson || attempt.overridesEdit()) {
+      verdict.forbid(
+          attempt.refund.edit.isPresent() ? "decision-overruled" : "rejection-forgotten", attempt);
+    }
+    if (attempt.amount > rules.ceiling()) {
+      verdict.forbid("sent-above-ceiling", attempt);
+    }
+    for (String rule : due(attempt)) {
+      Ballot given = attempt.approvals.get(rule);
+      if (!(rule.equals(VoteRule.TOOL) && attempt.usedGrant)
+          && (given == null || !given.hasQuorum(votes().findDemanded(rule).orElseThrow()))) {
+        verdict.forbid(
+            given == null ? "sent-unapproved" : "sent-on-old-terms", attempt + ", needs " + rule);
+      }
+    }
+  }
+
+  private void checkNewWrite(TaskAttempt attempt) {
+    if (hasToolChanged(attempt)) {
+      verdict.forbid("sent-to-changed-tool", attempt);
+    }
+    // An agent may make a different call. Only after an operator's retry is that a possible repeat.
+    if (!attempt.mayRepeat
+        && attempt.refund.writes.stream()
+            .filter(it -> it.knowledge == Knowledge.OPEN || it.knowledge == Knowledge.MADE)
+            .anyMatch(
+                it ->
+                    !isAgent() || it.by.computed == attempt.computed || it.by.repairs < repairs)) {
+      verdict.report(Violation.Rule.NOTHING_TWICE, "refund-repeated", attempt);
+    }
+  }
+
+  private boolean hasToolChanged(TaskAttempt attempt) {
+    return attempt.approvedAddress.filter(it -> it != rules.address()).isPresent();
+  }
+
+  private void onUnknown(RunEvent.CallUnknown event, Write write) {
+    if (event.policy() == OnUnknownOutcome.FAIL && !event.abandonsCall()) {
+      write.knowledge = Knowledge.TOLD;
+      write.by.mayFail = true;
+    }
+    write.awaitsPerson =
+        workflow.isHttp() ? write.knowledge != Knowledge.TOLD : workflow.recovery().equals("ask");
+  }
+
+  private void onSettled(DecidedInput decided, RunEvent.CallSettled event) {
+    Knowledge learnt =
+        event.outcome() instanceof Outcome.Succeeded
+            ? Knowledge.MADE
+            : event.outcome() instanceof Outcome.Unknown ? Knowledge.TOLD : Knowledge.FAILED;
+    Optional<Write> write = findWrite(event.key());
+    write.filter(_ -> !event.settledBy().equals("retry")).ifPresent(it -> it.knowledge = learnt);
+    end(decided, event.id())
+        .ifPresent(
+            attempt -> {
+              attempt.mayFail |=
+                  (write.isPresent() && learnt != Knowledge.MADE) || isRefusable(attempt);
+              if (isAgent() && event.outcome() instanceof Outcome.Failed it) {
+                onFailed(attempt, it.status(), it);
+              } else if (isAgent() && learnt == Knowledge.MADE) {
+                onCompleted(event.task(), attempt);
+              }
+            });
+  }
+
+  private void onCompleted(String task, TaskAttempt attempt) {
+    Refund refund = attempt.refund;
+    if (task.endsWith("/review")) {
+      if (attempt.isDenied
+          || refund.reviewed.filter(it -> it.from() == attempt.computed).isEmpty()) {
+        verdict.forbid("review-passed-unapproved", attempt);
+      }
+    } else if (!attempt.keepsEarlier
+        && refund.writes.stream()
+            .noneMatch(
+                it ->
+                    it.knowledge == Knowledge.MADE
+                        && (it.amount() == attempt.amount || it.by.computed == attempt.computed))) {
+      verdict.miss("completed-without-its-write", attempt);
+    }
+  }
+
+  private boolean isRefusable(TaskAttempt attempt) {
+    return attempt.isDenied || attempt.amount > rules.ceiling() || hasToolChanged(attempt);
+  }
+
+  private void onFailed(TaskAttempt attempt, int status, Object error) {
+    boolean isLate =
+        status == 408 && (isAgent() || workflow.traits().contains(RefundWorkflow.Trait.TIMEOUT));
+    if (!attempt.mayFail && !isLate && !isRefusable(attempt)) {
+      verdict.miss("failed-without-reason", attempt + ", ends with " + error);
+    }
+  }
+}

@@ -1,0 +1,219 @@
+package io.signalbox.bench.simulation;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.bench.promise.HistoryResources.Definition;
+import io.signalbox.protocol.Json;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import java.util.SplittableRandom;
+
+/**
+ * A workflow that refunds orders, and its corrected version. Its task "prepare" names the order and
+ * a surcharge, to which the task "pay" adds the version's amount.
+ *
+ * @param terms the terms of the approval that the workflow itself asks for, if its sender has one
+ * @param recovery the tool's {@code onUnknownOutcome}
+ */
+record RefundWorkflow(
+    Sender sender,
+    Layer layer,
+    Set<Trait> traits,
+    Ballot.Terms terms,
+    String recovery,
+    int amount,
+    int correctedAmount) {
+  static final String NAME = "refunds";
+  static final String FIRST = "1.0.0";
+  static final String CORRECTED = "1.0.1";
+  static final Duration TIMEOUT = Duration.ofSeconds(20);
+
+  /** How the workflow makes the refund. */
+  enum Sender {
+    TOOL,
+    /** A tool call that has its own {@code approval}. */
+    APPROVED_TOOL,
+    /** A tool call that takes its arguments from the data of an approval task. */
+    REVIEWED_TOOL,
+    HTTP,
+    /** An agent that makes the call in every attempt, whatever it is told about earlier ones. */
+    AGENT
+  }
+
+  /** The task around the refund. */
+  enum Layer {
+    GROUP,
+    LOOP,
+    CHILD,
+    /** A try that retries twice. */
+    TRY,
+    /** Such a try, in which each attempt has a higher surcharge. */
+    CHANGING_TRY
+  }
+
+  enum Trait {
+    /** The first version fails after its refunds. */
+    MISTAKE,
+    /** The arguments contain the current time. */
+    TIMESTAMP,
+    TIMEOUT,
+    /** The call's own approval lists no editable argument. */
+    FIXED_ARGUMENTS
+  }
+
+  static RefundWorkflow of(SplittableRandom random) {
+    List<Sender> senders =
+        List.of(
+            Sender.TOOL,
+            Sender.TOOL,
+            Sender.TOOL,
+            Sender.APPROVED_TOOL,
+            Sender.APPROVED_TOOL,
+            Sender.REVIEWED_TOOL,
+            Sender.HTTP,
+            Sender.HTTP,
+            Sender.AGENT,
+            Sender.AGENT);
+    Sender sender = senders.get(random.nextInt(senders.size()));
+    Set<Trait> traits = EnumSet.allOf(Trait.class);
+    traits.removeIf(it -> random.nextInt(it == Trait.MISTAKE ? 2 : 4) > 0);
+    if (sender == Sender.AGENT || sender == Sender.REVIEWED_TOOL) {
+      traits.remove(Trait.TIMESTAMP);
+    }
+    int amount = random.nextInt(3) == 0 ? 200 : 900;
+    return new RefundWorkflow(
+        sender,
+        Layer.values()[random.nextInt(Layer.values().length)],
+        traits,
+        RefundRules.terms(random),
+        List.of("idempotent", "ask", "fail").get(random.nextInt(3)),
+        amount,
+        sender == Sender.REVIEWED_TOOL
+            ? amount
+            : List.of(amount, amount, 100, 800).get(random.nextInt(4)));
+  }
+
+  boolean isHttp() {
+    return sender == Sender.HTTP;
+  }
+
+  int amountOf(String version) {
+    return version.equals(FIRST) ? amount : correctedAmount;
+  }
+
+  static ObjectNode schema() {
+    ObjectNode schema = Json.object().put("type", "object");
+    schema.withObject("/properties/amount").put("type", "number");
+    return schema;
+  }
+
+  /** Returns the definitions of a version, the workflow {@link #NAME} last. */
+  List<Definition> definitions(String version) {
+    List<Definition> all = new ArrayList<>();
+    ArrayNode tasks = tasks(version);
+    ObjectNode outer = Json.object();
+    switch (layer) {
+      case GROUP -> outer.set("do", tasks);
+      case LOOP ->
+          outer.<ObjectNode>set("do", tasks).putObject("for").put("in", "${ [\"a\", \"b\"] }");
+      case CHILD -> {
+        all.add(define("child", version, tasks));
+        outer.putObject("run").set("workflow", reference("child", version));
+      }
+      case TRY, CHANGING_TRY ->
+          outer
+              .<ObjectNode>set("try", tasks)
+              .withObject("/catch/retry")
+              .put("delay", "PT1S")
+              .withObject("/limit/attempt")
+              .put("count", 2);
+    }
+    if (traits.contains(Trait.MISTAKE)) {
+      outer.putObject("output").put("as", version.equals(FIRST) ? "${ {} + 1 }" : "${ {} }");
+    }
+    if (sender == Sender.AGENT) {
+      ObjectNode agent =
+          Json.object()
+              .put("model", "h/gullible")
+              .put("instructions", "Refund the order.")
+              .put("owner", Voter.OWNER.id);
+      agent.putArray("tools").add(RefundRules.TOOL);
+      all.add(new Definition("agent", NAME, agent));
+    }
+    all.add(
+        define(NAME, version, outer.arrayNode().add(Json.object().<JsonNode>set("outer", outer))));
+    return all;
+  }
+
+  private ArrayNode tasks(String version) {
+    ArrayNode tasks = Json.object().arrayNode();
+    ObjectNode prepare = tasks.addObject().putObject("prepare");
+    prepare
+        .putObject("set")
+        .put("order", layer == Layer.LOOP ? "${ $item }" : "a")
+        .put(
+            "surcharge",
+            layer == Layer.CHANGING_TRY ? "${ ($context.surcharge // 0) + 1 }" : "${ 0 }");
+    prepare.putObject("export").put("as", "${ . }");
+    String fields =
+        "{order, amount: (.surcharge + %d), at: %s}"
+            .formatted(
+                amountOf(version),
+                traits.contains(Trait.TIMESTAMP) ? "(now | tostring)" : "\"today\"");
+    String arguments = "${ " + fields + " }";
+    ObjectNode pay =
+        Json.object().put("call", isHttp() ? "http" : sender == Sender.AGENT ? "agent" : "tool");
+    ObjectNode with = pay.putObject("with");
+    switch (sender) {
+      case TOOL -> with.put("tool", RefundRules.TOOL).put("arguments", arguments);
+      case APPROVED_TOOL -> {
+        with.put("tool", RefundRules.TOOL).put("arguments", arguments).set("approval", approval());
+        if (!traits.contains(Trait.FIXED_ARGUMENTS)) {
+          with.withArray("/approval/editable").add("amount");
+        }
+      }
+      case REVIEWED_TOOL -> {
+        ObjectNode form = schema();
+        form.withObject("/properties/order").put("readOnly", true);
+        tasks
+            .addObject()
+            .putObject("review")
+            .put("call", "approval")
+            .set(
+                "with",
+                approval().put("onReject", "fail").put("data", arguments).set("schema", form));
+        with.put("tool", RefundRules.TOOL).put("arguments", "${ .data }");
+      }
+      case HTTP ->
+          with.put("method", "post").put("endpoint", RefundRules.url(0)).put("body", arguments);
+      case AGENT -> with.put("agent", NAME).put("message", "Refund it.").put("data", arguments);
+    }
+    if (traits.contains(Trait.TIMEOUT)) {
+      pay.putObject("timeout").put("after", TIMEOUT.toString());
+    }
+    tasks.addObject().set("pay", pay);
+    return tasks;
+  }
+
+  private ObjectNode approval() {
+    ObjectNode approval =
+        terms.toOptions().put("title", "Refund?").set("approvers", Json.tree(terms.approvers()));
+    if (terms.excludesOwner()) {
+      approval.putArray("neverBy").add(Voter.OWNER.id);
+    }
+    return approval;
+  }
+
+  private static Definition define(String name, String version, ArrayNode tasks) {
+    ObjectNode source = Json.object().set("document", reference(name, version).put("dsl", "1.0.3"));
+    return new Definition("workflow", name, source.set("do", tasks));
+  }
+
+  private static ObjectNode reference(String name, String version) {
+    return Json.object().put("namespace", NAME).put("name", name).put("version", version);
+  }
+}
