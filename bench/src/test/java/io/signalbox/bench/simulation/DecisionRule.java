@@ -3,6 +3,7 @@ package io.signalbox.bench.simulation;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.bench.promise.Violation;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Perform;
 import io.signalbox.protocol.run.RunEvent;
@@ -123,6 +124,7 @@ final class DecisionRule {
     final Map<String, Ballot> approvals = new HashMap<>();
     int amount;
     Optional<Integer> approvedAddress = Optional.empty();
+    Optional<TaskAttempt> agentTask = Optional.empty();
     boolean usedGrant;
     boolean mayRepeat;
     boolean keepsEarlier;
@@ -222,9 +224,10 @@ final class DecisionRule {
       case RunEvent.TaskCompleted it when it.task().endsWith("/prepare") ->
           it.output().ifPresent(output -> prepared.put(decided.run(), output));
       case RunEvent.TaskStarted it
-          when !isAgent() && (it.task().endsWith("/pay") || it.task().endsWith("/review")) ->
+          when it.task().endsWith("/pay") || it.task().endsWith("/review") ->
           begin(decided, it.id(), it.task());
-      case RunEvent.ToolRequested it -> begin(decided, it.id(), it.task());
+      case RunEvent.ToolRequested it ->
+          begin(decided, it.id(), it.task()).agentTask = find(decided, it.parent());
       case RunEvent.ApprovalRequested it ->
           onAsked(decided, it, find(decided, it.id()).orElseThrow());
       case RunEvent.ApprovalDecided it -> onVote(decided, it, find(decided, it.id()).orElseThrow());
@@ -242,7 +245,7 @@ final class DecisionRule {
         find(decided, it.id()).orElseThrow().isDenied = true;
       }
       case RunEvent.GrantUsed it -> onGrantUsed(find(decided, it.id()).orElseThrow());
-      case RunEvent.CallDispatched it ->
+      case RunEvent.CallDispatched it when it.kind() != CallKind.AGENT ->
           find(decided, it.id()).ifPresent(attempt -> onSent(it, attempt));
       case RunEvent.CallUnknown it -> findWrite(it.key()).ifPresent(write -> onUnknown(it, write));
       case RunEvent.CallResolved it ->
@@ -266,7 +269,7 @@ final class DecisionRule {
     }
   }
 
-  private void begin(DecidedInput decided, long id, String task) {
+  private TaskAttempt begin(DecidedInput decided, long id, String task) {
     JsonNode input = Objects.requireNonNull(prepared.get(decided.run()));
     Refund refund = refunds.computeIfAbsent(input.path("order").asText(), Refund::new);
     int own = workflow.amountOf(decided.workflowVersion()) + input.path("surcharge").asInt();
@@ -282,6 +285,7 @@ final class DecisionRule {
               verdict.count("retry after an edit");
             });
     attempts.put(decided.run() + "-" + id, attempt);
+    return attempt;
   }
 
   private Optional<TaskAttempt> end(DecidedInput decided, long id) {
@@ -320,7 +324,13 @@ final class DecisionRule {
       verdict.forbid("asked-after-denial", attempt);
     }
     checkArguments(
-        "shown", body(request.arguments().orElse(request.details().at("/now/arguments"))), attempt);
+        "shown",
+        body(
+            request
+                .arguments()
+                .orElse(
+                    request.details().at(isAgent() ? "/now/arguments/data" : "/now/arguments"))),
+        attempt);
     if (ballot.rules.stream().noneMatch(it -> mayAsk(it, attempt))) {
       verdict.miss("asked-needlessly", attempt + ", asks for " + ballot.rules);
     }
@@ -498,6 +508,7 @@ final class DecisionRule {
     }
     // An agent may make a different call. Only after an operator's retry is that a possible repeat.
     if (!attempt.mayRepeat
+        && attempt.agentTask.filter(it -> it.mayRepeat).isEmpty()
         && attempt.refund.writes.stream()
             .filter(it -> it.knowledge == Knowledge.OPEN || it.knowledge == Knowledge.MADE)
             .anyMatch(
@@ -532,9 +543,9 @@ final class DecisionRule {
             attempt -> {
               attempt.mayFail |=
                   (write.isPresent() && learnt != Knowledge.MADE) || isRefusable(attempt);
-              if (isAgent() && event.outcome() instanceof Outcome.Failed it) {
+              if (attempt.agentTask.isPresent() && event.outcome() instanceof Outcome.Failed it) {
                 onFailed(attempt, it.status(), it);
-              } else if (isAgent() && learnt == Knowledge.MADE) {
+              } else if (attempt.agentTask.isPresent() && learnt == Knowledge.MADE) {
                 onCompleted(event.task(), attempt);
               }
             });

@@ -345,7 +345,8 @@ record DecisionTheme() implements Theme {
       List<RunInput> inputs = new ArrayList<>();
       for (Voter by : ballot.isOpen ? List.of(Voter.values()) : List.of(Voter.THIRD_CLERK)) {
         inputs.add(vote(ballot, by, cluster.queue.nextInt(3) == 0 ? "reject" : "approve"));
-        Handling handling = Handling.values()[cluster.queue.nextInt(Handling.values().length)];
+        Handling handling =
+            List.of(Handling.values()).get(cluster.queue.nextInt(Handling.values().length));
         inputs.add(
             action(
                 ballot,

@@ -141,7 +141,9 @@ record RefundRules(
     tool.putObject("config").put("method", "post").put("url", url(at));
     tool.set("parameters", RefundWorkflow.schema());
     tool.set("approvers", Json.tree(terms.approvers()));
-    tool.set("approval", terms.toOptions().put("excludeOwner", terms.excludesOwner()));
+    if (!terms.approvers().isEmpty()) {
+      tool.set("approval", terms.toOptions().put("excludeOwner", terms.excludesOwner()));
+    }
     return new Definition("tool", TOOL, tool);
   }
 

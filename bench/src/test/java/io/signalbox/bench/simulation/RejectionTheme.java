@@ -53,8 +53,8 @@ final class RejectionTheme implements Theme {
     /** It has no {@code onReject}, and tests the decision. */
     READS,
     /** It has neither, and its next task uses a function that cannot see the decision. */
-CALLS_FUNCTION,
-/** It has neither. */
+    CALLS_FUNCTION,
+    /** It has neither. */
     IGNORES
   }
 
@@ -66,13 +66,17 @@ CALLS_FUNCTION,
   }
 
   /** What becomes of the data that the approval offers. */
-enum Draft { UNCHANGED, EDITED_AND_READ,
-/** The write sends the draft as it was, so it must not follow. */
-EDITED_AND_UNREAD }
+  enum Draft {
+    UNCHANGED,
+    EDITED_AND_READ,
+    /** The write sends the draft as it was, so it must not follow. */
+    EDITED_AND_UNREAD
+  }
 
-sealed interface ReviewStep extends Step.Themed {}
+  sealed interface ReviewStep extends Step.Themed {}
 
-  record StartReview(Reaction reaction, Place place, int quorum, Draft draft) implements ReviewStep {}
+  record StartReview(Reaction reaction, Place place, int quorum, Draft draft)
+      implements ReviewStep {}
 
   record VoteOnReview(int voter, boolean approves) implements ReviewStep {}
 
@@ -85,7 +89,8 @@ sealed interface ReviewStep extends Step.Themed {}
         new StartReview(
             Reaction.values()[random.nextInt(Reaction.values().length)],
             Place.values()[random.nextInt(Place.values().length)],
-            1 + random.nextInt(VOTERS), Draft.values()[random.nextInt(Draft.values().length)]));
+            1 + random.nextInt(VOTERS),
+            Draft.values()[random.nextInt(Draft.values().length)]));
     for (int left = random.nextInt(1, 6); left > 0; left--) {
       steps.add(new Step.Pause(1 << random.nextInt(5, 11)));
       steps.add(
@@ -121,7 +126,9 @@ sealed interface ReviewStep extends Step.Themed {}
     /** The votes that were sent, by the IDs of their approvals. */
     private final Map<String, List<Ballot>> ballots = new HashMap<>();
 
-    private int quorum; private Draft draft = Draft.UNCHANGED; private boolean ignoresEdit;
+    private int quorum;
+    private Draft draft = Draft.UNCHANGED;
+    private boolean ignoresEdit;
 
     private record Ballot(VoteOnReview vote, CompletableFuture<Status> answer) {
       Status status() {
@@ -142,7 +149,10 @@ sealed interface ReviewStep extends Step.Themed {}
             if (call.attempt() <= 2) {
               return new OutsideWorld.ServiceAnswer(503, Json.object(), Duration.ZERO);
             }
-            writtenKeys.add(call.key()); ignoresEdit |= draft != Draft.UNCHANGED && !call.arguments().path("note").asText().equals("edited");
+            writtenKeys.add(call.key());
+            ignoresEdit |=
+                draft != Draft.UNCHANGED
+                    && !call.arguments().path("note").asText().equals("edited");
             return new OutsideWorld.ServiceAnswer(200, Json.object(), Duration.ZERO);
           });
     }
@@ -161,13 +171,19 @@ sealed interface ReviewStep extends Step.Themed {}
     }
 
     private void start(StartReview step, Consumer<Reply> replyTo) {
-      quorum = step.quorum(); draft = step.draft();
+      quorum = step.quorum();
+      draft = step.draft();
       ObjectNode approval = Json.object().put("call", "approval");
       ObjectNode with = approval.putObject("with").put("title", "Release the goods?");
       with.put("quorum", quorum).put("expires", "PT1H").putArray("approvers").add("role:" + ROLE);
       with.putObject("data").put("note", "draft");
       ObjectNode write = Json.object().put("call", "tool");
-      write.putObject("with").put("tool", TOOL).putObject("arguments").put("note", draft == Draft.EDITED_AND_READ ? "${ .data.note }" : "draft").put("count", step.reaction() == Reaction.CALLS_FUNCTION ? "${ first(1, 2) }" : "1");
+      write
+          .putObject("with")
+          .put("tool", TOOL)
+          .putObject("arguments")
+          .put("note", draft == Draft.EDITED_AND_READ ? "${ .data.note }" : "draft")
+          .put("count", step.reaction() == Reaction.CALLS_FUNCTION ? "${ first(1, 2) }" : "1");
       if (step.reaction() == Reaction.FAILS || step.reaction() == Reaction.CONTINUES) {
         with.put("onReject", step.reaction() == Reaction.FAILS ? "fail" : "continue");
       }
@@ -237,7 +253,8 @@ sealed interface ReviewStep extends Step.Themed {}
           open.getFirst().run(),
           open.getFirst()
               .vote(voter, vote.approves())
-              .withArguments(Optional.of(edit).filter(_ -> vote.approves() && draft != Draft.UNCHANGED)),
+              .withArguments(
+                  Optional.of(edit).filter(_ -> vote.approves() && draft != Draft.UNCHANGED)),
           it -> {
             ballot.answer().complete(it.status());
             replyTo.accept(it);
@@ -253,7 +270,8 @@ sealed interface ReviewStep extends Step.Themed {}
 
     @Override
     public boolean settle() {
-      IntStream.range(0, VOTERS).forEach(it -> vote(new VoteOnReview(it, true), _ -> {}));
+      IntStream.range(0, VOTERS)
+          .forEach(it -> vote(new VoteOnReview(it, draft != Draft.EDITED_AND_UNREAD), _ -> {}));
       return true;
     }
 
@@ -273,9 +291,16 @@ sealed interface ReviewStep extends Step.Themed {}
                 "written-without-quorum",
                 "The write followed a rejection or an expiry."));
       }
-      if (ignoresEdit) { return List.of(new Violation(Violation.Rule.NOTHING_WITHOUT_PERMISSION, "written-without-edit", "The write has the draft that an approver had changed.")); }
-if (writtenKeys.isEmpty()
-          && draft != Draft.EDITED_AND_UNREAD && hasQuorum(Set.of(Status.ACCEPTED))
+      if (ignoresEdit) {
+        return List.of(
+            new Violation(
+                Violation.Rule.NOTHING_WITHOUT_PERMISSION,
+                "written-without-edit",
+                "The write has the draft that an approver had changed."));
+      }
+      if (writtenKeys.isEmpty()
+          && draft != Draft.EDITED_AND_UNREAD
+          && hasQuorum(Set.of(Status.ACCEPTED))
           && cluster.disturbed.isEmpty()) {
         return List.of(
             new Violation(

@@ -2,6 +2,7 @@ package io.signalbox.bench.simulation;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.cache.CacheBuilder;
 import io.signalbox.analysis.taint.TaintPolicy;
 import io.signalbox.bench.promise.HistoryResources;
 import io.signalbox.bench.promise.HistoryResources.Definition;
@@ -68,11 +69,7 @@ final class SimulatedCatalog {
   private static final DefinitionReader READER = new DefinitionReader();
   private static final List<WorkflowDefinition> BUILT_IN = CatalogAccess.builtInWorkflows(READER);
   private static final Map<Definition, Object> PARSED =
-      Caffeine.newBuilder()
-          .maximumSize(2000)
-          .executor(Runnable::run)
-          .<Definition, Object>build()
-          .asMap();
+      CacheBuilder.newBuilder().maximumSize(2000).<Definition, Object>build().asMap();
 
   private final Map<String, ToolDefinition> tools = new LinkedHashMap<>();
   private final Map<String, AgentDefinition> agents = new HashMap<>();

@@ -20,7 +20,10 @@ record VoteRule(RefundWorkflow workflow, RefundRules rules, DecisionRule.Verdict
 
   /** Returns the terms that a rule demands now, if it names approvers. */
   Optional<Ballot.Terms> findDemanded(String rule) {
-    Ballot.Terms tool = workflow.isHttp() ? Ballot.Terms.plain(List.of()) : rules.terms();
+    Ballot.Terms tool =
+        workflow.isHttp() || rules.terms().approvers().isEmpty()
+            ? Ballot.Terms.plain(List.of())
+            : rules.terms();
     Ballot.Terms terms =
         switch (rule) {
           case CALL, TASK -> workflow.terms();
@@ -34,7 +37,9 @@ record VoteRule(RefundWorkflow workflow, RefundRules rules, DecisionRule.Verdict
                   tool.isTimed() && !rule.equals(REPEAT));
           default -> Ballot.Terms.plain(List.of());
         };
-    return Optional.of(terms).filter(it -> !it.approvers().isEmpty());
+    return Optional.of(terms)
+        .filter(it -> !it.approvers().isEmpty())
+        .filter(_ -> !rule.equals(REPEAT) || workflow.sender() != RefundWorkflow.Sender.AGENT);
   }
 
   /**
