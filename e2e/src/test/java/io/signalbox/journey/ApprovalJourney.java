@@ -97,6 +97,36 @@ class ApprovalJourney {
     }
   }
 
+  @Test
+  void aSuccessorFindsTheRequestInTheInboxAndDecidesIt() throws Exception {
+    try (RecordingService outside =
+        RecordingService.open().on("/delete", _ -> Said.json(200, "{}"))) {
+      tool("sweeper", outside);
+      Client leaver = admin.keyFor("user:lea", "officer");
+      Client successor = admin.keyFor("user:sue", "clerk");
+      JsonNode held = admin.post("/v1/tools/sweeper/call", "{arguments: {}}").expect(202).json();
+      String id = held.path("approvalId").asText();
+      awaitInInbox(leaver, id);
+      admin.put(
+          "/v1/tools/sweeper",
+          "{kind: http, description: Deletes files, risk: destructive, approvers: ['user:sue'], config: {method: post, url: '%s/delete'}}"
+              .formatted(outside.url()));
+
+      awaitInInbox(successor, id);
+      leaver.post(decisions(id), "{decision: approve}").problem(403);
+      successor.post(decisions(id), "{decision: approve}").expect(200);
+      admin.completed(held.path("run").asText());
+      assertThat(outside.received("/delete")).hasSize(1);
+    }
+  }
+
+  private static void awaitInInbox(Client approver, String id) throws Exception {
+    Eventually.get(
+        "the inbox has the request",
+        () -> approver.get("/v1/approvals?mine=true").expect(200).json(),
+        page -> page.path("items").findValuesAsText("id").contains(id));
+  }
+
   private void tool(String name, RecordingService outside) throws Exception {
     admin
         .put(

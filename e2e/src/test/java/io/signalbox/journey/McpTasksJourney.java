@@ -152,6 +152,21 @@ class McpTasksJourney {
   }
 
   @Test
+  void theClientIsToldOfAnEdit() throws Exception {
+    McpClient client = McpClient.open(admin.keyFor("user:edda", "clerk"), "2025-06-18", "{}");
+    String call = "{name: cleaner, arguments: {files: 500}}";
+    String first = client.ask("tools/call", call).at("/result/content/0/text").asText();
+    String id = first.replaceFirst("(?s).*waiting for approval (\\S+-\\d+).*", "$1");
+    admin
+        .post("/v1/approvals/" + id + "/decisions", "{decision: approve, arguments: {files: 73}}")
+        .expect(200);
+
+    JsonNode result = client.ask("tools/call", call).path("result");
+    assertThat(result.at("/_meta/io.signalbox~1editedArguments/files").asInt()).isEqualTo(73);
+    assertThat(result.path("content").toString()).contains("An approver changed the arguments");
+  }
+
+  @Test
   void differentCallsThatNeedApprovalAllWaitAndKeepTheirResults() throws Exception {
     new McpRepeatScenarios(admin, outside, "batch").requestBatch();
     McpClient job = new McpClient(admin.keyFor("user:wes", "clerk"), "/jobs/tidy/mcp?hold=1", "");

@@ -130,6 +130,7 @@ final class TestJournalWriter {
         Optional.empty(),
         List.of(),
         List.of(),
+        Optional.empty(),
         Optional.empty());
   }
 

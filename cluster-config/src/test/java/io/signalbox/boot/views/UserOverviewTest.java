@@ -156,6 +156,7 @@ class UserOverviewTest {
             expires,
             List.of(),
             List.of(),
+            Optional.empty(),
             Optional.empty());
     TestJournalWriter.write(
         connection,

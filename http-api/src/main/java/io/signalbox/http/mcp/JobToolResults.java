@@ -31,11 +31,16 @@ public final class JobToolResults {
     outcome.errorResponse().ifPresent(it -> addParts((ObjectNode) result, it.path("result")));
     JsonNode edited =
         call.flatMap(JobToolCallView::editedArguments)
-            .map(it -> withNote(result, EDITED + it, "io.signalbox/editedArguments", it))
+            .map(it -> withEdit(result, it))
             .orElse(result);
     return call.filter(JobToolCallView::mayRepeat).isPresent()
         ? withNote(edited, JobDelivery.MAY_REPEAT, "io.signalbox/mayRepeat", BooleanNode.TRUE)
         : edited;
+  }
+
+  /** Returns the result with the arguments that an approver put in place of the requested ones. */
+  static JsonNode withEdit(JsonNode result, JsonNode arguments) {
+    return withNote(result, EDITED + arguments, "io.signalbox/editedArguments", arguments);
   }
 
   private static JsonNode format(Outcome outcome, boolean raw) {

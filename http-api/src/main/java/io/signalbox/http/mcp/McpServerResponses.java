@@ -8,9 +8,11 @@ import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.run.ReservedLabels;
 import io.signalbox.protocol.run.RunStatus;
 import io.signalbox.protocol.run.RunView;
 import io.signalbox.protocol.view.Views;
+import io.signalbox.text.credential.CredentialMasker;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -18,7 +20,8 @@ import java.util.stream.Stream;
 
 /**
  * Gives a client what a federated server answered: an error result with all its parts, a request to
- * open a URL, and links that can be read through the gateway. Methods block.
+ * open a URL, and links that can be read through the gateway. It adds an approver's edit to any
+ * tool's result. Methods block.
  */
 record McpServerResponses(ModuleClients modules, McpCatalog catalog) {
   private static final int HISTORY_PAGE = 200;
@@ -34,12 +37,38 @@ record McpServerResponses(ModuleClients modules, McpCatalog catalog) {
     JsonNode original = loadErrorResponse(request.call(), run);
     return original.has("error") && mayOpenUrl(request)
         ? askToOpenUrl(request, original.path("error"))
-        : withResult(request.call(), run, response, original);
+        : withEdit(request.call(), run, withResult(request.call(), run, response, original));
   }
 
   /** Completes the description of an ended task. */
   JsonNode completeTask(ApiCall call, RunView run, JsonNode task) {
-    return withResult(call, run, task, loadErrorResponse(call, run));
+    return withEdit(call, run, withResult(call, run, task, loadErrorResponse(call, run)));
+  }
+
+  /** Tells the client of an approver's edit, whether the call then succeeded or not. */
+  private JsonNode withEdit(ApiCall call, RunView run, JsonNode envelope) {
+    String approval = run.labels().get(ReservedLabels.EDITED);
+    if (approval == null || !envelope.path("result").has("content")) {
+      return envelope;
+    }
+    ObjectNode copy = Json.object().setAll((ObjectNode) envelope);
+    findLast(
+            call,
+            run,
+            it ->
+                it.type().equals("approval.decided")
+                    && it.data().path("approvalId").asText().equals(approval)
+                    && it.data().hasNonNull("arguments"))
+        .map(
+            it ->
+                CredentialMasker.mask(
+                    join(
+                        modules
+                            .blobInliner()
+                            .blobs()
+                            .resolve(call.tenant(), it.path("arguments")))))
+        .ifPresent(it -> copy.set("result", JobToolResults.withEdit(envelope.path("result"), it)));
+    return copy;
   }
 
   private JsonNode withResult(ApiCall call, RunView run, JsonNode envelope, JsonNode original) {

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Defines how approval is requested before a tool is called. The tool itself names the approvers.
@@ -43,6 +44,21 @@ public record ApprovalPolicy(
   public ApprovalPolicy withRepair(boolean repair) {
     return new ApprovalPolicy(
         quorum, reasonRequired, excludeOwner, delegable, expires, escalate, channels, repair);
+  }
+
+  /**
+   * Returns the stricter of each condition, with all channels and only this policy's escalation.
+   */
+  public ApprovalPolicy tightenedBy(ApprovalPolicy other) {
+    return new ApprovalPolicy(
+        Math.max(quorum, other.quorum),
+        reasonRequired || other.reasonRequired,
+        excludeOwner || other.excludeOwner,
+        delegable && other.delegable,
+        Stream.concat(expires.stream(), other.expires.stream()).min(Duration::compareTo),
+        escalate,
+        Stream.concat(channels.stream(), other.channels.stream()).distinct().toList(),
+        repairArguments);
   }
 
   /** Returns a copy that expires after this time, unless it has an expiry of its own. */

@@ -3,11 +3,10 @@ package io.signalbox.protocol.approval;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * The conditions of an approval request other than its approvers. They are stored with the request,
- * so a later policy change does not affect it.
+ * which is revised when the rules change.
  *
  * @param rules the rules that required the approval
  * @param granted the rules whose approval for this call was given earlier
@@ -34,12 +33,6 @@ public record ApprovalTerms(
     rules = List.copyOf(rules);
     granted = List.copyOf(granted);
     neverBy = List.copyOf(neverBy);
-  }
-
-  /** Returns a copy that also bars these people from deciding. */
-  public ApprovalTerms excluding(List<String> people) {
-    List<String> barred = Stream.concat(neverBy.stream(), people.stream()).distinct().toList();
-    return new ApprovalTerms(rules, granted, reasonRequired, barred, delegable, why, schema);
   }
 
   /** Returns a copy without earlier approvals. */

@@ -61,6 +61,9 @@ public record ApprovalView(
 
   private static final int MAX_EDIT_DETAIL = 6;
 
+  /** The field of a call's details that lists the only arguments which approvers may change. */
+  public static final String EDITABLE_FIELD = "editable";
+
   @JsonCreator
   public ApprovalView {
     approvers = List.copyOf(approvers);
@@ -110,6 +113,29 @@ public record ApprovalView(
     return path.isEmpty() || inner.size() <= MAX_EDIT_DETAIL ? inner : List.of(path);
   }
 
+  /** Returns the names of the only arguments that approvers may change, if there is such a list. */
+  public Optional<List<String>> editable() {
+    return tool.map(_ -> details.get(EDITABLE_FIELD))
+        .map(it -> it.valueStream().map(JsonNode::asText).toList());
+  }
+
+  /** Returns the names that this edit adds, removes or changes although they are not editable. */
+  public Stream<String> fixedArgumentsChangedIn(JsonNode edit) {
+    return editable().stream()
+        .flatMap(
+            offered ->
+                changedPaths(edit).stream()
+                    .map(List::getFirst)
+                    .distinct()
+                    .filter(it -> !offered.contains(it)));
+  }
+
+  /** Returns the approvers without those whom escalations have added. */
+  public List<String> firstApprovers() {
+    int added = escalate.stream().limit(escalated).mapToInt(it -> it.to().size()).sum();
+    return List.copyOf(approvers.subList(0, Math.max(0, approvers.size() - added)));
+  }
+
   /** Returns the delegations made so far. */
   public List<Delegation> delegated() {
     return delegations.orElse(List.of());
@@ -125,6 +151,8 @@ public record ApprovalView(
   public long approvals() {
     return decisions.stream()
         .filter(vote -> vote.decision().equals("approve") && appliesToCurrentArguments(vote))
+        .map(Vote::by)
+        .distinct()
         .count();
   }
 
@@ -180,6 +208,11 @@ public record ApprovalView(
         Optional<String> via,
         Optional<String> onBehalfOf) {
       this(decision, by, reason, at, argumentsHash, via, onBehalfOf, Optional.empty());
+    }
+
+    /** Returns the approver whose vote this is. */
+    public String approver() {
+      return onBehalfOf.orElse(by);
     }
   }
 

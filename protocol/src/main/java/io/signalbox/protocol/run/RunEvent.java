@@ -568,6 +568,9 @@ public sealed interface RunEvent {
    *
    * @param tool set, along with {@code arguments} and {@code argumentsHash}, if a tool call is held
    * @param terms the terms that govern the approval; absent in old journals
+   * @param keptVoters present if the event gives an open request the terms of the current rules.
+   *     The votes and delegations of these approvers stay. Release 0.6 ignores the field, and asks
+   *     anew.
    */
   record ApprovalRequested(
       long id,
@@ -585,9 +588,11 @@ public sealed interface RunEvent {
       Optional<Instant> expires,
       List<Escalation> escalate,
       List<String> channels,
-      Optional<ApprovalTerms> terms)
+      Optional<ApprovalTerms> terms,
+      Optional<List<String>> keptVoters)
       implements RunEvent {
     public ApprovalRequested {
+      keptVoters = keptVoters.map(List::copyOf);
       approvers = List.copyOf(approvers);
       escalate = List.copyOf(escalate);
       channels = List.copyOf(channels);

@@ -158,6 +158,9 @@ final class WorkflowDeployer {
       node.requireFormat.accept(9, "An approval with data");
     }
     for (WorkflowStep step : definition.steps().values()) {
+      if (step.task() instanceof WorkflowTask.Call call && call.with().has("approval")) {
+        node.requireFormat.accept(11, "The approval of a call");
+      }
       if (step.task() instanceof WorkflowTask.Call call
           && Set.of(CallKind.HTTP, CallKind.OPENAPI, CallKind.A2A).contains(call.kind())
           && UpstreamAccess.ofCall(call.with()).anyMatch(it -> it.tls().isPresent())) {

@@ -55,12 +55,38 @@ record GatewayCallReader(DefinitionValidator validator) {
   }
 
   Optional<WorkflowTask> readTool(DefinitionNode task, VariableScope variables) {
-    return readCall(task, variables, CallKind.TOOL, Set.of("tool", "arguments"), this::checkTool);
+    return readCall(
+        task,
+        variables,
+        CallKind.TOOL,
+        Set.of("tool", "arguments", "approval"),
+        it -> checkTool(it, variables));
   }
 
-  private void checkTool(DefinitionNode with) {
+  private void checkTool(DefinitionNode with, VariableScope variables) {
     checkName(with, "tool", "a call of tool");
     checkType(with.at("arguments"), JsonNode::isObject, "an object");
+    DefinitionNode approval = with.at("approval");
+    Set<String> fields =
+        Set.of(
+            "approvers",
+            "editable",
+            "title",
+            "quorum",
+            "expires",
+            "escalate",
+            "notify",
+            "reasonRequired",
+            "neverBy",
+            "delegable");
+    if (approval.isPresent() && validator.requireObject(approval, "an approval", fields)) {
+      validator.optionalText(approval.at("title"));
+      checkType(
+          approval.at("editable"),
+          it -> it.isArray() && it.valueStream().allMatch(JsonNode::isTextual),
+          "a list of argument names");
+      checkConditions(approval, variables, "an approval");
+    }
   }
 
   Optional<WorkflowTask> readModel(DefinitionNode task, VariableScope variables) {
@@ -102,8 +128,12 @@ record GatewayCallReader(DefinitionValidator validator) {
 
   private void checkApproval(DefinitionNode with, VariableScope variables) {
     validator.requiredText(with, "title", "a call of approval");
+    checkConditions(with, variables, "a call of approval");
+  }
+
+  private void checkConditions(DefinitionNode with, VariableScope variables, String subject) {
     if (!with.at("approvers").isPresent()) {
-      validator.addError(with, "a call of approval needs 'approvers'");
+      validator.addError(with, subject + " needs 'approvers'");
     } else {
       checkPrincipals(with.at("approvers"));
     }

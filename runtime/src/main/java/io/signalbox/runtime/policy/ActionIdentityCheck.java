@@ -38,7 +38,7 @@ public final class ActionIdentityCheck implements PolicyCheck {
   private static PolicyCheckResult ask(PolicyRequest request, String identity, String reason) {
     return new PolicyCheckResult.RequireApproval(
         RULE_PREFIX + identity,
-        ChangedEffectCheck.approvers(request, request.definition().orElseThrow()),
+        ChangedEffectCheck.approvers(request.rules(), request.definition().orElseThrow()),
         reason);
   }
 }

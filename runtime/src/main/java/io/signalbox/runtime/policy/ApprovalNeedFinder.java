@@ -33,7 +33,7 @@ public final class ApprovalNeedFinder {
             .definition()
             .filter(it -> it.action().filter(action -> !action.identity().isEmpty()).isPresent());
     if (identified.isPresent()) {
-      var approvers = ChangedEffectCheck.approvers(request, identified.get());
+      var approvers = ChangedEffectCheck.approvers(request.rules(), identified.get());
       String rule = ActionIdentityCheck.RULE_PREFIX + "*";
       asks.add(new PolicyCheckResult.RequireApproval(rule, approvers, ""));
     }

@@ -7,6 +7,7 @@ import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.protocol.tool.ToolRisk;
+import io.signalbox.runtime.catalog.TenantRules;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -62,15 +63,16 @@ public final class ChangedEffectCheck implements PolicyCheck {
             .formatted(caller, tool.name(), earlier, abbreviate(request.arguments()));
     Optional<JsonNode> evidence =
         Optional.of(Json.object().set("earlier", Json.tree(request.earlierCalls())));
-    return new PolicyCheckResult.RequireApproval(RULE, approvers(request, tool), reason, evidence);
+    return new PolicyCheckResult.RequireApproval(
+        RULE, approvers(request.rules(), tool), reason, evidence);
   }
 
   /** Returns who decides whether an effect may be repeated. */
-  static List<String> approvers(PolicyRequest request, ToolDefinition tool) {
+  public static List<String> approvers(TenantRules rules, ToolDefinition tool) {
     if (!tool.approvers().isEmpty()) {
       return tool.approvers();
     }
-    TaintPolicy taint = request.rules().taint();
+    TaintPolicy taint = rules.taint();
     return taint.resolve(tool, MessageOrigin.SYSTEM_NAMESPACE, List.of(), "").approvers();
   }
 

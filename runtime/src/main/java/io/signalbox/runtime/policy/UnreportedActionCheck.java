@@ -20,7 +20,7 @@ public final class UnreportedActionCheck implements PolicyCheck {
     return request
         .definition()
         .filter(it -> it.risk() != ToolRisk.READ)
-        .<PolicyCheckResult>map(it -> ask(ChangedEffectCheck.approvers(request, it)))
+        .<PolicyCheckResult>map(it -> ask(ChangedEffectCheck.approvers(request.rules(), it)))
         .orElse(PolicyCheckResult.NONE);
   }
 

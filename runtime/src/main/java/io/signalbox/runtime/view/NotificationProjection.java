@@ -33,7 +33,11 @@ final class NotificationProjection {
     }
     for (RunEvent event : batch.facts()) {
       switch (event) {
-        case RunEvent.ApprovalRequested it -> add(run, it.approvalId(), it.channels(), "asked", 0);
+        case RunEvent.ApprovalRequested it -> {
+          // A further request under the same id has other readers, so it needs its own message.
+          int step = before.approvals().containsKey(it.approvalId()) ? (int) batch.firstSeq() : 0;
+          add(run, it.approvalId(), it.channels(), "asked", step);
+        }
         case RunEvent.ApprovalEscalated it -> {
           var channels =
               Optional.ofNullable(after.approvals().get(it.approvalId()))

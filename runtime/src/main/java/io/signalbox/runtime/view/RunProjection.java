@@ -113,6 +113,8 @@ public record RunProjection(
     /** Puts the updated approval that the event concerns into {@code approvals}. */
     static void apply(RunEvent event, RunId run, Instant at, Map<String, ApprovalView> approvals) {
       switch (event) {
+        case RunEvent.ApprovalRequested it when it.keptVoters().isPresent() ->
+            update(approvals, it.approvalId(), v -> ApprovalEventApplier.revised(v, it));
         case RunEvent.ApprovalRequested it ->
             approvals.put(it.approvalId(), ApprovalEventApplier.requested(it, run.id(), at));
         case RunEvent.ApprovalEscalated it ->

@@ -185,6 +185,7 @@ final class RunTraceBuilder {
       case RunEvent.CallGuarded it ->
           callSpan(it.key()).attributes().set("guardrails", Json.tree(it.guarded().findings()));
       case RunEvent.CallResolved it -> callSpan(it.key()).attributes().put("resolvedBy", it.by());
+      case RunEvent.ApprovalRequested it when it.keptVoters().isPresent() -> {}
       case RunEvent.ApprovalRequested it -> openApprovalSpan(it, at);
       case RunEvent.ApprovalDecided it when it.settled() ->
           approvalSpan(it.approvalId())

@@ -37,7 +37,8 @@ import org.slf4j.LoggerFactory;
 /**
  * The single mechanism for timers, crash recovery and lost messages. It pings entities that are
  * due, and pings all active entities when it starts and when a node is lost. If more are due than
- * fit in a batch, tenants are served round-robin.
+ * fit in a batch, tenants are served round-robin. After a change of the rules, it also pings the
+ * runs that have open approvals.
  */
 public final class WakeService {
   /** The commands of the wake-up service. */
@@ -129,7 +130,14 @@ public final class WakeService {
   private Behavior<Command> start() {
     startSweep(false);
     String sql = "select min(next_check) from wake where next_check <= now()";
-    PolledQuery due = database.poller().register("wake-ups", settings.interval(), sql);
+    PolledQuery due =
+        database
+            .poller()
+            .register(
+                "wake-ups",
+                settings.interval(),
+                sql,
+                "select min(due) from approval_sweep where due <= now()");
     var round = due.when(due::mayHaveRows, this::poll);
     polling.repeat(Duration.ZERO, settings.interval(), "Could not ping the due entities", round);
     return Behaviors.receive(Command.class)
@@ -149,6 +157,9 @@ public final class WakeService {
   private Duration poll() {
     List<WakePing> due;
     try {
+      database
+          .callBlocking(it -> rows.query(it, WakeTableReader.APPROVING, WakeTableReader::readPing))
+          .forEach(entities);
       due = database.callBlocking(it -> rows.claimDue(it, backlogged));
     } catch (SQLException e) {
       LOG.warn("Could not read the due wake-ups, retrying: {}", e.toString());
@@ -244,6 +255,21 @@ public final class WakeService {
           order by turn, next_check limit ?)
         """
             + POSTPONE;
+    // It takes the next runs of one sweep. The row number 0 makes a run repeat none of its effects.
+    private static final String APPROVING =
+        """
+        with sweep as (select * from approval_sweep where due <= now()
+                       order by due limit 1 for update skip locked),
+        page as (select s.tenant, a.run from sweep s cross join lateral (
+          select distinct run from approval_view
+          where tenant = s.tenant and status = 'open' and run > s.after_run order by run limit 100) a),
+        continued as (update approval_sweep set after_run = (select max(run) from page), due = now()
+          where (tenant, delay) in (select tenant, delay from sweep) and exists (select from page)),
+        ended as (delete from approval_sweep
+          where (tenant, delay) in (select tenant, delay from sweep) and not exists (select from page))
+        select 'run' as kind, tenant || '|' || run as entity_id, 0 as seen_at from page
+        """;
+
     private static final String ACTIVE =
         """
         select kind, entity_id, seen_at, next_check from wake

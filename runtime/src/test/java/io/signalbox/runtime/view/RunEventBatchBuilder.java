@@ -169,6 +169,7 @@ final class RunEventBatchBuilder {
         Optional.empty(),
         List.of(),
         List.of(),
+        Optional.empty(),
         Optional.empty());
   }
 

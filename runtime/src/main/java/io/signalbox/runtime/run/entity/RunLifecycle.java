@@ -57,13 +57,13 @@ record RunLifecycle(RunEntityComponents entity, BatchPipeline pipeline) {
             entity.dependencies.tenantRules().current(entity.run.tenant()), state);
       }
       entity.queue.add(new RunInput.Tick());
-      if (RunViews.awaitsConsent(state)) {
-        // This node's rules may not have the consent yet. A failed read is left to the next
-        // wake-up.
-        entity.context.pipeToSelf(
-            entity.dependencies.tenantRules().loadLatest(entity.run.tenant()),
-            (_, _) -> new InternalRunCommand.TimerDue());
-      }
+    }
+    if (stale ? seenAt == 0 && state.index().externalWaits() > 0 : RunViews.awaitsConsent(state)) {
+      // This node may not have the changed rules or the consent yet. A failed read is left to the
+      // next wake-up.
+      entity.context.pipeToSelf(
+          entity.dependencies.tenantRules().loadLatest(entity.run.tenant()),
+          (_, _) -> new InternalRunCommand.TimerDue());
     }
   }
 

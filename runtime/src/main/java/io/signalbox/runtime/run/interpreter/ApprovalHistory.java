@@ -42,7 +42,7 @@ public final class ApprovalHistory {
    */
   static Optional<String> findApprovalTask(WorkflowDefinition definition) {
     return definition.steps().values().stream()
-        .filter(ApprovalHistory::grantsApproval)
+        .filter(it -> grantsApproval(it) || it.source().path("with").has("approval"))
         .map(WorkflowStep::pointer)
         .min(Comparator.naturalOrder());
   }

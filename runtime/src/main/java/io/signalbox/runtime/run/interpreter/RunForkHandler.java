@@ -6,22 +6,21 @@ import io.signalbox.jq.Expressions;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.Refusal;
-import io.signalbox.protocol.approval.ApprovalTerms;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.definition.EventFilter;
 import io.signalbox.protocol.definition.WorkflowTask;
 import io.signalbox.protocol.event.CloudEvent;
 import io.signalbox.protocol.run.ApprovalView;
-import io.signalbox.protocol.run.ApprovalView.Escalation;
 import io.signalbox.protocol.run.ListenSpec;
 import io.signalbox.protocol.run.ReplayMode;
 import io.signalbox.protocol.run.ReservedLabels;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
-import io.signalbox.runtime.definition.JsonHashes;
 import io.signalbox.runtime.match.EventFilterResolver;
 import io.signalbox.runtime.run.interpreter.agent.AgentMessageBuilder;
+import io.signalbox.runtime.run.interpreter.authorization.ApprovalConditions;
 import io.signalbox.runtime.run.interpreter.authorization.ApprovalPreviewer;
+import io.signalbox.runtime.run.interpreter.authorization.ApprovalRequester;
 import io.signalbox.runtime.run.interpreter.authorization.ToolCallAuthorizer;
 import io.signalbox.runtime.run.interpreter.call.CallGate;
 import io.signalbox.runtime.run.interpreter.call.CallRecorder;
@@ -43,7 +42,6 @@ import io.signalbox.runtime.run.state.StepCursor;
 import io.signalbox.runtime.run.state.TaskExecution;
 import io.signalbox.runtime.run.state.TaskState;
 import io.signalbox.runtime.run.state.TaskState.Stage;
-import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -246,35 +244,25 @@ record RunForkHandler(
   /** Requests the approval again, because earlier votes were for the source run. */
   private void requestApprovalAgain(
       TaskExecution execution, ApprovalView approval, boolean hasOtherData) {
-    Duration elapsed = Duration.between(approval.requestedAt(), context.now());
+
     JsonNode with =
         approval.tool().isPresent() || !hasOtherData ? Json.object() : evaluateArguments(execution);
     Optional<JsonNode> data = with.optional("data").filter(JsonNode::isObject);
-    context.record(
-        new RunEvent.ApprovalRequested(
-            execution.id(),
-            execution.task(),
-            context.keyOf(execution),
-            with.path("title").asText(approval.title()),
-            with.has("details") ? with.get("details") : approval.details(),
-            approval.tool(),
-            data.or(approval::arguments),
-            data.map(JsonHashes::of).or(approval::argumentsHash),
-            approval.risk(),
-            approval.requestedBy().startsWith("run:")
-                ? "run:" + context.run().id()
-                : context.state().startInfo().startedBy(),
-            approval.approvers(),
-            approval.quorum(),
-            approval.expires().map(at -> at.plus(elapsed)),
-            approval.escalate().stream()
-                .map(it -> new Escalation(it.at().plus(elapsed), it.to(), it.channels()))
-                .toList(),
-            List.of(),
-            approval
-                .terms()
-                .map(ApprovalTerms::withoutGranted)
-                .map(it -> new ApprovalPreviewer(context).addTo(it, execution))));
+    new ApprovalRequester(context)
+        .request(
+            execution,
+            new ApprovalRequester.Question(
+                with.path("title").asText(approval.title()),
+                with.has("details") ? with.get("details") : approval.details(),
+                approval.tool(),
+                data.or(approval::arguments),
+                approval.risk(),
+                approval.requestedBy().startsWith("run:")
+                    ? "run:" + context.run().id()
+                    : context.requester(),
+                new ApprovalPreviewer(context)
+                    .addTo(approval.termsOrDefault().withoutGranted(), execution)),
+            ApprovalConditions.of(approval));
   }
 
   /** Returns the arguments of an approval task, so that the approver sees the fork's own data. */

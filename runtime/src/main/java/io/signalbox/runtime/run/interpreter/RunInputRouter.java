@@ -229,7 +229,10 @@ record RunInputRouter(
       case RunInput.RowsLost it -> controls.suspendAfterLoss(it);
       case RunInput.MemoryExceeded it -> faults.onMemoryExceeded(it);
       case RunInput.Recovered it -> unknownOutcomes.onRecovered(it.inFlight());
-      case RunInput.Tick _ -> scheduler.tick();
+      case RunInput.Tick _ -> {
+        voting.reviseAll();
+        scheduler.tick();
+      }
     }
     return Optional.empty();
   }

@@ -44,6 +44,18 @@ public final class ApprovalEventApplier {
         Optional.empty());
   }
 
+  /** Gives an open approval new terms. Its claim ends, because the claimant may have left. */
+  public static ApprovalView revised(ApprovalView view, RunEvent.ApprovalRequested event) {
+    List<String> kept = event.keptVoters().orElseThrow();
+    Builder builder = new Builder(requested(event, view.run(), view.requestedAt()));
+    builder.escalated = Math.min(view.escalated(), event.escalate().size());
+    builder.decisions =
+        view.decisions().stream().filter(it -> kept.contains(it.approver())).toList();
+    builder.delegations =
+        view.delegations().map(all -> all.stream().filter(it -> kept.contains(it.by())).toList());
+    return builder.build();
+  }
+
   public static ApprovalView escalated(ApprovalView view, RunEvent.ApprovalEscalated event) {
     Builder builder = new Builder(view);
     builder.approvers = concat(view.approvers(), event.to());

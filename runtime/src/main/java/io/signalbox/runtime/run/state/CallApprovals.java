@@ -1,5 +1,6 @@
 package io.signalbox.runtime.run.state;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.signalbox.protocol.guardrail.GuardrailAction;
 import io.signalbox.protocol.guardrail.GuardrailFinding;
 import io.signalbox.protocol.guardrail.GuardrailReport;
@@ -12,6 +13,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -23,22 +25,26 @@ import java.util.Optional;
  * @param cleared the approval that let the arguments pass guardrails
  * @param guardrails the names of the guardrails in each review of these arguments, oldest first
  * @param interrupted the last attempt of a call that had to wait for a person after it
+ * @param votes the number of votes for each rule that had more than one
  */
 public record CallApprovals(
     Map<String, List<String>> rules,
     Optional<String> argumentsHash,
     Optional<String> cleared,
     List<List<String>> guardrails,
-    Optional<Attempt> interrupted) {
+    Optional<Attempt> interrupted,
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, Long> votes) {
 
   private static final CallApprovals NONE =
-      new CallApprovals(Map.of(), Optional.empty(), Optional.empty(), List.of(), Optional.empty());
+      new CallApprovals(
+          Map.of(), Optional.empty(), Optional.empty(), List.of(), Optional.empty(), Map.of());
 
   /** The key of a call, and the number of its dispatches. */
   public record Attempt(String key, int number) {}
 
   public CallApprovals {
     rules = Map.copyOf(rules);
+    votes = Map.copyOf(Objects.requireNonNullElse(votes, Map.of()));
     guardrails = List.copyOf(guardrails);
   }
 
@@ -91,9 +97,9 @@ public record CallApprovals(
       case RunEvent.ApprovalDecided it when work instanceof TaskState.Approving(var approval) ->
           (it.arguments().isPresent() ? afterEdit(approval) : this).afterVote(approval);
       case RunEvent.GrantUsed it ->
-          plus(List.of(it.rule()), List.of(), Optional.of(it.argumentsHash()));
+          plus(List.of(it.rule()), List.of(), Optional.of(it.argumentsHash()), 1);
       case RunEvent.CallAnswered it when it.answer().equals("confirmed") ->
-          plus(List.of(RunEvent.CallHeld.CONFIRMATION_RULE), List.of(), argumentsHash);
+          plus(List.of(RunEvent.CallHeld.CONFIRMATION_RULE), List.of(), argumentsHash, 1);
       case RunEvent.CallHeld it when HoldReason.of(it) == HoldReason.Delay.CONFIRMATION ->
           interrupting(attempt.or(this::interrupted));
       case RunEvent.CallHeld it -> it.granted().map(this::withOnly).orElse(this);
@@ -136,7 +142,8 @@ public record CallApprovals(
         Optional.empty(),
         isReview ? List.of(guardrails.getLast()) : List.of(),
         // An edited call no longer continues that of another task or run.
-        interrupted.filter(it -> it.key().equals(approval.id())));
+        interrupted.filter(it -> it.key().equals(approval.id())),
+        Map.of());
   }
 
   private CallApprovals afterVote(ApprovalView approval) {
@@ -146,27 +153,26 @@ public record CallApprovals(
     return switch (HoldReason.of(approval)) {
       case TASK -> this;
       case POLICY ->
-          plus(approval.termsOrDefault().rules(), reliedOn(approval), approval.argumentsHash());
+          plus(
+              approval.termsOrDefault().rules(),
+              reliedOn(approval),
+              approval.argumentsHash(),
+              approval.approvals());
       // The approvals of the oldest journals have no terms either, and clear nothing.
       case GUARDRAIL ->
           guardrails.isEmpty() && !approval.details().has(HeldResults.FIELD)
               ? this
               : new CallApprovals(
-                  rules, argumentsHash, Optional.of(approval.id()), guardrails, interrupted);
+                  rules, argumentsHash, Optional.of(approval.id()), guardrails, interrupted, votes);
     };
   }
 
   /**
    * Returns the voters if the rule named them, and otherwise all whom it asked before escalating.
    */
-  public static List<String> reliedOn(ApprovalView approval) {
-    var reached = approval.escalate().stream().limit(approval.escalated());
-    int added = reached.mapToInt(it -> it.to().size()).sum();
-    List<String> asked =
-        approval.approvers().subList(0, Math.max(0, approval.approvers().size() - added));
-    List<String> voters =
-        approval.decisions().stream().map(it -> it.onBehalfOf().orElse(it.by())).toList();
-    return asked.containsAll(voters) ? voters : List.copyOf(asked);
+  private static List<String> reliedOn(ApprovalView approval) {
+    List<String> voters = approval.decisions().stream().map(ApprovalView.Vote::approver).toList();
+    return approval.firstApprovers().containsAll(voters) ? voters : approval.firstApprovers();
   }
 
   private CallApprovals heldBy(GuardrailReport report) {
@@ -177,22 +183,27 @@ public record CallApprovals(
             .map(GuardrailFinding::guardrail)
             .distinct()
             .toList());
-    return new CallApprovals(rules, argumentsHash, Optional.empty(), reviews, interrupted);
+    return new CallApprovals(rules, argumentsHash, Optional.empty(), reviews, interrupted, votes);
   }
 
-  private CallApprovals plus(List<String> names, List<String> approvers, Optional<String> hash) {
+  private CallApprovals plus(
+      List<String> names, List<String> approvers, Optional<String> hash, long count) {
     Map<String, List<String>> all = new HashMap<>(rules);
-    names.forEach(it -> all.put(it, approvers));
-    return new CallApprovals(all, hash, cleared, guardrails, interrupted);
+    Map<String, Long> counts = new HashMap<>(votes);
+    for (String name : names) {
+      all.put(name, approvers);
+      counts.compute(name, (_, _) -> count > 1 ? count : null);
+    }
+    return new CallApprovals(all, hash, cleared, guardrails, interrupted, counts);
   }
 
   private CallApprovals withOnly(List<String> names) {
     Map<String, List<String>> kept = new HashMap<>();
     names.forEach(it -> kept.put(it, rules.getOrDefault(it, List.of())));
-    return new CallApprovals(kept, argumentsHash, cleared, guardrails, interrupted);
+    return new CallApprovals(kept, argumentsHash, cleared, guardrails, interrupted, votes);
   }
 
   private CallApprovals interrupting(Optional<Attempt> attempt) {
-    return new CallApprovals(rules, argumentsHash, cleared, guardrails, attempt);
+    return new CallApprovals(rules, argumentsHash, cleared, guardrails, attempt, votes);
   }
 }

@@ -233,7 +233,7 @@ public final class CallEventApplier {
   static RunState decided(RunState state, RunEvent.ApprovalDecided event) {
     RunState voted = updateApproval(state, event.id(), it -> ApprovalEventApplier.voted(it, event));
     TaskExecution execution = voted.get(event.id());
-    boolean wasExecuted = GuardrailHold.holdsResult(execution.work());
+    boolean wasExecuted = CallWait.holdsResult(execution.work());
     return event
         .arguments()
         .filter(_ -> !wasExecuted && execution.asked().isPresent())
@@ -256,14 +256,13 @@ public final class CallEventApplier {
 
   /** Returns the held call if an earlier attempt of it may have taken effect. */
   public static Optional<TaskState.Calling> heldUnknownCall(RunState state, ApprovalView approval) {
-    Optional<GuardrailHold> hold =
-        GuardrailHold.find(approval)
-            .filter(it -> it.result().isEmpty() && it.doubted().isPresent());
+    Optional<CallWait> hold =
+        CallWait.of(approval).filter(it -> it.result().isEmpty() && it.doubted().isPresent());
     if (hold.isEmpty()) {
       return Optional.empty();
     }
-    GuardrailHold held = hold.get();
-    GuardrailHold.Doubted doubted = held.doubted().orElseThrow();
+    CallWait held = hold.get();
+    CallWait.Doubted doubted = held.doubted().orElseThrow();
     return Optional.of(
         new TaskState.Calling(
             doubted.key(),

@@ -42,7 +42,7 @@ public record RetainedAgentCall(
       outcome = returned.outcome();
     } else if (unknown.isPresent()) {
       outcome = new Outcome.Unknown("the attempt ended while the call was in progress");
-    } else if (GuardrailHold.holdsResult(execution.work())) {
+    } else if (CallWait.holdsResult(execution.work())) {
       outcome =
           new Outcome.Succeeded(HeldResults.withheld("a guardrail held the result"), Usage.NONE);
     } else {

@@ -168,6 +168,9 @@ public record RunState(
       case RunEvent.CallGuarded _ -> this;
       case RunEvent.ReplayStarted started -> with(startInfo().inReplay(started.replay()));
       case RunEvent.CallReplayed replayed -> CallEventApplier.replayed(this, replayed);
+      case RunEvent.ApprovalRequested it when it.keptVoters().isPresent() ->
+          CallEventApplier.updateApproval(
+              this, it.id(), approval -> ApprovalEventApplier.revised(approval, it));
       case RunEvent.ApprovalRequested requested ->
           JobEventApplier.approvalAsked(this, requested.id())
               .withTaskState(

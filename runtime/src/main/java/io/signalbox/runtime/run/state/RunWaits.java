@@ -169,7 +169,7 @@ public final class RunWaits {
   private static boolean wasSent(ApprovalView approval) {
     return HoldReason.of(approval) == HoldReason.Review.GUARDRAIL
         && (!BlobExternalizer.findReferences(approval.details()).isEmpty()
-            || GuardrailHold.find(approval)
+            || CallWait.of(approval)
                 .filter(it -> it.result().isPresent() || it.doubted().isPresent())
                 .isPresent());
   }

@@ -215,7 +215,8 @@ class CallGateTest {
             Optional.empty(),
             Optional.empty()));
 
-    assertThat(approve(play, "privacy").crash().sent()).hasSize(1);
+    assertThat(play.decide(asked(play), "approve", "user:pia", "privacy").refusal).isPresent();
+    assertThat(play.crash().sent()).hasSize(1);
     assertThat(play.status()).isEqualTo(RunStatus.WAITING);
     assertThat(approve(play, "legal").sent()).hasSize(holdsResult ? 1 : 2);
     assertThat(play.status() == RunStatus.COMPLETED).isEqualTo(holdsResult);
@@ -265,7 +266,8 @@ class CallGateTest {
   void aRuleThatHasOtherApproversAsksThem() {
     RunSimulator replaced =
         paying("role:support").start("{}").tool("pay", OnUnknownOutcome.ASK, "role:finance");
-    assertThat(approve(replaced, "support").sent()).isEmpty();
+    assertThat(replaced.decide(asked(replaced), "approve", "user:sue", "support").refusal)
+        .containsInstanceOf(Refusal.NotAllowed.class);
     assertThat(approve(replaced, "finance").sent()).hasSize(1);
 
     RunSimulator widened =
@@ -277,6 +279,30 @@ class CallGateTest {
     RunSimulator narrowed =
         paying("user:ann", "user:bob").start("{}").tool("pay", OnUnknownOutcome.ASK, "user:ann");
     assertThat(approve(narrowed, "ann").sent()).hasSize(1);
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aQuorumIsCheckedAgainAfterALaterWait(Wait wait) {
+    for (int quorum : List.of(2, 3)) {
+      RunSimulator play =
+          ApprovalConditionsTest.require(paying(), 2, "role:a", "role:b").start("{}");
+      during(
+          wait,
+          approve(approve(play, "a"), "b"),
+          () -> restore(ApprovalConditionsTest.require(play, quorum, "role:a", "role:b"), _ -> {}));
+      assertThat(play.sent()).hasSize(quorum == 2 ? 2 : 1);
+    }
+  }
+
+  @Test
+  void aRequestWhoseRuleIsGonePassesToTheRuleThatReplacedIt() {
+    RunSimulator play =
+        paying("user:leaver")
+            .start("{}")
+            .tool("pay", OnUnknownOutcome.ASK)
+            .policies(rule(Effect.ASK, "true", "pay"));
+    assertThat(approve(play, "finance").sent()).hasSize(1);
   }
 
   @Test

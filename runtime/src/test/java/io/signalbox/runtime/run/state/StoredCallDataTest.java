@@ -10,6 +10,7 @@ import io.signalbox.protocol.Json;
 import io.signalbox.protocol.blob.JsonBlob;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.run.Outcome;
+import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.Usage;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
 import java.time.Instant;
@@ -43,22 +44,32 @@ final class StoredCallDataTest {
 
   @Test
   void aGuardrailHoldKeepsItsStoredNames() {
-    var hold =
-        new GuardrailHold(
+    var result = new Outcome.Succeeded(json("null"), new Usage(1, 2, 3, 4));
+    var call =
+        new TaskState.Calling(
+            "r-3",
+            2,
+            TaskState.Stage.SENT,
             CallKind.TOOL,
             "pay",
+            Json.object(),
+            Optional.empty(),
             OnUnknownOutcome.ASK,
-            Optional.of(new GuardrailHold.Doubted("r-3", 2, 1)),
-            Optional.of(new Outcome.Succeeded(json("null"), new Usage(1, 2, 3, 4))));
+            Instant.EPOCH,
+            Optional.empty(),
+            1,
+            Optional.empty(),
+            Optional.empty());
     JsonNode stored =
         json(
 """
 {"heldByGuardrail":{"kind":"TOOL","target":"pay","onUnknownOutcome":"ASK",
  "key":"r-3","attempt":2,"doubts":1,"result":null,
  "usage":{"calls":1,"inputTokens":2,"outputTokens":3,"costMicros":4}}}""");
-    hold.addTo(written);
+    CallWait.store(written, call, result, false);
     assertThat(written.toString()).isEqualTo(stored.toString());
-    assertThat(GuardrailHold.read(stored)).contains(hold);
+    assertThat(waitWith(stored).result()).contains(result);
+    assertThat(waitWith(stored).doubted()).contains(new CallWait.Doubted("r-3", 2, 1));
   }
 
   @Test
@@ -66,8 +77,31 @@ final class StoredCallDataTest {
     for (JsonNode value :
         List.of(TextNode.valueOf("erased"), JsonBlob.of(written).claim().node())) {
       assertThat(MessageHop.read(value)).isEqualTo(MessageHop.NONE);
-      assertThat(GuardrailHold.read(value)).isEmpty();
+      assertThat(waitWith(value).result()).isEmpty();
       assertThat(ChildRunCall.read(value).run()).isEmpty();
     }
+  }
+
+  private static CallWait waitWith(JsonNode details) {
+    var request =
+        new RunEvent.ApprovalRequested(
+            3,
+            "/do/0/pay",
+            "r-3",
+            "Review",
+            details,
+            Optional.of("pay"),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            "user:ada",
+            List.of(),
+            1,
+            Optional.empty(),
+            List.of(),
+            List.of(),
+            Optional.empty(),
+            Optional.empty());
+    return CallWait.of(ApprovalEventApplier.requested(request, "r", Instant.EPOCH)).orElseThrow();
   }
 }

@@ -6,91 +6,270 @@ import io.signalbox.protocol.Json;
 import io.signalbox.protocol.access.Caller;
 import io.signalbox.protocol.access.Role;
 import io.signalbox.protocol.access.Teams;
-import io.signalbox.protocol.agent.AgentDefinition;
 import io.signalbox.protocol.approval.ApprovalPolicy;
 import io.signalbox.protocol.approval.ApprovalPreview;
 import io.signalbox.protocol.approval.ApprovalTerms;
+import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.protocol.run.ApprovalView.Escalation;
+import io.signalbox.protocol.run.KeptCall;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.TaskCall;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.runtime.definition.EditableData;
 import io.signalbox.runtime.definition.JsonHashes;
+import io.signalbox.runtime.policy.LocalTarget;
 import io.signalbox.runtime.policy.PolicyCheckResult;
 import io.signalbox.runtime.policy.PolicyDecision;
 import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
-import io.signalbox.runtime.run.state.RunStartInfo;
+import io.signalbox.runtime.run.state.ApprovalEventApplier;
+import io.signalbox.runtime.run.state.JobCallCaller;
+import io.signalbox.runtime.run.state.LocalCallHolds;
+import io.signalbox.runtime.run.state.RepairState;
 import io.signalbox.runtime.run.state.TaskExecution;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
-/** Requests the approval of a task or a tool call, and determines who is asked. */
+/** Records every request for an approval, and revises an open one when its rules have changed. */
 public record ApprovalRequester(DecisionContext context) {
+  /**
+   * What approvers are asked, whoever they are.
+   *
+   * @param shown the terms that are no conditions: earlier approvals, findings and the form's
+   *     schema
+   */
+  public record Question(
+      String title,
+      JsonNode details,
+      Optional<String> tool,
+      Optional<JsonNode> arguments,
+      Optional<String> risk,
+      String requestedBy,
+      ApprovalTerms shown) {}
+
   /** Starts a {@code call: approval} task. */
   public void requestForTask(TaskExecution execution, JsonNode with) {
-    UnaryOperator<ApprovalTerms> addPreview =
-        it -> new ApprovalPreviewer(context).addTo(it, execution);
-    request(execution, with, EditableData.read(with), "workflow-definition", addPreview);
+    Optional<EditableData> editable = EditableData.read(with);
+    ApprovalTerms shown =
+        new ApprovalPreviewer(context)
+            .addTo(
+                shown(Set.of(), Optional.empty(), editable.map(EditableData::schema)), execution);
+    request(
+        execution,
+        question(execution, with, editable.map(EditableData::data), shown),
+        ApprovalConditions.read("workflow-definition", with, context));
   }
 
   /** Asks whether the task of a repaired run may write, with the arguments of an approval task. */
   public void requestForRepair(
       TaskExecution execution, JsonNode with, String rule, ApprovalPreview preview) {
-    request(execution, with, Optional.empty(), rule, preview::storeIn);
+    var given = ApprovalConditions.read(rule, with, context);
+    var conditions =
+        repeatedTool(given.rules(), with.path("details"))
+            .map(
+                it ->
+                    new CurrentConditions(context, execution, Optional.of(it))
+                        .of(rule, given.approvers()))
+            .orElse(given);
+    // The tool's expiry does not apply, because it would drop the write without a decision.
+    record(
+        toEvent(
+            execution,
+            question(execution, with, Optional.empty(), preview.storeIn(ApprovalTerms.NONE)),
+            conditions,
+            given.policy().expires().map(context.now()::plus),
+            Optional.empty()));
   }
 
-  private void request(
-      TaskExecution execution,
-      JsonNode with,
-      Optional<EditableData> editable,
-      String rule,
-      UnaryOperator<ApprovalTerms> addPreview) {
+  private Optional<ToolDefinition> repeatedTool(List<String> rules, JsonNode details) {
+    String prefix = KeptCall.targetOf(CallKind.TOOL, "");
+    return Optional.of(details.at("/now/target").asText())
+        .filter(it -> rules.contains(RepairState.REPEAT_RULE) && it.startsWith(prefix))
+        .flatMap(it -> context.rules().tool(it.substring(prefix.length())));
+  }
 
+  private Question question(
+      TaskExecution execution, JsonNode with, Optional<JsonNode> data, ApprovalTerms shown) {
     // A question grants no permission, so the principal that started the run may answer it.
-    boolean isQuestion = with.path("question").asBoolean(false);
-    List<Escalation> steps = new ArrayList<>();
-    for (JsonNode step : with.path("escalate")) {
-      steps.add(
-          new Escalation(
-              context.now().plus(context.durationFromNow(step.path("after"))),
-              withOwnerLeads(texts(step.path("to"))),
-              Optional.of(texts(step.path("notify")))));
+    String requester =
+        with.path("question").asBoolean() ? "run:" + context.run().id() : context.requester();
+    return new Question(
+        with.path("title").asText("Approval of " + execution.task()),
+        with.optional("details").orElseGet(Json::object),
+        Optional.empty(),
+        data,
+        Optional.empty(),
+        requester,
+        shown);
+  }
+
+  private static ApprovalTerms shown(
+      Set<String> granted, Optional<JsonNode> why, Optional<JsonNode> schema) {
+    return new ApprovalTerms(List.of(), List.copyOf(granted), false, List.of(), true, why, schema);
+  }
+
+  /** Asks one of a guardrail's reviewers. */
+  public void requestReview(TaskExecution execution, Question question, List<String> reviewers) {
+    request(
+        execution,
+        question,
+        new ApprovalConditions(List.of(), reviewers, ApprovalPolicy.PLAIN, List.of()));
+  }
+
+  /** Opens a request without votes. */
+  public void request(TaskExecution execution, Question question, ApprovalConditions conditions) {
+    record(
+        toEvent(
+            execution,
+            question,
+            conditions,
+            conditions.policy().expires().map(context.now()::plus),
+            Optional.empty()));
+  }
+
+  /** In a replay, a request that no recording decides expires at once. */
+  private void record(RunEvent.ApprovalRequested request) {
+    context.record(request);
+    if (context.isReplay()) {
+      context.record(
+          new RunEvent.ApprovalExpired(request.id(), request.task(), request.approvalId()));
+      context.schedule(request.id());
     }
-    List<String> neverBy = texts(with.path("neverBy"));
-    context.record(
-        new RunEvent.ApprovalRequested(
-            execution.id(),
-            execution.task(),
-            context.keyOf(execution),
-            with.path("title").asText("Approval of " + execution.task()),
-            with.path("details").isMissingNode() ? Json.object() : with.path("details"),
-            Optional.empty(),
-            editable.map(EditableData::data),
-            editable.map(it -> JsonHashes.of(it.data())),
-            Optional.empty(),
-            isQuestion ? "run:" + context.run().id() : context.requester(),
-            approvers(texts(with.path("approvers"))),
-            Math.max(1, with.path("quorum").asInt(1)),
-            with.hasNonNull("expires")
-                ? Optional.of(context.now().plus(context.durationFromNow(with.get("expires"))))
-                : Optional.empty(),
-            steps,
-            texts(with.path("notify")),
-            Optional.of(
-                addPreview.apply(
-                    new ApprovalTerms(
-                        List.of(rule),
-                        List.of(),
-                        with.path("reasonRequired").asBoolean(isQuestion),
-                        isQuestion ? neverBy : excludedApprovers(neverBy),
-                        with.path("delegable").asBoolean(true),
-                        Optional.empty(),
-                        editable.map(EditableData::schema))))));
+  }
+
+  /**
+   * Gives an open request the conditions of the current rules. An approved one that the run has not
+   * acted on is made again if its votes no longer suffice, and only then is the result true.
+   */
+  public boolean revise(TaskExecution execution, ApprovalView approval) {
+    var policies = new ToolCallAuthorizer(context);
+    Optional<ToolDefinition> tool =
+        LocalCallHolds.isHold(execution)
+            ? approval.tool().map(LocalTarget::definition)
+            : approval
+                .tool()
+                .flatMap(it -> policies.findTool(policies.agent(execution), it))
+                .or(() -> repeatedTool(approval.termsOrDefault().rules(), approval.details()));
+    Optional<ApprovalConditions> current =
+        tool.isEmpty() && approval.tool().isEmpty()
+            ? Optional.empty()
+            : new CurrentConditions(context, execution, tool).of(approval);
+    if (current.isEmpty()) {
+      return false;
+    }
+    var question =
+        new Question(
+            approval.title(),
+            approval.details(),
+            approval.tool(),
+            approval.arguments(),
+            approval.risk(),
+            approval.requestedBy(),
+            approval.termsOrDefault());
+    var event =
+        toEvent(execution, question, current.get(), approval.expires(), Optional.of(approval));
+    ApprovalView revised = ApprovalEventApplier.revised(approval, event);
+    if (essence(revised).equals(essence(approval))) {
+      return false;
+    }
+    boolean isVoid = approval.status().equals("approved") && revised.approvals() < revised.quorum();
+    if (isVoid) {
+      request(execution, question, current.get());
+    } else if (approval.status().equals("open")) {
+      record(event);
+    }
+    return isVoid;
+  }
+
+  private static List<?> essence(ApprovalView it) {
+    return List.of(
+        Set.copyOf(it.approvers()),
+        it.quorum(),
+        it.termsOrDefault(),
+        it.escalate().stream().map(Escalation::to).toList());
+  }
+
+  /**
+   * Builds a request, or the revision of one, which keeps its time and the steps that it has
+   * escalated.
+   */
+  private RunEvent.ApprovalRequested toEvent(
+      TaskExecution execution,
+      Question question,
+      ApprovalConditions conditions,
+      Optional<Instant> expires,
+      Optional<ApprovalView> open) {
+    ApprovalPolicy policy = conditions.policy();
+    Instant since = open.map(ApprovalView::requestedAt).orElse(context.now());
+    List<Escalation> steps =
+        policy.escalate().stream()
+            .map(
+                it ->
+                    new Escalation(
+                        since.plus(it.after()),
+                        withOwnerLeads(it.to()),
+                        Optional.of(it.channels())))
+            .toList();
+    List<String> asked = new ArrayList<>(approvers(conditions.approvers()));
+    steps.stream()
+        .limit(open.map(ApprovalView::escalated).orElse(0))
+        .forEach(it -> asked.addAll(it.to()));
+    ApprovalTerms shown = question.shown();
+    var terms =
+        new ApprovalTerms(
+            conditions.rules(),
+            shown.granted(),
+            policy.reasonRequired(),
+            barred(execution, question, conditions),
+            policy.delegable(),
+            shown.why(),
+            shown.schema());
+    // Release 0.5 would take a guardrail's review with terms for a policy's, and show its result.
+    boolean hasTerms =
+        !terms.rules().isEmpty() || (!terms.equals(ApprovalTerms.NONE) && context.formatAtLeast(9));
+    boolean isSilent =
+        context.isReplay()
+            || open.filter(
+                    it -> it.approvers().containsAll(asked) && it.approvals() < policy.quorum())
+                .isPresent();
+    return new RunEvent.ApprovalRequested(
+        execution.id(),
+        execution.task(),
+        context.keyOf(execution),
+        question.title(),
+        question.details(),
+        question.tool(),
+        question.arguments(),
+        open.flatMap(ApprovalView::argumentsHash)
+            .or(() -> question.arguments().map(JsonHashes::of)),
+        question.risk(),
+        question.requestedBy(),
+        asked,
+        policy.quorum(),
+        expires,
+        context.isReplay() ? List.of() : steps,
+        isSilent ? List.of() : policy.channels(),
+        Optional.of(terms).filter(_ -> hasTerms),
+        open.map(it -> ApprovalRules.keptVoters(it, asked, terms)));
+  }
+
+  /** The people behind a run never decide for it, except on a question. No revision lifts a bar. */
+  private List<String> barred(
+      TaskExecution execution, Question question, ApprovalConditions conditions) {
+    List<String> all = new ArrayList<>(question.shown().neverBy());
+    all.addAll(conditions.neverBy());
+    if (!question.requestedBy().startsWith("run:")) {
+      Caller starter = context.state().startInfo().starter();
+      starter.behalf().filter(_ -> !conditions.rules().isEmpty()).ifPresent(it -> all.add(it.id()));
+      JobCallCaller.of(execution).orElse(starter).peopleNames().stream()
+          .filter(it -> !it.equals(question.requestedBy()))
+          .forEach(all::add);
+    }
+    return all.stream().distinct().toList();
   }
 
   /**
@@ -126,20 +305,6 @@ public record ApprovalRequester(DecisionContext context) {
         .toList();
   }
 
-  /**
-   * Returns the excluded approvers. A principal that the caller acts for counts as a requester too.
-   */
-  private List<String> excludedApprovers(List<String> others) {
-    var behalf = context.state().begun().flatMap(RunStartInfo::caller).flatMap(Caller::behalf);
-    return Stream.concat(others.stream(), behalf.stream().map(Caller.Behalf::id))
-        .distinct()
-        .toList();
-  }
-
-  private static List<String> texts(JsonNode array) {
-    return array.valueStream().map(JsonNode::asText).toList();
-  }
-
   /** Requests one approval for these rules, and shows the further details with it. */
   public void requestForCall(
       TaskExecution execution,
@@ -158,46 +323,33 @@ public record ApprovalRequester(DecisionContext context) {
     }
     String target =
         TaskCall.find(Optional.of(tool.name()), details).map(TaskCall::target).orElse(tool.name());
-    context.record(
-        new RunEvent.ApprovalRequested(
-            execution.id(),
-            execution.task(),
-            context.keyOf(execution),
-            "Call " + target,
+    var conditions =
+        new CurrentConditions(context, execution, Optional.of(tool)).ofFirst(approvals);
+    String title = "Call " + target;
+    if (!granted.contains(DeclaredApproval.RULE)) {
+      new DeclaredApproval(context, execution)
+          .evaluate()
+          .ifPresent(it -> details.set(DeclaredApproval.FIELD, it));
+    }
+    if (conditions.rules().contains(DeclaredApproval.RULE)) {
+      JsonNode declared = details.path(DeclaredApproval.FIELD);
+      // A workflow's task offers only the arguments that it lists.
+      if (declared.has("editable") || execution.asked().isEmpty()) {
+        declared.path("editable").forEach(details.putArray(ApprovalView.EDITABLE_FIELD)::add);
+      }
+      title = declared.path("title").asText(title);
+    }
+    request(
+        execution,
+        new Question(
+            title,
             details,
             Optional.of(tool.name()),
             Optional.of(arguments),
-            Optional.of(JsonHashes.of(arguments)),
             Optional.of(tool.risk().text()),
             context.requester(),
-            approvers(approvals.getFirst().approvers()),
-            policy.quorum(),
-            policy.expires().map(context.now()::plus),
-            policy.escalate().stream()
-                .map(
-                    step ->
-                        new Escalation(
-                            context.now().plus(step.after()),
-                            withOwnerLeads(step.to()),
-                            Optional.of(step.channels())))
-                .toList(),
-            policy.channels(),
-            Optional.of(
-                new ApprovalTerms(
-                    approvals.stream().map(PolicyCheckResult.RequireApproval::rule).toList(),
-                    List.copyOf(granted),
-                    policy.reasonRequired(),
-                    excludedApprovers(policy.excludeOwner() ? owners(agent) : List.of()),
-                    policy.delegable(),
-                    Optional.of(reasons(approvals)),
-                    Optional.empty()))));
-  }
-
-  private List<String> owners(String agent) {
-    return Optional.ofNullable(context.rules().agents().get(agent))
-        .flatMap(AgentDefinition::owner)
-        .stream()
-        .toList();
+            shown(granted, Optional.of(reasons(approvals)), Optional.empty())),
+        conditions);
   }
 
   private static JsonNode reasons(List<PolicyCheckResult.RequireApproval> approvals) {

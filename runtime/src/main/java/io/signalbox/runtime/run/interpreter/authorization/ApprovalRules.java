@@ -6,6 +6,7 @@ import io.signalbox.protocol.ValidationError;
 import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.agent.ClientTool;
+import io.signalbox.protocol.approval.ApprovalTerms;
 import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.protocol.run.ApprovalView.Claimed;
 import io.signalbox.protocol.run.ApprovalView.Delegation;
@@ -15,6 +16,7 @@ import io.signalbox.runtime.run.interpreter.decision.RunInput;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** The rules that determine who may decide an approval. All methods are pure. */
 public final class ApprovalRules {
@@ -76,9 +78,11 @@ public final class ApprovalRules {
 
   /** Each person has one vote. An approver and their delegate share one vote. */
   private static Optional<Refusal> checkNotVoted(ApprovalView approval, Principal principal) {
-    if (approval.decisions().stream()
-        .anyMatch(
-            vote -> principal.matches(vote.by()) && approval.appliesToCurrentArguments(vote))) {
+    // Once a lowered quorum is met, any voter may confirm their vote to release the call.
+    if (approval.approvals() < approval.quorum()
+        && approval.decisions().stream()
+            .anyMatch(
+                vote -> principal.matches(vote.by()) && approval.appliesToCurrentArguments(vote))) {
       return notAllowed(principal.id() + " has voted already.", "approval-one-voice");
     }
     for (Delegation it : approval.delegated()) {
@@ -89,6 +93,30 @@ public final class ApprovalRules {
       }
     }
     return Optional.empty();
+  }
+
+  /**
+   * Returns the approvers whose votes and delegations still count under new terms. A vote does not
+   * record its role, so the removal of any role voids the votes of all who are not named.
+   */
+  static List<String> keptVoters(
+      ApprovalView approval, List<String> approvers, ApprovalTerms terms) {
+    boolean keepsRoles =
+        approval.approvers().stream()
+            .allMatch(it -> !it.startsWith("role:") || approvers.contains(it));
+    List<String> delegators = approval.delegated().stream().map(Delegation::by).toList();
+    return Stream.concat(
+            approval.decisions().stream().map(ApprovalView.Vote::approver), delegators.stream())
+        .filter(
+            it ->
+                Owner.isAmong(it, approvers)
+                    || (keepsRoles && !Owner.isAmong(it, approval.approvers())))
+        .filter(
+            it ->
+                !Owner.isAmong(it, terms.neverBy())
+                    && (terms.delegable() || !delegators.contains(it)))
+        .distinct()
+        .toList();
   }
 
   /** An approval only applies to the arguments that the approver saw. */
@@ -112,6 +140,22 @@ public final class ApprovalRules {
     boolean isStale =
         vote.requestedAt().filter(it -> !it.equals(approval.requestedAt())).isPresent();
     return isStale ? reviewAgain(approval, reason) : Optional.empty();
+  }
+
+  /** Refuses an edit of an argument that the call's own approval does not offer. */
+  public static Optional<Refusal> checkOffered(ApprovalView approval, RunInput.Decided vote) {
+    List<ValidationError> errors =
+        vote.arguments().stream()
+            .flatMap(approval::fixedArgumentsChangedIn)
+            .map(it -> new ValidationError("/arguments/" + it, "cannot be changed"))
+            .toList();
+    return errors.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            new Refusal.Invalid(
+                    "Only the arguments that the approval lists as editable can be changed.",
+                    errors)
+                .withCode(ErrorCode.ARGUMENTS_INVALID));
   }
 
   static boolean hasFixedArguments(ToolDefinition tool) {

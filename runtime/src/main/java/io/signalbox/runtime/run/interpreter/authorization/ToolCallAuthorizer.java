@@ -55,7 +55,10 @@ public record ToolCallAuthorizer(DecisionContext context) {
   }
 
   private PolicyDecision decide(PolicyRequest request, TaskExecution execution) {
-    return actions().decide(request, execution.id(), context.state().get(execution.parent()));
+    return new DeclaredApproval(context, execution)
+        .addTo(
+            actions().decide(request, execution.id(), context.state().get(execution.parent())),
+            request.granted());
   }
 
   /** Returns the decision on a lookup that the gateway makes with an agent's rights. */

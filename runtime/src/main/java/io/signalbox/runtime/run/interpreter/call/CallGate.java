@@ -15,6 +15,8 @@ import io.signalbox.runtime.policy.ChangedEffectCheck;
 import io.signalbox.runtime.policy.PolicyCheckResult.RequireApproval;
 import io.signalbox.runtime.policy.PolicyDecision;
 import io.signalbox.runtime.policy.SteeredCallConfirmation;
+import io.signalbox.runtime.run.action.ActionRow;
+import io.signalbox.runtime.run.interpreter.authorization.CurrentConditions;
 import io.signalbox.runtime.run.interpreter.authorization.HeldArgumentCheck;
 import io.signalbox.runtime.run.interpreter.authorization.StandingGrantMatcher;
 import io.signalbox.runtime.run.interpreter.call.CallJudge.Judgement;
@@ -23,6 +25,7 @@ import io.signalbox.runtime.run.interpreter.decision.AccountSelector;
 import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
 import io.signalbox.runtime.run.state.CallApprovals;
 import io.signalbox.runtime.run.state.CallEventApplier;
+import io.signalbox.runtime.run.state.CallWait;
 import io.signalbox.runtime.run.state.PlanningCalls;
 import io.signalbox.runtime.run.state.TaskExecution;
 import io.signalbox.runtime.run.state.TaskState;
@@ -187,8 +190,9 @@ public record CallGate(
         && recorder.holdIfUnconnected(execution, call)) {
       return;
     }
-    List<RequireApproval> first =
-        due.stream().filter(it -> it.approvers().equals(due.getFirst().approvers())).toList();
+    List<String> shared =
+        new CurrentConditions(context, execution, Optional.of(tool)).ofFirst(due).rules();
+    List<RequireApproval> first = due.stream().filter(it -> shared.contains(it.rule())).toList();
     String agent = judge.policies().agent(execution);
     ObjectNode details = Json.object();
     StandingGrantMatcher.finder(context)
@@ -196,7 +200,7 @@ public record CallGate(
         .forEach(it -> details.withArrayProperty("outdatedGrants").add(it));
     judge
         .notFoundLater(execution, tool.name(), judgement, CallJudge.except(due, first))
-        .forEach(it -> details.withArrayProperty(CallJudge.LATER_APPROVALS).add(Json.tree(it)));
+        .forEach(it -> details.withArrayProperty(CallWait.LATER_APPROVALS).add(Json.tree(it)));
     if (TaskCall.isName(tool.name())) {
       details.set(
           TaskCall.FIELD,
@@ -285,7 +289,10 @@ public record CallGate(
             call.kind(),
             call.target(),
             call.arguments(),
-            recorder.unlessRecorded(call.tool()),
+            // A fork's action takes its amount from this event.
+            ActionRow.runOf(call.key()).equals(context.run().id())
+                ? recorder.unlessRecorded(call.tool())
+                : call.tool(),
             call.onUnknownOutcome(),
             call.leaseUntil(),
             past.map(Continuation::reason),

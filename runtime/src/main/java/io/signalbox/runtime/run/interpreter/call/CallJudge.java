@@ -1,14 +1,12 @@
 package io.signalbox.runtime.run.interpreter.call;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.signalbox.protocol.Json;
 import io.signalbox.protocol.access.Permissions;
 import io.signalbox.protocol.account.ActingAccount;
 import io.signalbox.protocol.action.Action;
 import io.signalbox.protocol.agent.ClientTool;
 import io.signalbox.protocol.agent.CrewAgent;
 import io.signalbox.protocol.agent.MessageOrigin;
-import io.signalbox.protocol.policy.Policy;
 import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.protocol.run.HoldReason;
 import io.signalbox.protocol.run.RunEvent;
@@ -20,15 +18,16 @@ import io.signalbox.runtime.delegation.ModelCallPermissionCheck;
 import io.signalbox.runtime.policy.PolicyCheckResult.RequireApproval;
 import io.signalbox.runtime.policy.PolicyDecision;
 import io.signalbox.runtime.policy.SteeredCallConfirmation;
-import io.signalbox.runtime.policy.condition.PolicySet;
 import io.signalbox.runtime.run.interpreter.authorization.ApprovalRequester;
 import io.signalbox.runtime.run.interpreter.authorization.ApprovedTools;
+import io.signalbox.runtime.run.interpreter.authorization.CurrentConditions;
 import io.signalbox.runtime.run.interpreter.authorization.ToolCallAuthorizer;
 import io.signalbox.runtime.run.interpreter.decision.AccountSelector;
 import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
 import io.signalbox.runtime.run.interpreter.decision.RunCallers;
 import io.signalbox.runtime.run.interpreter.decision.WorkflowSecretAccess;
 import io.signalbox.runtime.run.state.CallApprovals;
+import io.signalbox.runtime.run.state.CallWait;
 import io.signalbox.runtime.run.state.JobEventApplier;
 import io.signalbox.runtime.run.state.PlanningCalls;
 import io.signalbox.runtime.run.state.RunStartInfo;
@@ -48,9 +47,6 @@ import java.util.stream.Stream;
  */
 public record CallJudge(
     DecisionContext context, ToolCallAuthorizer policies, ApprovalRequester approvalRequests) {
-
-  /** The field of an approval's details for the approvals that a later decision would not find. */
-  static final String LATER_APPROVALS = "laterApprovals";
 
   /**
    * A decision and what it is about.
@@ -98,7 +94,8 @@ public record CallJudge(
         new TreeSet<>(
             granted(execution, policies.findTool(policies.agent(execution), name), arguments));
     List<RequireApproval> kept = new ArrayList<>();
-    for (RequireApproval approval : laterApprovals(execution)) {
+    for (RequireApproval approval :
+        CallWait.of(execution.work()).map(CallWait::laterApprovals).orElse(List.of())) {
       Optional<String> rule = SteeredCallConfirmation.ruleOf(approval);
       if (rule.isEmpty() || !granted.contains(RunEvent.CallHeld.CONFIRMATION_RULE)) {
         kept.add(approval);
@@ -142,9 +139,9 @@ public record CallJudge(
    */
   private Optional<Judgement> decideDelegation(TaskExecution execution) {
     boolean hasWaited =
-        execution.work() instanceof TaskState.Held
-            || (execution.work() instanceof TaskState.Approving(ApprovalView approval)
-                && HoldReason.of(approval) == HoldReason.Review.GUARDRAIL);
+        CallWait.of(execution.work())
+            .filter(it -> it.reason() != HoldReason.Review.POLICY)
+            .isPresent();
     return execution
         .asked()
         .filter(_ -> hasWaited && !context.isReplay() && !RunWaits.isOneWay(execution))
@@ -207,7 +204,7 @@ public record CallJudge(
             .formatted(context.state().startInfo().startedBy(), permission, model));
   }
 
-  /** Returns the approved rules that still ask the same people about the same arguments. */
+  /** Returns the approved rules whose present conditions the votes on these arguments meet. */
   private Set<String> granted(
       TaskExecution execution, Optional<ToolDefinition> tool, JsonNode arguments) {
     CallApprovals approvals = CallApprovals.of(execution);
@@ -219,20 +216,9 @@ public record CallJudge(
             .isPresent()) {
       return Set.of();
     }
-    Set<String> granted = new TreeSet<>();
-    PolicySet policySet = context.rules().accessRules().policies();
-    for (var approval : approvals.rules().entrySet()) {
-      String rule = approval.getKey();
-      List<String> asked = approval.getValue();
-
-      Optional<List<String>> current =
-          rule.equals("tool-approvers")
-              ? tool.map(ToolDefinition::approvers)
-              : policySet.findRule(rule).map(Policy.Rule::approvers);
-      if (current.map(approvalRequests::approvers).orElse(asked).containsAll(asked)) {
-        granted.add(rule);
-      }
-    }
+    var current = new CurrentConditions(context, execution, tool);
+    Set<String> granted = new TreeSet<>(approvals.rules().keySet());
+    granted.removeIf(it -> !current.isMet(it, approvals));
     return granted;
   }
 
@@ -247,20 +233,6 @@ public record CallJudge(
             instanceof PolicyDecision.Held later
         ? except(approvals, later.approvals())
         : approvals;
-  }
-
-  /** The new decision does not know what the agent had read, so the wait has kept what is due. */
-  private static List<RequireApproval> laterApprovals(TaskExecution execution) {
-    Optional<JsonNode> stored = Optional.empty();
-    if (execution.work() instanceof TaskState.Held held) {
-      stored = held.approvals();
-    } else if (execution.work() instanceof TaskState.Approving(ApprovalView approval)) {
-      stored = Optional.ofNullable(approval.details().get(LATER_APPROVALS));
-    }
-    return stored.stream()
-        .flatMap(JsonNode::valueStream)
-        .map(it -> Json.fromTree(it, RequireApproval.class))
-        .toList();
   }
 
   private static PolicyDecision withLaterApprovals(

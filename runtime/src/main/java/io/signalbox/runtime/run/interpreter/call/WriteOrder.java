@@ -7,7 +7,7 @@ import io.signalbox.protocol.tool.ToolRisk;
 import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
 import io.signalbox.runtime.run.job.JobReplyPosition;
 import io.signalbox.runtime.run.state.CallEventApplier;
-import io.signalbox.runtime.run.state.GuardrailHold;
+import io.signalbox.runtime.run.state.CallWait;
 import io.signalbox.runtime.run.state.JobEventApplier;
 import io.signalbox.runtime.run.state.RunWaits;
 import io.signalbox.runtime.run.state.TaskExecution;
@@ -95,7 +95,7 @@ public record WriteOrder(DecisionContext context) {
 
   /** A write whose result is under review has already taken effect. */
   private boolean isOpenWrite(TaskExecution call) {
-    return !GuardrailHold.holdsResult(call.work())
+    return !CallWait.holdsResult(call.work())
         && CallEventApplier.currentCall(context.state(), call.id())
             .map(TaskState.Calling::tool)
             .orElseGet(() -> context.rules().tool(call.asked().orElseThrow().tool()))

@@ -4,8 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.jq.Expressions;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.SessionId;
-import io.signalbox.protocol.access.Caller;
-import io.signalbox.protocol.approval.ApprovalTerms;
 import io.signalbox.protocol.blob.JsonMemoryEstimator;
 import io.signalbox.protocol.definition.WorkflowDefinition;
 import io.signalbox.protocol.definition.WorkflowStep;
@@ -16,7 +14,6 @@ import io.signalbox.runtime.catalog.TenantRules;
 import io.signalbox.runtime.definition.DataSchemaValidator;
 import io.signalbox.runtime.definition.DslDurations;
 import io.signalbox.runtime.run.action.ActionLedger;
-import io.signalbox.runtime.run.state.JobCallCaller;
 import io.signalbox.runtime.run.state.RunPhase;
 import io.signalbox.runtime.run.state.RunStartInfo;
 import io.signalbox.runtime.run.state.RunState;
@@ -140,20 +137,11 @@ public final class DecisionContext {
     return state.nextSeq();
   }
 
-  /**
-   * Records an event. No approval can be decided by a person who caused the run. In a replay, any
-   * approval that no recording decides expires at once and notifies no one.
-   */
+  /** Records an event, and applies it to the state. */
   public void record(RunEvent event) {
-    if (event instanceof RunEvent.ApprovalRequested it) {
-      append(restrict(it));
-      if (isReplay()) {
-        append(new RunEvent.ApprovalExpired(it.id(), it.task(), it.approvalId()));
-        schedule(it.id());
-      }
-    } else {
-      append(event);
-    }
+    state = state.after(event, now);
+    events.add(event);
+    bytes = weight.add(event);
   }
 
   /**
@@ -191,28 +179,6 @@ public final class DecisionContext {
   public void settle(TaskExecution execution, String key, Outcome outcome, String settledBy) {
     record(new RunEvent.CallSettled(execution.id(), execution.task(), key, outcome, settledBy));
     schedule(execution.id());
-  }
-
-  /** Returns the terms with the people behind the request barred, unless it is a question. */
-  private Optional<ApprovalTerms> excludePeople(RunEvent.ApprovalRequested it) {
-    Caller caller =
-        Optional.ofNullable(state.live().get(it.id()))
-            .flatMap(JobCallCaller::of)
-            .orElseGet(state.startInfo()::starter);
-    List<String> people =
-        caller.peopleNames().stream().filter(name -> !name.equals(it.requestedBy())).toList();
-    // Release 0.5 would take a guardrail's review with terms for a policy's, and show its held
-    // result.
-    boolean mayHaveTerms = it.terms().isPresent() || formatAtLeast(9);
-    return people.isEmpty() || it.requestedBy().startsWith("run:") || !mayHaveTerms
-        ? it.terms()
-        : Optional.of(it.terms().orElse(ApprovalTerms.NONE).excluding(people));
-  }
-
-  private void append(RunEvent event) {
-    state = state.after(event, now);
-    events.add(event);
-    bytes = weight.add(event);
   }
 
   /** Returns the estimated heap size of the events. */
@@ -291,26 +257,6 @@ public final class DecisionContext {
   public Duration durationFromNow(JsonNode value) {
     return DslDurations.parse(value, now)
         .orElseThrow(() -> new IllegalArgumentException("not a duration: " + value));
-  }
-
-  private RunEvent.ApprovalRequested restrict(RunEvent.ApprovalRequested it) {
-    return new RunEvent.ApprovalRequested(
-        it.id(),
-        it.task(),
-        it.approvalId(),
-        it.title(),
-        it.details(),
-        it.tool(),
-        it.arguments(),
-        it.argumentsHash(),
-        it.risk(),
-        it.requestedBy(),
-        it.approvers(),
-        it.quorum(),
-        it.expires(),
-        isReplay() ? List.of() : it.escalate(),
-        isReplay() ? List.of() : it.channels(),
-        excludePeople(it));
   }
 
   public WorkflowStep step(String pointer) {

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.protocol.run.ApprovalView.Vote;
-import io.signalbox.protocol.run.TaskCall;
+import io.signalbox.runtime.run.interpreter.authorization.ApprovalRequester;
 import io.signalbox.runtime.run.interpreter.authorization.ApprovalRules;
 import io.signalbox.runtime.run.interpreter.authorization.LocalCallHandler;
 import io.signalbox.runtime.run.interpreter.call.CallRefuser;
@@ -13,7 +13,7 @@ import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
 import io.signalbox.runtime.run.interpreter.task.TaskCompleter;
 import io.signalbox.runtime.run.interpreter.tool.ToolCallHandler;
 import io.signalbox.runtime.run.state.CallEventApplier;
-import io.signalbox.runtime.run.state.GuardrailHold;
+import io.signalbox.runtime.run.state.CallWait;
 import io.signalbox.runtime.run.state.LocalCallHolds;
 import io.signalbox.runtime.run.state.TaskExecution;
 import java.time.Instant;
@@ -31,6 +31,9 @@ public record ApprovalHandler(
   /** Continues after a decision: the task completes, or the held call is sent or refused. */
   public void onDecided(TaskExecution execution, ApprovalView approval) {
     if (approval.status().equals("open")) {
+      return;
+    }
+    if (new ApprovalRequester(context).revise(execution, approval)) {
       return;
     }
     if (LocalCallHolds.isHold(execution)) {
@@ -65,34 +68,20 @@ public record ApprovalHandler(
   }
 
   private void continueHeldCall(TaskExecution execution, ApprovalView approval) {
-    Optional<GuardrailHold> hold = GuardrailHold.find(approval);
-    boolean isApproved = approval.status().equals("approved");
-    if (hold.isPresent()
-        && ((isApproved && guards.askAgainIfOutdated(execution, approval))
-            || guards.settleResult(execution, approval, hold.get()))) {
+    CallWait wait = CallWait.of(approval).orElseThrow();
+    if (guards.settleResult(execution, approval, wait)) {
       return;
     }
-    if (isApproved) {
-      toolCalls.continueApproved(execution, heldCall(approval, hold));
+    if (approval.status().equals("approved")) {
+      toolCalls.continueApproved(
+          execution,
+          CallEventApplier.heldUnknownCall(context.state(), approval)
+              .map(it -> OutgoingCall.again(it, "an approver released it", Optional.empty()))
+              .orElse(
+                  OutgoingCall.of(
+                      wait.kind(), wait.target(), wait.arguments(), wait.onUnknownOutcome())));
     } else {
       refuser.refuse(execution, ApprovalRules.rejectionReason(approval), "tool-approvers");
     }
-  }
-
-  /** Returns the call with the arguments that the approvers have left. */
-  private OutgoingCall heldCall(ApprovalView approval, Optional<GuardrailHold> hold) {
-    JsonNode arguments = approval.arguments().orElseGet(Json::object);
-    if (hold.isPresent()) {
-      GuardrailHold held = hold.get();
-      return CallEventApplier.heldUnknownCall(context.state(), approval)
-          .map(it -> OutgoingCall.again(it, "an approver released it", Optional.empty()))
-          .orElseGet(
-              () ->
-                  OutgoingCall.of(held.kind(), held.target(), arguments, held.onUnknownOutcome()));
-    }
-    return TaskCall.find(approval.tool(), approval.details())
-        .map(it -> OutgoingCall.of(it.kind(), it.target(), arguments, it.onUnknownOutcome()))
-        .orElseGet(
-            () -> OutgoingCall.ofTool(approval.tool().orElseThrow(), arguments, Optional.empty()));
   }
 }

@@ -8,13 +8,15 @@ import io.signalbox.protocol.approval.ApprovalPolicy;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.protocol.run.ApprovalView.Vote;
+import io.signalbox.protocol.run.ReservedLabels;
 import io.signalbox.protocol.run.RunEvent;
-import io.signalbox.protocol.run.TaskCall;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.runtime.definition.ArgumentSchemaValidator;
 import io.signalbox.runtime.definition.EditableData;
 import io.signalbox.runtime.definition.JsonHashes;
 import io.signalbox.runtime.policy.PolicyDecision;
+import io.signalbox.runtime.run.interpreter.agent.ActionScopes;
+import io.signalbox.runtime.run.interpreter.authorization.ApprovalRequester;
 import io.signalbox.runtime.run.interpreter.authorization.ApprovalRules;
 import io.signalbox.runtime.run.interpreter.authorization.HeldArgumentCheck;
 import io.signalbox.runtime.run.interpreter.authorization.LocalCallHandler;
@@ -22,13 +24,14 @@ import io.signalbox.runtime.run.interpreter.authorization.ToolCallAuthorizer;
 import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
 import io.signalbox.runtime.run.interpreter.decision.RunInput;
 import io.signalbox.runtime.run.interpreter.task.RejectionGuard;
-import io.signalbox.runtime.run.state.GuardrailHold;
+import io.signalbox.runtime.run.state.CallWait;
 import io.signalbox.runtime.run.state.LocalCallHolds;
 import io.signalbox.runtime.run.state.TaskExecution;
 import io.signalbox.runtime.run.state.TaskState;
 import io.signalbox.text.credential.CredentialMasker;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
@@ -63,6 +66,7 @@ public record ApprovalVoteHandler(
                   .or(() -> ApprovalRules.checkRequestTime(approval, vote))
                   .or(() -> checkReason(approval, vote))
                   .or(() -> checkRepaired(open, vote))
+                  .or(() -> ApprovalRules.checkOffered(approval, vote))
                   .or(() -> checkEditedArguments(open, vote));
           if (refusal.isPresent()) {
             return refusal;
@@ -79,6 +83,17 @@ public record ApprovalVoteHandler(
         open ->
             ApprovalRules.checkEligible(open.approval(), action.by())
                 .or(() -> handle(open, action)));
+  }
+
+  /** Gives the open approvals the terms of the current rules, also while the run is suspended. */
+  public void reviseAll() {
+    if (context.state().index().externalWaits() > 0) {
+      for (TaskExecution execution : context.state().live().values()) {
+        if (execution.work() instanceof TaskState.Approving it) {
+          new ApprovalRequester(context).revise(execution, it.approval());
+        }
+      }
+    }
   }
 
   private Optional<Refusal> withOpenApproval(
@@ -102,7 +117,8 @@ public record ApprovalVoteHandler(
     if (approval.expires().map(at -> !at.isAfter(context.now())).orElse(false)) {
       return conflict("Approval " + approvalId + " has expired.");
     }
-    return handler.apply(found.get());
+    new ApprovalRequester(context).revise(found.get().execution(), approval);
+    return handler.apply(findOpen(approvalId).orElseThrow());
   }
 
   private Optional<OpenApproval> findOpen(String id) {
@@ -174,9 +190,7 @@ public record ApprovalVoteHandler(
    * Another call's target may equal a tool's name, and its arguments list the permitted secrets.
    */
   private static boolean isToolCall(ApprovalView approval) {
-    return GuardrailHold.find(approval)
-        .map(it -> it.kind() == CallKind.TOOL)
-        .orElseGet(() -> TaskCall.find(approval.tool(), approval.details()).isEmpty());
+    return CallWait.of(approval).filter(it -> it.kind() == CallKind.TOOL).isPresent();
   }
 
   /** Edited arguments must match the tool's schema and pass the policies. */
@@ -189,9 +203,7 @@ public record ApprovalVoteHandler(
     if (vote.arguments().isEmpty()) {
       return Optional.empty();
     }
-    if (open.approval().tool().isEmpty()
-        || !isToolCall(open.approval())
-        || !vote.decision().equals("approve")) {
+    if (!isToolCall(open.approval()) || !vote.decision().equals("approve")) {
       return Optional.of(
           invalid(
               "The arguments cannot be changed with this decision.",
@@ -266,6 +278,16 @@ public record ApprovalVoteHandler(
     context.record(
         new RunEvent.ApprovalDecided(
             open.execution().id(), open.execution().task(), approval.id(), vote, settled, changed));
+    var run = context.state().startInfo();
+    if (changed.isPresent()
+        && approval.tool().isPresent()
+        && open.execution().asked().isEmpty()
+        && !CallWait.holdsResult(open.execution().work())
+        && (ActionScopes.isDirectCall(run) || run.labels().containsKey(ReservedLabels.MCP_TOOL))) {
+      // Such a requester has only the run, whereas an agent or a job gets the edit with its result.
+      context.record(
+          new RunEvent.RunLabelled("", Map.of(ReservedLabels.EDITED, approval.id()), List.of()));
+    }
   }
 
   // Claiming and delegating

@@ -1,10 +1,9 @@
 package io.signalbox.runtime.run.interpreter.hold;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.approval.ApprovalTerms;
 import io.signalbox.protocol.definition.CallKind;
-import io.signalbox.protocol.guardrail.Guardrail;
 import io.signalbox.protocol.guardrail.GuardrailFinding;
 import io.signalbox.protocol.guardrail.GuardrailReport;
 import io.signalbox.protocol.guardrail.HeldResults;
@@ -12,7 +11,6 @@ import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.tool.ToolRisk;
-import io.signalbox.runtime.definition.JsonHashes;
 import io.signalbox.runtime.run.action.ActionRow;
 import io.signalbox.runtime.run.interpreter.authorization.ApprovalRequester;
 import io.signalbox.runtime.run.interpreter.authorization.ApprovalRules;
@@ -24,14 +22,12 @@ import io.signalbox.runtime.run.interpreter.call.CallFinder;
 import io.signalbox.runtime.run.interpreter.call.CallRefuser;
 import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
 import io.signalbox.runtime.run.interpreter.decision.RunInput;
-import io.signalbox.runtime.run.state.CallApprovals;
 import io.signalbox.runtime.run.state.CallEventApplier;
-import io.signalbox.runtime.run.state.GuardrailHold;
+import io.signalbox.runtime.run.state.CallWait;
 import io.signalbox.runtime.run.state.TaskExecution;
 import io.signalbox.runtime.run.state.TaskState;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * Records guardrail findings, and requests approval for content that a guardrail held. A call that
@@ -77,7 +73,7 @@ public record GuardrailHoldHandler(
     String ownKey = context.keyOf(execution);
     boolean isRetried =
         !call.key().equals(ownKey) && ActionRow.runOf(call.key()).equals(ActionRow.runOf(ownKey));
-    GuardrailHold.of(call, outcome, isRetried).addTo(details);
+    CallWait.store(details, call, outcome, isRetried);
     call.tool().ifPresent(it -> ApprovedTools.recordIn(details, it));
     call.tool().ifPresent(it -> new UserRequestRecorder(context).recordIn(details, execution, it));
     List<String> rules =
@@ -85,68 +81,21 @@ public record GuardrailHoldHandler(
     String prefix = outcome instanceof Outcome.Succeeded ? "the result of " : "";
     String title = "Let " + prefix + call.target() + " pass guardrail " + String.join(", ", rules);
     Optional<String> risk = call.tool().map(it -> it.risk().text());
-    List<String> reviewers = approvalRequests.approvers(guarded.approvers());
-    request(execution, title, details, call.target(), call.arguments(), risk, reviewers);
-  }
-
-  private void request(
-      TaskExecution execution,
-      String title,
-      JsonNode details,
-      String target,
-      JsonNode arguments,
-      Optional<String> risk,
-      List<String> reviewers) {
-    context.record(
-        new RunEvent.ApprovalRequested(
-            execution.id(),
-            execution.task(),
-            context.keyOf(execution),
+    approvalRequests.requestReview(
+        execution,
+        new ApprovalRequester.Question(
             title,
             details,
-            Optional.of(target),
-            Optional.of(arguments),
-            Optional.of(JsonHashes.of(arguments)),
+            Optional.of(call.target()),
+            Optional.of(call.arguments()),
             risk,
             context.requester(),
-            reviewers,
-            1,
-            Optional.empty(),
-            List.of(),
-            List.of(),
-            Optional.empty()));
-  }
-
-  /**
-   * Asks the guardrails' present reviewers if the approval relies on one who was removed, and
-   * returns whether it did.
-   */
-  boolean askAgainIfOutdated(TaskExecution execution, ApprovalView approval) {
-    List<Guardrail> holding =
-        CallApprovals.of(execution).guardrails().reversed().stream()
-            .limit(1)
-            .flatMap(List::stream)
-            .flatMap(it -> Stream.ofNullable(context.rules().guardrails().get(it)))
-            .toList();
-    List<String> reviewers =
-        approvalRequests.approvers(
-            holding.stream().flatMap(it -> it.approvers().stream()).distinct().toList());
-    if (holding.isEmpty() || reviewers.containsAll(CallApprovals.reliedOn(approval))) {
-      return false;
-    }
-    request(
-        execution,
-        approval.title(),
-        approval.details(),
-        approval.tool().orElseThrow(),
-        approval.arguments().orElseThrow(),
-        approval.risk(),
-        reviewers);
-    return true;
+            ApprovalTerms.NONE),
+        guarded.approvers());
   }
 
   /** Passes on or withholds a held result, and returns whether that has settled the call. */
-  boolean settleResult(TaskExecution execution, ApprovalView approval, GuardrailHold held) {
+  boolean settleResult(TaskExecution execution, ApprovalView approval, CallWait held) {
     if (held.result().isEmpty()) {
       return false;
     }
@@ -166,8 +115,7 @@ public record GuardrailHoldHandler(
    * Withholds the rejected result of a call that has taken effect, and returns whether it did. The
    * call is not reported as failed, because it would then be repeated.
    */
-  private boolean withholdResult(
-      TaskExecution execution, ApprovalView approval, GuardrailHold held) {
+  private boolean withholdResult(TaskExecution execution, ApprovalView approval, CallWait held) {
     if (held.kind() == CallKind.AGENT && execution.asked().isPresent()) {
       // The asked agent has done its work, so the sender must not take this for a refusal.
       String reason = ApprovalRules.rejectionReason(approval);
@@ -190,8 +138,8 @@ public record GuardrailHoldHandler(
   }
 
   /** A fork or a retry continues a call under its earlier key, which the outcome must name. */
-  private void settle(TaskExecution execution, GuardrailHold held, Outcome outcome) {
-    String key = held.doubted().map(GuardrailHold.Doubted::key).orElse(context.keyOf(execution));
+  private void settle(TaskExecution execution, CallWait held, Outcome outcome) {
+    String key = held.doubted().map(CallWait.Doubted::key).orElse(context.keyOf(execution));
     context.settle(execution, key, outcome, "person");
   }
 }

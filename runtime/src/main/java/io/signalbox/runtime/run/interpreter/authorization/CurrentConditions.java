@@ -1,0 +1,161 @@
+package io.signalbox.runtime.run.interpreter.authorization;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.agent.AgentDefinition;
+import io.signalbox.protocol.approval.ApprovalPolicy;
+import io.signalbox.protocol.local.LocalToolCall;
+import io.signalbox.protocol.policy.Policy;
+import io.signalbox.protocol.run.ApprovalView;
+import io.signalbox.protocol.tool.ToolDefinition;
+import io.signalbox.runtime.policy.ActionIdentityCheck;
+import io.signalbox.runtime.policy.ChangedEffectCheck;
+import io.signalbox.runtime.policy.PolicyCheckResult.RequireApproval;
+import io.signalbox.runtime.policy.PolicyDecision;
+import io.signalbox.runtime.policy.PolicyEngine;
+import io.signalbox.runtime.policy.PolicyRequest;
+import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
+import io.signalbox.runtime.run.state.CallApprovals;
+import io.signalbox.runtime.run.state.RepairState;
+import io.signalbox.runtime.run.state.TaskExecution;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * Derives the conditions of a call's approvals from the current rules. A request, each vote and the
+ * gate all use it, so they agree. All methods are pure.
+ *
+ * @param tool absent if the call has none, or if it was deleted
+ */
+public record CurrentConditions(
+    DecisionContext context, TaskExecution execution, Optional<ToolDefinition> tool) {
+  /**
+   * Returns the conditions of the first approval that is due, and of all that share its request.
+   */
+  public ApprovalConditions ofFirst(List<RequireApproval> due) {
+    return share(
+        due.stream().map(it -> of(it.rule(), approversOf(it.rule()).orElse(it.approvers()))));
+  }
+
+  private static ApprovalConditions share(Stream<ApprovalConditions> all) {
+    return all.sorted(Comparator.comparing(it -> it.rules().contains(DeclaredApproval.RULE)))
+        .reduce(ApprovalConditions::sharedWith)
+        .orElseThrow();
+  }
+
+  /** Returns the present conditions of a request, unless they depend on no rule. */
+  Optional<ApprovalConditions> of(ApprovalView approval) {
+    List<String> rules = approval.termsOrDefault().rules();
+    if (rules.isEmpty()) {
+      List<String> reviewers =
+          CallApprovals.of(execution).guardrails().reversed().stream()
+              .limit(1)
+              .flatMap(List::stream)
+              .flatMap(it -> Stream.ofNullable(context.rules().guardrails().get(it)))
+              .flatMap(it -> it.approvers().stream())
+              .distinct()
+              .toList();
+      return Optional.of(new ApprovalConditions(rules, reviewers, ApprovalPolicy.PLAIN, List.of()))
+          .filter(_ -> !reviewers.isEmpty());
+    }
+    // If all its rules are gone, the request passes to the rules that hold such a call now.
+    if (!approval.concernsLocalCall()
+        && rules.stream()
+            .allMatch(
+                it ->
+                    (it.startsWith("policy:") || it.equals("tool-approvers"))
+                        && approversOf(it).isEmpty())
+        && PolicyEngine.decide(
+                request(approval.tool().orElseThrow(), approval.arguments().orElseThrow()))
+            instanceof PolicyDecision.Held held) {
+      return Optional.of(ofFirst(held.approvals()));
+    }
+    // A rule that names no approvers now stays with the others, so its question is not lost.
+    List<String> others =
+        rules.stream()
+            .filter(it -> !it.equals(DeclaredApproval.RULE))
+            .flatMap(it -> approversOf(it).stream())
+            .findFirst()
+            .orElse(approval.firstApprovers());
+    return Optional.of(share(rules.stream().map(it -> of(it, approversOf(it).orElse(others)))));
+  }
+
+  ApprovalConditions of(String rule, List<String> approvers) {
+    if (rule.equals(DeclaredApproval.RULE)) {
+      return ApprovalConditions.read(
+          rule, new DeclaredApproval(context, execution).evaluate().orElseThrow(), context);
+    }
+    ApprovalPolicy policy =
+        tool.flatMap(ToolDefinition::approval)
+            .or(() -> findRule(rule).flatMap(Policy.Rule::approval))
+            .orElse(ApprovalPolicy.PLAIN);
+    var owner =
+        context
+            .rules()
+            .agent(agent())
+            .flatMap(AgentDefinition::owner)
+            .filter(_ -> policy.excludeOwner());
+    return new ApprovalConditions(
+        List.of(rule),
+        new ApprovalRequester(context).approvers(approvers),
+        policy,
+        owner.stream().toList());
+  }
+
+  /** Returns whether an approved rule needs no other votes. A standing grant relies on none. */
+  public boolean isMet(String rule, CallApprovals given) {
+    List<String> reliedOn = given.rules().getOrDefault(rule, List.of());
+    return reliedOn.isEmpty()
+        || approversOf(rule).stream()
+            .allMatch(
+                it ->
+                    new ApprovalRequester(context).approvers(it).containsAll(reliedOn)
+                        && given.votes().getOrDefault(rule, 1L) >= of(rule, it).policy().quorum());
+  }
+
+  /** Returns the approvers that a rule names now, if it exists and names any. */
+  public Optional<List<String>> approversOf(String rule) {
+    Optional<List<String>> named =
+        switch (rule) {
+          case DeclaredApproval.RULE ->
+              new DeclaredApproval(context, execution)
+                  .known()
+                  .map(it -> ApprovalConditions.read(rule, it, context).approvers());
+          case "tool-approvers", RepairState.REPEAT_RULE -> tool.map(ToolDefinition::approvers);
+          case "taint-steered", "rule-of-two" -> tool.map(this::taintApprovers);
+          case String _
+              when rule.equals(ChangedEffectCheck.RULE)
+                  || rule.startsWith(ActionIdentityCheck.RULE_PREFIX) ->
+              tool.map(it -> ChangedEffectCheck.approvers(context.rules(), it));
+          default -> findRule(rule).map(Policy.Rule::approvers);
+        };
+    return named.filter(it -> !it.isEmpty());
+  }
+
+  private List<String> taintApprovers(ToolDefinition called) {
+    var run = request(called.name(), Json.object()).run();
+    String namespace = run.workflow().namespace();
+    var taint = context.rules().taint();
+    return (agent().isEmpty()
+            ? taint.resolveExternal(called, called.kind().equals(LocalToolCall.KIND), namespace)
+            : taint.resolve(called, namespace, run.ancestors(), agent()))
+        .approvers();
+  }
+
+  private PolicyRequest request(String name, JsonNode arguments) {
+    return new ToolCallAuthorizer(context)
+        .policyRequest(agent(), name, arguments, Optional.empty(), Set.of())
+        .asTaskCall();
+  }
+
+  private String agent() {
+    return new ToolCallAuthorizer(context).agent(execution);
+  }
+
+  private Optional<Policy.Rule> findRule(String name) {
+    return context.rules().accessRules().policies().findRule(name);
+  }
+}

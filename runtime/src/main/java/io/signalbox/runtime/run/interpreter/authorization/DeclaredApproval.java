@@ -1,0 +1,93 @@
+package io.signalbox.runtime.run.interpreter.authorization;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.jq.ExpressionException;
+import io.signalbox.jq.Expressions;
+import io.signalbox.protocol.definition.CallKind;
+import io.signalbox.protocol.definition.WorkflowTask;
+import io.signalbox.runtime.policy.PolicyCheckResult.RequireApproval;
+import io.signalbox.runtime.policy.PolicyDecision;
+import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
+import io.signalbox.runtime.run.state.TaskExecution;
+import io.signalbox.runtime.run.state.TaskState;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** The approval that a requester puts on its own call. It adds a rule, and never removes one. */
+record DeclaredApproval(DecisionContext context, TaskExecution execution) {
+  static final String RULE = "call-approvers";
+
+  /** The field of a request's details that has the evaluated declaration. */
+  static final String FIELD = "declaredApproval";
+
+  /** Returns the declaration as its author wrote it. */
+  private Optional<JsonNode> template() {
+    return execution.asked().isEmpty()
+            && context.step(execution.task()).task() instanceof WorkflowTask.Call call
+            && call.kind() == CallKind.TOOL
+        ? call.with().optional("approval")
+        : Optional.empty();
+  }
+
+  /**
+   * Returns the declaration without evaluating it. An open request keeps what it has computed,
+   * because other tasks may have changed the context since.
+   */
+  Optional<JsonNode> known() {
+    return template()
+        .filter(it -> !it.toString().contains("${"))
+        .or(
+            () ->
+                execution.work() instanceof TaskState.Approving it
+                    ? it.approval().details().optional(FIELD)
+                    : Optional.empty());
+  }
+
+  Optional<JsonNode> evaluate() {
+    return known()
+        .or(
+            () ->
+                template()
+                    .map(
+                        it ->
+                            Expressions.evaluateTemplate(
+                                it, execution.input(), context.variables(execution))));
+  }
+
+  /**
+   * Adds the approval to the policies' decision. A declaration that is unusable refuses the call.
+   */
+  PolicyDecision addTo(PolicyDecision decision, Set<String> granted) {
+    if (decision instanceof PolicyDecision.Refused || granted.contains(RULE)) {
+      return decision;
+    }
+    var due =
+        new ArrayList<RequireApproval>(
+            decision instanceof PolicyDecision.Held held ? held.approvals() : List.of());
+    try {
+      evaluate().map(this::require).ifPresent(due::add);
+    } catch (ExpressionException | IllegalArgumentException e) {
+      return new PolicyDecision.Refused(RULE, "the call's approval is invalid: " + e.getMessage());
+    }
+    return due.isEmpty()
+        ? decision
+        : new PolicyDecision.Held(
+            due.getFirst().rule(), decision.permittedTool().orElseThrow(), due, decision.notes());
+  }
+
+  private RequireApproval require(JsonNode declared) {
+    var conditions = ApprovalConditions.read(RULE, declared, context);
+    if (conditions.approvers().isEmpty()
+        || declared.path("neverBy").isValueNode()
+        || !Stream.concat(conditions.approvers().stream(), conditions.neverBy().stream())
+            .allMatch(it -> it.matches("\\w+:.+"))) {
+      throw new IllegalArgumentException(
+          "approvers and neverBy must be lists of role:NAME and user:ID, in " + declared);
+    }
+    return new RequireApproval(
+        RULE, conditions.approvers(), "this call is declared to need an approval");
+  }
+}

@@ -1,0 +1,235 @@
+package io.signalbox.runtime.run.interpreter;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.Refusal;
+import io.signalbox.protocol.access.Principal;
+import io.signalbox.protocol.approval.ApprovalPolicy;
+import io.signalbox.protocol.run.ApprovalView;
+import io.signalbox.protocol.run.Outcome;
+import io.signalbox.protocol.run.RunCommand;
+import io.signalbox.protocol.run.RunEvent;
+import io.signalbox.protocol.run.RunStatus;
+import io.signalbox.protocol.run.Usage;
+import io.signalbox.protocol.tool.OnUnknownOutcome;
+import io.signalbox.protocol.tool.ToolDefinition;
+import io.signalbox.protocol.tool.ToolRisk;
+import io.signalbox.runtime.run.interpreter.decision.RunInput;
+import io.signalbox.runtime.run.state.TaskState;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests that approvals follow the current rules, and that a task's own approval only adds one. */
+class ApprovalConditionsTest {
+  @ParameterizedTest
+  @ValueSource(ints = {10, 11})
+  void aRaisedQuorumKeepsItsVotesAndNeedsMore(int format) {
+    RunSimulator play = require(paying("").atFormatLevel(format), 2, "role:staff").start("{}");
+    Instant requestedAt = open(play).requestedAt();
+    require(approve(play, "ann").pass(Duration.ofHours(1)), 3, "role:staff");
+    assertThat(approve(play, "bob").crash().sent()).isEmpty();
+    assertThat(open(play).requestedAt()).isEqualTo(requestedAt);
+    assertThat(vote(play, "ann").refusal).isPresent();
+    assertThat(approve(play, "cy").sent()).hasSize(1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"ann", "bob"})
+  void aLoweredQuorumReleasesTheCallAtTheNextVote(String voter) {
+    RunSimulator play = approve(require(paying(""), 3, "role:staff").start("{}"), "ann");
+    assertThat(require(play, 1, "role:staff").pass(Duration.ZERO).sent()).isEmpty();
+    assertThat(approve(play, voter).sent()).hasSize(1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"user:ann", "role:staff"})
+  void theVoteOfARemovedApproverNoLongerCounts(String removed) {
+    RunSimulator play = approve(require(paying(""), 2, removed, "user:bob").start("{}"), "ann");
+    require(play, 2, "user:bob", "user:cy").pass(Duration.ZERO).pass(Duration.ZERO);
+    assertThat(play.facts(RunEvent.ApprovalRequested.class))
+        .hasSize(2)
+        .allMatch(it -> it.channels().equals(List.of("ops")));
+    assertThat(vote(play, "ann").refusal).isPresent();
+    assertThat(approve(play, "bob").sent()).isEmpty();
+    assertThat(approve(play, "cy").sent()).hasSize(1);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"user:ann, 1", "user:cy, 0"})
+  void aDelegationEndsWithItsApprover(String approver, int sent) {
+    RunSimulator play = require(paying(""), 1, "user:ann").start("{}");
+    play.give(
+        new RunInput.Handled(
+            open(play).id(),
+            RunCommand.Handling.DELEGATE,
+            new Principal("default", "user:ann", Set.of(), false),
+            Optional.of("user:dee"),
+            Optional.empty()));
+    assertThat(vote(require(play, 1, approver, "user:bob"), "dee").sent()).hasSize(sent);
+  }
+
+  @Test
+  void onlyAnOfferedEditIsAcceptedAndItIsWhatIsSent() {
+    RunSimulator play =
+        paying("approval: {approvers: ['user:ann'], editable: [amount]}").start("{}");
+    for (String other :
+        List.of(
+            "{'order':2,'amount':900}", "{'amount':900}", "{'order':1,'amount':900,'to':'me'}")) {
+      assertThat(edit(play, other).refusal).containsInstanceOf(Refusal.Invalid.class);
+    }
+    assertThat(edit(play, "{'order':1,'amount':200}").lastSent().arguments().path("amount").asInt())
+        .isEqualTo(200);
+    assertThat(
+            edit(
+                    paying("approval: {approvers: ['user:ann']}").start("{}"),
+                    "{'order':1,'amount':200}")
+                .refusal)
+        .isPresent();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aRejectionOrAnExpirySendsNothing(boolean rejects) {
+    RunSimulator play = paying("approval: {approvers: ['user:ann'], expires: PT1H}").start("{}");
+    if (rejects) {
+      play.decide(open(play).id(), "reject", "user:ann");
+    } else {
+      play.pass(Duration.ofHours(1));
+    }
+    assertThat(play.status()).isEqualTo(RunStatus.FAULTED);
+    assertThat(play.sent()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          ['user:bob', 'user:ann']                                  | 1 | 1 | ann
+          ['user:bob']                                              | 1 | 1 | bob
+          ['user:ann', 'user:bob', 'user:cy']                       | 1 | 1 | ann
+          ['user:ann', 'user:bob'], quorum: 1                       | 2 | 1 | ann bob
+          ['user:ann', 'user:bob'], quorum: 2                       | 1 | 1 | ann bob
+          ['user:cy']                                               | 1 | 2 | ann cy
+          ['user:bob']                                              | 2 | 2 | ann bob bob
+          ['user:ann'], escalate: [{after: PT1S, to: ['user:cy']}]  | 1 | 2 | ann ann
+          """)
+  void theToolsRuleStaysAndSharesTheRequestIfItCan(
+      String declared, int quorum, int requests, String voters) {
+    RunSimulator play =
+        require(paying("approval: {approvers: " + declared + "}"), quorum, "user:ann", "user:bob")
+            .start("{}");
+    assertThat(vote(play.pass(Duration.ofMinutes(1)), "cy").refusal).isPresent();
+    for (String voter : voters.split(" ", -1)) {
+      assertThat(play.sent()).isEmpty();
+      approve(play.crash(), voter);
+    }
+    assertThat(play.sent()).hasSize(1);
+    assertThat(play.facts(RunEvent.ApprovalRequested.class)).hasSize(requests);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"null", "[]", "[null]", "error(1)"})
+  void unusableApproversRefuseTheCall(String expression) {
+    RunSimulator play = paying("approval: {approvers: '${ " + expression + " }'}").start("{}");
+    assertThat(play.status()).isEqualTo(RunStatus.FAULTED);
+    assertThat(play.sent()).isEmpty();
+  }
+
+  @Test
+  void computedApproversDoNotFollowTheContext() {
+    RunSimulator play =
+        RunSimulator.of(
+            """
+                - first: {set: {boss: 'user:ann'}, export: {as: .}}
+                - both:
+                    fork:
+                      branches:
+                        - pay: {call: tool, with: {tool: pay, approval: {approvers: ['${ $context.boss }']}}}
+                        - later: {wait: PT1M, export: {as: '{boss: "user:cy"}'}}
+                """);
+    approve(require(play, 1, "user:bob").start("{}").pass(Duration.ofMinutes(1)), "bob");
+    assertThat(vote(play, "cy").refusal).isPresent();
+    assertThat(approve(play, "ann").sent()).hasSize(1);
+  }
+
+  @Test
+  void aRepairsQuestionFollowsTheTool() {
+    RunSimulator play =
+        RunSimulator.of(
+                "- pay: {call: tool, with: {tool: pay, arguments: {amount: '${ now % 1000 }'}}, output: {as: 'error(1)'}}")
+            .tool("pay", OnUnknownOutcome.ASK)
+            .start("{}");
+    play.give(
+            new RunInput.Performed(
+                play.lastSent().key(), 1, new Outcome.Succeeded(Json.object(), Usage.NONE)))
+        .pass(Duration.ofSeconds(7));
+    require(play, 2, "user:leaver")
+        .give(
+            new RunInput.Control(
+                RunCommand.Verb.RETRY, "user:ada", Optional.empty(), Optional.empty()));
+    assertThat(play.facts(RunEvent.ApprovalRequested.class).getLast().channels())
+        .containsExactly("ops");
+    approve(require(play, 2, "role:staff"), "ann");
+    assertThat(open(play).termsOrDefault().rules()).containsExactly("repair:repeated-write");
+    assertThat(open(approve(play, "bob")).termsOrDefault().rules())
+        .containsExactly("tool-approvers");
+  }
+
+  static RunSimulator require(RunSimulator play, int quorum, String... approvers) {
+    var policy =
+        new ApprovalPolicy(
+            quorum, false, false, true, Optional.empty(), List.of(), List.of("ops"), false);
+    return play.tool(
+        new ToolDefinition(
+                "pay",
+                "http",
+                "Pays.",
+                Json.object(),
+                Optional.empty(),
+                ToolRisk.WRITE,
+                OnUnknownOutcome.ASK,
+                Duration.ofSeconds(30),
+                List.of(approvers),
+                Json.object())
+            .withApproval(Optional.of(policy)));
+  }
+
+  private static RunSimulator paying(String approval) {
+    return RunSimulator.of(
+            "- pay: {call: tool, with: {tool: pay, arguments: {order: 1, amount: 900}, %s}}"
+                .formatted(approval))
+        .tool("pay", OnUnknownOutcome.ASK);
+  }
+
+  private static ApprovalView open(RunSimulator play) {
+    long id = play.facts(RunEvent.ApprovalRequested.class).getLast().id();
+    return ((TaskState.Approving) play.state.get(id).work()).approval();
+  }
+
+  private static RunSimulator vote(RunSimulator play, String name) {
+    return play.decide(open(play).id(), "approve", "user:" + name, "staff");
+  }
+
+  private static RunSimulator approve(RunSimulator play, String name) {
+    assertThat(vote(play, name).refusal).isEmpty();
+    return play;
+  }
+
+  private static RunSimulator edit(RunSimulator play, String arguments) {
+    return play.edit(
+        open(play).id(),
+        Optional.of(arguments.replace('\'', '"')),
+        Optional.empty(),
+        "user:ann",
+        "staff");
+  }
+}
