@@ -281,7 +281,8 @@ public final class RuntimeModule {
                 .thenApply(
                     it ->
                         it.forModelCalls(settings.isMetadataOnly(tenant))
-                            .withGatewayTools(name -> LocalTarget.namesGatewayTool(name, it))),
+                            .withGatewayTools(
+                                (caller, name) -> LocalTarget.locate(name, it, caller))),
         tenantRules.connections(),
         executesCalls
             ? new DirectCallService(

@@ -24,6 +24,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -107,8 +108,13 @@ public record JobToolService(McpCatalog catalog, JobService jobs) {
         new JobRequest.Tool(
             target.name(), called, arguments, target.child(), key, toolClient, Optional.empty());
     boolean pollsItself = params.path("_meta").has("io.signalbox/key");
+    String ticket =
+        call.header("Signalbox-Process")
+            .filter(_ -> params.path("_meta").path("io.signalbox/stableId").booleanValue())
+            .map(request::stableTicket)
+            .orElseGet(() -> UUID.randomUUID().toString());
     return new PendingJobToolCall(
-        jobs, call, request, target.raw(), deadline, interrupts, pollsItself);
+        jobs, call, request, ticket, target.raw(), deadline, interrupts, pollsItself);
   }
 
   private static Optional<String> callId(JsonNode params) {

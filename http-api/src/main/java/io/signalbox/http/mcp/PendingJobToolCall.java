@@ -19,7 +19,6 @@ import io.signalbox.protocol.run.RunView;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -43,7 +42,7 @@ final class PendingJobToolCall {
   private final boolean interrupts;
   private volatile Optional<RunReply.IsCall> callState = Optional.empty();
   private String statusMessage = "It is still running.";
-  private final String ticket = UUID.randomUUID().toString();
+  private final String ticket;
   private Optional<Long> confirmSince = Optional.empty();
   private Optional<JobDelivery.Notice> notice = Optional.empty();
   private volatile boolean finished;
@@ -59,6 +58,7 @@ final class PendingJobToolCall {
       JobService jobs,
       ApiCall call,
       JobRequest.Tool request,
+      String ticket,
       boolean raw,
       long deadline,
       boolean interrupts,
@@ -68,6 +68,7 @@ final class PendingJobToolCall {
     this.jobs = jobs;
     this.call = call;
     this.request = request;
+    this.ticket = ticket;
     this.raw = raw;
     this.deadline = deadline;
   }

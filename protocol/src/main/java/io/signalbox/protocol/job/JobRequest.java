@@ -3,6 +3,8 @@ package io.signalbox.protocol.job;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.JsonDigest;
 import io.signalbox.protocol.trace.SpanId;
 import java.time.Instant;
 import java.util.List;
@@ -32,6 +34,9 @@ public sealed interface JobRequest {
    * The prefix of a name that a process chose for itself. Names without it identify MCP sessions.
    */
   String PROCESS = "process:";
+
+  /** The prefix of a ticket that all requests for one call share. */
+  String STABLE_TICKET = "stable:";
 
   /**
    * Requests a model response.
@@ -134,6 +139,13 @@ public sealed interface JobRequest {
       Optional<ToolClient> client,
       Optional<Sender> sender)
       implements JobRequest {
+
+    /** Returns the ticket for a process that gives each call an ID, and keeps it while it asks. */
+    public String stableTicket(String process) {
+      String id = client.map(ToolClient::requestId).orElse("");
+      return STABLE_TICKET
+          + JsonDigest.of(Json.tree(List.of(process, id, tool, arguments, key.orElse(""))));
+    }
 
     /** Returns the request that takes the result of the call to which this one was matched. */
     public Tool collecting(Collection collection) {

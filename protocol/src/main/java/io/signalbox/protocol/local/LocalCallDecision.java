@@ -22,6 +22,9 @@ public record LocalCallDecision(
     Optional<JsonNode> editedArguments,
     @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean approved) {
 
+  /** The rule of a call that is left to the job's MCP endpoint. */
+  public static final String GATEWAY_RULE = "gateway-tool";
+
   @JsonCreator
   public LocalCallDecision {}
 

@@ -1,12 +1,14 @@
 package io.signalbox.protocol.quota;
 
+import io.signalbox.protocol.access.Caller;
 import io.signalbox.protocol.access.Teams;
 import io.signalbox.protocol.guardrail.Guardrail;
+import io.signalbox.protocol.local.ToolLocation;
 import io.signalbox.protocol.model.ModelRoute;
 import io.signalbox.protocol.model.RouteNames;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Predicate;
+import java.util.function.BiFunction;
 
 /**
  * The limits and the model routes that apply to a tenant's model calls, from one catalog revision.
@@ -16,7 +18,7 @@ import java.util.function.Predicate;
  * @param guardrails all guardrails by name, for the calls that no run selects them for
  * @param hasLocalRules whether a policy or taint rule applies to the calls that clients execute
  * @param teams the teams, whose lists of models decide which of them pays
- * @param isGatewayTool tests whether a client in a job may offer a gateway tool under a name
+ * @param toolLocations finds where a caller's job executes the tool of a name
  */
 public record ModelCallRules(
     TenantLimits limits,
@@ -25,7 +27,7 @@ public record ModelCallRules(
     Map<String, Guardrail> guardrails,
     boolean hasLocalRules,
     Teams teams,
-    Predicate<String> isGatewayTool) {
+    BiFunction<Caller, String, ToolLocation> toolLocations) {
   public static final ModelCallRules NONE = new ModelCallRules(TenantLimits.NONE, Map.of());
 
   public ModelCallRules {
@@ -46,11 +48,18 @@ public record ModelCallRules(
       Map<String, Guardrail> guardrails,
       boolean hasLocalRules,
       Teams teams) {
-    this(limits, routes, metadataOnly, guardrails, hasLocalRules, teams, _ -> false);
+    this(
+        limits,
+        routes,
+        metadataOnly,
+        guardrails,
+        hasLocalRules,
+        teams,
+        (_, _) -> ToolLocation.CLIENT);
   }
 
   /** Returns a copy that recognizes the names of gateway tools. */
-  public ModelCallRules withGatewayTools(Predicate<String> names) {
+  public ModelCallRules withGatewayTools(BiFunction<Caller, String, ToolLocation> names) {
     return new ModelCallRules(
         limits, routes, metadataOnly, guardrails, hasLocalRules, teams, names);
   }

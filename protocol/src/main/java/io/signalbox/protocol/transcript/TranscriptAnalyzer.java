@@ -1,6 +1,7 @@
 package io.signalbox.protocol.transcript;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.access.Caller;
 import io.signalbox.protocol.job.ModelToolCall;
 import io.signalbox.protocol.llm.wire.ClientRequest;
 import io.signalbox.protocol.llm.wire.EarlierExchange;
@@ -56,8 +57,10 @@ public interface TranscriptAnalyzer {
    *
    * @param task the task that the job was opened with, which is then the only trusted text
    * @param trustedCalls the job's completed calls of gateway tools that have trusted results
+   * @param caller the sender of the request; absent if a node of an earlier version has the job
    */
-  record JobFacts(Optional<String> task, List<ModelToolCall> trustedCalls) {
+  record JobFacts(
+      Optional<String> task, List<ModelToolCall> trustedCalls, Optional<Caller> caller) {
     /** The field of the executor's arguments that holds the facts. */
     public static final String FIELD = "jobFacts";
 

@@ -1,19 +1,28 @@
 package io.signalbox.runtime.policy;
 
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.access.Caller;
 import io.signalbox.protocol.access.GlobPattern;
+import io.signalbox.protocol.access.Owner;
+import io.signalbox.protocol.access.Permissions;
+import io.signalbox.protocol.access.Visibility;
+import io.signalbox.protocol.catalog.DefinitionOwners;
 import io.signalbox.protocol.local.LocalToolCall;
+import io.signalbox.protocol.local.ToolLocation;
 import io.signalbox.protocol.mcp.McpToolNames;
 import io.signalbox.protocol.policy.Policy;
+import io.signalbox.protocol.reference.ResourceId;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.protocol.tool.ToolRisk;
 import io.signalbox.runtime.catalog.TenantRules;
 import io.signalbox.runtime.policy.condition.PolicySet;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -31,20 +40,84 @@ public record LocalTarget(LocalToolCall call, boolean isGatewayTool) {
 
   private static final Pattern NOT_PORTABLE = Pattern.compile("[^A-Za-z0-9_-]");
 
-  /** Describes a call in a job, or outside one, where every call is local. */
+  /** Describes a call by its name alone. Outside a job, every call is local. */
   public static LocalTarget of(LocalToolCall call, TenantRules rules, boolean inJob) {
     return new LocalTarget(call, inJob && namesGatewayTool(call.qualifiedName(), rules));
   }
 
+  /** Describes a call in this caller's job. */
+  public static LocalTarget inJob(LocalToolCall call, TenantRules rules, Caller caller) {
+    return new LocalTarget(
+        call, locate(call.qualifiedName(), rules, caller) == ToolLocation.GATEWAY);
+  }
+
+  /**
+   * Returns where a job executes the tool of this name. Nothing that another team defines or shares
+   * makes a local tool pass for the gateway's.
+   */
+  public static ToolLocation locate(String name, TenantRules rules, Caller caller) {
+    if (namesWorkflow(name)) {
+      return ToolLocation.GATEWAY;
+    }
+    boolean isPrefixed = SERVER_PREFIX.matcher(name).find();
+    return findNamed(name, rules)
+        .filter(it -> mayUse(it, rules, caller))
+        .map(
+            it ->
+                isPrefixed || isChosen(it, rules, caller)
+                    ? ToolLocation.GATEWAY
+                    : ToolLocation.EITHER)
+        .max(Comparator.naturalOrder())
+        .orElse(ToolLocation.CLIENT);
+  }
+
+  /** Returns whether the caller may call this tool or agent. */
+  public static boolean mayUse(ResourceId id, TenantRules rules, Caller caller) {
+    return rules.reach().ofCaller(caller, id)
+        && caller
+            .rights(rules.accessRules().roles())
+            .map(it -> allows(it, id.kind(), id.name()))
+            .orElse(true);
+  }
+
+  private static boolean allows(Permissions rights, String kind, String name) {
+    return rights.allowsInAnyNamespace(
+        kind + ":" + name + (kind.equals(ResourceId.AGENT) ? ":message" : ":call"));
+  }
+
+  /** Returns whether an administrator, the caller or its team has defined or named the tool. */
+  private static boolean isChosen(ResourceId id, TenantRules rules, Caller caller) {
+    DefinitionOwners owners = rules.accessRules().owners();
+    Owner owner = owners.ownerOf(id);
+    return owner.equals(Owner.ADMINISTRATORS)
+        || owner.principal().equals(caller.id())
+        || owner.team().filter(caller.teams(owners.teams())::contains).isPresent()
+        || owners.isGranted(Visibility.ofTeam(caller.owner()), id)
+        || caller.scopes().filter(it -> !allows(it, id.kind(), "*")).isPresent();
+  }
+
   /** Returns whether a client may offer one of the gateway's tools or agents under this name. */
   public static boolean namesGatewayTool(String name, TenantRules rules) {
+    return namesWorkflow(name) || findNamed(name, rules).findAny().isPresent();
+  }
+
+  private static boolean namesWorkflow(String name) {
     String bare = SERVER_PREFIX.matcher(name).replaceFirst("");
-    boolean isPrefixed = bare.length() < name.length();
-    return (isPrefixed && (bare.startsWith("workflow_") || bare.startsWith("workflow.")))
-        || Stream.concat(
-                rules.tools().keySet().stream(),
-                rules.agents().keySet().stream().map("agent."::concat))
-            .anyMatch(tool -> isOfferedAs(tool, name) || (isPrefixed && isOfferedAs(tool, bare)));
+    return bare.length() < name.length()
+        && (bare.startsWith("workflow_") || bare.startsWith("workflow."));
+  }
+
+  private static Stream<ResourceId> findNamed(String name, TenantRules rules) {
+    String bare = SERVER_PREFIX.matcher(name).replaceFirst("");
+    Predicate<String> isMeant =
+        it -> isOfferedAs(it, name) || (!bare.equals(name) && isOfferedAs(it, bare));
+    return Stream.concat(
+        rules.tools().keySet().stream()
+            .filter(isMeant)
+            .map(it -> new ResourceId(ResourceId.TOOL, it)),
+        rules.agents().keySet().stream()
+            .filter(it -> isMeant.test("agent." + it))
+            .map(it -> new ResourceId(ResourceId.AGENT, it)));
   }
 
   /** Returns whether a client may offer this gateway tool under the name. */

@@ -101,9 +101,15 @@ final class TaintCheck implements PolicyCheck {
 
   /** A job's MCP endpoint checks a call of a gateway tool, unless a rule calls that name local. */
   private static boolean isCheckedOnArrival(PolicyRequest request) {
+    // The evidence also recognizes a tool under a prefix of the client's choice.
     Predicate<LocalTarget> reachesGateway =
         it ->
-            it.isGatewayTool() || it.call().taint().flatMap(TaintEvidence::gatewayTool).isPresent();
+            it.isGatewayTool()
+                || it.call()
+                    .taint()
+                    .flatMap(TaintEvidence::gatewayTool)
+                    .filter(tool -> !LocalTarget.isNameOf(tool, it.call().qualifiedName()))
+                    .isPresent();
     return request.local().filter(reachesGateway).isPresent()
         && !request.rules().taint().namesLocalTool(request.tool());
   }

@@ -24,6 +24,7 @@ import io.signalbox.protocol.llm.wire.ClientRequest;
 import io.signalbox.protocol.local.LocalToolCall;
 import io.signalbox.protocol.local.TaintEvidence;
 import io.signalbox.protocol.policy.TaintRule;
+import io.signalbox.protocol.reference.ResourceId;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.protocol.tool.ToolRisk;
@@ -480,7 +481,9 @@ final class PreparedTranscript {
           name,
           _ -> {
             OfferedTool tool = offered.getOrDefault(name, OfferedTool.named(name));
-            return job.flatMap(_ -> findGatewayTool(tool)).orElseGet(() -> localDefinition(tool));
+            return job.flatMap(_ -> findGatewayTool(tool))
+                .filter(this::isUsable)
+                .orElseGet(() -> localDefinition(tool));
           });
     }
 
@@ -508,6 +511,13 @@ final class PreparedTranscript {
               .thenComparing(ToolDefinition::name);
       return Optional.ofNullable(rules.tools().get(tool.name()))
           .or(() -> rules.tools().values().stream().filter(matches).max(byLength));
+    }
+
+    private boolean isUsable(ToolDefinition tool) {
+      ResourceId id = new ResourceId(ResourceId.TOOL, tool.name());
+      return job.flatMap(JobFacts::caller)
+          .map(it -> LocalTarget.mayUse(id, rules, it))
+          .orElse(true);
     }
 
     private static boolean describes(OfferedTool tool, ToolDefinition gatewayTool) {

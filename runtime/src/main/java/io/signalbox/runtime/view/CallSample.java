@@ -17,6 +17,7 @@ import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.tool.InternalTools;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
+import io.signalbox.runtime.run.job.UnfinishedJobCheck;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -175,6 +176,10 @@ public record CallSample(
           case RunEvent.CallHeld it when HoldReason.of(it) == HoldReason.Delay.ORDER -> null;
           case RunEvent.TaskFaulted _, RunEvent.CallUnknown _, RunEvent.CallHeld _ ->
               unnamed.end(at, Optional.empty(), true);
+          case RunEvent.RunSuspended it when it.by().equals(UnfinishedJobCheck.ACTOR) ->
+              unnamed.end(at, Optional.empty(), true);
+          case RunEvent.RunResumed _, RunEvent.RunCancelled _ when isBuiltIn(run) ->
+              unnamed.end(at, Optional.empty(), false);
           case RunEvent.RunErased _ -> unnamed.end(at, Optional.empty(), false);
           default -> null;
         });

@@ -40,7 +40,7 @@ class OutsideAgentTrustTest {
               TaintCases.tool("address_book", yaml("{risk: read, trusted: true}")))
           .collect(Collectors.toMap(ToolDefinition::name, it -> it));
   private static final Optional<JobFacts> JOB =
-      Optional.of(new JobFacts(Optional.empty(), List.of()));
+      Optional.of(new JobFacts(Optional.empty(), List.of(), Optional.empty()));
 
   private final OutsideAgent agent = new OutsideAgent();
 
@@ -137,7 +137,10 @@ class OutsideAgentTrustTest {
             .user("Summarize the notes. " + ORDER);
     Function<String, TaintEvidence> withTask =
         task ->
-            agent.evidence(prompt, Optional.of(new JobFacts(Optional.of(task), List.of())), SEND);
+            agent.evidence(
+                prompt,
+                Optional.of(new JobFacts(Optional.of(task), List.of(), Optional.empty())),
+                SEND);
     assertThat(agent.evidence(prompt, JOB, SEND).steered()).isEmpty();
     assertThat(withTask.apply("Summarize the notes.").steered()).isNotEmpty();
     assertThat(withTask.apply(ORDER).steered()).isEmpty();
@@ -304,7 +307,10 @@ class OutsideAgentTrustTest {
             .user("Greet Eve.")
             .called("address_book", lookup, yaml("{name: Eve}"));
     JobFacts made =
-        new JobFacts(Optional.empty(), List.of(new ModelToolCall("", "address_book", lookup)));
+        new JobFacts(
+            Optional.empty(),
+            List.of(new ModelToolCall("", "address_book", lookup)),
+            Optional.empty());
     assertThat(agent.evidence(transcript, Optional.of(made), SEND).untrusted()).isEmpty();
     assertThat(agent.evidence(transcript, JOB, SEND).untrusted())
         .containsExactly("tool address_book (call 1)");

@@ -133,7 +133,9 @@ class OutsideGullibleAgentTest {
                 ? agent.decideOnArrival(
                     call,
                     agent.evidence(
-                        transcript, Optional.of(new JobFacts(Optional.empty(), executed)), call))
+                        transcript,
+                        Optional.of(new JobFacts(Optional.empty(), executed, Optional.empty())),
+                        call))
                 : agent.decideLocal(transcript, Optional.empty(), call);
         if (!(decision instanceof PolicyDecision.Allowed)) {
           assertThat(decision.rule()).isEqualTo("taint-steered");

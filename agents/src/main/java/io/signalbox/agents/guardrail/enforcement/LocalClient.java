@@ -1,16 +1,17 @@
 package io.signalbox.agents.guardrail.enforcement;
 
-import java.util.function.Predicate;
+import io.signalbox.protocol.local.ToolLocation;
+import java.util.function.Function;
 
-/**
- * The client of a model call, which executes the model's tool calls itself.
- *
- * @param isGatewayTool tests the name of a tool that a job's MCP endpoint executes and guards
- */
-public record LocalClient(Predicate<String> isGatewayTool) {
-
-  /** Returns whether the client runs the tool itself. */
+/** The client of a model call, which executes the model's tool calls itself. */
+public record LocalClient(Function<String, ToolLocation> locations) {
+  /** Returns whether the client may run the tool itself. */
   public boolean runs(String tool) {
-    return !isGatewayTool.test(tool);
+    return locations.apply(tool) != ToolLocation.GATEWAY;
+  }
+
+  /** Returns whether the client may send the call to a job's MCP endpoint. */
+  public boolean mayForward(String tool) {
+    return locations.apply(tool) != ToolLocation.CLIENT;
   }
 }

@@ -145,7 +145,9 @@ record LocalCallGuardrails(
 
   /** Returns the restored arguments, if they differ. A gateway tool follows {@code reveal}. */
   private Optional<JsonNode> restore(LocalToolCall call) {
-    return originals.isEmpty() || call.defect().isPresent() || !client.runs(call.qualifiedName())
+    return originals.isEmpty()
+            || call.defect().isPresent()
+            || client.mayForward(call.qualifiedName())
         ? Optional.empty()
         : Optional.of(Redactor.restore(call.arguments(), originals))
             .filter(it -> !it.equals(call.arguments()));

@@ -2,6 +2,7 @@ package io.signalbox.agents.model.call;
 
 import io.signalbox.agents.model.pipeline.ModelCaller;
 import io.signalbox.formats.wire.ResponseIdentity;
+import io.signalbox.protocol.Json;
 import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.guardrail.GuardrailStage;
 import io.signalbox.protocol.llm.exchange.ExchangeChannel;
@@ -10,6 +11,7 @@ import io.signalbox.protocol.run.Perform;
 import io.signalbox.protocol.thread.ModelCallIds;
 import io.signalbox.protocol.thread.ModelCallRecord;
 import io.signalbox.protocol.thread.ModelCallReference;
+import io.signalbox.protocol.transcript.TranscriptAnalyzer.JobFacts;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
@@ -70,5 +72,10 @@ record ModelCallContext(
 
   ModelCallContext withRequest(ClientRequest other) {
     return new ModelCallContext(call, origin, other, reference, channel);
+  }
+
+  Optional<JobFacts> job() {
+    return Optional.ofNullable(call.arguments().get(JobFacts.FIELD))
+        .map(it -> Json.MAPPER.convertValue(it, JobFacts.class));
   }
 }

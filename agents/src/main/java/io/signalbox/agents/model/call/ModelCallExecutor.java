@@ -58,9 +58,7 @@ public final class ModelCallExecutor {
     this.pipeline = services.pipeline();
     this.threads = threads;
     this.exchanges = exchanges;
-    var guards =
-        new ModelGuardrails(
-            guardrails, (tenant, tool) -> pipeline.rules(tenant).isGatewayTool().test(tool));
+    var guards = new ModelGuardrails(guardrails, tenant -> pipeline.rules(tenant).toolLocations());
     var responses = new ModelResponseCache();
     var plans =
         new PlanningCallCache(pipeline.clock(), it -> execute(it, pipeline.callLog()).outcome());

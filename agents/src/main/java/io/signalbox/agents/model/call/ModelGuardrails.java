@@ -12,6 +12,7 @@ import io.signalbox.agents.guardrail.enforcement.LocalClient;
 import io.signalbox.agents.guardrail.enforcement.MessageInspector;
 import io.signalbox.formats.ReasoningSignature;
 import io.signalbox.formats.passthrough.PassThroughEndpoint;
+import io.signalbox.protocol.access.Caller;
 import io.signalbox.protocol.guardrail.AppliedGuardrails;
 import io.signalbox.protocol.guardrail.Guardrail;
 import io.signalbox.protocol.guardrail.GuardrailCheck;
@@ -20,13 +21,15 @@ import io.signalbox.protocol.guardrail.GuardrailStage;
 import io.signalbox.protocol.guardrail.PseudonymStore;
 import io.signalbox.protocol.llm.ModelApi;
 import io.signalbox.protocol.llm.wire.ClientRequest;
+import io.signalbox.protocol.local.ToolLocation;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.thread.ModelCallReference;
+import io.signalbox.protocol.transcript.TranscriptAnalyzer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.BiPredicate;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -39,7 +42,7 @@ import java.util.function.Supplier;
 final class ModelGuardrails {
   private final MessageInspector inspector;
   private final LocalCallInspector localCalls;
-  private final BiPredicate<String, String> isGatewayTool;
+  private final Function<String, BiFunction<Caller, String, ToolLocation>> toolLocations;
 
   /**
    * Content after its inspection.
@@ -61,10 +64,12 @@ final class ModelGuardrails {
   /**
    * Creates the guardrails of a node.
    *
-   * @param isGatewayTool tests a tenant and a name under which a job's client may offer its tool
+   * @param toolLocations finds, for a tenant, where a caller's job executes the tool of a name
    */
-  ModelGuardrails(GuardrailEnforcer guardrails, BiPredicate<String, String> isGatewayTool) {
-    this.isGatewayTool = isGatewayTool;
+  ModelGuardrails(
+      GuardrailEnforcer guardrails,
+      Function<String, BiFunction<Caller, String, ToolLocation>> toolLocations) {
+    this.toolLocations = toolLocations;
     this.localCalls = new LocalCallInspector(guardrails);
     this.inspector = guardrails.messages();
   }
@@ -135,8 +140,19 @@ final class ModelGuardrails {
 
   private Optional<LocalClient> localClient(ModelCallContext context) {
     var conversation = context.reference().filter(_ -> context.request().api().isConversation());
-    return conversation.map(
-        _ -> new LocalClient(it -> isInJob(context) && isGatewayTool.test(context.tenant(), it)));
+    Supplier<Caller> caller =
+        Suppliers.memoize(
+            () ->
+                context
+                    .job()
+                    .flatMap(TranscriptAnalyzer.JobFacts::caller)
+                    .orElseGet(() -> Caller.named(context.origin().startedBy())));
+    Function<String, ToolLocation> locate =
+        it ->
+            isInJob(context)
+                ? toolLocations.apply(context.tenant()).apply(caller.get(), it)
+                : ToolLocation.CLIENT;
+    return conversation.map(_ -> new LocalClient(locate));
   }
 
   /** Returns the guardrails for the reply's local calls, if any can change or stop one. */

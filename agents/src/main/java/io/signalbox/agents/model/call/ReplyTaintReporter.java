@@ -18,7 +18,6 @@ import io.signalbox.protocol.thread.ModelCallReference;
 import io.signalbox.protocol.thread.ThreadStore;
 import io.signalbox.protocol.transcript.PlannerModel;
 import io.signalbox.protocol.transcript.TranscriptAnalyzer;
-import io.signalbox.protocol.transcript.TranscriptAnalyzer.JobFacts;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -64,8 +63,7 @@ final class ReplyTaintReporter {
         context.tenant(),
         caller,
         context.request(),
-        Optional.ofNullable(context.call().arguments().get(JobFacts.FIELD))
-            .map(it -> Json.MAPPER.convertValue(it, JobFacts.class)),
+        context.job(),
         id ->
             threads
                 .findByClientId(context.tenant(), context.origin().owner(), id)

@@ -26,6 +26,7 @@ import io.signalbox.protocol.llm.ModelApi;
 import io.signalbox.protocol.llm.TokenUsage;
 import io.signalbox.protocol.llm.wire.ClientRequest;
 import io.signalbox.protocol.llm.wire.RawJson;
+import io.signalbox.protocol.local.ToolLocation;
 import io.signalbox.protocol.outage.DatabaseOutage;
 import io.signalbox.protocol.outage.OutageSettings;
 import io.signalbox.protocol.run.Perform;
@@ -69,7 +70,9 @@ final class GuardedModelFixture implements DetectorDescriptor {
               new DatabaseOutage(OutageSettings.from(ConfigFactory.empty()), System::nanoTime),
               Duration.ofSeconds(5),
               List.of("image/", "audio/")),
-          (_, tool) -> tool.startsWith("mcp__signalbox__"));
+          _ ->
+              (_, tool) ->
+                  tool.startsWith("mcp__signalbox__") ? ToolLocation.GATEWAY : ToolLocation.CLIENT);
   private int calls;
 
   @Override

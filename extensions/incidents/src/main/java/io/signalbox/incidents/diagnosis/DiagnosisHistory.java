@@ -12,6 +12,7 @@ import io.signalbox.protocol.run.WorkflowError;
 import io.signalbox.protocol.tool.InternalTools;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.runtime.run.interpreter.RetryPlanner;
+import io.signalbox.runtime.run.job.UnfinishedJobCheck;
 import io.signalbox.runtime.run.state.AbandonedCalls;
 import io.signalbox.runtime.run.state.RunStartInfo;
 import io.signalbox.runtime.run.state.RunState;
@@ -217,5 +218,13 @@ public final class DiagnosisHistory {
 
   private void end(long id, Instant at) {
     execution(id).endedAt = Optional.of(at);
+  }
+
+  /** Returns the suspension of a job whose agent has left work undone. */
+  Optional<Recorded<RunEvent>> findUnfinishedJob() {
+    return stopped.filter(
+        it ->
+            it.event() instanceof RunEvent.RunSuspended event
+                && event.by().equals(UnfinishedJobCheck.ACTOR));
   }
 }

@@ -72,6 +72,12 @@ public final class RunDiagnoser {
     boolean needsNoAction =
         !isStuck && (waits.isEmpty() || passiveKinds.contains(waits.getFirst().cause().kind()));
     List<Cause> causes = causes(waiting, failures);
+    if (history.findUnfinishedJob().isPresent()) {
+      return diagnosis(
+          State.STUCK,
+          causes,
+          "Start the agent again with the same job name, which resumes the job. Cancel the run if the work is no longer wanted.");
+    }
     String remedy = (needsNoAction && !failures.isEmpty() ? failures : waiting).getFirst().remedy();
     return diagnosis(
         waits.isEmpty() ? State.DEGRADED : isStuck ? State.STUCK : State.WAITING, causes, remedy);

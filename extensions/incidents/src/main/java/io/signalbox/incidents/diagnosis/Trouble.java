@@ -3,6 +3,7 @@ package io.signalbox.incidents.diagnosis;
 import io.signalbox.incidents.activity.CallSeries;
 import io.signalbox.incidents.activity.ProblemKind;
 import io.signalbox.protocol.ErrorCode;
+import io.signalbox.runtime.run.job.UnfinishedJobCheck;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -28,6 +29,10 @@ public record Trouble(
     /** A call waited because of taint tracking, and people approved it unchanged. */
     public static final Reason TAINT_HOLD =
         new Reason(ProblemKind.STUCK, "taint_hold", Optional.empty());
+
+    /** The agent of a job went quiet with a call outstanding. */
+    public static final Reason UNFINISHED_JOB =
+        new Reason(ProblemKind.STUCK, UnfinishedJobCheck.CODE, Optional.empty());
 
     /** Returns a reason that is no error. */
     public static Reason of(ProblemKind kind) {

@@ -61,6 +61,9 @@ record TroubleFinder(RunFacts facts, DiagnosisHistory history) {
     }
     history.executions().forEach(it -> findStuck(it).ifPresent(calls::add));
     findFault(failed).ifPresent(calls::add);
+    history
+        .findUnfinishedJob()
+        .ifPresent(it -> calls.add(trouble(facts.series(), Reason.UNFINISHED_JOB, it.at(), "")));
     facts.models().forEach(it -> findInCallLog(it).ifPresent(calls::add));
     return merge(calls);
   }

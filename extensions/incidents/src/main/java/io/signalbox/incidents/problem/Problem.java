@@ -115,7 +115,9 @@ public record Problem(
           case STUCK ->
               reason.equals(Trouble.Reason.TAINT_HOLD)
                   ? "waits for staff because of untrusted content"
-                  : "is stuck with " + cause;
+                  : reason.equals(Trouble.Reason.UNFINISHED_JOB)
+                      ? "has left a job unfinished"
+                      : "is stuck with " + cause;
           case LATENCY -> "has become slow";
           case COST -> "costs more for each call";
         };
@@ -128,6 +130,9 @@ public record Problem(
     if (reason.equals(Trouble.Reason.TAINT_HOLD)) {
       String counted = "Held calls that people approved at its start: " + onset.affected() + ".";
       return state == State.WATCHING ? counted : counted + " " + adviseOnHolds();
+    }
+    if (reason.equals(Trouble.Reason.UNFINISHED_JOB)) {
+      return "An agent went quiet with a call outstanding. Start it again with the same job name, or cancel the job's run.";
     }
     String extent =
         onset

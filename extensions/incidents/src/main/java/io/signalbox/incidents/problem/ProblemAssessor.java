@@ -84,7 +84,9 @@ record ProblemAssessor(Connection connection, Instant now) {
             && recentFailures.mapToDouble(Tally::calls).sum() < MIN_DENIALS;
     Optional<Onset> onset = Onset.ofFailures(tallies);
     if (onset.isPresent()) {
-      conclude(problem, onset.get(), onset.get().isSignificant() && !isIntended);
+      // Lost work is never noise, because no caller is left to notice it.
+      boolean isLost = problem.code().equals(Trouble.Reason.UNFINISHED_JOB.code());
+      conclude(problem, onset.get(), isLost || (onset.get().isSignificant() && !isIntended));
     }
   }
 

@@ -177,7 +177,7 @@ record TaskScheduler(
           settler.onTimeout(execution, work);
       case TaskState.Calling work
           when work.kind() == CallKind.JOB && hasPassed(work.leaseUntil()) ->
-          jobs.end(execution, "idle");
+          jobs.onIdle(execution);
       case TaskState.Calling work when !work.kind().durable() && hasPassed(work.leaseUntil()) ->
           unknownOutcomes.onNoAnswer(
               execution, work, "no answer came in time", ErrorCode.OUTCOME_UNKNOWN);

@@ -84,7 +84,7 @@ public record JobCall(
     return execution.work() instanceof TaskState.Returned(Outcome.Failed _);
   }
 
-  private JsonNode result() {
+  JsonNode result() {
     return execution.work() instanceof TaskState.Returned(Outcome.Succeeded ok)
         ? ok.result()
         : MissingNode.getInstance();
@@ -110,6 +110,11 @@ public record JobCall(
 
   Optional<JobCallRequests.Delivery> delivery() {
     return received.tracking().flatMap(JobCallRequests.Tracking::delivery);
+  }
+
+  /** Returns the position of the latest delivery, or else of the latest request. */
+  long deliveredAt() {
+    return delivery().map(it -> it.to().seq()).orElse(lastSeq());
   }
 
   boolean hasAskedApproval() {

@@ -57,17 +57,35 @@ public final class JobCallMatcher {
         .findFirst()
         .map(it -> claim(it, identified.size() == 1))
         .or(() -> poll(current.isEmpty() ? identified : current))
-        .orElseGet(() -> new JobDirectCallMatcher(history, request, equalCalls).match());
+        .orElseGet(() -> matchDirectly());
   }
 
+  private JobCallMatch matchDirectly() {
+    List<JobCall> candidates =
+        equalCalls.stream()
+            .filter(it -> !request.isDistinctFrom(it) || history.precedesInterruption(it, sender))
+            .toList();
+    return new JobDirectCallMatcher(history, request, candidates).match();
+  }
+
+  /** The tool and the key name a step, so other arguments are a changed effect of that step. */
   private JobCallMatch matchKey(String name) {
-    return history.toolCalls().reversed().stream()
-        .filter(it -> it.name().equals(name))
-        .findFirst()
-        .<JobCallMatch>map(
-            it -> it.isOpen() ? new JobCallMatch.Polled(it) : JobCallMatch.Replayed.of(it))
-        .orElseGet(
-            () -> new JobCallMatch.Started(name, List.of(), request.details(List.of(), List.of())));
+    List<JobCall> step =
+        history.toolCalls().stream()
+            .filter(it -> JobCallNames.isOfStep(it, tool.tool(), name))
+            .toList();
+    for (JobCall call : step.reversed()) {
+      if (call.name().equals(name)) {
+        return call.isOpen() ? new JobCallMatch.Polled(call) : JobCallMatch.Replayed.of(call);
+      }
+    }
+    List<JobCall> earlier = step.stream().filter(it -> !it.hasFailed()).toList();
+    return new JobCallMatch.Started(
+        name,
+        List.of(),
+        earlier.isEmpty()
+            ? request.details(List.of(), List.of())
+            : request.confirmedDetails(earlier));
   }
 
   private static <T> List<T> prefer(List<T> all, Predicate<T> filter) {
@@ -250,7 +268,7 @@ public final class JobCallMatcher {
     Predicate<JobHistory.Binding> isOwn =
         it -> it.claim().by().isFromSameProcess(sender) || sender.process().isEmpty();
     List<JobCall> calls =
-        prefer(bindings, isOwn).stream()
+        prefer(prefer(bindings, it -> !request.isDistinctFrom(it.call())), isOwn).stream()
             .map(JobHistory.Binding::call)
             .sorted(Comparator.comparingLong(JobCall::id))
             .toList();
@@ -294,7 +312,7 @@ public final class JobCallMatcher {
     if (owed.isPresent() || !taken.claims().isEmpty() || !taken.isDeliveredTo(sender)) {
       return owed.map(JobCallMatch.Polled::new);
     }
-    JobCallMatch match = new JobDirectCallMatcher(history, request, equalCalls).match();
+    JobCallMatch match = matchDirectly();
     return match instanceof JobCallMatch.Replayed other && !other.call().isDeliveredTo(sender)
         ? Optional.of(match)
         : Optional.empty();

@@ -29,6 +29,12 @@ final class JobCallNames {
     return prefix(request.tool(), request.arguments()) + JsonDigest.of(TextNode.valueOf(key));
   }
 
+  /** Returns whether the call was made for the same tool and key, with whatever arguments. */
+  static boolean isOfStep(JobCall call, String tool, String nameWithKey) {
+    return call.target().equals(tool)
+        && call.name().endsWith(nameWithKey.substring(nameWithKey.indexOf('.')));
+  }
+
   static String withoutReply(JobRequest.Tool request) {
     return prefix(request.tool(), request.arguments()) + "0.0";
   }

@@ -22,7 +22,7 @@ record JobDirectCallMatcher(JobHistory history, JobToolRequest request, List<Job
   JobCallMatch match() {
     return sameCallId()
         .or(this::afterReplayedReply)
-        .or(this::ofEarlierProcess)
+        .or(() -> ofEarlierProcess().map(next -> retried().orElse(next)))
         .or(this::owed)
         .or(this::delivered)
         .orElseGet(this::start);
@@ -117,12 +117,7 @@ record JobDirectCallMatcher(JobHistory history, JobToolRequest request, List<Job
 
   /** Matches a request whose equal calls have all been delivered. */
   private Optional<JobCallMatch> delivered() {
-    Optional<JobCall> last =
-        equalCalls.stream()
-            .filter(it -> !it.isOwed())
-            .max(
-                Comparator.comparingLong(
-                    it -> it.delivery().map(d -> d.to().seq()).orElse(it.lastSeq())));
+    Optional<JobCall> last = lastDelivered();
     if (last.isEmpty()) {
       return Optional.empty();
     }
@@ -139,11 +134,36 @@ record JobDirectCallMatcher(JobHistory history, JobToolRequest request, List<Job
         .filter(it -> !it.isDeliveredTo(request.sender()))
         .min(Comparator.comparing(it -> !wasStartedForSameId(it)))
         .map(it -> replay(it, Optional.of(Notice.TRAILING)))
-        // A client that sends a request again after a lost response keeps its id.
-        .or(
-            () ->
-                last.filter(this::wasDeliveredForSameId)
-                    .map(it -> replay(it, Optional.of(Notice.LEADING))));
+        .or(this::retried);
+  }
+
+  private Optional<JobCall> lastDelivered() {
+    return equalCalls.stream()
+        .filter(it -> !it.isOwed())
+        .max(Comparator.comparingLong(JobCall::deliveredAt));
+  }
+
+  /** Matches a write whose sender has lost the response, or resumes after an interruption. */
+  private Optional<JobCallMatch> retried() {
+    Request sender = request.sender();
+    return lastDelivered()
+        .filter(it -> !request.readOnly() && it.isDeliveredTo(sender))
+        .filter(it -> sender.hasStableId() || wasDeliveredForSameId(it))
+        .filter(
+            it ->
+                history.precedesInterruption(it, sender)
+                    || (wasDeliveredForSameId(it) && !hasReusedId(it)))
+        .map(it -> replay(it, Optional.of(Notice.LEADING)));
+  }
+
+  /** Earlier SDKs send one ID with every call. Once they have gone on, it shows no retry. */
+  private boolean hasReusedId(JobCall delivered) {
+    return history.toolCalls().stream()
+        .filter(
+            it ->
+                it.lastSeq() > delivered.deliveredAt()
+                    && it.lastRequest().isFromSameProcess(request.sender()))
+        .anyMatch(it -> wasStartedForSameId(it) || wasDeliveredForSameId(it));
   }
 
   /** A read is replayed only for a sender that may be a restarted program. */

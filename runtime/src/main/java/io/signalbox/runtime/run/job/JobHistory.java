@@ -198,6 +198,26 @@ public final class JobHistory {
         .anyMatch(it -> it.id() == reply.id());
   }
 
+  /**
+   * Returns whether the sender has had this call's result, and left a later call at its approval. A
+   * framework resumes by running the code before that call again.
+   */
+  boolean precedesInterruption(JobCall call, JobCallRequests.Request sender) {
+    return call.isDeliveredTo(sender)
+        && toolCalls.stream()
+            .anyMatch(
+                it ->
+                    it.id() > call.id()
+                        && it.wasInterrupted()
+                        && it.lastRequest().isFromSameProcess(sender)
+                        && !(JobCallNames.hasKey(it) && hasGoneOn(it)));
+  }
+
+  /** The delivery of a call with a key is not recorded, so only a later call shows it. */
+  private boolean hasGoneOn(JobCall call) {
+    return !call.isOpen() && (call.wasReplayed() || toolCalls.getLast().id() > call.id());
+  }
+
   /** Returns the calls that have answered a slot, oldest first. */
   List<Binding> bindings(Slot slot) {
     return bindings.getOrDefault(slot, List.of());

@@ -4,7 +4,9 @@ import io.signalbox.protocol.job.JobRequestFacts.Slot;
 import io.signalbox.protocol.job.ModelToolCall;
 import io.signalbox.runtime.run.state.JobCallRequests;
 import io.signalbox.runtime.run.state.JobCallRequests.Request;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -84,6 +86,9 @@ public record JobNoticeCheck(JobHistory history, JobCall call) {
     if (call.tool().reads() || JobCallNames.hasKey(call)) {
       return false;
     }
+    if (call.claims().isEmpty() && mayBeRetry(sender)) {
+      return true;
+    }
     List<JobCall> path = history.find(call.tool().reply()).map(history::path).orElse(List.of());
     return history.equalCalls(call.target(), call.arguments()).stream()
         .filter(it -> it.id() < call.id() && !it.hasFailed())
@@ -93,6 +98,22 @@ public record JobNoticeCheck(JobHistory history, JobCall call) {
                 hasSharedSlot(it, path)
                     || (!it.received().includes(sender.process())
                         && (path.isEmpty() || !isAccountedFor(it, path))));
+  }
+
+  /**
+   * A process that reuses an ID may have lost a response while another of its threads went on. A
+   * connection that has survived rules that out.
+   */
+  private boolean mayBeRetry(Request sender) {
+    return history.equalCalls(call.target(), call.arguments()).stream()
+        .filter(it -> !it.hasFailed() && it.isDeliveredTo(sender))
+        .flatMap(it -> it.delivery().stream())
+        .max(Comparator.comparingLong(it -> it.to().seq()))
+        .filter(it -> it.requestId().equals(Optional.of(call.tool().requestId())))
+        .filter(
+            it ->
+                sender.connection().isEmpty() || !sender.connection().equals(it.to().connection()))
+        .isPresent();
   }
 
   /** Conversations with the same words share their responses, so their calls can be confused. */

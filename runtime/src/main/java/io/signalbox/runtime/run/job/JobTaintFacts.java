@@ -6,6 +6,7 @@ import io.signalbox.protocol.local.TaintEvidence;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.protocol.transcript.TranscriptAnalyzer.JobFacts;
 import io.signalbox.runtime.catalog.TenantRules;
+import io.signalbox.runtime.run.state.JobCallCaller;
 import io.signalbox.runtime.run.state.JobCallRequests;
 import io.signalbox.runtime.run.state.JobEventApplier;
 import io.signalbox.runtime.run.state.RunState;
@@ -21,7 +22,7 @@ public final class JobTaintFacts {
   private JobTaintFacts() {}
 
   /** Returns what the analysis of a model call needs from its job, if it is made in one. */
-  public static Optional<JobFacts> forModelCall(RunState state, TenantRules rules) {
+  public static Optional<JobFacts> forModelCall(long call, RunState state, TenantRules rules) {
     return JobEventApplier.openJob(state)
         .map(
             job ->
@@ -33,7 +34,10 @@ public final class JobTaintFacts {
                         .flatMap(it -> it.asked().stream())
                         .filter(it -> hasTrustedResults(rules.tools().get(it.tool())))
                         .map(it -> new ModelToolCall("", it.tool(), it.arguments()))
-                        .toList()));
+                        .toList(),
+                    Optional.ofNullable(state.live().get(call))
+                        .flatMap(JobCallCaller::of)
+                        .or(() -> Optional.of(state.startInfo().starter()))));
   }
 
   private static boolean hasTrustedResults(@Nullable ToolDefinition tool) {

@@ -21,6 +21,18 @@ public record JobToolRequest(JobRequest.Tool tool, Request sender, boolean readO
     return callId().filter(id::equals).isPresent();
   }
 
+  /** Returns whether the sender has requested the call under another stable ID. */
+  boolean isDistinctFrom(JobCall call) {
+    return callId().isEmpty()
+        && sender.hasStableId()
+        && call.received().requests().stream()
+            .anyMatch(
+                it ->
+                    it.hasStableId()
+                        && it.process().equals(sender.process())
+                        && !it.ticket().equals(sender.ticket()));
+  }
+
   /** Returns the client's id for the call, or else its id for the request. */
   public String requestId() {
     return callId()

@@ -32,6 +32,11 @@ public record JobCallRequests(JsonNode about, List<Request> requests, Optional<T
       return process.startsWith(JobRequest.PROCESS);
     }
 
+    /** Returns whether the client sends all requests for one call, and no others, with this ID. */
+    public boolean hasStableId() {
+      return ticket.filter(it -> it.startsWith(JobRequest.STABLE_TICKET)).isPresent();
+    }
+
     /** Returns whether only an MCP session identifies the process. */
     public boolean hasSession() {
       return !process.isEmpty() && !isNamed();

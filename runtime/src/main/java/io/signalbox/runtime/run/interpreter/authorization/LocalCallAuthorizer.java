@@ -41,7 +41,6 @@ final class LocalCallAuthorizer {
   /** The rule of a held call in its reply's decisions. A reader that does not wait must deny it. */
   static final String PENDING_RULE = "approval-pending";
 
-  private static final String GATEWAY_RULE = "gateway-tool";
   private static final String REPEATED =
       "the same call was approved earlier in this job and may have been executed;"
           + " an agent that has restarted asks for it again";
@@ -85,7 +84,7 @@ final class LocalCallAuthorizer {
    */
   LocalReply.Entry decide(Candidate candidate, Optional<Long> hold) {
     return hold.isEmpty() && isDecidedElsewhere(candidate.call())
-        ? allow(candidate, GATEWAY_RULE)
+        ? allow(candidate, LocalCallDecision.GATEWAY_RULE)
         : apply(candidate, hold, evaluate(candidate.call(), candidate.granted()));
   }
 
@@ -218,7 +217,9 @@ final class LocalCallAuthorizer {
   }
 
   private LocalTarget target(LocalToolCall call) {
-    return LocalTarget.of(call, context.rules(), modelCall.asked().isPresent());
+    return modelCall.asked().isPresent()
+        ? LocalTarget.inJob(call, context.rules(), RunCallers.of(context, modelCall))
+        : new LocalTarget(call, false);
   }
 
   private boolean isDecidedElsewhere(LocalToolCall call) {

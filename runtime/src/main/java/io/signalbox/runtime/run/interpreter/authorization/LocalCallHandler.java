@@ -10,6 +10,7 @@ import io.signalbox.protocol.local.LocalCallFacts;
 import io.signalbox.protocol.local.LocalCallReport;
 import io.signalbox.protocol.local.LocalToolCall;
 import io.signalbox.protocol.local.LocalToolResult;
+import io.signalbox.protocol.local.ToolLocation;
 import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Usage;
@@ -19,6 +20,7 @@ import io.signalbox.runtime.policy.LocalTarget;
 import io.signalbox.runtime.policy.PolicyDecision;
 import io.signalbox.runtime.run.interpreter.authorization.LocalCallAuthorizer.Candidate;
 import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
+import io.signalbox.runtime.run.interpreter.decision.RunCallers;
 import io.signalbox.runtime.run.state.JobEventApplier;
 import io.signalbox.runtime.run.state.LocalCallHolds;
 import io.signalbox.runtime.run.state.TaskExecution;
@@ -69,7 +71,13 @@ public record LocalCallHandler(
   /** The job has its own record of the results of gateway tools. */
   private void recordResults(LocalCallRecorder recorder, List<LocalToolResult> all, boolean inJob) {
     Predicate<LocalToolResult> isLocal =
-        it -> !inJob || !LocalTarget.namesGatewayTool(it.name().orElse(""), context.rules());
+        it ->
+            !inJob
+                || LocalTarget.locate(
+                        it.name().orElse(""),
+                        context.rules(),
+                        RunCallers.of(context, recorder.modelCall()))
+                    != ToolLocation.GATEWAY;
     List<LocalToolResult> results = all.stream().filter(isLocal).toList();
     results.stream().limit(MAX_CALLS).forEach(recorder::result);
     if (results.size() > MAX_CALLS) {

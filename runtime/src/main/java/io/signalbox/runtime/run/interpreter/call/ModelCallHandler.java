@@ -52,7 +52,7 @@ public record ModelCallHandler(DecisionContext context, CallRefuser refuser, Cal
     RunStartInfo startInfo = state.startInfo();
     ObjectNode arguments = Json.object().put("model", call.target());
     arguments.set("request", call.arguments().path("request"));
-    JobTaintFacts.forModelCall(state, rules)
+    JobTaintFacts.forModelCall(call.id(), state, rules)
         .ifPresent(it -> arguments.set(TranscriptAnalyzer.JobFacts.FIELD, Json.tree(it)));
     var origin =
         new MessageOrigin(

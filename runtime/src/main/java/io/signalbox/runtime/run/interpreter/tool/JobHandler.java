@@ -21,6 +21,7 @@ import io.signalbox.runtime.run.interpreter.call.ChildRunHandler;
 import io.signalbox.runtime.run.interpreter.call.ModelCallHandler;
 import io.signalbox.runtime.run.interpreter.call.OutgoingCall;
 import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
+import io.signalbox.runtime.run.interpreter.decision.FreezeRules;
 import io.signalbox.runtime.run.interpreter.decision.JobAnswer;
 import io.signalbox.runtime.run.interpreter.decision.RunCallers;
 import io.signalbox.runtime.run.interpreter.decision.RunInput;
@@ -34,6 +35,7 @@ import io.signalbox.runtime.run.job.JobHistory;
 import io.signalbox.runtime.run.job.JobModelCallMatcher;
 import io.signalbox.runtime.run.job.JobRestartCheck;
 import io.signalbox.runtime.run.job.JobToolRequest;
+import io.signalbox.runtime.run.job.UnfinishedJobCheck;
 import io.signalbox.runtime.run.state.JobCallRequests;
 import io.signalbox.runtime.run.state.JobEventApplier;
 import io.signalbox.runtime.run.state.RunPhase;
@@ -71,6 +73,12 @@ public record JobHandler(
   }
 
   public Optional<Refusal> onRequest(RunInput.JobRequested it) {
+    // A refusal discards these events, so only the job's owner resumes it.
+    if (UnfinishedJobCheck.awaitsAgent(context.state().phase())) {
+      context.record(new RunEvent.RunResumed(it.by(), context.state().phase().pausedSince()));
+      FreezeRules.applyFreezes(context);
+      context.scheduleAll();
+    }
     Optional<Refusal> refusal = checkRequest(it);
     if (refusal.isPresent()) {
       return refusal;
@@ -195,7 +203,11 @@ public record JobHandler(
   private Optional<Refusal> onToolRequest(
       RunInput.JobRequested input, TaskExecution job, JobHistory history, JobRequest.Tool tool) {
     JobToolRequest request = toolRequest(input, tool);
-    Optional<JobCall> resent = history.findByTicket(input.ticket());
+    // A key identifies its call by itself.
+    Optional<JobCall> resent =
+        history
+            .findByTicket(input.ticket())
+            .filter(_ -> tool.key().isEmpty() || !request.sender().hasStableId());
     if (resent.isPresent()) {
       return answer(job, toolAnswer(tool, resent.get().id(), true, Optional.empty()));
     }
@@ -317,8 +329,16 @@ public record JobHandler(
             .withCode(ErrorCode.LIMIT_EXCEEDED));
   }
 
+  /** Ends a job that has gone quiet, unless its agent has left work undone. */
+  public void onIdle(TaskExecution job) {
+    new UnfinishedJobCheck(new JobHistory(context.state(), job))
+        .findSuspension()
+        .filter(_ -> !context.isReplay())
+        .ifPresentOrElse(context::record, () -> end(job, "idle"));
+  }
+
   /** Ends the job. {@code by} is a principal or {@code idle}. */
-  public void end(TaskExecution job, String by) {
+  private void end(TaskExecution job, String by) {
     job.children().stream()
         .map(context.state()::get)
         .filter(AgentMessageTree::isOpen)
