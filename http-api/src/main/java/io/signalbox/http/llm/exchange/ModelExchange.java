@@ -51,7 +51,7 @@ final class ModelExchange implements ExchangeChannel {
   private static final Duration SILENCE = Duration.ofSeconds(2);
 
   private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
-  private static final Duration KEEP_ALIVE_INTERVAL = Duration.ofSeconds(10);
+  static final Duration KEEP_ALIVE_INTERVAL = Duration.ofSeconds(10);
 
   private final AdmittedRequest admitted;
   private final ResponseIdentity identity;
@@ -214,7 +214,10 @@ final class ModelExchange implements ExchangeChannel {
     return !isAttached && !begun;
   }
 
-  boolean hasSentEvents() {
+  /** Returns whether a failure would reach the client as a status or as an event. */
+boolean canReportFailure() { return !begun || admitted.request().stream(); }
+
+boolean hasSentEvents() {
     return sentEvents;
   }
 

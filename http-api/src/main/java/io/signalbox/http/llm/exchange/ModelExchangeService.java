@@ -1,5 +1,6 @@
 package io.signalbox.http.llm.exchange;
 
+import io.signalbox.formats.codec.ReplyContract;
 import static java.util.concurrent.CompletableFuture.completedStage;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -497,8 +498,9 @@ public record ModelExchangeService(
       }
       RunView.WaitingFor waitingFor = state.waitsFor().get();
       if (wait.hasBegun()) {
-        return true;
-      }
+// A rejection that fails the request is best reported in its status.
+return admitted.request().stream() || hasElapsed(ModelExchange.KEEP_ALIVE_INTERVAL) || !ReplyContract.sequel(admitted.request(), false).fails();
+}
       if (state.call() == 0) {
         throw cancelBlockedRun(waitingFor);
       }

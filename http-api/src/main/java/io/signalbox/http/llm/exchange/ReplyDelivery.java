@@ -1,5 +1,7 @@
 package io.signalbox.http.llm.exchange;
 
+import io.signalbox.protocol.RefusalException;
+import io.signalbox.formats.codec.ReplyContract;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.Streams;
@@ -74,7 +76,12 @@ record ReplyDelivery(
             .map(it -> new Reply(it.headers(), changes -> rewrite(it.remainder(), changes)))
             .orElseGet(() -> recorded(origin, stored, ok.result(), rewriter));
     // The bytes are made first, so that a failure does not use up an approval.
-    ByteString bytes = reply.bytes().apply(rewriter);
+    ByteString bytes;
+try { bytes = reply.bytes().apply(rewriter); } catch (RefusalException e) {
+// The retry of an aborted response must find this refusal, and not ask the approver again.
+if (rewriter.sequel().fails() && hold.hasBegun() && exchange.canReportFailure()) { hold.forget(origin); }
+throw e;
+}
     List<LocalCallDecision> decisions = rewriter.decisions();
     boolean isExclusive =
         LocalCallDecisions.hasApproval(decisions)
@@ -98,17 +105,15 @@ record ReplyDelivery(
 
   private ReplyRewriter rewriter(Optional<StoredResponse> stored, JsonNode result) {
     List<LocalCallDecision> decisions = LocalCallDecisions.find(result).orElse(List.of());
-    boolean continues =
-        !decisions.stream().allMatch(LocalCallDecision::allowed)
-            && call.header("User-Agent").filter(it -> CODING_AGENT.matcher(it).find()).isPresent();
+    boolean continues = call.header("User-Agent").filter(it -> CODING_AGENT.matcher(it).find()).isPresent();
     return new ReplyRewriter(
         stored.map(StoredResponse::api).orElse(ModelApi.CHAT),
         stored.map(StoredResponse::id).orElse(""),
         decisions,
-        continues ? LocalCallHistory.sequel(admitted.request()) : ReplyRewriter.Sequel.END_TURN);
+        decisions.stream().anyMatch(LocalCallDecision::changesReply) ? ReplyContract.sequel(admitted.request(), continues) : ReplyRewriter.Sequel.END_TURN);
   }
 
-  private static ReplyRewriter withoutAllowedCalls(ReplyRewriter rewriter) {
+  private ReplyRewriter withoutAllowedCalls(ReplyRewriter rewriter) {
     Function<LocalCallDecision, LocalCallDecision> denyRepeat =
         it ->
             it.allowed()
@@ -116,7 +121,7 @@ record ReplyDelivery(
                 : it;
     List<LocalCallDecision> decisions = rewriter.decisions().stream().map(denyRepeat).toList();
     return new ReplyRewriter(
-        rewriter.api(), rewriter.responseId(), decisions, ReplyRewriter.Sequel.END_TURN);
+        rewriter.api(), rewriter.responseId(), decisions, ReplyContract.sequel(admitted.request(), false));
   }
 
   private List<String> clientIds(ReplyRewriter rewriter) {

@@ -1,5 +1,8 @@
 package io.signalbox.formats.codec;
 
+import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.RefusalException;
+import io.signalbox.protocol.Refusal;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import com.google.common.base.Ascii;
@@ -16,7 +19,7 @@ import java.util.List;
 /**
  * Applies the decisions on a reply's local calls: it removes denied calls, puts an approver's
  * arguments in place, and explains both in a notice. All methods are pure, and fail if the reply
- * does not have one call for each decision.
+ * does not have one call for each decision. They refuse a reply that can no longer satisfy its request.
  *
  * @param responseId the id of the stored response, from which the ids of new items are derived
  */
@@ -37,8 +40,15 @@ public record ReplyRewriter(
     /** The client gets a call of a tool that it lacks, so it asks the model again. */
     CONTINUE,
     /** The client could continue, but it has done so too often in a row. */
-    GIVE_UP
-  }
+    GIVE_UP,
+/** The request requires a tool call, so it fails. */
+REQUIRE_CALL,
+/** The request requires JSON, so it fails. Nor can a notice accompany the remaining calls. */
+REQUIRE_JSON;
+
+/** Returns whether a notice as the final text would break the request's contract. */
+public boolean fails() { return this == REQUIRE_CALL || this == REQUIRE_JSON; }
+}
 
   public ReplyRewriter {
     decisions = List.copyOf(decisions);
@@ -105,7 +115,7 @@ public record ReplyRewriter(
       LocalCallDecision decision = next.next();
       if (!decision.allowed()) {
         denied.add(site);
-        lines.add(explain(site.call(), decision.rule(), decision.reason()));
+        lines.add(explain(site.call(), decision.rule(), shownReason(decision)));
       } else if (!decision.editedArguments().map(it -> format.edit(site, it)).orElse(true)) {
         denied.add(site);
         lines.add(
@@ -119,7 +129,11 @@ public record ReplyRewriter(
       return;
     }
     boolean isTotal = denied.size() == group.sites().size();
-    boolean continues = isTotal && sequel == Sequel.CONTINUE;
+    if (isTotal && sequel.fails()) {
+LocalCallDecision first = decisions.stream().filter(LocalCallDecision::changesReply).findFirst().orElseThrow();
+throw new RefusalException(new Refusal.NotAllowed(String.join(" ", lines), first.rule()).withCode(first.declined() ? ErrorCode.APPROVAL_DENIED : ErrorCode.forRule(first.rule())));
+}
+boolean continues = isTotal && sequel == Sequel.CONTINUE;
     if (continues) {
       lines.add(
           "The call of %s only marks the denial. Continue the task without the denied action."
@@ -127,12 +141,17 @@ public record ReplyRewriter(
     } else if (isTotal && sequel == Sequel.GIVE_UP) {
       lines.add(TURN_ENDED);
     }
-    String notice = separator + String.join("\n", lines);
+    String notice = sequel == Sequel.REQUIRE_JSON ? "" : separator + String.join("\n", lines);
     format.deny(
         group, new LocalCallFormat.Denial(denied, notice, id(), continues, isTotal && !continues));
   }
 
-  private static String explain(LocalToolCall call, String rule, String reason) {
+  /** A coding agent acts on an approver's comment. Any other client may show it to a customer. */
+private String shownReason(LocalCallDecision decision) {
+return decision.declined() && sequel != Sequel.CONTINUE && sequel != Sequel.GIVE_UP ? "It was not approved" : decision.reason();
+}
+
+private static String explain(LocalToolCall call, String rule, String reason) {
     // A rule without a reason gives its own name, which the notice has already.
     String ownName = "rule " + rule;
     String why = reason.equals(ownName) ? "" : reason.strip();

@@ -77,7 +77,7 @@ public final class GeminiLocalCalls implements LocalCallFormat {
     ArrayNode parts = group.owner().withObjectProperty("content").putArray("parts").addAll(before);
     int first = (int) before.stream().takeWhile(it -> !isCall(it)).count();
     denial.removeFrom(parts);
-    ObjectNode notice = parts.insertObject(first);
+    ObjectNode notice = denial.notice().isEmpty() ? parts.objectNode() : parts.insertObject(first);
     notice.put("text", first == 0 ? denial.notice() : "\n\n" + denial.notice().stripLeading());
     if (denial.addsPlaceholder()) {
       ObjectNode placeholder = parts.addObject().putObject(CALL);

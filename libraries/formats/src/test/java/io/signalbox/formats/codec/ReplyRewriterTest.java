@@ -1,5 +1,7 @@
 package io.signalbox.formats.codec;
 
+import org.junit.jupiter.params.provider.CsvSource;
+import io.signalbox.protocol.RefusalException;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -261,4 +263,44 @@ class ReplyRewriterTest {
         .forEach(it -> decoder.accept("", json(it), StreamDecoder.Listener.NONE));
     assertThat(names(ModelApi.RESPONSES, decoder.body())).containsExactly("rm");
   }
+
+
+@ParameterizedTest
+@MethodSource("apis")
+void noNoticeBreaksTheContractOfARequest(ModelApi api) {
+for (Sequel sequel : List.of(Sequel.REQUIRE_CALL, Sequel.REQUIRE_JSON)) {
+assertThatThrownBy(() -> rewriter(api, sequel, DENY, DENY).rewriteBody(reply(api))).isInstanceOf(RefusalException.class);
+}
+for (JsonNode body : delivered(rewriter(api, Sequel.REQUIRE_JSON, DENY, ALLOW))) {
+assertThat(names(api, body)).containsExactly("ls");
+assertThat(ClientResponses.decode(api, body).text()).isEqualTo("Hello");
+}}
+
+@ParameterizedTest
+@EnumSource(names = {"END_TURN", "CONTINUE", "REQUIRE_CALL"})
+void onlyACodingAgentReadsAnApproversComment(Sequel sequel) {
+JsonNode body = rewriter(ModelApi.CHAT, sequel, DENY.asDeclined(), ALLOW).rewriteBody(reply(ModelApi.CHAT));
+assertThat(body.toString().contains("No way")).isEqualTo(sequel == Sequel.CONTINUE);
+}
+
+@ParameterizedTest
+@CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+          END_TURN     | {'tool_choice':null,'response_format':{'type':'text'}}
+          END_TURN     | {'tool_choice':{'type':'auto'}}
+          END_TURN     | {'tool_choice':{'type':'allowed_tools','allowed_tools':{'mode':'auto'}}}
+          END_TURN     | {'toolConfig':{'functionCallingConfig':{'mode':'AUTO'}}}
+          REQUIRE_CALL | {'tool_choice':'required'}
+          REQUIRE_CALL | {'tool_choice':{'type':'any'}}
+          REQUIRE_CALL | {'tool_choice':{'type':'function','function':{'name':'rm'}}}
+          REQUIRE_CALL | {'function_call':{'name':'rm'}}
+          REQUIRE_CALL | {'tool_config':{'function_calling_config':{'mode':'ANY'}}}
+          REQUIRE_JSON | {'response_format':{'type':'json_object'}}
+          REQUIRE_JSON | {'text':{'format':{'type':'json_schema'}}}
+          REQUIRE_JSON | {'output_config':{'format':{'type':'json_schema'}}}
+          REQUIRE_JSON | {'generationConfig':{'responseMimeType':'application/json'}}
+          """)
+void aContractIsReadInEverySpelling(Sequel expected, String body) {
+var request = new ClientRequest(ModelApi.CHAT, "m", false, RawJson.of(json(body)), Map.of());
+assertThat(ReplyContract.sequel(request, false)).isEqualTo(expected);
+}
 }

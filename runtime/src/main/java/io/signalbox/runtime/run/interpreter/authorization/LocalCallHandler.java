@@ -129,7 +129,7 @@ public record LocalCallHandler(
                 hold.id(),
                 new PolicyDecision.Refused(
                     approval.termsOrDefault().rules().getFirst(),
-                    ApprovalRules.rejectionReason(approval)));
+                    ApprovalRules.rejectionReason(approval))).asDeclined();
     LocalReply decided = reply.with(candidate.index(), entry);
     store(modelCall, isWithheld(modelCall) ? decided : review(modelCall, decided));
   }
