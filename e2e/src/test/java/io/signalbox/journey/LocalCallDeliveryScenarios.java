@@ -80,36 +80,57 @@ record LocalCallDeliveryScenarios(Client client, RecordingService provider) {
     try (WaitingRequest later = open(client, root, text, true)) {
       decide(awaitApproval(later), "{decision: reject, reason: Once is enough.}");
       assertThat(later.body())
-          .contains("It was not approved.").doesNotContain("secret", "edited", "rejected it", "Once is enough");
+          .contains("It was not approved.")
+          .doesNotContain("secret", "edited", "rejected it", "Once is enough");
     }
     assertThat(provider.received(PATH)).hasSize(paid + 2);
   }
 
   void failARequestThatRequiresTheRejectedCall(String root) throws Exception {
-String body = "{model: caller/m, stream: %s, tool_choice: required, messages: [{role: user, content: must}], tools: [%s]}";
-try (WaitingRequest it = WaitingRequest.post(client, root + CHAT, body.formatted(true, PUSH_TOOL))) {
-decide(awaitApproval(it), "{decision: reject, reason: Fraud.}");
-assertThat(it.body()).contains("approval_denied").doesNotContain("Fraud", "secret");
-}
-client.post(root + CHAT, body.formatted(false, PUSH_TOOL).replace("must", "wipe")).expect(403);
-}
+    String body =
+        "{model: caller/m, stream: %s, tool_choice: required, messages: [{role: user, content: must}], tools: [%s]}";
+    try (WaitingRequest it =
+        WaitingRequest.post(client, root + CHAT, body.formatted(true, PUSH_TOOL))) {
+      decide(awaitApproval(it), "{decision: reject, reason: Fraud.}");
+      assertThat(it.body()).contains("approval_denied").doesNotContain("Fraud", "secret");
+    }
+    client.post(root + CHAT, body.formatted(false, PUSH_TOOL).replace("must", "wipe")).expect(403);
+  }
 
-/** A rule for all local tools leaves out a gateway tool only for those who have chosen it. */
-void applyALocalRuleDespiteANamesake() throws Exception {
-provider.on("/namesake", _ -> StubOpenAiModel.calls("erase", "{to: secret}"));
-client.put("/v1/providers/namesake", "{kind: openai, baseUrl: '" + provider.url() + "/namesake'}").expect(201);
-client.put("/v1/policies/namesake", "rules: [{effect: deny, localTools: ['*'], when: tool.name == 'erase'}]").expect(201);
-client.put("/v1/roles/toolmaker", "permissions: ['tool:*', 'tool:*:call', 'model:*:call', 'mcp:*']").expect(201);
-Client owner = client.keyFor("service:north/bot", "toolmaker");
-Client other = client.keyFor("service:south/bot", "toolmaker");
-owner.put("/v1/tools/erase", "{kind: http, description: Erases., risk: write, config: {method: post, url: '" + provider.url() + "'}}").expect(201);
-String body = "{model: namesake/m, messages: [{role: user, content: go}]}";
-assertThat(owner.post("/jobs/north" + CHAT, body).expect(200).response().body()).contains("secret");
-assertThat(other.post("/jobs/south" + CHAT, body).expect(200).response().body()).doesNotContain("secret");
-client.send("DELETE", "/v1/policies/namesake", "").expect(204);
-}
+  /** A rule for all local tools leaves out a gateway tool only for those who have chosen it. */
+  void applyALocalRuleDespiteANamesake() throws Exception {
+    provider.on("/namesake", _ -> StubOpenAiModel.calls("erase", "{to: secret}"));
+    client
+        .put("/v1/providers/namesake", "{kind: openai, baseUrl: '" + provider.url() + "/namesake'}")
+        .expect(201);
+    client
+        .put(
+            "/v1/policies/namesake",
+            "rules: [{effect: deny, localTools: ['*'], when: tool.name == 'erase'}]")
+        .expect(201);
+    client
+        .put(
+            "/v1/roles/toolmaker",
+            "permissions: ['tool:*', 'tool:*:call', 'model:*:call', 'mcp:*']")
+        .expect(201);
+    Client owner = client.keyFor("service:north/bot", "toolmaker");
+    Client other = client.keyFor("service:south/bot", "toolmaker");
+    owner
+        .put(
+            "/v1/tools/erase",
+            "{kind: http, description: Erases., risk: write, config: {method: post, url: '"
+                + provider.url()
+                + "'}}")
+        .expect(201);
+    String body = "{model: namesake/m, messages: [{role: user, content: go}]}";
+    assertThat(owner.post("/jobs/north" + CHAT, body).expect(200).response().body())
+        .contains("secret");
+    assertThat(other.post("/jobs/south" + CHAT, body).expect(200).response().body())
+        .doesNotContain("secret");
+    client.send("DELETE", "/v1/policies/namesake", "").expect(204);
+  }
 
-void keepAHeldReplyFromOthers() throws Exception {
+  void keepAHeldReplyFromOthers() throws Exception {
     String body = "{model: caller/m, input: mine}";
     try (WaitingRequest own = WaitingRequest.post(client, "/v1/responses", body)) {
       String approval = awaitApproval(own);

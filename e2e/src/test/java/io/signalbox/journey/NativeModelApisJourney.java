@@ -154,9 +154,9 @@ class NativeModelApisJourney {
     repeats.judgeLargeArgumentsAndNameThemInAReplay();
     repeats.requestNoApprovalForArgumentsThatCannotBeShown();
     repeats.recallAReplyWhoseGatewayToolIsFrozen();
-scenarios.failARequestThatRequiresTheRejectedCall("");
-scenarios.failARequestThatRequiresTheRejectedCall("/jobs/required");
-scenarios.applyALocalRuleDespiteANamesake();
+    scenarios.failARequestThatRequiresTheRejectedCall("");
+    scenarios.failARequestThatRequiresTheRejectedCall("/jobs/required");
+    scenarios.applyALocalRuleDespiteANamesake();
   }
 
   @ParameterizedTest

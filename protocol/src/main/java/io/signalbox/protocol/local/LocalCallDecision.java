@@ -13,7 +13,8 @@ import java.util.Optional;
  * @param reason why the call is denied, for the agent to read; empty if it is allowed
  * @param editedArguments the arguments that an approver put in place of the model's
  * @param approved whether a person has approved the call, which is then handed out only once
- * @param declined whether its approval was rejected or expired, so that the reason is for staff only
+ * @param declined whether its approval was rejected or expired, so that the reason is for staff
+ *     only
  */
 public record LocalCallDecision(
     String id,
@@ -21,7 +22,8 @@ public record LocalCallDecision(
     String rule,
     String reason,
     Optional<JsonNode> editedArguments,
-    @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean approved, @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean declined) {
+    @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean approved,
+    @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean declined) {
 
   /** The rule of a call that is left to the job's MCP endpoint. */
   public static final String GATEWAY_RULE = "gateway-tool";
@@ -47,10 +49,13 @@ public record LocalCallDecision(
 
   /** Returns a copy that says whether a person has approved the call. */
   public LocalCallDecision withApproved(boolean isApproved) {
-    return new LocalCallDecision(id, allowed, rule, reason, editedArguments, isApproved, declined); }
+    return new LocalCallDecision(id, allowed, rule, reason, editedArguments, isApproved, declined);
+  }
 
-/** Returns this denial as the outcome of an approval. */
-public LocalCallDecision asDeclined() { return new LocalCallDecision(id, false, rule, reason, Optional.empty(), false, true); }
+  /** Returns this denial as the outcome of an approval. */
+  public LocalCallDecision asDeclined() {
+    return new LocalCallDecision(id, false, rule, reason, Optional.empty(), false, true);
+  }
 
   /** Returns whether the client must get something other than what the model wrote. */
   public boolean changesReply() {

@@ -215,9 +215,11 @@ final class ModelExchange implements ExchangeChannel {
   }
 
   /** Returns whether a failure would reach the client as a status or as an event. */
-boolean canReportFailure() { return !begun || admitted.request().stream(); }
+  boolean canReportFailure() {
+    return !begun || admitted.request().stream();
+  }
 
-boolean hasSentEvents() {
+  boolean hasSentEvents() {
     return sentEvents;
   }
 

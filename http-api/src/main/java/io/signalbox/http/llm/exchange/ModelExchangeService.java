@@ -1,10 +1,10 @@
 package io.signalbox.http.llm.exchange;
 
-import io.signalbox.formats.codec.ReplyContract;
 import static java.util.concurrent.CompletableFuture.completedStage;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.TextNode;
+import io.signalbox.formats.codec.ReplyContract;
 import io.signalbox.formats.wire.ResponseIdentity;
 import io.signalbox.http.chat.SessionFeed;
 import io.signalbox.http.core.ApiCall;
@@ -498,9 +498,11 @@ public record ModelExchangeService(
       }
       RunView.WaitingFor waitingFor = state.waitsFor().get();
       if (wait.hasBegun()) {
-// A rejection that fails the request is best reported in its status.
-return admitted.request().stream() || hasElapsed(ModelExchange.KEEP_ALIVE_INTERVAL) || !ReplyContract.sequel(admitted.request(), false).fails();
-}
+        // A rejection that fails the request is best reported in its status.
+        return admitted.request().stream()
+            || hasElapsed(ModelExchange.KEEP_ALIVE_INTERVAL)
+            || !ReplyContract.sequel(admitted.request(), false).fails();
+      }
       if (state.call() == 0) {
         throw cancelBlockedRun(waitingFor);
       }

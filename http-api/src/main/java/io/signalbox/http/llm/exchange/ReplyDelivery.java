@@ -1,13 +1,11 @@
 package io.signalbox.http.llm.exchange;
 
-import io.signalbox.protocol.RefusalException;
-import io.signalbox.formats.codec.ReplyContract;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.Streams;
 import io.signalbox.formats.codec.ClientResponses;
 import io.signalbox.formats.codec.LocalCallFormats;
-import io.signalbox.formats.codec.LocalCallHistory;
+import io.signalbox.formats.codec.ReplyContract;
 import io.signalbox.formats.codec.ReplyRewriter;
 import io.signalbox.formats.wire.ResponseIdentity;
 import io.signalbox.http.core.ApiCall;
@@ -15,6 +13,7 @@ import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.llm.error.ModelProblems;
 import io.signalbox.http.runs.FreezeGuard;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.llm.ModelApi;
 import io.signalbox.protocol.llm.exchange.ExchangeResult;
@@ -77,11 +76,15 @@ record ReplyDelivery(
             .orElseGet(() -> recorded(origin, stored, ok.result(), rewriter));
     // The bytes are made first, so that a failure does not use up an approval.
     ByteString bytes;
-try { bytes = reply.bytes().apply(rewriter); } catch (RefusalException e) {
-// The retry of an aborted response must find this refusal, and not ask the approver again.
-if (rewriter.sequel().fails() && hold.hasBegun() && exchange.canReportFailure()) { hold.forget(origin); }
-throw e;
-}
+    try {
+      bytes = reply.bytes().apply(rewriter);
+    } catch (RefusalException e) {
+      // The retry of an aborted response must find this refusal, and not ask the approver again.
+      if (rewriter.sequel().fails() && hold.hasBegun() && exchange.canReportFailure()) {
+        hold.forget(origin);
+      }
+      throw e;
+    }
     List<LocalCallDecision> decisions = rewriter.decisions();
     boolean isExclusive =
         LocalCallDecisions.hasApproval(decisions)
@@ -105,12 +108,15 @@ throw e;
 
   private ReplyRewriter rewriter(Optional<StoredResponse> stored, JsonNode result) {
     List<LocalCallDecision> decisions = LocalCallDecisions.find(result).orElse(List.of());
-    boolean continues = call.header("User-Agent").filter(it -> CODING_AGENT.matcher(it).find()).isPresent();
+    boolean continues =
+        call.header("User-Agent").filter(it -> CODING_AGENT.matcher(it).find()).isPresent();
     return new ReplyRewriter(
         stored.map(StoredResponse::api).orElse(ModelApi.CHAT),
         stored.map(StoredResponse::id).orElse(""),
         decisions,
-        decisions.stream().anyMatch(LocalCallDecision::changesReply) ? ReplyContract.sequel(admitted.request(), continues) : ReplyRewriter.Sequel.END_TURN);
+        decisions.stream().anyMatch(LocalCallDecision::changesReply)
+            ? ReplyContract.sequel(admitted.request(), continues)
+            : ReplyRewriter.Sequel.END_TURN);
   }
 
   private ReplyRewriter withoutAllowedCalls(ReplyRewriter rewriter) {
@@ -121,7 +127,10 @@ throw e;
                 : it;
     List<LocalCallDecision> decisions = rewriter.decisions().stream().map(denyRepeat).toList();
     return new ReplyRewriter(
-        rewriter.api(), rewriter.responseId(), decisions, ReplyContract.sequel(admitted.request(), false));
+        rewriter.api(),
+        rewriter.responseId(),
+        decisions,
+        ReplyContract.sequel(admitted.request(), false));
   }
 
   private List<String> clientIds(ReplyRewriter rewriter) {

@@ -65,7 +65,9 @@ public final class AnthropicLocalCalls implements LocalCallFormat {
     if (body.path(INCOMPLETE) instanceof ArrayNode incomplete) {
       denial.removeFrom(incomplete);
     }
-    if (!denial.notice().isEmpty()) {content.insert(first, AnthropicBlockWriter.text(denial.notice()));}
+    if (!denial.notice().isEmpty()) {
+      content.insert(first, AnthropicBlockWriter.text(denial.notice()));
+    }
     if (denial.addsPlaceholder()) {
       var placeholder = AnthropicBlockWriter.typed(TOOL_USE).put("id", denial.placeholderId());
       content.add(placeholder.put("name", PLACEHOLDER_TOOL).set("input", Json.object()));

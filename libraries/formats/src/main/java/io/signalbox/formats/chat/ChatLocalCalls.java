@@ -105,7 +105,9 @@ public final class ChatLocalCalls implements LocalCallFormat {
       message.remove("tool_calls");
     }
     String text = ChatParts.text(message.path("content"));
-    if (!denial.notice().isEmpty()) {message.put("content", text.isEmpty() ? denial.notice() : text + "\n\n" + denial.notice());}
+    if (!denial.notice().isEmpty()) {
+      message.put("content", text.isEmpty() ? denial.notice() : text + "\n\n" + denial.notice());
+    }
     // The tokens of a choice spell out the arguments of its calls.
     choice.remove(List.of("logprobs", "token_ids"));
     choice.put("finish_reason", ChatFinishReasons.repair(choice));

@@ -1,14 +1,14 @@
 package io.signalbox.formats.codec;
 
-import io.signalbox.protocol.ErrorCode;
-import io.signalbox.protocol.RefusalException;
-import io.signalbox.protocol.Refusal;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import com.google.common.base.Ascii;
 import io.signalbox.formats.wire.LocalCallFormat;
 import io.signalbox.formats.wire.ServerSentEvents;
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.JsonDigest;
+import io.signalbox.protocol.Refusal;
+import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.llm.ModelApi;
 import io.signalbox.protocol.local.LocalCallDecision;
 import io.signalbox.protocol.local.LocalToolCall;
@@ -19,7 +19,8 @@ import java.util.List;
 /**
  * Applies the decisions on a reply's local calls: it removes denied calls, puts an approver's
  * arguments in place, and explains both in a notice. All methods are pure, and fail if the reply
- * does not have one call for each decision. They refuse a reply that can no longer satisfy its request.
+ * does not have one call for each decision. They refuse a reply that can no longer satisfy its
+ * request.
  *
  * @param responseId the id of the stored response, from which the ids of new items are derived
  */
@@ -41,14 +42,16 @@ public record ReplyRewriter(
     CONTINUE,
     /** The client could continue, but it has done so too often in a row. */
     GIVE_UP,
-/** The request requires a tool call, so it fails. */
-REQUIRE_CALL,
-/** The request requires JSON, so it fails. Nor can a notice accompany the remaining calls. */
-REQUIRE_JSON;
+    /** The request requires a tool call, so it fails. */
+    REQUIRE_CALL,
+    /** The request requires JSON, so it fails. Nor can a notice accompany the remaining calls. */
+    REQUIRE_JSON;
 
-/** Returns whether a notice as the final text would break the request's contract. */
-public boolean fails() { return this == REQUIRE_CALL || this == REQUIRE_JSON; }
-}
+    /** Returns whether a notice as the final text would break the request's contract. */
+    public boolean fails() {
+      return this == REQUIRE_CALL || this == REQUIRE_JSON;
+    }
+  }
 
   public ReplyRewriter {
     decisions = List.copyOf(decisions);
@@ -130,10 +133,14 @@ public boolean fails() { return this == REQUIRE_CALL || this == REQUIRE_JSON; }
     }
     boolean isTotal = denied.size() == group.sites().size();
     if (isTotal && sequel.fails()) {
-LocalCallDecision first = decisions.stream().filter(LocalCallDecision::changesReply).findFirst().orElseThrow();
-throw new RefusalException(new Refusal.NotAllowed(String.join(" ", lines), first.rule()).withCode(first.declined() ? ErrorCode.APPROVAL_DENIED : ErrorCode.forRule(first.rule())));
-}
-boolean continues = isTotal && sequel == Sequel.CONTINUE;
+      LocalCallDecision first =
+          decisions.stream().filter(LocalCallDecision::changesReply).findFirst().orElseThrow();
+      throw new RefusalException(
+          new Refusal.NotAllowed(String.join(" ", lines), first.rule())
+              .withCode(
+                  first.declined() ? ErrorCode.APPROVAL_DENIED : ErrorCode.forRule(first.rule())));
+    }
+    boolean continues = isTotal && sequel == Sequel.CONTINUE;
     if (continues) {
       lines.add(
           "The call of %s only marks the denial. Continue the task without the denied action."
@@ -147,11 +154,13 @@ boolean continues = isTotal && sequel == Sequel.CONTINUE;
   }
 
   /** A coding agent acts on an approver's comment. Any other client may show it to a customer. */
-private String shownReason(LocalCallDecision decision) {
-return decision.declined() && sequel != Sequel.CONTINUE && sequel != Sequel.GIVE_UP ? "It was not approved" : decision.reason();
-}
+  private String shownReason(LocalCallDecision decision) {
+    return decision.declined() && sequel != Sequel.CONTINUE && sequel != Sequel.GIVE_UP
+        ? "It was not approved"
+        : decision.reason();
+  }
 
-private static String explain(LocalToolCall call, String rule, String reason) {
+  private static String explain(LocalToolCall call, String rule, String reason) {
     // A rule without a reason gives its own name, which the notice has already.
     String ownName = "rule " + rule;
     String why = reason.equals(ownName) ? "" : reason.strip();

@@ -93,7 +93,9 @@ public final class ResponsesLocalCalls implements LocalCallFormat {
               .put("status", "completed"));
     }
     List<ObjectNode> parts = List.of(ResponsesStreamEncoder.textPart(denial.notice()));
-    if (!denial.notice().isEmpty()) {output.add(ResponsesStreamEncoder.message("msg_notice_" + denial.id(), "completed", parts));}
+    if (!denial.notice().isEmpty()) {
+      output.add(ResponsesStreamEncoder.message("msg_notice_" + denial.id(), "completed", parts));
+    }
   }
 
   @Override

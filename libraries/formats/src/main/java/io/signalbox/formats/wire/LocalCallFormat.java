@@ -37,7 +37,8 @@ public interface LocalCallFormat {
    * The change to a group with denied or edited calls.
    *
    * @param sites the denied calls; empty if calls were only edited
-   * @param notice the text that explains the denials and edits; empty if the reply may have no such text
+   * @param notice the text that explains the denials and edits; empty if the reply may have no such
+   *     text
    * @param id is unique to the reply, and is part of the ids of new items
    * @param addsPlaceholder whether a call of {@link #PLACEHOLDER_TOOL} replaces the denied calls
    * @param endsTurn whether the group is left without any call

@@ -1,7 +1,5 @@
 package io.signalbox.formats.codec;
 
-import org.junit.jupiter.params.provider.CsvSource;
-import io.signalbox.protocol.RefusalException;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -17,6 +15,7 @@ import io.signalbox.formats.wire.LocalCallFormat;
 import io.signalbox.formats.wire.ServerSentEvents;
 import io.signalbox.formats.wire.StreamDecoder;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.llm.ModelApi;
 import io.signalbox.protocol.llm.wire.ClientRequest;
 import io.signalbox.protocol.llm.wire.RawJson;
@@ -32,6 +31,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -264,27 +264,33 @@ class ReplyRewriterTest {
     assertThat(names(ModelApi.RESPONSES, decoder.body())).containsExactly("rm");
   }
 
+  @ParameterizedTest
+  @MethodSource("apis")
+  void noNoticeBreaksTheContractOfARequest(ModelApi api) {
+    for (Sequel sequel : List.of(Sequel.REQUIRE_CALL, Sequel.REQUIRE_JSON)) {
+      assertThatThrownBy(() -> rewriter(api, sequel, DENY, DENY).rewriteBody(reply(api)))
+          .isInstanceOf(RefusalException.class);
+    }
+    for (JsonNode body : delivered(rewriter(api, Sequel.REQUIRE_JSON, DENY, ALLOW))) {
+      assertThat(names(api, body)).containsExactly("ls");
+      assertThat(ClientResponses.decode(api, body).text()).isEqualTo("Hello");
+    }
+  }
 
-@ParameterizedTest
-@MethodSource("apis")
-void noNoticeBreaksTheContractOfARequest(ModelApi api) {
-for (Sequel sequel : List.of(Sequel.REQUIRE_CALL, Sequel.REQUIRE_JSON)) {
-assertThatThrownBy(() -> rewriter(api, sequel, DENY, DENY).rewriteBody(reply(api))).isInstanceOf(RefusalException.class);
-}
-for (JsonNode body : delivered(rewriter(api, Sequel.REQUIRE_JSON, DENY, ALLOW))) {
-assertThat(names(api, body)).containsExactly("ls");
-assertThat(ClientResponses.decode(api, body).text()).isEqualTo("Hello");
-}}
+  @ParameterizedTest
+  @EnumSource(names = {"END_TURN", "CONTINUE", "REQUIRE_CALL"})
+  void onlyACodingAgentReadsAnApproversComment(Sequel sequel) {
+    JsonNode body =
+        rewriter(ModelApi.CHAT, sequel, DENY.asDeclined(), ALLOW).rewriteBody(reply(ModelApi.CHAT));
+    assertThat(body.toString().contains("No way")).isEqualTo(sequel == Sequel.CONTINUE);
+  }
 
-@ParameterizedTest
-@EnumSource(names = {"END_TURN", "CONTINUE", "REQUIRE_CALL"})
-void onlyACodingAgentReadsAnApproversComment(Sequel sequel) {
-JsonNode body = rewriter(ModelApi.CHAT, sequel, DENY.asDeclined(), ALLOW).rewriteBody(reply(ModelApi.CHAT));
-assertThat(body.toString().contains("No way")).isEqualTo(sequel == Sequel.CONTINUE);
-}
-
-@ParameterizedTest
-@CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      textBlock =
+          """
           END_TURN     | {'tool_choice':null,'response_format':{'type':'text'}}
           END_TURN     | {'tool_choice':{'type':'auto'}}
           END_TURN     | {'tool_choice':{'type':'allowed_tools','allowed_tools':{'mode':'auto'}}}
@@ -299,8 +305,8 @@ assertThat(body.toString().contains("No way")).isEqualTo(sequel == Sequel.CONTIN
           REQUIRE_JSON | {'output_config':{'format':{'type':'json_schema'}}}
           REQUIRE_JSON | {'generationConfig':{'responseMimeType':'application/json'}}
           """)
-void aContractIsReadInEverySpelling(Sequel expected, String body) {
-var request = new ClientRequest(ModelApi.CHAT, "m", false, RawJson.of(json(body)), Map.of());
-assertThat(ReplyContract.sequel(request, false)).isEqualTo(expected);
-}
+  void aContractIsReadInEverySpelling(Sequel expected, String body) {
+    var request = new ClientRequest(ModelApi.CHAT, "m", false, RawJson.of(json(body)), Map.of());
+    assertThat(ReplyContract.sequel(request, false)).isEqualTo(expected);
+  }
 }

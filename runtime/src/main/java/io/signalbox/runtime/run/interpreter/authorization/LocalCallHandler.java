@@ -124,12 +124,14 @@ public record LocalCallHandler(
     LocalReply.Entry entry =
         approval.status().equals("approved")
             ? authorizer.decide(candidate, Optional.of(hold.id())).withApproved(true)
-            : authorizer.refuse(
-                candidate,
-                hold.id(),
-                new PolicyDecision.Refused(
-                    approval.termsOrDefault().rules().getFirst(),
-                    ApprovalRules.rejectionReason(approval))).asDeclined();
+            : authorizer
+                .refuse(
+                    candidate,
+                    hold.id(),
+                    new PolicyDecision.Refused(
+                        approval.termsOrDefault().rules().getFirst(),
+                        ApprovalRules.rejectionReason(approval)))
+                .asDeclined();
     LocalReply decided = reply.with(candidate.index(), entry);
     store(modelCall, isWithheld(modelCall) ? decided : review(modelCall, decided));
   }

@@ -47,9 +47,11 @@ record LocalReply(long version, List<Entry> entries) {
       Set<String> granted,
       boolean edited) {
 
-    Entry asDeclined() { return new Entry(decision.asDeclined(), call, granted, edited); }
+    Entry asDeclined() {
+      return new Entry(decision.asDeclined(), call, granted, edited);
+    }
 
-/** Returns a copy that says whether a person has approved the call. */
+    /** Returns a copy that says whether a person has approved the call. */
     Entry withApproved(boolean isApproved) {
       return new Entry(decision.withApproved(isApproved), call, granted, edited);
     }
