@@ -6,6 +6,7 @@ import { evaluationJourneys } from './evaluations.mjs'
 import { formJourneys } from './forms.mjs'
 import { approvalJourneys } from './approvals.mjs'
 import { keyboard, mouse } from './input.mjs'
+import { linkJourneys } from './links.mjs'
 import { pageJourneys } from './pages.mjs'
 import { administrationJourneys } from './administration.mjs'
 import { connectionJourneys } from './connections.mjs'
@@ -54,7 +55,7 @@ describe('the console in a browser', { skip: browserPath ? false : 'Chromium was
   for (const [title, journey] of Object.entries(pageJourneys)) go(title, journey)
   // The default tier runs these with the mouse, and the long tier repeats them with the keyboard alone.
   const input = long ? keyboard : mouse
-  for (const [title, journey] of Object.entries({ ...approvalJourneys, ...runJourneys, ...editorJourneys, ...replayJourneys })) go(`${title}, ${input.name}`, journey, input)
+  for (const [title, journey] of Object.entries({ ...approvalJourneys, ...linkJourneys, ...runJourneys, ...editorJourneys, ...replayJourneys })) go(`${title}, ${input.name}`, journey, input)
 
   // Each of these runs in one tier.
   const groups = long

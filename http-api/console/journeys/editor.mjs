@@ -43,6 +43,23 @@ export const editorJourneys = {
     assert.deepEqual(definition.do[0].refund.with.arguments, { body: { amount: 12.5, reason: 'late' } })
   },
 
+  async 'a tool call gets an approval, and its test sends the edit'({ env, user, open, name }) {
+    await env.workflow(name, ['pay: { call: tool, with: { tool: echo, arguments: { amount: 900 } } }'])
+    const page = await open(`/workflows/default/${name}`)
+    await user.press(page, 'button', /^Pay/)
+    for (const [label, value] of [[/^Approvers/, 'role:admin'], [/^Arguments that the approver/, 'amount']]) {
+      await page.getByRole('combobox', { name: label }).fill(value)
+      await page.keyboard.press('Tab')
+    }
+    await page.getByText(/^Call echo after approval from/).first().waitFor()
+    await user.press(page, 'tab', 'Test')
+    await user.press(page, 'button', 'Run test')
+    await user.choose(page, /^Decision at “Pay”/, 'Approved')
+    await user.write(page, /^Edits at “Pay”/, '{"amount": 200}')
+    const [answer] = await Promise.all([page.waitForResponse('**/try'), user.press(page, 'button', 'Run test again')])
+    assert.deepEqual((await answer.json()).asked.at(-1).with, { amount: 200 })
+  },
+
   async 'a step is moved, and the move is undone'({ env, user, open, name }) {
     await env.workflow(name, ['first: { set: { a: 1 } }', 'second: { set: { b: 1 } }'])
     const page = await open(`/workflows/default/${name}`)

@@ -30,6 +30,7 @@ const router = createRouter({
   scrollRestoration: true,
   routeTree: root.addChildren([
     createRoute({ getParentRoute: () => root, path: '/signin', component: lazyRouteComponent(() => import('./pages/SignInPage')) }),
+    createRoute({ getParentRoute: () => root, path: '/v1/links/$token', component: lazyRouteComponent(() => import('./pages/ApprovalLinkPage')) }),
     shell.addChildren(Object.entries(PAGES).map(([path, load]) => createRoute({ getParentRoute: () => shell, path, component: lazyRouteComponent(load) }))),
   ]),
 })

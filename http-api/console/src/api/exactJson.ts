@@ -1,19 +1,44 @@
-const LONG_DIGITS = /\d{16}/
+const LONG_DIGITS = /[\d.]{16}|\d[eE][+-]?\d{3}/
+const STRING_OR_NUMBER = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g
+/** Marks a string that stands for a number. It is random, so no data can imitate it. */
+const MARK = `#${crypto.getRandomValues(new Uint32Array(3)).join('')}`
+const MARKED = new RegExp(`"([\\d.eE+-]+)${MARK}"`, 'g')
 
-/** An integer that a JavaScript number would round, such as a 64-bit ID. It is sent back with the same digits. */
-export class ExactInteger {
-  constructor(readonly digits: string) {}
+/** A number that JavaScript would round, such as a 64-bit ID. It is sent back with the same digits. */
+export class ExactNumber extends Number {
+  constructor(readonly digits: string) {
+    super(digits)
+  }
+
+  override toString(): string {
+    return this.digits
+  }
 
   toJSON(): unknown {
-    return (JSON as unknown as { rawJSON: (text: string) => unknown }).rawJSON(this.digits)
+    return (JSON as { rawJSON?: (text: string) => unknown }).rawJSON?.(this.digits) ?? this.digits + MARK
   }
 }
 
-/** Parses JSON that holds users' data without rounding large integers. A browser that hides a value's source text still rounds them. */
+const significantDigits = (text: string): string => /[1-9](\d*[1-9])?/.exec(text.replace(/[eE].*|\./g, ''))?.[0] ?? ''
+
+const isRounded = (text: string): boolean =>
+  /^-?\d+$/.test(text) ? !Number.isSafeInteger(Number(text)) : significantDigits(text) !== significantDigits(String(Number(text)))
+
+/** Parses JSON that holds users' data without rounding its numbers. */
 export function parseExactJson(text: string): unknown {
-  if (!LONG_DIGITS.test(text)) return JSON.parse(text)
-  return JSON.parse(text, (_: string, value: unknown, context?: { source?: string }) => {
-    const source = context?.source ?? ''
-    return typeof value === 'number' && !Number.isSafeInteger(value) && /^-?\d+$/.test(source) ? new ExactInteger(source) : value
-  })
+  const rounded: unknown = JSON.parse(text)
+  if (!LONG_DIGITS.test(text)) return rounded
+  const marked = text.replace(STRING_OR_NUMBER, (it) => (!it.startsWith('"') && isRounded(it) ? `"${it}${MARK}"` : it))
+  return JSON.parse(marked, (_, value: unknown) => (typeof value === 'string' && value.endsWith(MARK) ? new ExactNumber(value.slice(0, -MARK.length)) : value))
+}
+
+/** Writes JSON with every digit, also in a browser that lacks `JSON.rawJSON`. */
+export const formatExactJson = (value: unknown, indent?: number): string => (JSON.stringify(value, null, indent) ?? '').replace(MARKED, '$1')
+
+export const NUMBER_ADVICE = 'Enter a number without commas or spaces, such as 1200.50.'
+
+/** Reads a number that a person has typed. A comma is refused, because 1,200 has two meanings. */
+export function parseNumber(text: string): number | ExactNumber | undefined {
+  const json = text.trim().replace(/^(-?)0+(?=\d)/, '$1').replace(/^(-?)\./, (_, sign: string) => `${sign}0.`)
+  return /^-?\d+(\.\d+)?([eE][+-]?\d+)?$/.test(json) ? (parseExactJson(json) as number | ExactNumber) : undefined
 }

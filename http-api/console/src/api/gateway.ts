@@ -1,6 +1,6 @@
 import { queryOptions } from '@tanstack/react-query'
 import createClient from 'openapi-fetch'
-import { parseExactJson } from './exactJson'
+import { formatExactJson, parseExactJson } from './exactJson'
 import { PREFIX } from './prefix'
 import type { components, paths } from './schema'
 
@@ -15,7 +15,7 @@ export class ApiError extends Error {
 }
 
 /** The typed API client. Pages query with `read` and send changes with `unwrap(gateway.POST(…))`. */
-export const gateway = createClient<paths>({ baseUrl: location.origin + PREFIX })
+export const gateway = createClient<paths>({ baseUrl: location.origin + PREFIX, bodySerializer: (body) => formatExactJson(body) })
 
 gateway.use({
   onRequest({ request }) {

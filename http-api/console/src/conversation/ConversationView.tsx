@@ -42,11 +42,11 @@ function EntryView({ entry, focused, gutter }: { entry: Entry; focused: boolean;
     <li ref={element} className={css.entry} data-role={role} aria-current={focused || undefined} tabIndex={focused ? -1 : undefined}>
       {gutter}
       <div className={css.message}>
-        {role === 'system' && <Disclosure summary={speaker}><Parts parts={parts} formatted /></Disclosure>}
+        {role === 'system' && <Disclosure summary={speaker}><Parts parts={parts} formatted plain /></Disclosure>}
         {(role === 'user' || role === 'assistant') && (
           <p className={css.speaker}><b>{speaker}</b> {detail} {at && <time dateTime={at}>{timestamp(at)}</time>}</p>
         )}
-        {role !== 'system' && <Parts parts={parts} formatted={formatted} />}
+        {role !== 'system' && <Parts parts={parts} formatted={formatted} plain={role !== 'assistant'} />}
         {(usage || link) && <p className={css.usage}>{usage && <span>{describeUsage(usage)}</span>}{link && <Link href={link.href}>{link.label}</Link>}</p>}
         {usage?.estimateReason && <p className={css.miss}>{usage.estimateReason}</p>}
         {usage?.cacheMiss && <p className={css.miss}>{describeCacheMiss(usage.cacheMiss)}</p>}

@@ -38,9 +38,9 @@ const OUTCOMES: Record<Outcome, { state: State; label: string; explanation?: str
   requested: { state: 'ahead', label: 'No result recorded', explanation: 'The model asked for this call. The gateway has seen no result.' },
 }
 
-/** Renders the content of a message. Without `formatted`, text is not parsed as Markdown yet. */
-export function Parts({ parts, formatted }: { parts: Part[]; formatted: boolean }) {
-  return <>{parts.map((part, i) => <PartView key={i} part={part} formatted={formatted} />)}</>
+/** Renders the content of a message. Without `formatted`, text is not parsed as Markdown yet. With `plain`, it never is. */
+export function Parts({ parts, formatted, plain }: { parts: Part[]; formatted: boolean; plain?: boolean }) {
+  return <>{parts.map((part, i) => <PartView key={i} part={part} formatted={formatted && !(plain && part.type === 'text')} />)}</>
 }
 
 function PartView({ part, formatted }: { part: Part; formatted: boolean }): ReactNode {

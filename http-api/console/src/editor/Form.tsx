@@ -21,7 +21,7 @@ import { Condition } from './Condition'
 import { Escalations, isPlainEscalation } from './Escalations'
 import { Field } from './Field'
 import css from './Form.module.css'
-import { ApproverPicker, ChannelPicker } from './NamePickers'
+import { ApproverPicker, ArgumentPicker, ChannelPicker } from './NamePickers'
 import type { RunSample } from './useSample'
 import { Values } from './Values'
 
@@ -41,10 +41,13 @@ interface Props {
   remove: () => void
 }
 
+const APPROVAL = ['with', 'approval']
+
 export function Form({ workflow, block, sample, result, catalog, onward, edit, rename, remove }: Props) {
   const [opened, setOpened] = useState<string[]>([])
   const change = (changes: (now: Workflow) => Changes) => void edit(`Changed ${heading(block.name)}`, changes)
   const inner = retried(block)
+  const call = inner ?? block
   const fields = [...(inner ? fieldsOf(inner).map((field) => ({ field, of: inner })) : []), ...fieldsOf(block).map((field) => ({ field, of: block }))]
   const id = (of: Block, { keys }: Known) => `${of.name} ${keys.join('.')}`
   const shown = ({ field, of }: (typeof fields)[number]) => field.wanted || nodeAt(of, field.keys) !== undefined || opened.includes(id(of, field))
@@ -58,6 +61,7 @@ export function Form({ workflow, block, sample, result, catalog, onward, edit, r
       <Field label="Name" value={block.name} save={rename} code />
       {block.kind === 'switch' && <SwitchCases workflow={workflow} block={block} seen={sample} change={change} />}
       {fields.filter(shown).map(({ field, of }) => <StepField key={id(of, field)} field={field} of={of} seen={seenBy(field)} {...shared} />)}
+      {call.task?.get('call') === 'tool' && nodeAt(call, APPROVAL) && <Button look="quiet" onPress={() => change((now) => clear(now, call.path, APPROVAL))}><Delete size={15} />Remove approval</Button>}
       {onward && (
         <Choice label="Next step" value={onward.value} save={onward.set} choices={{ continue: 'continue with the next step', end: 'end the workflow', ...Object.fromEntries(onward.names.map((name) => [name, `go to ${heading(name)}`])) }} />
       )}
@@ -85,11 +89,13 @@ function StepField({ field, of, text, seen, catalog, change }: StepFieldProps) {
     const now = time(json(node))
     if (now || !node) return <Time label={label} value={now} save={(next) => (next === null ? setParts('') : plain ? set(iso(next)) : setParts(isMap(node) && node.flow ? flow({ [next.unit]: next.amount }) : `${next.unit}: ${next.amount}`))} />
   }
-  if ((as === 'people' || as === 'channels') && (!node || (isSeq(node) && node.items.every((item) => isScalar(item))))) {
-    const NamePicker = as === 'people' ? ApproverPicker : ChannelPicker
-    return <NamePicker label={label} values={((json(node) ?? []) as unknown[]).map(String)} onChange={(next) => setParts(next.length === 0 ? '' : flow(next))} />
+  if ((as === 'people' || as === 'channels' || as === 'arguments') && (!node || (isSeq(node) && node.items.every((item) => isScalar(item))))) {
+    const picker = { label, values: ((json(node) ?? []) as unknown[]).map(String), onChange: (next: string[]) => setParts(next.length === 0 ? '' : flow(next)) }
+    if (as !== 'arguments') return as === 'people' ? <ApproverPicker {...picker} /> : <ChannelPicker {...picker} />
+    const given = nodeAt(of, ['with', 'arguments'])
+    return <ArgumentPicker {...picker} names={isMap(given) ? given.items.map(({ key }) => String(key)) : []} />
   }
-  const escalation = keys.join('.') === 'with.escalate' && (json(node) ?? [])
+  const escalation = /^with(\.approval)?\.escalate$/.test(keys.join('.')) && (json(node) ?? [])
   if (isPlainEscalation(escalation)) return <Escalations steps={escalation} save={(next) => setParts(next.length === 0 ? '' : flow(next))} />
   if (as === 'condition' && plain) return <Condition label={label} when={old} seen={seen} save={set} />
   if (as === 'yes' && plain) return <Choice label={label} value={old} save={(next) => set(next === '' ? '' : next === 'true')} choices={{ '': 'default', true: 'yes', false: 'no' }} />

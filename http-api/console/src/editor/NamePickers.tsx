@@ -11,6 +11,11 @@ export function ApproverPicker(props: Props) {
   return <div className={css.picker}><MultiPicker {...props} options={useApproverChoices()} allowCustom hint="Choose, or type role:NAME or user:NAME." /></div>
 }
 
+/** Chooses among the arguments of a call. */
+export function ArgumentPicker({ names, ...props }: Props & { names: string[] }) {
+  return <div className={css.picker}><MultiPicker {...props} options={names.map((value) => ({ value }))} allowCustom hint="The call is sent with the approver’s values." /></div>
+}
+
 /** Chooses the channels that an approval step notifies. */
 export function ChannelPicker(props: Props) {
   const { error } = useQuery(read('/v1/channels', { query: { limit: 1 } }))

@@ -56,6 +56,7 @@ export default function TestPanel({ trial: { given, give, played, current, play,
       <div role="status">
         {current ? <TestResult played={current} /> : <p className="quiet">{played ? 'The draft has changed since the last test.' : 'A test makes no calls, requests no approvals and skips waits. You supply a mock result for each call.'}</p>}
       </div>
+      {current?.warnings?.filter(() => current.status === 'waiting').map((it) => <p key={it} className="quiet">{it}</p>)}
       {step && <section className={css.part}><h2>{heading(block.name)}</h2><p className="quiet">Input</p><Value value={step.input} /><p className="quiet">Output</p><Value value={step.output} /></section>}
       {played?.asked.toReversed().map((asked) => {
         const own = given.standIns[named(asked.task)] ?? {}
@@ -80,11 +81,12 @@ function MockEditor({ asked, given, give }: { asked: Asked; given: StandIn; give
     <div className={css.part}>
       {asked.wants === 'decision' && (
         <label className={form.field}><span>Decision at “{step}”</span>
-          <select value={given.decision ?? ''} onChange={({ target }) => give({ decision: (target.value || undefined) as StandIn['decision'] })}>
+          <select value={given.decision ?? ''} onChange={({ target }) => give({ decision: (target.value || undefined) as StandIn['decision'], data: undefined })}>
             <option value="">Select …</option><option value="approve">Approved</option><option value="reject">Rejected</option><option value="nobody">Expired</option>
           </select>
         </label>
       )}
+      {asked.wants === 'decision' && given.decision === 'approve' && <Json label={`Edits at “${step}”`} hint='For example, {"amount": 200}' value={given.data} change={(data) => give({ data: data as StandIn['data'] })} />}
       {asked.wants === 'events' && <Json label={`Events for “${step}”`} hint='For example, [{"type": "order.paid", "data": {}}]' value={given.events} change={(events) => give({ events: events === undefined ? undefined : ([events].flat() as StandIn['events']) })} />}
       {asked.wants === 'result' && <>
         {given.status === undefined ? <Json label={`Result of “${step}”`} hint="JSON. Enter {} if the result does not matter." value={given.result} change={(result) => give({ result })} />

@@ -9,8 +9,9 @@ import { listAt, read, type Workflow } from '../workflow/tree'
 
 /** The step types in the add menu, each with its initial YAML. */
 export const STEPS = [
-  { name: 'requestApproval', label: 'Request approval', icon: icons.Person, text: "call: approval\nwith:\n  title: Approve this request?\n  approvers: ['role:admin']\n  expires: PT24H\n  onReject: fail" },
+  { name: 'callWithApproval', label: 'Call a tool after approval', icon: icons.Person, text: "call: tool\nwith:\n  tool: TOOL\n  arguments: {}\n  approval:\n    approvers: ['role:admin']\n    expires: PT24H" },
   { name: 'callTool', label: 'Call a tool', icon: icons.Tool, text: 'call: tool\nwith:\n  tool: TOOL\n  arguments: {}' },
+  { name: 'requestApproval', label: 'Ask for a decision', icon: icons.Person, text: "call: approval\nwith:\n  title: Approve this request?\n  approvers: ['role:admin']\n  expires: PT24H\n  onReject: fail" },
   { name: 'callAgent', label: 'Call an agent', icon: icons.Agent, text: 'call: agent\nwith:\n  agent: AGENT\n  message: What do you think?' },
   { name: 'askModel', label: 'Ask a model', icon: icons.Calls, text: 'call: model\nwith:\n  model: MODEL\n  request:\n    messages:\n      - role: system\n        content: Answer briefly.\n      - role: user\n        content: What do you think?' },
   { name: 'runCrew', label: 'Run a crew', icon: icons.Crew, text: 'call: crew\nwith:\n  crew: CREW\n  topic: What do you think?' },

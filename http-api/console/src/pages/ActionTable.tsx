@@ -1,5 +1,6 @@
 import { Link } from '@tanstack/react-router'
 import type { ReactNode } from 'react'
+import { formatExactJson } from '../api/exactJson'
 import type { Schemas } from '../api/gateway'
 import { withVisibleCodes } from '../ui/invisible'
 import { StatusBadge, type State } from '../ui/StatusBadge'
@@ -35,12 +36,12 @@ export function describeHiddenActions(counts: Record<string, number> = {}): stri
 }
 
 const showArguments = (action: Action): ReactNode =>
-  (action.arguments === undefined ? <span className="quiet">Not shown</span> : <Value value={withVisibleCodes(JSON.stringify(action.arguments, null, 1).replace(/\n */g, ' '))} />)
+  (action.arguments === undefined ? <span className="quiet">Not shown</span> : <Value value={withVisibleCodes(formatExactJson(action.arguments, 1).replace(/\n */g, ' '))} />)
 
 export function ActionTable({ label, actions, empty, more, control }: { control?: (action: Action) => ReactNode; label: string; actions: Action[]; empty: string; more?: (() => void) | undefined }) {
   return (
-    <Table label={label} rows={actions} of={({ id }) => id} empty={empty} more={more} columns={[
-      { name: 'Time', show: ({ at, run }) => <Link to="/runs/$id" params={{ id: run }}>{timestamp(at)}</Link> },
+    <Table label={label} rows={actions} of={(it) => it.id ?? String(actions.indexOf(it))} empty={empty} more={more} columns={[
+      { name: 'Time', show: ({ at, run }) => (run ? <Link to="/runs/$id" params={{ id: run }}>{timestamp(at)}</Link> : timestamp(at)) },
       { name: 'Tool', show: ({ tool, agent }) => <>{tool}{agent && <span className="quiet"> by {agent}</span>}</> },
       { name: 'For', wraps: true, show: ({ endUser, owner }) => endUser ?? owner },
       ...(actions.some((it) => it.arguments !== undefined) ? [{ name: 'Arguments', wraps: true, show: showArguments }] : []),

@@ -1,55 +1,427 @@
-import type { Ref } from 'react'
+import { useMutation } from '@tanstack/react-query'
+import { Link } from '@tanstack/react-router'
+import { useRef, useState, type ReactNode } from 'react'
+import { Input, Label, TextField } from 'react-aria-components'
+import { ApiError, type Schemas } from '../api/gateway'
+import dialog from '../forms/Forms.module.css'
+import { SteeringPassages } from '../incidents/SteeringPassages'
+import { Button } from '../ui/Button'
+import { DecisionRoutes } from '../ui/DecisionRoutes'
 import { InvisibleCharacterWarning } from '../ui/ExactText'
-import { Fields } from '../ui/Value'
-import forms from '../workflows/Lists.module.css'
-import type { Schema } from '../workflows/schema'
-import { SchemaField } from '../workflows/SchemaForm'
+import { Check, Note, Stop, Warning } from '../ui/icons'
+import { withVisibleCodes } from '../ui/invisible'
+import { moment } from '../ui/time'
+import { Fields, Value } from '../ui/Value'
+import { heading, formatApprovers, joinWords } from '../workflow/names'
+import { ActionTable, describeHiddenActions } from './ActionTable'
+import { ApprovalData, isReadable } from './ApprovalData'
 import css from './ApprovalsPage.module.css'
-import type { Arguments } from './decision'
+import { CallArguments } from './CallArguments'
+import {
+  toStops,
+  callEffects,
+  changes,
+  heldModelContent,
+  holdingRules,
+  otherDetails,
+  name,
+  reasons,
+  describeOutcome,
+  describeReasonReader,
+  describeRequest,
+  parseArgument,
+  requestDetails,
+  steeredFindings,
+  votes,
+  type Approval,
+  type Arguments,
+} from './decision'
+import { EarlierDecisions } from './EarlierDecisions'
+import { HoldAdvice } from './HoldAdvice'
+import { LocalCallArguments } from './LocalCallArguments'
+import { PlanDifferences } from './PlanDifferences'
 
 interface Props {
-  schema: Schema
-  values: Arguments
-  /** Without it, all values are only shown. */
-  onChange?: (values: Arguments) => void
-  ref: Ref<HTMLFormElement>
+  approval: Approval
+  /** Sends the decision, and returns the approval as it is afterwards. */
+  submit: (decision: Schemas['Decision']) => Promise<Approval>
+  /** What only a user who has signed in can see and do. */
+  session?: {
+    run?: Pick<Schemas['Run'], 'status' | 'error'>
+    /** Describes the part of the run's history that a restore has lost. */
+    loss?: string | null
+    nextSteps: string[]
+    actions: (canDecide: boolean) => ReactNode
+  }
 }
 
-/** Shows the data of an approval step, with a control for each field that its schema lets the approver edit. */
-export function ApprovalForm({ schema, values, onChange, ref }: Props) {
-  const editable = Object.entries(schema.properties ?? {}).filter(([, field]) => onChange && !field.readOnly)
-  const properties = Object.fromEntries(editable.map(([name, field]) => [name, withType(field, values[name])]))
-  const fixed = Object.entries(values).filter(([name]) => !Object.hasOwn(properties, name))
+/** Adds the fields that the gateway has refused to its message. */
+function describeRefusal({ message, problem }: ApiError): string {
+  const fields = (problem.errors ?? []).map(
+    (error) => `${heading(error.pointer.replace(/^\/(arguments\/?)?/, '') || 'data')}: ${error.message}.`,
+  )
+  return [message, ...fields].join(' ')
+}
+
+/** Shows a request and takes a decision on it, in the console and behind a personal link. It reads nothing from the gateway. */
+export function ApprovalForm({ approval, submit, session }: Props) {
+  const { run, loss, nextSteps: steps = [] } = session ?? {}
+  /** The request as the user reviewed it. The decision applies only to these arguments. */
+  const [seen, look] = useState(approval)
+  const [draft, write] = useState<Record<string, string> | null>(approval.editable?.length ? {} : null)
+  const [data, setData] = useState<Arguments | null>(null)
+  const form = useRef<HTMLFormElement>(null)
+  const [reason, setReason] = useState('')
+  const [asked, ask] = useState(false)
+  const [repeats, setRepeats] = useState(false)
+  const field = useRef<HTMLInputElement>(null)
+  const suspended = run?.status === 'suspended'
+  const failed = approval.status === 'approved' && run?.status === 'faulted'
+
+  const given = (seen.arguments ?? {}) as Arguments
+  // A repair can add an argument or change its type, so it edits all arguments as one JSON object.
+  const repairs = requestDetails(approval).argumentErrors !== undefined
+  const editable: Arguments = repairs ? { arguments: given } : given
+  const parsed: Arguments = Object.fromEntries(
+    Object.entries(editable).map(([key, value]) => [
+      key,
+      draft?.[key] === undefined ? value : parseArgument(value, draft[key]),
+    ]),
+  )
+  const faulty = Object.keys(parsed).filter((key) => parsed[key] === undefined && editable[key] !== undefined)
+  const values = repairs ? ((parsed.arguments ?? given) as Arguments) : (data ?? parsed)
+  const edited = changes(given, values)
+  const repeatable = session && edited.length === 0 && Object.hasOwn(approval.details ?? {}, 'repeatKey')
+  const moved =
+    approval.argumentsHash === seen.argumentsHash ? [] : changes(given, (approval.arguments ?? {}) as Arguments)
+
+  const decide = useMutation({
+    mutationFn: (decision: 'approve' | 'reject') =>
+      submit({
+        decision,
+        requestedAt: approval.requestedAt,
+        ...(reason.trim() && { reason: reason.trim() }),
+        ...(seen.argumentsHash && { argumentsHash: seen.argumentsHash }),
+        ...(decision === 'approve' && edited.length > 0 && { arguments: values as never }),
+        ...(decision === 'approve' && repeatable && repeats && { repeats }),
+      }),
+    onSuccess: (after) => {
+      look(after)
+      write(null)
+      setData(null)
+    },
+  })
+  function send(decision: 'approve' | 'reject') {
+    if (decision === 'approve' && !isReadable(form.current)) return
+    const needed = decision === 'reject' || approval.terms?.reasonRequired
+    if (!needed || reason.trim() !== '') return decide.mutate(decision)
+    ask(true)
+    field.current?.focus()
+  }
+
+  const open = approval.status === 'open'
+  const voted = decide.isSuccess
+  // A person in a crew is asked for a text answer instead of an approval.
+  const words = approval.requestedBy.startsWith('run:') && !!approval.terms?.reasonRequired
+  // The gateway refuses edits to a held model call.
+  const model = heldModelContent(approval) !== undefined
+  const details = otherDetails(approval)
+  const { userRequest, userRequestUntrusted, argumentErrors, fixedArguments } = requestDetails(approval)
+  // The gateway accepts a vote only for valid arguments, so an earlier vote has repaired them.
+  const unrepaired = repairs && votes(approval).length === 0
+  const rules = holdingRules(approval)
+  const hiddenActions = describeHiddenActions(approval.hiddenRelatedActions)
+  const after = approval.local
+    ? ['The client executes it, if it still waits or asks again']
+    : !approval.tool && approval.preview
+      ? toStops(approval.preview.ifApproved)
+      : steps.length > 0
+        ? steps
+        : ['The run continues']
   return (
-    <form
-      ref={ref}
-      aria-label="Data"
-      className={`${forms.form} ${css.data}`}
-      onSubmit={(event) => event.preventDefault()}
-    >
-      {fixed.length > 0 && <Fields value={Object.fromEntries(fixed)} />}
-      <SchemaField
-        schema={{ properties, required: schema.required }}
-        root={schema}
-        label=""
-        needed
-        prose
-        value={values}
-        change={(next) => onChange?.(next as Arguments)}
-      />
-      <InvisibleCharacterWarning value={values} repeat />
-    </form>
+    <article className={css.question}>
+      <header>
+        <h2>{approval.title}</h2>
+        <p>{describeRequest(approval)}</p>
+      </header>
+
+      {suspended && loss && (
+        <section className={css.moved} role="alert">
+          <h3>
+            <Warning size={16} aria-hidden />
+            This request may have been decided before
+          </h3>
+          <p>{loss} Check in the external systems which calls took effect before you decide.</p>
+        </section>
+      )}
+      {userRequest && (
+        <section>
+          <h3>{userRequestUntrusted ? 'The request to the agent' : 'The user’s request'}</h3>
+          <blockquote className={css.request}>{withVisibleCodes(userRequest)}</blockquote>
+          {userRequestUntrusted && (
+            <p className={css.doubt}>
+              <Warning size={15} aria-hidden />
+              An event, a tool or another agent wrote a part of this text.
+            </p>
+          )}
+        </section>
+      )}
+      <EarlierDecisions approval={approval} />
+      {unrepaired && open && (
+        <p className={css.changed}>
+          The requested arguments do not fit the tool’s schema ({argumentErrors}). Edit them before you approve, or
+          reject the call.
+        </p>
+      )}
+      {approval.tool && (
+        <section aria-label="Arguments">
+          <h3>
+            {open ? 'Planned call' : 'Call'}: {approval.tool}
+          </h3>
+          {approval.local && !draft ? (
+            <LocalCallArguments approval={seen} />
+          ) : open && draft ? (
+            <CallArguments
+              approval={seen}
+              values={editable}
+              edit={{ names: (!repairs && approval.editable) || Object.keys(editable), draft, faulty, write }}
+            />
+          ) : (
+            <CallArguments approval={seen} values={open ? given : ((approval.arguments ?? {}) as Arguments)} />
+          )}
+          {(draft || !approval.local) && <InvisibleCharacterWarning value={values} repeat />}
+          {open && !voted && !model && !fixedArguments && approval.editable?.length !== 0 && (
+            <Button look="quiet" onPress={() => write(draft ? null : {})}>
+              <Note size={16} />
+              {draft ? 'Discard edits' : 'Edit arguments'}
+            </Button>
+          )}
+          {edited.length > 0 && faulty.length === 0 && (
+            <p className={css.changed}>
+              You have edited the arguments.{' '}
+              {votes(approval).length > 0 &&
+                `${joinWords(votes(approval).map(({ by }) => name(by)))} must approve again, because the earlier approval covered the old arguments.`}
+            </p>
+          )}
+        </section>
+      )}
+      <PlanDifferences approval={seen} />
+      {moved.length > 0 && open && (
+        <section className={css.moved} role="alert">
+          <h3>
+            <Warning size={16} aria-hidden />
+            The arguments changed while you were reviewing them
+          </h3>
+          <dl>
+            {moved.map(({ name: key, was, is }) => (
+              <div key={key}>
+                <dt>{heading(key)}</dt>
+                <dd>
+                  <del>
+                    <Value value={was} />
+                  </del>{' '}
+                  <ins>
+                    <Value value={is} />
+                  </ins>
+                </dd>
+              </div>
+            ))}
+          </dl>
+          <Button
+            onPress={() => {
+              look(approval)
+              write(null)
+              setData(null)
+              decide.reset()
+            }}
+          >
+            Review new arguments
+          </Button>
+        </section>
+      )}
+      <SteeringPassages findings={steeredFindings(seen)} searchable={!!session} />
+      <HoldAdvice approval={seen} />
+      {details && (
+        <section aria-label="Details">
+          <Fields value={details} whole links={!approval.tool} />
+          <InvisibleCharacterWarning value={details} repeat />
+        </section>
+      )}
+      {seen.schema && (
+        <ApprovalData
+          key={seen.argumentsHash}
+          ref={form}
+          schema={seen.schema}
+          values={open ? values : (approval.arguments as Arguments)}
+          onChange={open && !voted ? setData : undefined}
+        />
+      )}
+
+      {reasons(approval).length > 0 && (
+        <section>
+          <h3>Why approval is required</h3>
+          <ul className={css.why}>
+            {reasons(approval).map((rule) => (
+              <li key={rule}>{rule}</li>
+            ))}
+          </ul>
+          {rules.length > 0 && (
+            <p className={css.rules}>
+              {rules.length === 1 ? 'Rule' : 'Rules'}: {rules.join(', ')}
+            </p>
+          )}
+        </section>
+      )}
+
+      {(!!approval.relatedActions?.length || hiddenActions) && (
+        <section>
+          <h3>Related actions</h3>
+          {hiddenActions && <p className={css.changed}>{hiddenActions}</p>}
+          {!!approval.relatedActions?.length && (
+            <ActionTable label="Related actions" actions={approval.relatedActions} empty="" />
+          )}
+        </section>
+      )}
+      {approval.relatedActionsUnavailable && (
+        <p className={css.changed}>The related actions could not be read. Reload the page before you decide.</p>
+      )}
+
+      <section className={css.decide}>
+        {!open || voted ? (
+          <p
+            className={css.done}
+            data-no={(approval.status !== 'approved' || suspended || failed) && !open ? true : undefined}
+            role="status"
+          >
+            {failed ? (
+              <Warning size={18} aria-hidden />
+            ) : open || approval.status === 'approved' ? (
+              <Check size={18} aria-hidden />
+            ) : (
+              <Stop size={18} aria-hidden />
+            )}
+            <span>
+              {describeOutcome(approval, run?.status)}
+              {(suspended || failed) && (
+                <>
+                  {' '}
+                  <Link to="/runs/$id" params={{ id: approval.run }}>
+                    Open the {failed ? 'failed' : 'paused'} run
+                  </Link>
+                </>
+              )}
+            </span>
+          </p>
+        ) : (
+          <>
+            {!words && <h3>What happens next</h3>}
+            {suspended && (
+              <p className={css.changed}>
+                The run is paused. Your decision is recorded now, and the run acts on it when it is resumed.
+              </p>
+            )}
+            {!words && (
+              <DecisionRoutes
+                routes={[
+                  {
+                    name: 'approve',
+                    stops: [
+                      ...(edited.length > 0 && votes(approval).length > 0
+                        ? ['The other approvers are asked again']
+                        : []),
+                      ...(approval.tool
+                        ? [callEffects(approval).approve]
+                        : approval.preview
+                          ? []
+                          : ['The request is approved']),
+                      ...after,
+                    ].slice(0, 4),
+                    control: (
+                      <Button
+                        look="main"
+                        isDisabled={
+                          decide.isPending ||
+                          faulty.length > 0 ||
+                          moved.length > 0 ||
+                          (unrepaired && edited.length === 0)
+                        }
+                        onPress={() => send('approve')}
+                      >
+                        Approve
+                      </Button>
+                    ),
+                  },
+                  {
+                    name: 'reject',
+                    end: !!approval.tool,
+                    stops: approval.tool
+                      ? [callEffects(approval).reject, describeReasonReader(approval)]
+                      : toStops(approval.preview?.ifRejected ?? 'The workflow handles the rejection').slice(0, 4),
+                    control: (
+                      <Button look="stop" isDisabled={decide.isPending} onPress={() => send('reject')}>
+                        Reject
+                      </Button>
+                    ),
+                  },
+                ]}
+              />
+            )}
+            {repeatable && (
+              <label className={dialog.check}>
+                <input type="checkbox" checked={repeats} onChange={() => setRepeats(!repeats)} />
+                <span>
+                  Also approve repeats of this call in this thread for 24 hours
+                  {Object.hasOwn(approval.details ?? {}, 'repeatSubjects') &&
+                    ', and other calls that taint tracking holds for the same host, file or command'}
+                </span>
+              </label>
+            )}
+            <TextField className={css.reason!} value={reason} onChange={setReason}>
+              <Label>
+                {words ? 'Your answer' : 'Reason'}{' '}
+                <span data-asked={asked && reason.trim() === '' ? true : undefined}>
+                  {asked && !words
+                    ? 'enter a reason to continue'
+                    : approval.terms?.reasonRequired
+                      ? 'required'
+                      : 'required to reject'}
+                </span>
+              </Label>
+              <Input ref={field} />
+            </TextField>
+            {words && (
+              <p>
+                <Button look="main" isDisabled={decide.isPending} onPress={() => send('approve')}>
+                  Send answer
+                </Button>
+              </p>
+            )}
+            {decide.error && (
+              <p role="alert" className={css.refused}>
+                {moved.length > 0
+                  ? 'Your decision was not recorded, because the arguments have changed.'
+                  : decide.error instanceof ApiError
+                    ? describeRefusal(decide.error)
+                    : 'The gateway did not respond. Try again.'}
+              </p>
+            )}
+          </>
+        )}
+        {failed && run.error?.detail && <p className={css.failure}>{run.error.detail}</p>}
+      </section>
+
+      <footer>
+        <p className="quiet">
+          {open ? until(approval) : 'The decision and its arguments are recorded in the run history.'}
+        </p>
+        {session?.actions(open && !voted)}
+      </footer>
+    </article>
   )
 }
 
-/** A field that says nothing about its type is edited as text, unless it holds something else. */
-function withType(field: Schema, value: unknown): Schema {
-  const isUntyped = Object.keys(field).every((key) => key === 'title' || key === 'description')
-  return isUntyped && typeof (value ?? '') === 'string' ? { ...field, type: 'string' } : field
-}
-
-/** Points at a field whose text could not be read, so that its previous value is not approved by mistake. */
-export function isReadable(form: HTMLFormElement | null): boolean {
-  const fields = [...(form?.querySelectorAll<HTMLInputElement>('input, textarea') ?? [])]
-  return fields.find(({ validity }) => validity.customError || validity.badInput)?.reportValidity() ?? true
+function until({ expires, escalate, escalated }: Approval): string {
+  const open = expires ? `Open until ${moment(expires)}.` : 'The request does not expire.'
+  const later = escalate[escalated]
+  return later?.at ? `${open} From ${moment(later.at)}, ${formatApprovers(later.to ?? [])} can also decide.` : open
 }

@@ -1,4 +1,4 @@
-import { ExactInteger, parseExactJson } from '../api/exactJson'
+import { ExactNumber, formatExactJson, parseExactJson, parseNumber } from '../api/exactJson'
 import type { Schemas } from '../api/gateway'
 import { summarizeCommand } from '../conversation/command'
 import type { SteeredFinding } from '../incidents/SteeringPassages'
@@ -36,12 +36,12 @@ export function callEffects(approval: Approval): { approve: string; reject: stri
   return { approve: `${approval.tool} is called`, reject: `The ${held ? 'model' : 'tool'} is not called` }
 }
 
-interface RequestDetails { userRequest?: string; userRequestUntrusted?: boolean; argumentErrors?: string; endUser?: string; confirmed?: boolean; fixedArguments?: boolean; reasonWithheld?: boolean }
+interface RequestDetails { userRequest?: string; userRequestUntrusted?: boolean; argumentErrors?: string; endUser?: string; confirmed?: boolean; fixedArguments?: boolean; reasonWithheld?: boolean; earlierDecisions?: Approval['decisions']; requestedArguments?: Arguments }
 
 /** Returns what the details of a call say about the request that led to it. A workflow writes the details of its own step. */
 export const requestDetails = ({ tool, details }: Approval): RequestDetails => (tool && (details as RequestDetails | null)) || {}
 
-const REQUEST_DETAILS = ['userRequest', 'userRequestIn', 'userRequestUntrusted', 'argumentErrors', 'endUser', 'confirmed', 'fixedArguments', 'reasonWithheld']
+const REQUEST_DETAILS = ['userRequest', 'userRequestIn', 'userRequestUntrusted', 'argumentErrors', 'endUser', 'confirmed', 'fixedArguments', 'reasonWithheld', 'earlierDecisions', 'requestedArguments', 'editable']
 const LOCAL_DETAILS = ['repeatKey', 'repeatSubjects', 'local', 'callId', 'workingDirectory', 'toolNamespace']
 
 /** Returns the details of a request. For a call, it omits internal fields and those that the page shows elsewhere. */
@@ -64,7 +64,7 @@ const GRANTABLE_RULES = ['tool-approvers']
 /** Ends a text with a full stop, unless it ends with a punctuation mark already. */
 const sentence = (text: string): string => (/[.!?…]$/.test(text.trimEnd()) ? text.trimEnd() : `${text}.`)
 
-const isPlainObject = (value: unknown): value is object => typeof value === 'object' && value !== null && !Array.isArray(value) && !(value instanceof ExactInteger)
+const isPlainObject = (value: unknown): value is object => typeof value === 'object' && value !== null && !Array.isArray(value) && !(value instanceof ExactNumber)
 
 /** Summarizes the command or the first scalar arguments, which distinguish two calls of the same tool. */
 export function summarizeArguments({ arguments: own, local, preview }: Approval): string {
@@ -73,8 +73,8 @@ export function summarizeArguments({ arguments: own, local, preview }: Approval)
   if (command) return command
   // An imported operation has most of its values in the argument `body`.
   const entries = Object.entries(given ?? {}).flatMap(([key, value]): [string, unknown][] => (isPlainObject(value) ? Object.entries(value) : [[key, value]]))
-  const scalars = entries.filter(([, value]) => typeof value !== 'object').slice(0, 3)
-  return withVisibleCodes(scalars.map(([key, value]) => `${heading(key)}: ${sentence(brief(value))}`).join(' '))
+  const scalars = entries.filter(([, value]) => typeof value !== 'object' || value instanceof ExactNumber).slice(0, 3)
+  return withVisibleCodes(scalars.map(([key, value]) => `${heading(key)}: ${sentence(value instanceof ExactNumber ? value.digits : brief(value))}`).join(' '))
 }
 
 /** Returns the names of the rules that hold a call. */
@@ -123,7 +123,7 @@ export function describeReasonReader(approval: Approval): string {
   return `${agentOf(approval) ? 'The agent' : 'The run'} receives your reason`
 }
 
-/** Describes the request, its approvers and the votes so far. */
+/** Describes the request and its approvers. */
 export function describeRequest(approval: Approval): string {
   const { requestedBy, tool, approvers, quorum } = approval
   const agent = agentOf(approval)
@@ -131,8 +131,7 @@ export function describeRequest(approval: Approval): string {
   const barred = approval.terms?.neverBy ?? []
   const who = `${formatApprovers(approvers)} can decide${barred.length > 0 ? `, but not ${formatApprovers(barred)}` : ''}`
   const many = quorum > 1 ? `${quorum} approvals are required, and ${who}` : who
-  const said = votes(approval).map(({ by, decision, reason }) => `${name(by)} has ${decision === 'approve' ? 'approved' : 'rejected'}${reason ? `: “${reason}”` : ''}`)
-  return [asks, ...describeSender(approval), ...describeAccount(approval), `${many.charAt(0).toUpperCase()}${many.slice(1)}.`, ...said.map((words) => (/[.!?”]$/.test(words) ? words : `${words}.`))].join(' ')
+  return [asks, ...describeSender(approval), ...describeAccount(approval), `${many.charAt(0).toUpperCase()}${many.slice(1)}.`].join(' ')
 }
 
 /** Describes the result of a decision. The status of the run is undefined if the user may not read the run. */
@@ -173,10 +172,7 @@ export const name = (principal: string) => principal.slice(principal.indexOf(':'
 /** Parses edited text as the type of the previous value. Returns undefined if the text does not match that type. */
 export function parseArgument(former: unknown, text: string): unknown {
   if (typeof former === 'string' || former === null || former === undefined) return text
-  if (typeof former === 'number' || former instanceof ExactInteger) {
-    if (/^-?[1-9]\d*$/.test(text.trim())) return parseExactJson(text)
-    return text.trim() !== '' && Number.isFinite(Number(text)) ? Number(text) : undefined
-  }
+  if (typeof former === 'number' || former instanceof ExactNumber) return parseNumber(text)
   if (typeof former === 'boolean') return { yes: true, true: true, no: false, false: false }[text.trim().toLowerCase()]
   try {
     const value = parseExactJson(text)
@@ -186,7 +182,7 @@ export function parseArgument(former: unknown, text: string): unknown {
   }
 }
 
-export const formatArgument = (value: unknown) => (typeof value === 'string' ? value : typeof value === 'boolean' ? (value ? 'yes' : 'no') : value === null || value === undefined ? '' : JSON.stringify(value))
+export const formatArgument = (value: unknown) => (typeof value === 'string' ? value : typeof value === 'boolean' ? (value ? 'yes' : 'no') : value === null || value === undefined ? '' : formatExactJson(value, 2))
 
 /** Lists the arguments that differ from the ones that the user reviewed. */
 export function changes(then: Arguments, now: Arguments): { name: string; was: unknown; is: unknown }[] {

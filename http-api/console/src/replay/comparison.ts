@@ -1,4 +1,4 @@
-import { ExactInteger } from '../api/exactJson'
+import { ExactNumber } from '../api/exactJson'
 import type { Schemas } from '../api/gateway'
 import { countOf } from '../ui/quantities'
 import type { State } from '../ui/StatusBadge'
@@ -65,7 +65,7 @@ const MAX_DEPTH = 6
 
 /** Lists the innermost values of arguments by JSON pointer. */
 function leaves(value: unknown, pointer = '', depth = 0): [string, unknown][] {
-  const isNested = typeof value === 'object' && value !== null && !(value instanceof ExactInteger) && depth < MAX_DEPTH
+  const isNested = typeof value === 'object' && value !== null && !(value instanceof ExactNumber) && depth < MAX_DEPTH
   const members = isNested ? Object.entries(value) : []
   if (members.length === 0) return value === undefined || (isNested && depth === 0) ? [] : [[pointer, value]]
   return members.flatMap(([key, inner]) => leaves(inner, `${pointer}/${key.replaceAll('~', '~0').replaceAll('/', '~1')}`, depth + 1))

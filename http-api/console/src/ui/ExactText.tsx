@@ -1,3 +1,4 @@
+import { formatExactJson } from '../api/exactJson'
 import css from './ExactText.module.css'
 import { holdsInvisible, revealInvisible, withVisibleCodes } from './invisible'
 import { Notice } from './Notice'
@@ -7,7 +8,7 @@ const MAX_MARKS = 2_000
 
 /** Shows a command, a file's content or any other value in full, character for character. Invisible characters appear as their codes. */
 export function ExactText({ value, tone }: { value: unknown; tone?: 'removed' | 'added' }) {
-  const text = typeof value === 'string' ? value : JSON.stringify(value, null, 2) ?? ''
+  const text = typeof value === 'string' ? value : formatExactJson(value, 2)
   if (text === '') return <span className="quiet">empty</span>
   const segments = revealInvisible(text)
   return (

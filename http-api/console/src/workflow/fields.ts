@@ -5,7 +5,7 @@ import { heading } from './names'
 import { value, type Block } from './tree'
 
 /** The kind of control that edits a field. */
-export type As = 'text' | 'long' | 'number' | 'time' | 'yes' | 'condition' | 'people' | 'channels' | 'values' | 'parts' | 'tool' | 'agent' | 'model' | 'crew'
+export type As = 'text' | 'long' | 'number' | 'time' | 'yes' | 'condition' | 'people' | 'channels' | 'arguments' | 'values' | 'parts' | 'tool' | 'agent' | 'model' | 'crew'
 
 export interface Field {
   keys: Keys
@@ -34,7 +34,7 @@ const COMMON: Field[] = [
 ]
 
 const CALLS: Record<string, Field[]> = {
-  tool: [field('with.tool', 'Tool', 'tool', wanted), field('with.arguments', 'Arguments', 'values', wanted)],
+  tool: [field('with.tool', 'Tool', 'tool', wanted), field('with.arguments', 'Arguments', 'values', wanted), field('with.approval.approvers', 'Approvers', 'people', wanted)],
   agent: [field('with.agent', 'Agent', 'agent', wanted), field('with.message', 'Message', 'long', wanted), field('with.data', 'Data', 'values'), field('with.session', 'Session', 'text', { hint: 'Messages in one session share their history' })],
   crew: [field('with.crew', 'Crew', 'crew', wanted), field('with.topic', 'Topic', 'long', { ...wanted, hint: 'What the crew is asked to do' }), field('with.data', 'Data', 'parts')],
   approval: [
@@ -58,6 +58,13 @@ const CALLS: Record<string, Field[]> = {
     field('with.tolerate', 'Tolerated failures', 'number'), field('with.at', 'Index variable'),
   ],
 }
+
+/** The options of a tool call that has approvers. */
+const CALL_APPROVAL: Field[] = [
+  field('with.approval.editable', 'Arguments that the approver can edit', 'arguments', wanted), field('with.approval.title', 'Title of the approval', 'long', wanted),
+  field('with.approval.expires', 'Expires after', 'time', wanted), field('with.approval.notify', 'Notification channels', 'channels', wanted),
+  field('with.approval.quorum', 'Required approvals', 'number'), field('with.approval.escalate', 'Escalation', 'parts'),
+]
 
 const KINDS: Record<string, Field[]> = {
   do: [],
@@ -114,8 +121,8 @@ export function fieldsOf({ kind, task }: Block): Field[] {
   const call = String(value(task, 'call') ?? '')
   const runs = kind === 'run' ? Object.keys(RUNS).find((what) => task.hasIn(['run', what])) : undefined
   const own = call === 'model' ? modelFields(task) : kind === 'call' ? (CALLS[call] ?? [field('call', 'Function', 'text', wanted), field('with', 'Arguments', 'values', wanted)]) : [...(KINDS[kind] ?? []), ...(runs ? RUNS[runs]! : []), ...(kind === 'run' ? RUN : [])]
-  const known = [...own, ...COMMON]
-  return [...own, ...others(task, known), ...COMMON]
+  const known = call === 'tool' && task.hasIn(['with', 'approval']) ? [...own, ...CALL_APPROVAL] : own
+  return [...known, ...others(task, [...known, ...COMMON]), ...COMMON]
 }
 
 /** Keys that the diagram shows instead of the form: the step type, its target and its nested steps. */

@@ -1,5 +1,5 @@
 import { useState } from 'react'
-import { parseExactJson } from '../api/exactJson'
+import { formatExactJson, NUMBER_ADVICE, parseExactJson, parseNumber } from '../api/exactJson'
 import { heading } from '../workflow/names'
 import css from './Lists.module.css'
 import { resolved, shape, type Schema } from './schema'
@@ -33,9 +33,9 @@ export function SchemaField({ schema: given, root, label, value, needed, prose, 
     <label className={css.field}>
       {caption}
       {kind === 'choice' ? (
-        <select value={value === undefined ? '' : JSON.stringify(value)} required={needed} onChange={({ target }) => change(target.value === '' ? undefined : JSON.parse(target.value))}>
+        <select value={value === undefined ? '' : formatExactJson(value)} required={needed} onChange={({ target }) => change(target.value === '' ? undefined : parseExactJson(target.value))}>
           <option value="">{needed ? 'Select …' : 'None'}</option>
-          {schema.enum!.map((one) => <option key={JSON.stringify(one)} value={JSON.stringify(one)}>{String(one)}</option>)}
+          {schema.enum!.map((one) => <option key={JSON.stringify(one)} value={formatExactJson(one)}>{String(one)}</option>)}
         </select>
       ) : kind === 'texts' ? (
         <textarea rows={3} required={needed} value={Array.isArray(value) ? value.join('\n') : ''} onChange={({ target }) => change(target.value === '' ? undefined : target.value.split('\n'))} />
@@ -44,7 +44,7 @@ export function SchemaField({ schema: given, root, label, value, needed, prose, 
       ) : kind === 'text' ? (
         <input type={TYPES[schema.format ?? ''] ?? 'text'} required={needed} pattern={schema.pattern} minLength={schema.minLength} maxLength={schema.maxLength} value={text} onChange={({ target }) => change(target.value === '' ? undefined : target.value)} />
       ) : (
-        <input type="number" step={kind === 'whole' ? 1 : 'any'} required={needed} min={schema.minimum} max={schema.maximum} value={text} onChange={({ target }) => change(target.value === '' ? undefined : Number(target.value))} />
+        <NumberInput schema={schema} value={value} needed={needed} change={change} />
       )}
       {kind === 'texts' && <small>One item per line</small>}
       {hint}
@@ -52,9 +52,28 @@ export function SchemaField({ schema: given, root, label, value, needed, prose, 
   )
 }
 
+function findNumberError(text: string, schema: Schema): string {
+  if (text.trim() === '') return ''
+  if (parseNumber(text) === undefined) return NUMBER_ADVICE
+  if (shape(schema) === 'whole' && !Number.isInteger(Number(text))) return 'Enter a whole number.'
+  if (Number(text) < (schema.minimum ?? -Infinity)) return `Enter at least ${schema.minimum}.`
+  return Number(text) > (schema.maximum ?? Infinity) ? `Enter at most ${schema.maximum}.` : ''
+}
+
+/** A text field, because the browser's number field rounds long numbers and drops commas silently. */
+function NumberInput({ schema, value, needed, change }: Pick<Props, 'schema' | 'value' | 'needed' | 'change'>) {
+  const [typed, setTyped] = useState('')
+  const text = String(parseNumber(typed)) === String(value) ? typed : String(value ?? '')
+  const error = findNumberError(text, schema)
+  return <>
+    <input ref={(input) => input?.setCustomValidity(error)} required={needed} value={text} aria-invalid={error !== '' || undefined} onChange={({ target }) => { setTyped(target.value); change(parseNumber(target.value)) }} />
+    {error && <small role="alert">{error}</small>}
+  </>
+}
+
 /** A field for any JSON value. */
 export function Json({ label, hint, value, needed, change }: { label: string; hint?: string; value: unknown; needed?: boolean; change: (value: unknown) => void }) {
-  const [text, setText] = useState(value === undefined ? '' : JSON.stringify(value, null, 2))
+  const [text, setText] = useState(formatExactJson(value, 2))
   const [fault, setFault] = useState('')
   return (
     <label className={css.field}>

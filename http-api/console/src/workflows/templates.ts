@@ -10,7 +10,7 @@ import watchAnAddress from './templates/watch-an-address.yaml?raw'
 export interface Template { title: string; summary: string; text: string }
 
 /** The templates for new workflows. Each runs without changes. */
-export const TEMPLATES: Template[] = [empty, askFirst, agentAnswers, watchAnAddress, eachOfAList].map((text) => {
+export const TEMPLATES: Template[] = [empty, agentAnswers, askFirst, watchAnAddress, eachOfAList].map((text) => {
   const { document } = read(text)
   return { text, title: String(document.getIn(['document', 'title'])), summary: String(document.getIn(['document', 'summary'])) }
 })

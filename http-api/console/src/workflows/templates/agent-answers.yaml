@@ -4,7 +4,7 @@ document:
   name: agent-answers
   version: '1.0.0'
   title: Agent draft with approval
-  summary: An agent drafts an answer to a question. The answer is sent after a person approves it.
+  summary: An agent drafts an answer to a question. The answer is sent after a person edits and approves it.
 
 input:
   schema:
@@ -22,32 +22,18 @@ do:
       with:
         agent: assistant
         message: '${ "Write a short and friendly answer to this question:\n\n\(.question)" }'
-      export: { as: '${ { answer: .message } }' }
 
-  - reviewAnswer:
-      call: approval
-      with:
-        title: Send this answer?
-        details:
-          question: ${ $workflow.input.question }
-          answer: ${ $context.answer }
-        approvers: ['role:admin']
-        expires: PT48H
-
-  - stopIfRejected:
-      if: ${ .decision != "approve" }
-      raise:
-        error:
-          type: https://example.com/errors/not-sent
-          status: 403
-          title: The answer was not sent
-
+  # Replace echo with your own tool for sending.
   - sendAnswer:
-      emit:
-        event:
-          with:
-            source: https://example.com/signalbox
-            type: answer.ready
-            data:
-              to: ${ $workflow.input.from }
-              answer: ${ $context.answer }
+      call: tool
+      with:
+        tool: echo
+        arguments:
+          to: ${ $workflow.input.from // "" }
+          question: ${ $workflow.input.question }
+          answer: ${ .message }
+        approval:
+          title: Send this answer?
+          approvers: ['role:admin']
+          editable: [answer]
+          expires: PT48H

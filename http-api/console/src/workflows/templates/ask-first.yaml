@@ -3,7 +3,7 @@ document:
   namespace: default
   name: ask-first
   version: '1.0.0'
-  title: Approval request
+  title: Decision with branches
   summary: A person approves or rejects a plan, and the workflow branches on the decision.
 
 input:
@@ -26,6 +26,7 @@ do:
           amount: ${ .amount }
         approvers: ['role:admin']
         expires: PT24H
+        onReject: continue
 
   - decided:
       switch:

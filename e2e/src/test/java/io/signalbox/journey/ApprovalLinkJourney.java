@@ -99,6 +99,10 @@ class ApprovalLinkJourney {
     return anybody.send("POST", link, body, "Content-Type", "application/x-www-form-urlencoded");
   }
 
+  private String browse(String link) throws Exception {
+    return anybody.send("GET", link, "", "Accept", "text/html").expect(200).response().body();
+  }
+
   private String asks(String name, String with) throws Exception {
     admin.deploy(
         name,
@@ -268,13 +272,8 @@ class ApprovalLinkJourney {
             it -> !it.isEmpty());
     assertThat(hooks.getFirst()).contains("/approvals/" + id).doesNotContain("userRequest");
     String shared = Json.MAPPER.readTree(hooks.getFirst()).at("/data/link").asText();
-    assertThat(
-            anybody
-                .get(shared.substring(shared.indexOf("/v1/links/")))
-                .expect(200)
-                .response()
-                .body())
-        .doesNotContain("<blockquote>");
+    assertThat(browse(shared.substring(shared.indexOf("/v1/links/"))))
+        .doesNotContain("<blockquote>", "userRequest", "my vase", "Free some space");
     return approval;
   }
 
@@ -384,6 +383,13 @@ class ApprovalLinkJourney {
       JsonNode held = cole.post("/v1/tools/send/call", "{arguments: {n: 3}}").expect(202).json();
       String id = held.path("approvalId").asText();
       String link = link("otto@example.com", held.path("run").asText());
+      assertThat(
+              anybody
+                  .post(link, "{decision: approve, arguments: {n: 5}}")
+                  .expect(422)
+                  .response()
+                  .body())
+          .contains("after signing in");
       Client olga = admin.keyFor("user:olga", "officer");
       String decisions = "/v1/approvals/" + id + "/decisions";
       olga.post(decisions, "{decision: approve, arguments: {n: 10}}").problem(422);
@@ -472,7 +478,7 @@ class ApprovalLinkJourney {
   }
 
   @Test
-  void aLinkShowsDataAsAFormAndKeepsARefusedEdit() throws Exception {
+  void aLinkShowsDataAndTakesPostedFields() throws Exception {
     channel("forms");
     String run =
         asks(
@@ -480,11 +486,11 @@ class ApprovalLinkJourney {
             "notify: [forms], details: {about: vase}, data: {body: '</textarea>', days: 1, urgent: false, quote: '${ \"long \" * 30000 }'}");
     String link = link("olga@example.com", "Sign draft");
     assertThat(anybody.get(link).expect(200).response().body())
-        .contains("About: vase", "&lt;/textarea&gt;", "<select name=\"data.urgent\">", "long long");
+        .contains("About: vase", "&lt;/textarea&gt;", "long long");
     String edit =
         "decision=approve&reason=Kinder&data.body=Dear%0D%0AAda&data.urgent=true&data.days=";
     assertThat(form(link, edit + "soon").expect(422).response().body())
-        .contains("Days: string found", "Dear\nAda", "Kinder");
+        .contains("Days: string found");
     form(link, edit + "3").expect(200);
     ObjectNode data = (ObjectNode) admin.completed(run).at("/output/data");
     assertThat(data.remove("quote").asText()).hasSize(150_000);

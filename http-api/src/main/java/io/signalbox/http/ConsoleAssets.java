@@ -2,6 +2,7 @@ package io.signalbox.http;
 
 import static com.google.common.base.Preconditions.checkState;
 
+import io.signalbox.http.core.PathPrefix;
 import io.signalbox.protocol.Sha256;
 import java.io.IOException;
 import java.io.InputStream;
@@ -50,15 +51,9 @@ final class ConsoleAssets {
       if (prefix.isEmpty() || !contentType.equals(ContentTypes.TEXT_HTML_UTF8)) {
         return this;
       }
-      ByteString page = ByteString.fromString(prefixLinks(plain.utf8String(), prefix));
+      ByteString page = ByteString.fromString(PathPrefix.prefixLinks(plain.utf8String(), prefix));
       return new Asset(contentType, page, Optional.empty(), etag + prefix);
     }
-  }
-
-  /** Adds the path prefix to the links of one of the gateway's own pages. */
-  static String prefixLinks(String html, String prefix) {
-    return html.replace(" href=\"/", " href=\"" + prefix + "/")
-        .replace(" src=\"/", " src=\"" + prefix + "/");
   }
 
   private ConsoleAssets(Map<String, Asset> files) {

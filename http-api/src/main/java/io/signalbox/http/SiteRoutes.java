@@ -77,7 +77,7 @@ final class SiteRoutes {
     if (index.isPresent()) {
       return completedStage(new ApiResponse.RawResponse(index.get()));
     }
-    String page = ConsoleAssets.prefixLinks(frontPage, PathPrefix.of(call.request()));
+    String page = PathPrefix.prefixLinks(frontPage, PathPrefix.of(call.request()));
     return completedStage(text(ContentTypes.TEXT_HTML_UTF8, page));
   }
 

@@ -1644,7 +1644,7 @@ paths:
     post:
       operationId: decideByLink
       summary: Decide through an approval link
-      description: Submits the form on the approval page. The token in the link is the credential.
+      description: The token in the link is the credential. A decision in JSON is answered in JSON, unless the link is no longer valid.
       tags: [approvals]
       security: []
       requestBody:
@@ -1652,8 +1652,10 @@ paths:
         content:
           application/x-www-form-urlencoded:
             schema: {type: object, properties: {decision: {enum: [approve, reject]}, reason: {type: string}}}
+          application/json:
+            schema: {type: object, required: [decision], properties: {decision: {enum: [approve, reject]}, reason: {type: string}, requestedAt: {type: string, format: date-time}, arguments: {type: object, additionalProperties: true, description: Only for an approval with `schema` or `editable`.}}}
       responses:
-        "200": {description: An HTML page., content: {text/html: {schema: {type: string}}}}
+        "200": {description: "An HTML page, or the `status`, `quorum`, `decisions` and `argumentsHash` of the approval.", content: {text/html: {schema: {type: string}}, application/json: {schema: {type: object, additionalProperties: true}}}}
         default: {$ref: "#/components/responses/PageOrProblem"}
   /v1/channels:
     get:
@@ -6130,6 +6132,7 @@ components:
         tool: {type: string}
         local: {type: boolean, description: True if the client executes the call itself. The model's reply is withheld until the approval is decided.}
         arguments: {description: "The arguments of the call, or the data that an approval task offers to edit."}
+        editable: {type: array, items: {type: string}, description: "The arguments of the call that an approver may change. If it is absent, the request sets no such limit."}
         schema: {type: object, additionalProperties: true, description: The JSON Schema of the data that an approval task offers to edit.}
         argumentsHash: {type: string}
         risk: {type: string}
@@ -6154,6 +6157,7 @@ components:
               at: {type: string, format: date-time}
               argumentsHash: {type: string, description: The hash of the arguments that this vote applies to.}
               via: {type: string, description: "The channel through which the vote arrived, such as `slack:ops`."}
+              returnedEdits: {type: array, items: {type: string}, description: The changed fields of a task's data that a child run leaves to its parent to read.}
               onBehalfOf: {type: string}
         terms:
           type: object

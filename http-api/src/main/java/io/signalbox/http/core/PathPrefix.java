@@ -60,4 +60,10 @@ public final class PathPrefix {
   public static HttpRequest attach(HttpRequest request, String prefix) {
     return request.addAttribute(KEY, prefix);
   }
+
+  /** Adds the path prefix to the links of one of the gateway's own pages. */
+  public static String prefixLinks(String html, String prefix) {
+    return html.replace(" href=\"/", " href=\"" + prefix + "/")
+        .replace(" src=\"/", " src=\"" + prefix + "/");
+  }
 }

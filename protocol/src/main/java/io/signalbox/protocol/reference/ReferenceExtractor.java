@@ -270,7 +270,10 @@ public final class ReferenceExtractor {
 
   private void call(String function, Place with, int depth) {
     switch (function) {
-      case "tool" -> found.tools(with.at("tool"), Relation.NEEDS);
+      case "tool" -> {
+        found.tools(with.at("tool"), Relation.NEEDS);
+        found.approval(with.at("approval"));
+      }
       case "model" -> found.models(with.at("model"));
       case "approval" -> found.approval(with);
       case "crew" -> found.needs(ResourceId.CREW, with.at("crew"));

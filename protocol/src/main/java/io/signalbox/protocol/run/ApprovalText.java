@@ -51,16 +51,11 @@ public final class ApprovalText {
         : of(approval.arguments(), details(approval), asOutline);
   }
 
-  /** Returns a task's details, followed by this part of the data that it offers. */
-  public static String ofTask(ApprovalView approval, JsonNode data) {
+  /** Returns a task's details, followed by the data that it offers. */
+  private static String ofTask(ApprovalView approval, JsonNode data) {
     StringJoiner text = new StringJoiner("\n").add(of(Optional.empty(), approval.details(), true));
     data.forEachEntry((name, value) -> text.add(field(label(name), value)));
     return text.toString().strip();
-  }
-
-  /** Returns whether an input field would hide a character of this text. */
-  public static boolean hasInvisible(String text) {
-    return INVISIBLE.matcher(text).find();
   }
 
   private static JsonNode details(ApprovalView approval) {

@@ -1,58 +1,88 @@
 package io.signalbox.http.rest.approval;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.html.HtmlEscapers;
 import io.signalbox.http.core.ApiResponse;
+import io.signalbox.http.core.PathPrefix;
 import io.signalbox.protocol.account.ActingAccount;
 import io.signalbox.protocol.action.Action;
 import io.signalbox.protocol.notify.ApprovalLinkService.Reply;
 import io.signalbox.protocol.run.ApprovalText;
 import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.text.credential.CredentialMasker;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 
 /**
- * Renders the HTML pages behind approval links. The pages have no scripts and no external
- * resources, and all text is escaped.
+ * Renders the HTML pages behind approval links. A browser gets the console's approval form. A
+ * client that cannot run it gets the request as text, and can only approve or reject. All text is
+ * escaped.
  */
 public final class ApprovalLinkPage {
   private static final List<HttpHeader> SECURITY_HEADERS =
       List.of(
           RawHeader.create(
               "Content-Security-Policy",
-              "default-src 'none'; style-src 'unsafe-inline'; form-action 'self';"
+              "default-src 'none'; script-src 'self'; style-src 'self' 'unsafe-inline';"
+                  + " font-src 'self'; img-src 'self'; connect-src 'self'; form-action 'self';"
                   + " frame-ancestors 'none'; base-uri 'none'"),
           RawHeader.create("Referrer-Policy", "no-referrer"),
           RawHeader.create("X-Robots-Tag", "noindex"));
 
   private static final String STYLE =
-      "body{font:16px/1.5 system-ui,sans-serif;max-width:46rem;margin:2rem auto;padding:0 1rem}"
+      "body{font:16px/1.5 system-ui,sans-serif;max-width:46rem;margin:2rem auto;padding:0 1rem;overflow-wrap:anywhere}"
           + "dt{font-weight:600;margin-top:.6rem}dd{margin:0}"
-          + "pre{background:#f4f4f5;padding:1rem;overflow:auto;border-radius:.4rem}"
+          + "pre{background:#f4f4f5;padding:1rem;white-space:pre-wrap;border-radius:.4rem}"
           + "blockquote{margin:0;padding-left:1rem;border-left:3px solid #d4d4d8;white-space:pre-wrap}"
-          + "textarea,select{width:100%;font:inherit}button{font:inherit;padding:.5rem 1.2rem;margin-right:1rem}"
+          + "textarea{width:100%;font:inherit}button{font:inherit;padding:.5rem 1.2rem;margin-right:1rem}"
           + "header{font-weight:700;padding-bottom:.6rem;border-bottom:1px solid #d4d4d8}"
           + "footer{color:#52525b;font-size:.85rem}"
           + ".no{color:#b00020}";
 
+  /** A build without Node.js has no console. */
+  private static final Optional<String> CONSOLE = readConsole();
+
   private ApprovalLinkPage() {}
 
-  /** Renders the approval request and the form for deciding it. */
-  static ApiResponse form(
-      ApprovalLinkForm form,
-      Reply.Valid link,
-      Optional<RelatedActionReader.Related> related,
-      Optional<String> validationError) {
-    ApprovalView view = form.approval();
+  private static Optional<String> readConsole() {
+    try (var in = ApprovalLinkPage.class.getResourceAsStream("/console/index.html")) {
+      return in == null
+          ? Optional.empty()
+          : Optional.of(new String(in.readAllBytes(), StandardCharsets.UTF_8));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Renders the console with the link's content in it, so that it needs no sign-in. */
+  static ApiResponse open(HttpRequest request, String title, JsonNode content, String summary) {
+    if (CONSOLE.isEmpty()
+        || request.getHeader("Accept").filter(it -> it.value().contains("text/html")).isEmpty()) {
+      return page(200, title, summary);
+    }
+    String root =
+        "<noscript><style>%s</style><main>%s</main></noscript><div id=\"root\" data-link=\"%s\">"
+            .formatted(STYLE, summary, escapeHtml(content.toString()));
+    return respond(
+        200,
+        PathPrefix.prefixLinks(CONSOLE.get(), PathPrefix.of(request))
+            .replace("<div id=\"root\">", root));
+  }
+
+  /** Returns the request as HTML without scripts. */
+  static String summary(
+      ApprovalView view, Reply.Valid link, Optional<RelatedActionReader.Related> related) {
     StringBuilder body = new StringBuilder();
     body.append("<h1>").append(escapeHtml(view.title())).append("</h1>");
-    validationError.ifPresent(
-        it -> body.append("<p class=\"no\" role=\"alert\">").append(escapeHtml(it)).append("</p>"));
     body.append("<dl>");
     view.tool().ifPresent(it -> appendEntry(body, "Tool", it));
     view.risk().ifPresent(it -> appendEntry(body, "Risk", it));
@@ -76,7 +106,7 @@ public final class ApprovalLinkPage {
             body.append(
                 "<h2>%s</h2><blockquote>%s</blockquote>"
                     .formatted(escapeHtml(it.label()), escapeHtml(it.text()))));
-    String rest = form.describeRest();
+    String rest = ApprovalText.of(view);
     if (!rest.isEmpty()) {
       body.append("<h2>").append(view.tool().isPresent() ? "Arguments" : "Details");
       body.append("</h2><pre>").append(escapeHtml(rest)).append("</pre>");
@@ -88,19 +118,18 @@ public final class ApprovalLinkPage {
               body.append(
                   "<p class=\"no\">The related actions could not be read. Reload the page before you decide.</p>"));
     }
-    body.append("<form method=\"post\">").append(form.toHtml()).append("<dl>");
+    body.append("<form method=\"post\"><dl>");
     ApprovalText.effects(view).forEach((label, effect) -> appendEntry(body, label, effect));
     body.append("</dl><p><label for=\"reason\">Reason");
     body.append(view.termsOrDefault().reasonRequired() ? " (needed)" : "");
     body.append(
         "</label><br><textarea id=\"reason\" name=\"reason\" rows=\"3\" maxlength=\"2000\"");
     body.append(view.termsOrDefault().reasonRequired() ? " required" : "");
-    body.append(">").append(escapeHtml(form.submitted().getOrDefault("reason", "")));
-    body.append("</textarea></p><p>");
+    body.append("></textarea></p><p>");
     body.append("<button name=\"decision\" value=\"approve\">Approve</button>");
     body.append("<button name=\"decision\" value=\"reject\">Reject</button></p></form>");
     body.append("<footer>Reference: run ").append(escapeHtml(view.run())).append("</footer>");
-    return page(validationError.isPresent() ? 422 : 200, view.title(), body.toString());
+    return body.toString();
   }
 
   private static void appendRelated(StringBuilder body, RelatedActionReader.Related related) {
@@ -163,9 +192,13 @@ public final class ApprovalLinkPage {
             + escapeHtml(title)
             + "</title><style>"
             + STYLE
-            + "</style></head><body><header>Signalbox</header>"
+            + "</style></head><body><header>Signalbox</header><main>"
             + body
-            + "</body></html>";
+            + "</main></body></html>";
+    return respond(status, html);
+  }
+
+  private static ApiResponse respond(int status, String html) {
     var response = HttpResponse.create().withStatus(status);
     return new ApiResponse.RawResponse(
         response.withEntity(ContentTypes.TEXT_HTML_UTF8, html).addHeaders(SECURITY_HEADERS));
@@ -176,7 +209,7 @@ public final class ApprovalLinkPage {
     body.append("</dd>");
   }
 
-  static String escapeHtml(String text) {
+  private static String escapeHtml(String text) {
     return HtmlEscapers.htmlEscaper().escape(text);
   }
 }

@@ -4,6 +4,7 @@ import static io.signalbox.http.rest.approval.ApprovalLinkPage.errorPage;
 import static io.signalbox.protocol.support.concurrent.Blocking.join;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ApiResponse;
 import io.signalbox.http.core.FormParser;
@@ -11,18 +12,24 @@ import io.signalbox.http.core.HttpEndpoint;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.core.RequestBodyReader;
 import io.signalbox.http.core.Urgency;
+import io.signalbox.http.rest.run.ActionRoutes;
 import io.signalbox.http.runs.ApprovalDecisionService;
 import io.signalbox.http.runs.ModelContentInliner;
 import io.signalbox.http.runs.ModuleClients;
+import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.action.ActionLog;
+import io.signalbox.protocol.approval.UserRequest;
 import io.signalbox.protocol.audit.AuditNote;
+import io.signalbox.protocol.guardrail.HeldResults;
 import io.signalbox.protocol.notify.ApprovalLinkService.Reply;
 import io.signalbox.protocol.run.ApprovalText;
 import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.protocol.run.RunCommand;
+import io.signalbox.protocol.support.json.JsonFieldReader;
 import io.signalbox.text.credential.CredentialMasker;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -38,7 +45,6 @@ public record ApprovalLinkRoutes(
     ApprovalDecisionService decisions,
     ModelContentInliner modelContent,
     ActionLog actions) {
-  private static final int MAX_REASON_LENGTH = 2000;
 
   public List<HttpEndpoint> endpoints() {
     return List.of(
@@ -47,10 +53,11 @@ public record ApprovalLinkRoutes(
   }
 
   private ApiResponse show(ApiCall call) {
-    return withValidLink(call, link -> page(loadApproval(link), link));
+    return withValidLink(call, link -> page(call, link));
   }
 
-  private ApiResponse page(ApprovalView view, Reply.Valid link) {
+  private ApiResponse page(ApiCall call, Reply.Valid link) {
+    ApprovalView view = loadApproval(link);
     if (!view.status().equals("open")) {
       return errorPage(
           410, "This request has been settled", "It is already " + view.status() + ".");
@@ -60,13 +67,38 @@ public record ApprovalLinkRoutes(
           "The arguments were changed after this link was sent, so the link is no longer valid.";
       return errorPage(410, "This request has changed", advice);
     }
-    return formPage(new ApprovalLinkForm(view, Map.of()), link, Optional.empty());
+    Principal reader = join(decisions.withTeamRoles(recipientOf(link), true));
+    var related = new RelatedActionReader(modules, actions).readForLink(reader, view);
+    ObjectNode approval = (ObjectNode) ApprovalRoutes.toJson(view, reader).deepCopy();
+    if (view.tool().isPresent()) {
+      // Every reader of a channel can open its links, so they show less than the console does.
+      approval.set("details", HeldResults.conceal(approval.path("details")));
+      if (!link.showsUserRequest()) {
+        UserRequest.removeFrom(approval.withObjectProperty("details"));
+      }
+      if (!offersEdit(view)) {
+        approval.putArray("editable");
+      }
+      related.ifPresentOrElse(
+          it -> addRelated(approval, it), () -> approval.put("relatedActionsUnavailable", true));
+    }
+    JsonNode content = Json.object().put("recipient", link.principal()).set("approval", approval);
+    return ApprovalLinkPage.open(
+        call.request(), view.title(), content, ApprovalLinkPage.summary(view, link, related));
   }
 
-  private ApiResponse formPage(ApprovalLinkForm form, Reply.Valid link, Optional<String> error) {
-    Principal reader = join(decisions.withTeamRoles(recipientOf(link), true));
-    var related = new RelatedActionReader(modules, actions).readForLink(reader, form.approval());
-    return ApprovalLinkPage.form(form, link, related, error);
+  private static void addRelated(ObjectNode approval, RelatedActionReader.Related related) {
+    for (RelatedActionReader.Item item : related.items()) {
+      ObjectNode action = ActionRoutes.toJson(item.action()).retain("tool", "state", "at");
+      item.arguments().ifPresent(it -> action.set("arguments", CredentialMasker.mask(it)));
+      approval.withArrayProperty("relatedActions").add(action);
+    }
+    related.hidden().ifPresent(it -> approval.set("hiddenRelatedActions", Json.tree(it)));
+  }
+
+  /** A link edits only the values that the author of the request has declared editable. */
+  private static boolean offersEdit(ApprovalView view) {
+    return view.termsOrDefault().schema().isPresent() || view.details().has("editable");
   }
 
   private static Principal recipientOf(Reply.Valid link) {
@@ -78,16 +110,17 @@ public record ApprovalLinkRoutes(
     ApprovalView view =
         join(
             modules.runs().askApproval(run, to -> new RunCommand.GetApproval(link.approval(), to)));
-    if (view.termsOrDefault().schema().isPresent()) {
-      view = join(modules.blobInliner().blobs().resolve(link.tenant(), view));
-    }
+    view = join(modules.blobInliner().blobs().resolve(link.tenant(), view));
     return CredentialMasker.maskApproval(join(modelContent.inlineApproval(run, view)));
   }
 
   private ApiResponse decide(ApiCall call) {
+    if (isJson(call)) {
+      return withValidLink(call, link -> decideInJson(call, link));
+    }
     if (!call.mediaType().equals("application/x-www-form-urlencoded")) {
       throw ProblemException.unsupported(
-          "Submit the page's form as application/x-www-form-urlencoded.");
+          "Send the decision as application/json or application/x-www-form-urlencoded.");
     }
     Map<String, String> form =
         FormParser.parse(RequestBodyReader.text(call.body().toArrayUnsafe()));
@@ -99,34 +132,63 @@ public record ApprovalLinkRoutes(
     String reason = form.getOrDefault("reason", "").strip();
 
     if (!decisionValue.equals("approve") && !decisionValue.equals("reject")) {
-      return page(loadApproval(link), link);
+      return page(call, link);
     }
     // A decision without fields goes straight to the run, which also audits a late one.
     Optional<JsonNode> edited =
         decisionValue.equals("approve")
-                && form.keySet().stream().anyMatch(it -> it.startsWith(ApprovalLinkForm.PREFIX))
-            ? new ApprovalLinkForm(loadApproval(link), form).edited()
+                && form.keySet().stream().anyMatch(it -> it.startsWith(PostedFields.PREFIX))
+            ? new PostedFields(loadApproval(link), form).edited()
             : Optional.empty();
-    String shortened = reason.substring(0, Math.min(reason.length(), MAX_REASON_LENGTH));
-    var given = Optional.of(shortened).filter(it -> !it.isEmpty());
+    try {
+      boolean isOpen =
+          submit(call, link, decisionValue, reason, edited, Optional.empty())
+              .status()
+              .equals("open");
+      return ApprovalLinkPage.confirmation(
+          decisionValue, isOpen ? "Further approvals are required." : "");
+    } catch (ProblemException problem) {
+      return errorPage(problem.status(), "The decision was not accepted", describe(problem));
+    }
+  }
+
+  private ApiResponse decideInJson(ApiCall call, Reply.Valid link) {
+    JsonFieldReader fields = JsonFieldReader.of(call.json());
+    String decision = fields.requiredChoice("decision", ApprovalRoutes.DECISIONS);
+    String reason = fields.text("reason").orElse("");
+    Optional<JsonNode> edited = fields.object("arguments");
+    Optional<Instant> requestedAt = fields.time("requestedAt");
+    if (edited.isPresent() && !offersEdit(loadApproval(link))) {
+      fields.addError("arguments", "can be changed only after signing in");
+    }
+    fields.validate();
+    var decided = (ObjectNode) Json.tree(submit(call, link, decision, reason, edited, requestedAt));
+    return ApiResponse.rawJson(
+        200,
+        CredentialMasker.mask(decided.retain("status", "quorum", "decisions", "argumentsHash")));
+  }
+
+  private ApprovalView submit(
+      ApiCall call,
+      Reply.Valid link,
+      String choice,
+      String reason,
+      Optional<JsonNode> edited,
+      Optional<Instant> requestedAt) {
+    var given = Optional.of(ApprovalRoutes.truncate(reason)).filter(it -> !it.isEmpty());
     var via = Optional.of("link:" + link.channel());
     var decision =
         new ApprovalDecisionService.Decision(
-            decisionValue, recipientOf(link), given, edited, link.argumentsHash(), via);
-    ApprovalView decided;
-    try {
-      RunId run = ApprovalIds.runOf(link.tenant(), link.approval());
-      decided = join(decisions.decide(run, link.approval(), decision));
-    } catch (ProblemException problem) {
-      return problem.status() == 422
-          ? formPage(
-              new ApprovalLinkForm(loadApproval(link), form), link, Optional.of(describe(problem)))
-          : errorPage(problem.status(), "The decision was not accepted", problem.detail());
-    }
+            choice, recipientOf(link), given, edited, link.argumentsHash(), via, requestedAt);
+    RunId run = ApprovalIds.runOf(link.tenant(), link.approval());
+    ApprovalView decided = join(decisions.decide(run, link.approval(), decision));
     // The link is marked after the run has the decision. The run would not accept it twice.
-    join(modules.links().use(call.path("token"), decisionValue));
-    return ApprovalLinkPage.confirmation(
-        decisionValue, decided.status().equals("open") ? "Further approvals are required." : "");
+    join(modules.links().use(call.path("token"), choice));
+    return decided;
+  }
+
+  private static boolean isJson(ApiCall call) {
+    return call.mediaType().equals("application/json");
   }
 
   private static String describe(ProblemException problem) {

@@ -52,7 +52,7 @@ public record ApprovalRoutes(
     InstantSource clock) {
   private static final List<String> STATUSES =
       List.of("open", "approved", "rejected", "expired", "withdrawn");
-  private static final List<String> DECISIONS = List.of("approve", "reject");
+  static final List<String> DECISIONS = List.of("approve", "reject");
 
   private static final int MAX_REASON_LENGTH = 2000;
 
@@ -236,7 +236,7 @@ public record ApprovalRoutes(
     return ApiResponse.ok(toJson(approval, call.caller()));
   }
 
-  private static String truncate(String reason) {
+  static String truncate(String reason) {
     return reason.length() > MAX_REASON_LENGTH ? reason.substring(0, MAX_REASON_LENGTH) : reason;
   }
 
@@ -249,11 +249,15 @@ public record ApprovalRoutes(
    * its approvers until it is approved. The user's request and the end user are shown to them, and
    * to those who may read the run.
    */
-  private static JsonNode toJson(ApprovalView approval, Principal reader) {
+  static JsonNode toJson(ApprovalView approval, Principal reader) {
     ObjectNode json = (ObjectNode) Json.tree(approval);
     if (approval.concernsLocalCall()) {
       json.put(ApprovalView.LOCAL_FIELD, true);
     }
+    approval
+        .tool()
+        .map(_ -> approval.details().get("editable"))
+        .ifPresent(it -> json.set("editable", it));
     ApprovalText.preview(approval)
         .map(it -> mayReadRequest(approval, reader) ? it : it.withoutData())
         .ifPresent(it -> json.set("preview", Json.tree(it)));

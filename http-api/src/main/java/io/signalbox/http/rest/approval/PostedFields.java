@@ -1,6 +1,5 @@
 package io.signalbox.http.rest.approval;
 
-import static io.signalbox.http.rest.approval.ApprovalLinkPage.escapeHtml;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
@@ -10,21 +9,16 @@ import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.signalbox.protocol.Json;
-import io.signalbox.protocol.run.ApprovalText;
 import io.signalbox.protocol.run.ApprovalView;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
- * The input fields for the data of an approval task. A field that is sent back as it was shown
- * keeps its exact value. The run validates the result.
- *
- * @param submitted the form as the browser sent it, which is empty when the page is first shown
+ * Reads the {@code data.NAME} fields that a client posts to an approval link. A field that is sent
+ * back unchanged keeps its exact value. The run validates the result.
  */
-record ApprovalLinkForm(ApprovalView approval, Map<String, String> submitted) {
+record PostedFields(ApprovalView approval, Map<String, String> submitted) {
 
   static final String PREFIX = "data.";
 
@@ -75,15 +69,6 @@ record ApprovalLinkForm(ApprovalView approval, Map<String, String> submitted) {
         : Json.object();
   }
 
-  /** Returns everything about the request that the fields do not show. */
-  String describeRest() {
-    ObjectNode rest = data();
-    fields().stream()
-        .filter(it -> !ApprovalText.hasInvisible(toText(it.value())))
-        .forEach(it -> rest.remove(it.name()));
-    return fields().isEmpty() ? ApprovalText.of(approval) : ApprovalText.ofTask(approval, rest);
-  }
-
   /** Returns the data with the submitted changes, if there are any. An emptied field is removed. */
   Optional<JsonNode> edited() {
     ObjectNode data = data();
@@ -95,34 +80,6 @@ record ApprovalLinkForm(ApprovalView approval, Map<String, String> submitted) {
     }
     return Optional.<JsonNode>of(data.removeIf(JsonNode::isMissingNode))
         .filter(it -> !it.equals(data()));
-  }
-
-  String toHtml() {
-    StringBuilder html = new StringBuilder();
-    for (Field field : fields()) {
-      String label = field.schema().path("title").asText(ApprovalText.label(field.name()));
-      String hint = field.schema().path("description").asText();
-      html.append(
-          "<p><label>%s<br>%s</label><br><small>%s</small></p>"
-              .formatted(escapeHtml(label), control(field), escapeHtml(hint)));
-    }
-    return html.toString();
-  }
-
-  private String control(Field field) {
-    String text = textOf(field);
-    if (field.options().isEmpty()) {
-      long rows = Math.clamp(text.lines().count() + text.length() / 70, 1, 20);
-      // A browser drops the first line break of a text area.
-      return "<textarea name=\"%s\" rows=\"%s\">\n%s</textarea>"
-          .formatted(escapeHtml(field.id()), rows, escapeHtml(text));
-    }
-    return Stream.concat(Stream.of(text), field.options().stream().map(ApprovalLinkForm::toText))
-        .distinct()
-        .map(it -> "<option value=\"%1$s\">%1$s</option>".formatted(escapeHtml(it)))
-        .collect(
-            Collectors.joining(
-                "", "<select name=\"" + escapeHtml(field.id()) + "\">", "</select>"));
   }
 
   private String textOf(Field field) {

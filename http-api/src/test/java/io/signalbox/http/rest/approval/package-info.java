@@ -1,4 +1,0 @@
-@NullMarked
-package io.signalbox.http.rest.approval;
-
-import org.jspecify.annotations.NullMarked;
