@@ -44,10 +44,11 @@ export const conversationJourneys = {
   async 'a conversation shows sanitised Markdown and the true outcome of each tool call'({ env, user, open, name }) {
     const page = await open(`/calls?model=${name}/small`)
     await page.getByText('No call that you may see matches these filters.').waitFor()
-    const { id, run } = await withProvider(env, name, ANSWER, (send) => send([{ role: 'user', content: 'Can I return my kettle?' }], `/jobs/${name}`))
+    const { id, run } = await withProvider(env, name, ANSWER, (send) => send([{ role: 'user', content: 'Can I return my kettle? It is 2*3*4 inches.' }], `/jobs/${name}`))
     await page.getByRole('row', { name: /Can I return my kettle\?.*1,200 80 \$0\.0032/ }).getByRole('link').click()
     const turn = page.locator('li[aria-current]')
     await turn.getByRole('cell', { name: 'Kettle' }).waitFor()
+    await page.locator('li[data-role=user]').getByText('2*3*4').waitFor()
     assert.ok(page.url().includes(id))
     assert.deepEqual(await turn.getByRole('link').allInnerTexts(), ['the policy', 'https://shop.example/chart.png', 'Details'])
     assert.equal(await turn.locator('img').count(), 0)

@@ -52,7 +52,7 @@ export const editorJourneys = {
       await page.keyboard.press('Tab')
     }
     await page.getByText(/^Call echo after approval from/).first().waitFor()
-    await user.press(page, 'tab', 'Test')
+    await page.getByRole('tab', { name: 'Test' }).click()
     await user.press(page, 'button', 'Run test')
     await user.choose(page, /^Decision at “Pay”/, 'Approved')
     await user.write(page, /^Edits at “Pay”/, '{"amount": 200}')

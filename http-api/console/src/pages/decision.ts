@@ -36,12 +36,12 @@ export function callEffects(approval: Approval): { approve: string; reject: stri
   return { approve: `${approval.tool} is called`, reject: `The ${held ? 'model' : 'tool'} is not called` }
 }
 
-interface RequestDetails { userRequest?: string; userRequestUntrusted?: boolean; argumentErrors?: string; endUser?: string; confirmed?: boolean; fixedArguments?: boolean; reasonWithheld?: boolean; earlierDecisions?: Approval['decisions']; requestedArguments?: Arguments }
+interface RequestDetails { userRequest?: string; userRequestUntrusted?: boolean; argumentErrors?: string; endUser?: string; confirmed?: boolean; fixedArguments?: boolean; reasonWithheld?: boolean; earlierDecisions?: Approval['decisions']; requestedArguments?: Arguments; declaredApproval?: { details?: unknown } }
 
 /** Returns what the details of a call say about the request that led to it. A workflow writes the details of its own step. */
 export const requestDetails = ({ tool, details }: Approval): RequestDetails => (tool && (details as RequestDetails | null)) || {}
 
-const REQUEST_DETAILS = ['userRequest', 'userRequestIn', 'userRequestUntrusted', 'argumentErrors', 'endUser', 'confirmed', 'fixedArguments', 'reasonWithheld', 'earlierDecisions', 'requestedArguments', 'editable']
+const REQUEST_DETAILS = ['userRequest', 'userRequestIn', 'userRequestUntrusted', 'argumentErrors', 'endUser', 'confirmed', 'fixedArguments', 'reasonWithheld', 'earlierDecisions', 'requestedArguments', 'editable', 'declaredApproval']
 const LOCAL_DETAILS = ['repeatKey', 'repeatSubjects', 'local', 'callId', 'workingDirectory', 'toolNamespace']
 
 /** Returns the details of a request. For a call, it omits internal fields and those that the page shows elsewhere. */
@@ -52,6 +52,8 @@ export function otherDetails(approval: Approval): object | null {
   const held = heldModelContent(approval)
   const omitted = tool ? ['reasons', 'description', 'agent', 'toolDigest', 'actingAs', ...REQUEST_DETAILS, ...(approval.local ? LOCAL_DETAILS : []), ...(held ? ['heldByGuardrail'] : [])] : []
   const rest: [string, unknown][] = Object.entries(details).filter(([key]) => !omitted.includes(key))
+  const declared = requestDetails(approval).declaredApproval?.details ?? {}
+  rest.push(...Object.entries(isPlainObject(declared) ? declared : { details: declared }))
   if (tool && held === 'reply') rest.push(['reply', (details as { heldByGuardrail: { result: unknown } }).heldByGuardrail.result])
   return rest.length > 0 ? Object.fromEntries(rest) : null
 }

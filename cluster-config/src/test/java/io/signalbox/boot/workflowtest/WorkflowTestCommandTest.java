@@ -48,6 +48,28 @@ class WorkflowTestCommandTest {
     assertThat(run(folder, exitCode)).contains(text);
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+    0 | 1 passed | standIns: [{task: pay, decision: approve, data: {n: 2}, result: 1}], expect: {calls: {pay: [{to: a, n: 2}]}}
+    0 | 1 passed | standIns: [{task: pay, decision: reject}], expect: {error: {status: 403}, calls: {pay: []}}
+    1 | /arguments/to | standIns: [{task: pay, decision: approve, data: {to: b}, result: 1}]
+    1 | needs a stand-in with decision | standIns: [{task: pay, result: 1}]
+    """)
+  void aCallWithAnApprovalSendsOnlyWhatIsApproved(
+      int exitCode, String text, String test, @TempDir Path folder) throws IOException {
+    write(folder, "tests: [{name: t, %s}]".formatted(test));
+    Files.writeString(
+        folder.resolve("mail.yaml"),
+        """
+        document: {dsl: '1.0.3', namespace: default, name: mail, version: '1.0.0'}
+        do: [pay: {call: tool, with: {tool: pay, arguments: {to: a, n: 9}, approval: {approvers: ['role:boss'], editable: [n]}}}]
+        """);
+    assertThat(run(folder, exitCode)).contains(text);
+  }
+
   @Test
   void aDefinedToolChecksItsArguments(@TempDir Path folder) throws IOException {
     Files.writeString(
