@@ -4,16 +4,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.Json;
 import io.signalbox.protocol.WorkflowRef;
 import io.signalbox.protocol.approval.ApprovalPreview;
+import io.signalbox.protocol.run.ParentRun;
 import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunStatus;
+import io.signalbox.protocol.run.StartRun;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
 import io.signalbox.protocol.tool.ToolRisk;
 import io.signalbox.runtime.definition.RejectionRule;
 import io.signalbox.runtime.run.interpreter.decision.RunInput;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -190,8 +194,37 @@ class RejectionTest {
 
   @Test
   void aParentMustReadTheEditThatItsChildReturns() {
+    RunSimulator child = RunSimulator.whole(source("[a: {ASK}]", ", data: {amount: 900}"));
+    var link =
+        Json.object()
+            .put("run", "up")
+            .put("task", "/do/0/a")
+            .put("key", "up-2")
+            .put("awaited", true)
+            .put("depth", 1);
+    var parent = Optional.of(Json.MAPPER.convertValue(link, ParentRun.class));
+    child.give(
+        new RunInput.Start(
+            new StartRun(
+                child.definition.ref(),
+                child.definition.digest(),
+                Json.object(),
+                Map.of(),
+                "user:ada",
+                false,
+                parent,
+                Optional.empty()),
+            "0000000000000000"));
     String edited =
-        REJECTION.replace("reject", "approve").replace("[]", "[{\"returnedEdits\":[\"amount\"]}]");
+        child
+            .edit(
+                request(child).approvalId(),
+                Optional.of("{\"amount\":200}"),
+                Optional.empty(),
+                "user:bob",
+                "boss")
+            .output()
+            .toString();
     assertStopped(afterChild(paying(".decision").replace("ASK", "CHILD"), edited));
     assertThat(afterChild(paying(".data.amount").replace("ASK", "CHILD"), edited).sent())
         .hasSize(1);
