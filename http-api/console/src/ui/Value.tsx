@@ -12,7 +12,7 @@ export function Value({ value, depth = 0, whole, links }: { value: unknown; dept
   if (typeof value === 'boolean') return value ? 'yes' : 'no'
   if (value instanceof ExactNumber) return <span className={css.text}>{value.digits}</span>
   if (typeof value === 'number') return <>{value.toLocaleString('en', { maximumSignificantDigits: 21 })}</>
-  if (typeof value === 'string') return whole || value.length <= LONG ? <span className={css.text}>{value}</span> : (
+  if (typeof value === 'string') return whole || value.length <= LONG ? <span className={css.text} data-prose={value.length > LONG || undefined}>{value}</span> : (
     <details className={css.long}><summary>{value.slice(0, LONG)} …</summary><span className={css.text}>{value}</span></details>
   )
   if (depth > 3) return <Nested value={value} />

@@ -63,7 +63,7 @@ const CALLS: Record<string, Field[]> = {
 const CALL_APPROVAL: Field[] = [
   field('with.approval.editable', 'Arguments that the approver can edit', 'arguments', wanted), field('with.approval.title', 'Title of the approval', 'long', wanted),
   field('with.approval.expires', 'Expires after', 'time', wanted), field('with.approval.notify', 'Notification channels', 'channels', wanted),
-  field('with.approval.quorum', 'Required approvals', 'number'), field('with.approval.escalate', 'Escalation', 'parts'),
+  field('with.approval.details', 'Details for the approver', 'values'), field('with.approval.quorum', 'Required approvals', 'number'), field('with.approval.escalate', 'Escalation', 'parts'),
 ]
 
 const KINDS: Record<string, Field[]> = {

@@ -28,7 +28,9 @@ export function suggestions(input: Origin[], workflowInput: Origin[], sampled: K
     return !keys || input.length === 0 || input.some(({ schema }) => fieldSchema(schema, keys))
   }
   const seen = sampled.filter(isPossible).map((known) => ({ ...known, detail: brief(known.value) }))
-  const all = [...declared, ...seen]
+  // After an approval, the approved value replaces the input of the same name, which would ignore an edit.
+  const approved = input.flatMap(({ schema }) => (schema.properties?.decisions && schema.properties.data ? fieldsOf(schema.properties.data, WORKFLOW_INPUT, '') : []))
+  const all = [...declared, ...seen].filter(({ path }) => !approved.some((it) => it.path === path))
   return all.filter(({ path }, index) => all.findIndex((other) => other.path === path) === index).slice(0, MAX_SUGGESTIONS)
 }
 

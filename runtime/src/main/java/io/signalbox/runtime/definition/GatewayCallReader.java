@@ -71,6 +71,7 @@ record GatewayCallReader(DefinitionValidator validator) {
         Set.of(
             "approvers",
             "editable",
+            "details",
             "title",
             "quorum",
             "expires",

@@ -98,7 +98,7 @@ public record ApprovalLinkRoutes(
 
   /** A link edits only the values that the author of the request has declared editable. */
   private static boolean offersEdit(ApprovalView view) {
-    return view.termsOrDefault().schema().isPresent() || view.details().has("editable");
+    return view.termsOrDefault().schema().isPresent() || view.editable().isPresent();
   }
 
   private static Principal recipientOf(Reply.Valid link) {

@@ -254,10 +254,7 @@ public record ApprovalRoutes(
     if (approval.concernsLocalCall()) {
       json.put(ApprovalView.LOCAL_FIELD, true);
     }
-    approval
-        .tool()
-        .map(_ -> approval.details().get("editable"))
-        .ifPresent(it -> json.set("editable", it));
+    approval.editable().map(Json::tree).ifPresent(it -> json.set("editable", it));
     ApprovalText.preview(approval)
         .map(it -> mayReadRequest(approval, reader) ? it : it.withoutData())
         .ifPresent(it -> json.set("preview", Json.tree(it)));
