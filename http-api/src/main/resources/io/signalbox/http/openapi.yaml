@@ -5904,7 +5904,7 @@ components:
       type: object
       required: [kind, task, what]
       properties:
-        kind: {enum: [approval, event, timer, outcome, run, quota, freeze, connection, confirmation, client]}
+        kind: {enum: [approval, event, timer, outcome, run, quota, freeze, connection, confirmation, client, caller]}
         task: {type: string, format: json-pointer}
         id: {type: string, description: "The ID of the approval, subscription, child run or rule. For an unknown outcome, it is the idempotency key of the call. For a connection, it is `connection:SERVER/PRINCIPAL`."}
         until: {type: string, format: date-time}
@@ -6596,6 +6596,7 @@ components:
       properties:
         onBehalfOf: {$ref: "#/components/schemas/EndUser"}
         task: {type: string, minLength: 1, maxLength: 8000, description: "The user's request. Taint tracking then trusts this text and nothing in the job's prompts. It cannot be changed later."}
+        actions: {type: array, maxItems: 200, items: {type: string}, description: "The functions that the caller executes as actions. Their calls are decided when they are requested, and not in a model's reply. Each opening replaces the list."}
         replay:
           description: The work to replay. A string is the name of a job.
           oneOf:

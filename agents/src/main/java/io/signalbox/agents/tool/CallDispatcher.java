@@ -7,9 +7,11 @@ import io.signalbox.agents.tool.quota.QuotaAccounting;
 import io.signalbox.agents.tool.resilience.ToolCircuitBreakers;
 import io.signalbox.agents.tool.support.ToolExecutor;
 import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.Json;
 import io.signalbox.protocol.agent.ClientTool;
 import io.signalbox.protocol.agent.WaitAnswer;
 import io.signalbox.protocol.definition.CallKind;
+import io.signalbox.protocol.local.LocalToolCall;
 import io.signalbox.protocol.outage.NodeClock;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Perform;
@@ -150,6 +152,7 @@ public final class CallDispatcher extends AbstractBehavior<Perform> {
             call,
             () ->
                 call.tool().filter(ClientTool::runsInClient).isPresent()
+                        || call.hasToolOfKind(LocalToolCall.KIND)
                     ? relayToClient(call)
                     : node.circuitBreakers().execute(call, () -> executors.execute(call)));
   }
@@ -182,12 +185,15 @@ public final class CallDispatcher extends AbstractBehavior<Perform> {
   }
 
   /**
-   * Stands in for the executor of a client tool, so that guardrails see its arguments and its
-   * result. It returns the checked arguments to the run, or the client's answer as the call's
-   * outcome, and sends nothing.
+   * Stands in for the executor of a client tool or an action, so that guardrails see its arguments
+   * and its result. It returns the checked arguments to the run, or the client's answer as the
+   * call's outcome, and sends nothing.
    */
   private static Outcome relayToClient(Perform call) {
-    return call.hasToolOfKind(ClientTool.KIND)
+    if (call.carriesReport()) {
+      return Json.fromTree(call.arguments(), Outcome.class);
+    }
+    return !call.hasToolOfKind(ClientTool.ANSWER_KIND)
         ? ClientTool.handOver(call.arguments())
         : WaitAnswer.parse(JsonFieldReader.of(call.arguments())).outcome().orElseThrow();
   }

@@ -1,6 +1,7 @@
 package io.signalbox.agents.trace;
 
 import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.agent.ClientTool;
 import io.signalbox.protocol.outage.NodeClock;
 import io.signalbox.protocol.quota.LimitExceeded;
 import io.signalbox.protocol.run.Outcome;
@@ -49,6 +50,10 @@ public record ToolCallSpan(Perform call, Span span) {
   }
 
   public void finish(Outcome outcome, boolean mayHaveContent) {
+    if (outcome instanceof Outcome.Failed it && ClientTool.findHandedOver(it).isPresent()) {
+      span.finish(NodeClock.now());
+      return;
+    }
     if (outcome instanceof Outcome.Failed it) {
       if (it.limited().filter(LimitExceeded::waits).isPresent()) {
         return; // The call gets its span when the wait is over.

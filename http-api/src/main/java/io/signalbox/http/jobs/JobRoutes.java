@@ -67,8 +67,11 @@ public record JobRoutes(JobService jobs, JobReplayer replayer) {
       var misplaced = REPLAY_OPTIONS.stream().filter(it -> fields.any(it).isPresent());
       misplaced.forEach(
           it -> fields.addError(it, "is an option of a replay, so it needs the field replay"));
+      List<String> actions = jobs.readActions(fields);
       fields.validate();
-      return describe(call, jobs.open(call, task));
+      RunView job = jobs.open(call, task);
+      jobs.declare(call, actions);
+      return describe(call, job);
     }
     return describe(call, replayer.open(call, fields, task.isPresent()));
   }

@@ -20,6 +20,8 @@ import io.signalbox.protocol.access.Caller;
 import io.signalbox.protocol.access.Permissions;
 import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.agent.SharedAgentServices;
+import io.signalbox.protocol.cluster.FormatLevel;
+import io.signalbox.protocol.job.CallerAction;
 import io.signalbox.protocol.job.JobRequest;
 import io.signalbox.protocol.recording.Recording;
 import io.signalbox.protocol.recording.ReplayStore;
@@ -28,12 +30,14 @@ import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.protocol.run.RunReply;
 import io.signalbox.protocol.run.RunView;
 import io.signalbox.protocol.support.concurrent.Blocking;
+import io.signalbox.protocol.support.json.JsonFieldReader;
 import io.signalbox.protocol.trace.SpanId;
 import io.signalbox.protocol.transcript.TranscriptAnalyzer.JobFacts;
 import io.signalbox.replay.RecordedMessages;
 import io.signalbox.replay.ReplayWarning;
 import java.time.DateTimeException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
@@ -59,6 +63,7 @@ public record JobService(
 
   private static final Duration DEFAULT_IDLE_TIMEOUT = Duration.ofHours(24);
   private static final Duration MAX_IDLE_TIMEOUT = Duration.ofDays(90);
+  private static final int MAX_ACTIONS = 200;
 
   /** On a busy node, a job may need a second event batch before it accepts requests. */
   private static final Duration STARTING_PAUSE = Duration.ofMillis(50);
@@ -122,6 +127,39 @@ public record JobService(
           .withCode(ErrorCode.JOB_IN_USE);
     }
     return job;
+  }
+
+  /** Refuses an action while a node of an earlier release could take it for a gateway tool. */
+  public void requireActions() {
+    FormatLevel.of(modules.quotas().system()).require(11, "An action");
+  }
+
+  /** Reads the names of the actions that a request declares. */
+  public List<String> readActions(JsonFieldReader fields) {
+    List<String> names = fields.texts(CallerAction.NAMES_FIELD);
+    if (names.size() > MAX_ACTIONS
+        || !names.stream().allMatch(CallerAction.NAME.asMatchPredicate())) {
+      fields.addError(
+          CallerAction.NAMES_FIELD,
+          "must have at most %d names that match %s".formatted(MAX_ACTIONS, CallerAction.NAME));
+    } else if (!names.isEmpty()) {
+      requireActions();
+    }
+    return names;
+  }
+
+  /**
+   * Replaces the names of the job's actions, so a function that is no action now is decided in
+   * replies again.
+   */
+  public void declare(ApiCall call, List<String> actions) {
+    if (FormatLevel.of(modules.quotas().system()).atLeast(11)) {
+      var _ =
+          submit(
+              call,
+              new JobRequest.Declare(actions.stream().distinct().sorted().toList()),
+              FAILOVER_TIMEOUT);
+    }
   }
 
   /** Returns the caller's job, and starts it if it does not exist. */
@@ -266,7 +304,8 @@ public record JobService(
             .flatMap(_ -> call.request().getAttribute(ApiCall.SPAN)));
   }
 
-  private static Optional<String> processId(ApiCall call) {
+  /** Returns the name by which the job knows the sender of a request. */
+  public static Optional<String> processId(ApiCall call) {
     return call.header("Signalbox-Process")
         .or(() -> call.request().getAttribute(RunStarter.EVALUATION).map(_ -> "evaluation"))
         .map(it -> JobRequest.PROCESS + ResourceNames.requireValid("process", it))

@@ -15,6 +15,7 @@ import io.signalbox.http.jobs.JobService;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.support.concurrent.Blocking;
+import io.signalbox.protocol.support.json.JsonFieldReader;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -115,19 +116,25 @@ record JobToolEndpoint(
       }
       return method.equals("tools/call")
           ? callTool(call, id, message.path("params"), toRpcResult)
-          : McpResponse.negotiated(call, toRpcResult.apply(immediateResult(call, method)));
+          : McpResponse.negotiated(call, toRpcResult.apply(immediateResult(call, method, message)));
     } catch (McpRequestException | ProblemException | RefusalException e) {
       return ApiResponse.rawJson(200, McpRequestException.of(e).toRpcError(id));
     }
   }
 
-  private JsonNode immediateResult(ApiCall call, String method) {
+  private JsonNode immediateResult(ApiCall call, String method, JsonNode message) {
     return switch (method) {
       case "server/discover" ->
           serverDescription(call)
               .set("supportedVersions", Json.tree(McpStatelessProtocol.supportedVersions()));
       case "ping" -> Json.object();
       case "tools/list" -> listTools(call);
+      case "signalbox/report" ->
+          new JobActionProtocol(jobs, call).report(message.path("id"), message.path("params"));
+      case "signalbox/declare" -> {
+        jobs.declare(call, JsonFieldReader.bind(message.path("params"), jobs::readActions));
+        yield Json.object();
+      }
       // Some clients request these lists regardless of the server's capabilities.
       case "prompts/list", "resources/list" ->
           Json.object().set(method.replace("/list", ""), Json.MAPPER.createArrayNode());

@@ -98,8 +98,12 @@ public record JobToolService(McpCatalog catalog, JobService jobs) {
             callId(params), JsonDigest.of(id), NodeClock.now().plus(hold), Optional.empty());
     JsonNode arguments =
         params.path("arguments").isObject() ? params.path("arguments") : Json.object();
-    Target target = find(call, params, arguments);
     String called = params.path("name").asText();
+    JsonNode action = params.path("_meta").get(JobActionProtocol.FIELD);
+    Target target =
+        action == null
+            ? find(call, params, arguments)
+            : new Target(called, Optional.empty(), false);
     var key =
         Optional.ofNullable(params.path("_meta").path("io.signalbox/key").textValue())
             .map(Sha256::hex);
@@ -107,7 +111,10 @@ public record JobToolService(McpCatalog catalog, JobService jobs) {
     var request =
         new JobRequest.Tool(
             target.name(), called, arguments, target.child(), key, toolClient, Optional.empty());
-    boolean pollsItself = params.path("_meta").has("io.signalbox/key");
+    if (action != null) {
+      request = new JobActionProtocol(jobs, call).read(request, action);
+    }
+    boolean pollsItself = action != null || params.path("_meta").has("io.signalbox/key");
     String ticket =
         call.header("Signalbox-Process")
             .filter(_ -> params.path("_meta").path("io.signalbox/stableId").booleanValue())

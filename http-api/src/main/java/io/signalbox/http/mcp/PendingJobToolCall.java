@@ -112,6 +112,17 @@ final class PendingJobToolCall {
       if (!isCancelled) {
         collect();
       }
+      // A held request may outlive its process, so only a new request collects an action.
+      Optional<JsonNode> next =
+          callState.flatMap(
+              it ->
+                  it.awaitsCaller()
+                      ? Optional.of(pendingResult())
+                      : new JobActionProtocol(jobs, call).findExecution(request, it));
+      if (next.isPresent()) {
+        finished = true;
+        return next;
+      }
     } while (outcome().isEmpty() && System.nanoTime() < pollDeadline);
     finished = outcome().isPresent() || System.nanoTime() >= deadline;
     if (finished && outcome().isEmpty() && !isCancelled) {
@@ -179,7 +190,12 @@ final class PendingJobToolCall {
 
   private RunReply.IsCall follow(RunReply.IsCall previous, Duration remaining) {
     Function<ActorRef<RunReply>, RunCommand> follow =
-        to -> new RunCommand.Follow(previous.call(), 0, previous.waitsFor().isPresent(), to);
+        to ->
+            new RunCommand.Follow(
+                previous.call(),
+                0,
+                previous.waitsFor().isPresent() || previous.lease().isPresent(),
+                to);
     var state = jobs.modules().runs().askCall(JobService.runId(call), remaining, follow);
     return state.orElse(previous);
   }
@@ -200,7 +216,7 @@ final class PendingJobToolCall {
     boolean needsApproval = waitsFor.filter(it -> it.kind().equals("approval")).isPresent();
     String text = JobRequest.NOT_YET + " " + statusMessage;
     var toolCall = callState.flatMap(RunReply.IsCall::toolCall);
-    if (toolCall.isPresent() && (!interrupts || !needsApproval)) {
+    if (toolCall.isPresent() && request.action().isEmpty() && (!interrupts || !needsApproval)) {
       var marker = new PendingCallMarker(callState.get().call(), toolCall.get().reference(), raw);
       text = marker.toText(statusMessage);
     }
@@ -217,6 +233,7 @@ final class PendingJobToolCall {
   private JsonNode toResult(Outcome outcome) {
     JsonNode result =
         JobToolResults.format(outcome, callState.flatMap(RunReply.IsCall::toolCall), raw);
+    request.action().ifPresent(_ -> JobActionProtocol.addOutcome(result, outcome));
     return notice.map(it -> JobToolResults.withNotice(result, it)).orElse(result);
   }
 }

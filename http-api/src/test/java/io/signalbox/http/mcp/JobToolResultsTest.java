@@ -16,7 +16,9 @@ class JobToolResultsTest {
   private static JsonNode result(boolean mayRepeat) {
     return JobToolResults.format(
         new Outcome.Succeeded(Json.object().put("receipt", 7), Usage.NONE),
-        Optional.of(new JobToolCallView("r", "pay", Json.object(), Optional.empty(), mayRepeat)),
+        Optional.of(
+            new JobToolCallView(
+                "r", "pay", Json.object(), Optional.empty(), mayRepeat, Optional.empty())),
         false);
   }
 

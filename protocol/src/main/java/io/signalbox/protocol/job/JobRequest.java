@@ -1,10 +1,12 @@
 package io.signalbox.protocol.job;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.JsonDigest;
+import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.trace.SpanId;
 import java.time.Instant;
 import java.util.List;
@@ -15,6 +17,8 @@ import java.util.Optional;
 @JsonSubTypes({
   @JsonSubTypes.Type(name = "model", value = JobRequest.Model.class),
   @JsonSubTypes.Type(name = "tool", value = JobRequest.Tool.class),
+  @JsonSubTypes.Type(name = "declare", value = JobRequest.Declare.class),
+  @JsonSubTypes.Type(name = "report", value = JobRequest.Report.class),
   @JsonSubTypes.Type(name = "end", value = JobRequest.End.class),
 })
 public sealed interface JobRequest {
@@ -115,9 +119,16 @@ public sealed interface JobRequest {
       case Tool it -> {
         var from = Optional.of(sender);
         yield new Tool(
-            it.tool(), it.called(), it.arguments(), it.child(), it.key(), it.client(), from);
+            it.tool(),
+            it.called(),
+            it.arguments(),
+            it.child(),
+            it.key(),
+            it.client(),
+            from,
+            it.action());
       }
-      case End it -> it;
+      case End _, Declare _, Report _ -> this;
     };
   }
 
@@ -129,6 +140,7 @@ public sealed interface JobRequest {
    *     calls in model responses
    * @param child the arguments of {@code run: workflow} if the tool is an agent or a workflow
    * @param key the caller's key, which distinguishes otherwise identical calls
+   * @param action the {@link CallerAction}, if the caller executes the call itself
    */
   record Tool(
       String tool,
@@ -137,8 +149,29 @@ public sealed interface JobRequest {
       Optional<JsonNode> child,
       Optional<String> key,
       Optional<ToolClient> client,
-      Optional<Sender> sender)
+      Optional<Sender> sender,
+      Optional<JsonNode> action)
       implements JobRequest {
+    @JsonCreator
+    public Tool {}
+
+    /** Creates the request for one of the gateway's tools. */
+    public Tool(
+        String tool,
+        String called,
+        JsonNode arguments,
+        Optional<JsonNode> child,
+        Optional<String> key,
+        Optional<ToolClient> client,
+        Optional<Sender> sender) {
+      this(tool, called, arguments, child, key, client, sender, Optional.empty());
+    }
+
+    /** Returns the same request for a function of the caller. */
+    public Tool withAction(JsonNode description) {
+      return new Tool(
+          tool, called, arguments, child, key, client, sender, Optional.of(description));
+    }
 
     /** Returns the ticket for a process that gives each call an ID, and keeps it while it asks. */
     public String stableTicket(String process) {
@@ -154,9 +187,16 @@ public sealed interface JobRequest {
               it ->
                   new ToolClient(
                       it.callId(), it.requestId(), it.heldUntil(), Optional.of(collection)));
-      return new Tool(tool, called, arguments, child, key, collector, sender);
+      return new Tool(tool, called, arguments, child, key, collector, sender, action);
     }
   }
+
+  /** Replaces the names of the functions that the caller calls as actions. Format 11. */
+  record Declare(List<String> actions) implements JobRequest {}
+
+  /** Reports the outcome of an action, or renews its lease if it has none yet. Format 11. */
+  record Report(long call, int attempt, String requestId, Optional<Outcome> outcome)
+      implements JobRequest {}
 
   /** Ends the job. */
   record End() implements JobRequest {}

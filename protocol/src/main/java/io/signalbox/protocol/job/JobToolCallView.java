@@ -11,10 +11,12 @@ import java.util.Optional;
  * @param arguments the arguments that the client sent
  * @param editedArguments the arguments with which an approver replaced them
  * @param mayRepeat whether the call was executed although it may repeat an equal one
+ * @param lease present while a process may execute the call
  */
 public record JobToolCallView(
     String reference,
     String tool,
     JsonNode arguments,
     Optional<JsonNode> editedArguments,
-    boolean mayRepeat) {}
+    boolean mayRepeat,
+    Optional<ActionLease> lease) {}

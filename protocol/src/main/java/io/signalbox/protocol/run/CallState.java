@@ -189,7 +189,8 @@ public enum CallState {
                 case CONFIRMATION -> Trigger.ASK;
                 case CLIENT -> Trigger.HAND_OVER;
                 case UNKNOWN_OUTCOME -> Trigger.DOUBT;
-                case FREEZE, LIMIT, SERVICE, CONSENT, JOB_EVIDENCE, ORDER, REPLAY -> Trigger.HOLD;
+                case FREEZE, LIMIT, SERVICE, CONSENT, CALLER, JOB_EVIDENCE, ORDER, REPLAY ->
+                    Trigger.HOLD;
               };
           case RunEvent.CallDispatched _ -> Trigger.SEND;
           case RunEvent.CallUnknown _ -> Trigger.DOUBT;

@@ -80,6 +80,7 @@ public final class CallTimeline {
           case RunEvent.ApprovalDecided it -> it.id();
           case RunEvent.ApprovalExpired it -> it.id();
           case RunEvent.CallHeld it -> it.id();
+          case RunEvent.CallLeased it -> it.id();
           case RunEvent.CallAnswered it -> it.id();
           case RunEvent.CallDispatched it -> it.id();
           case RunEvent.ChildPinned it -> it.id();

@@ -15,6 +15,9 @@ public sealed interface HoldReason {
   /** Replaces {@link #ORDER_RULE} once an earlier write waits, for example for an approval. */
   String ORDER_WAIT_RULE = "write-order-wait";
 
+  /** The rule and kind of the wait of a permitted action for a process that executes it. */
+  String CALLER_RULE = "caller";
+
   /** A wait for approvers. */
   enum Review implements HoldReason {
     /** A workflow's own {@code call: approval} task. */
@@ -38,6 +41,8 @@ public sealed interface HoldReason {
     CONFIRMATION,
     /** The end user's client must report the result. */
     CLIENT,
+    /** A process of the job's caller must collect the action. */
+    CALLER,
     /** An earlier attempt may have taken effect, and the next step is not due yet. */
     UNKNOWN_OUTCOME,
     /** A job's call waits for evidence that it repeats no earlier call. */
@@ -65,6 +70,7 @@ public sealed interface HoldReason {
     return switch (rule) {
       case RunEvent.CallHeld.CONFIRMATION_RULE -> Delay.CONFIRMATION;
       case RunEvent.CallHeld.CLIENT_RULE -> Delay.CLIENT;
+      case CALLER_RULE -> Delay.CALLER;
       case SERVICE_RULE -> Delay.SERVICE;
       case ORDER_RULE, ORDER_WAIT_RULE -> Delay.ORDER;
       case RunEvent.CallHeld.UNKNOWN_OUTCOME_RULE -> Delay.UNKNOWN_OUTCOME;

@@ -6,6 +6,7 @@ import io.signalbox.protocol.Sent;
 import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.guardrail.AppliedGuardrails;
+import io.signalbox.protocol.local.LocalToolCall;
 import io.signalbox.protocol.quota.Bill;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
 import io.signalbox.protocol.tool.ToolDefinition;
@@ -96,6 +97,11 @@ public record Perform(
   /** Returns whether the call is that of a tool of this kind. */
   public boolean hasToolOfKind(String toolKind) {
     return tool.filter(it -> it.kind().equals(toolKind)).isPresent();
+  }
+
+  /** Returns whether the arguments are the outcome that an action's caller has reported. */
+  public boolean carriesReport() {
+    return mode == Mode.PROBE && hasToolOfKind(LocalToolCall.KIND);
   }
 
   /** Returns a copy with the given bill. */

@@ -100,6 +100,7 @@ import java.util.Optional;
   @JsonSubTypes.Type(name = "runFrozen", value = RunEvent.RunFrozen.class),
   @JsonSubTypes.Type(name = "runThawed", value = RunEvent.RunThawed.class),
   @JsonSubTypes.Type(name = "callHeld", value = RunEvent.CallHeld.class),
+  @JsonSubTypes.Type(name = "callLeased", value = RunEvent.CallLeased.class),
   @JsonSubTypes.Type(name = "callAnswered", value = RunEvent.CallAnswered.class),
   @JsonSubTypes.Type(name = "jobAsked", value = RunEvent.JobAsked.class),
   @JsonSubTypes.Type(name = "jobRecalled", value = RunEvent.JobRecalled.class),
@@ -547,6 +548,23 @@ public sealed interface RunEvent {
       implements RunEvent {}
 
   /**
+   * A dispatched action belongs to one request of its job's caller until the given time. Journal
+   * format 11.
+   *
+   * @param arguments the checked arguments, in the one event that lets the holder execute the call
+   * @param by the principal that is trusted to execute it, in the same event
+   */
+  record CallLeased(
+      long id,
+      String task,
+      String key,
+      String holder,
+      Instant until,
+      Optional<JsonNode> arguments,
+      Optional<String> by)
+      implements RunEvent {}
+
+  /**
    * The sender of the agent's message answered a held call. The next event continues the call.
    * Journal format 7.
    *
@@ -849,7 +867,7 @@ public sealed interface RunEvent {
     /** Returns what a call held by this rule waits for, as a kind of {@link RunView.WaitingFor}. */
     public static String kind(String rule, Optional<Instant> until) {
       return switch (HoldReason.of(rule, until)) {
-        case CONFIRMATION, CLIENT -> rule;
+        case CONFIRMATION, CLIENT, CALLER -> rule;
         case CONSENT -> CONNECTION_KIND;
         case UNKNOWN_OUTCOME, SERVICE, JOB_EVIDENCE, ORDER, REPLAY -> "timer";
         case LIMIT -> "quota";

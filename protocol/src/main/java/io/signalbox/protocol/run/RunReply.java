@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.Sent;
+import io.signalbox.protocol.job.ActionLease;
 import io.signalbox.protocol.job.JobDelivery;
 import io.signalbox.protocol.job.JobToolCallView;
 import java.util.Optional;
@@ -44,6 +45,16 @@ public sealed interface RunReply extends Sent {
       Optional<JobToolCallView> toolCall,
       Optional<JobDelivery> delivery)
       implements RunReply {
+
+    /** Returns the lease of an action that a process may execute now. */
+    public Optional<ActionLease> lease() {
+      return toolCall.flatMap(JobToolCallView::lease);
+    }
+
+    /** Returns whether the call is an action that the caller's next request collects. */
+    public boolean awaitsCaller() {
+      return waitsFor.filter(it -> it.kind().equals(HoldReason.CALLER_RULE)).isPresent();
+    }
 
     /** Returns the same status with the instructions for handing over the result. */
     public IsCall withDelivery(Optional<JobDelivery> instructions) {

@@ -46,7 +46,12 @@ public final class PolicyEngine {
 
   /** A local tool belongs to its client, so no definition or permission of the gateway applies. */
   private static final List<PolicyCheck> LOCAL_CHECKS =
-      List.of(new LocalToolCheck(), new TaintCheck(), new PolicyRulesCheck());
+      List.of(
+          new LocalToolCheck(),
+          new TaintCheck(),
+          new ChangedEffectCheck(),
+          new ActionIdentityCheck(),
+          new PolicyRulesCheck());
 
   /** A task's own request or process has no definition, and acts with the rights of its author. */
   private static final List<PolicyCheck> TASK_CHECKS =
@@ -237,6 +242,7 @@ public final class PolicyEngine {
     @Override
     public PolicyCheckResult evaluate(PolicyRequest request) {
       return switch (request.requester()) {
+        case PolicyRequest.Requester.Executor _ -> PolicyCheckResult.NONE;
         case PolicyRequest.Requester.Task _ -> new PolicyCheckResult.Allow("workflow-definition");
         case PolicyRequest.Requester.Workflow _ -> {
           // Any other workflow is checked when its task begins, against its own definition.

@@ -6,6 +6,7 @@ import io.signalbox.protocol.WorkflowRef;
 import io.signalbox.protocol.access.Caller;
 import io.signalbox.protocol.access.GlobPattern;
 import io.signalbox.protocol.agent.MessageOrigin;
+import io.signalbox.protocol.local.LocalToolCall;
 import io.signalbox.protocol.local.TaintEvidence;
 import io.signalbox.protocol.policy.Policy;
 import io.signalbox.protocol.run.TaskCall;
@@ -58,6 +59,15 @@ public record PolicyRequest(
         it -> {
           it.local = Optional.of(target);
           it.evidence = target.call().taint();
+        });
+  }
+
+  /** Returns a copy for an action, which rules name as they name any local tool. */
+  public PolicyRequest asAction(ToolDefinition function) {
+    return copy(
+        it -> {
+          it.requester = new Requester.Executor(function);
+          it.local = Optional.of(new LocalTarget(LocalToolCall.of("", tool, arguments), false));
         });
   }
 
@@ -127,6 +137,9 @@ public record PolicyRequest(
     /** A task of the workflow that makes a {@link TaskCall}. */
     record Task() implements Requester {}
 
+    /** A job's caller, which executes this function itself. */
+    record Executor(ToolDefinition function) implements Requester {}
+
     /** An agent that the run has called. */
     record Agent(String name) implements Requester {}
 
@@ -184,6 +197,9 @@ public record PolicyRequest(
 
   /** Returns the tool's definition, if a tool of that name exists. */
   public Optional<ToolDefinition> definition() {
+    if (requester instanceof Requester.Executor(ToolDefinition function)) {
+      return Optional.of(function);
+    }
     if (requester instanceof Requester.Task) {
       return Optional.of(TaskCallView.definition(tool, arguments));
     }
@@ -192,11 +208,16 @@ public record PolicyRequest(
 
   /**
    * Returns the windows of the history that the call's rules read. A tool that does not exist has
-   * none, so that a misspelled limit restricts every call instead of none.
+   * none, so that a misspelled limit restricts every call instead of none. Neither has an action
+   * whose name is that of a gateway tool.
    */
   public List<ActionHistory.Window> historyWindows() {
     return rules.accessRules().policies().windows(this::isNamedBy, tool).stream()
-        .filter(it -> rules.tool(it.tool()).isPresent())
+        .filter(
+            it ->
+                (requester instanceof Requester.Executor && it.tool().equals(tool))
+                    ? rules.tool(tool).isEmpty()
+                    : rules.tool(it.tool()).isPresent())
         .toList();
   }
 

@@ -105,6 +105,9 @@ public final class HistoryEventMapper {
     if (event instanceof RunEvent.RunRetried it && it.plan().isPresent()) {
       data.put("keptCalls", it.plan().get().calls().size()).remove("plan");
     }
+    if (event instanceof RunEvent.CallLeased) {
+      data.remove("arguments"); // A guardrail may have revealed values to the function alone.
+    }
     if (event instanceof RunEvent.ReplayStarted) {
       data.withObjectProperty("replay").remove(List.of("tools", "agents"));
     }
@@ -189,6 +192,7 @@ public final class HistoryEventMapper {
       case RunEvent.JobRecalled it when it.recordedNotice().isPresent() -> "job.noticed";
       case RunEvent.JobRecalled it -> it.recordsDelivery() ? "job.delivered" : "job.recalled";
       case RunEvent.CallHeld _ -> "tool.held";
+      case RunEvent.CallLeased _ -> "tool.leased";
       case RunEvent.CallAnswered _ -> "tool.answered";
       case RunEvent.ReplayStarted _ -> "replay.started";
       case RunEvent.CallReplayed _ -> "tool.replayed";

@@ -239,6 +239,7 @@ public record RunProjection(
             RunEvent.CallJudged _,
             RunEvent.CallGuarded _,
             RunEvent.JobRecalled _,
+            RunEvent.CallLeased _,
             RunEvent.ReplayStarted _,
             RunEvent.CallReplayed _,
             RunEvent.RunLabelled _,

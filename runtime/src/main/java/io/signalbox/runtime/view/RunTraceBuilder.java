@@ -108,6 +108,8 @@ final class RunTraceBuilder {
         root.attributes().put("frozenBy", it.rule());
       }
       case RunEvent.RunThawed _ -> root.status("running");
+      case RunEvent.CallLeased it ->
+          executionSpan(it.id()).attributes().put("reportedBy", "client");
       case RunEvent.CallAnswered it ->
           executionSpan(it.id()).attributes().put("answer", it.answer());
       case RunEvent.CallHeld it -> executionSpan(it.id()).attributes().put("heldBy", it.rule());

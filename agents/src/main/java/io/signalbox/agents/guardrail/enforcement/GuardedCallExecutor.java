@@ -8,6 +8,7 @@ import io.signalbox.protocol.guardrail.GuardrailReport;
 import io.signalbox.protocol.guardrail.GuardrailReport.Verdict;
 import io.signalbox.protocol.guardrail.GuardrailStage;
 import io.signalbox.protocol.guardrail.HeldResults;
+import io.signalbox.protocol.local.LocalToolCall;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Perform;
 import io.signalbox.protocol.run.RunCommand.Performed;
@@ -54,7 +55,7 @@ public record GuardedCallExecutor(GuardrailEnforcer enforcer) {
 
   private Performed executeGuarded(
       Perform request, AppliedGuardrails guardrails, Function<Perform, Outcome> executor) {
-    if (request.mode() == Perform.Mode.PROBE) {
+    if (request.mode() == Perform.Mode.PROBE && !request.carriesReport()) {
       // A probe for a pseudonym would find nothing, and the call would be sent a second time.
       var probe = enforcer.reveal(request.run(), guardrails, request.arguments());
       Outcome found =
@@ -64,7 +65,7 @@ public record GuardedCallExecutor(GuardrailEnforcer enforcer) {
               : executor.apply(request.withArguments(probe.arguments()));
       return inspectResult(request, guardrails, found, Optional.empty());
     }
-    if (request.hasToolOfKind(ClientTool.ANSWER_KIND)) {
+    if (request.hasToolOfKind(ClientTool.ANSWER_KIND) || request.carriesReport()) {
       return inspectResult(request, guardrails, executor.apply(request), Optional.empty());
     }
     var inspection =
@@ -79,7 +80,7 @@ public record GuardedCallExecutor(GuardrailEnforcer enforcer) {
     }
     Outcome outcome = executor.apply(request.withArguments(revealed.arguments()));
     // A client tool has no result yet.
-    return request.hasToolOfKind(ClientTool.KIND)
+    return request.hasToolOfKind(ClientTool.KIND) || request.hasToolOfKind(LocalToolCall.KIND)
         ? toResult(request, outcome, inspection.report())
         : inspectResult(request, guardrails, outcome, inspection.report());
   }

@@ -49,14 +49,24 @@ public record LocalCallInspector(GuardrailEnforcer enforcer) {
       Map<Integer, List<String>> approvers,
       Optional<GuardrailReport> report) {}
 
-  /** Inspects the calls as the client would get them, by their index in the reply. */
+  /**
+   * Inspects the calls as the client would get them, by their index in the reply.
+   *
+   * @param actions the tools whose arguments are inspected when their job dispatches them
+   */
   public CallVerdicts inspect(
-      RunId run, AppliedGuardrails guards, Map<Integer, LocalToolCall> calls) {
+      RunId run,
+      AppliedGuardrails guards,
+      Map<Integer, LocalToolCall> calls,
+      List<String> actions) {
     if (calls.isEmpty() || !guards.inspects(GuardrailStage.ARGUMENTS)) {
       return new CallVerdicts(Map.of(), Map.of(), Optional.empty());
     }
     long startNanos = System.nanoTime();
-    var pieces = calls.values().stream().flatMap(it -> pieces(guards, it)).toList();
+    var pieces =
+        calls.values().stream()
+            .flatMap(it -> pieces(guards, it, actions.contains(it.qualifiedName())))
+            .toList();
     Iterator<Evaluation> evaluations =
         enforcer.evaluator().evaluateAll(run, guards.where(), pieces).iterator();
     Map<Integer, LocalCallDecision> denials = new HashMap<>();
@@ -101,10 +111,16 @@ public record LocalCallInspector(GuardrailEnforcer enforcer) {
   }
 
   /** Returns a piece for the arguments, and one for the judges of commands. */
-  private static Stream<Piece> pieces(AppliedGuardrails guards, LocalToolCall call) {
+  private static Stream<Piece> pieces(
+      AppliedGuardrails guards, LocalToolCall call, boolean isAction) {
     List<Guardrail> rules =
         guards.rules().stream().filter(it -> call.names().anyMatch(it::coversLocalTool)).toList();
-    List<AppliedCheck> checks = AppliedCheck.at(GuardrailStage.ARGUMENTS, rules);
+    List<AppliedCheck> checks =
+        AppliedCheck.at(
+            GuardrailStage.ARGUMENTS,
+            rules.stream()
+                .filter(it -> !(isAction && it.coversTool(call.qualifiedName())))
+                .toList());
     List<AppliedCheck> judges = AppliedCheck.ofCommands(rules);
     Optional<JsonNode> command = judges.isEmpty() ? Optional.empty() : findCommand(call);
     boolean isUnreadable = call.defect().isPresent();

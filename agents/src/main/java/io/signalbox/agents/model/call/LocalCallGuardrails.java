@@ -15,6 +15,7 @@ import io.signalbox.formats.codec.WorkingDirectoryFinder;
 import io.signalbox.protocol.guardrail.AppliedGuardrails;
 import io.signalbox.protocol.guardrail.GuardrailReport;
 import io.signalbox.protocol.guardrail.PseudonymStore;
+import io.signalbox.protocol.job.CallerAction;
 import io.signalbox.protocol.llm.ModelApi;
 import io.signalbox.protocol.local.LocalCallDecision;
 import io.signalbox.protocol.local.LocalToolCall;
@@ -119,8 +120,16 @@ record LocalCallGuardrails(
         denials.put(i, LocalCallDecision.deny(call.id(), NOTICE_RULE, COPIED_NOTICE));
       }
     }
+    List<String> actions =
+        context
+            .call()
+            .arguments()
+            .path(CallerAction.NAMES_FIELD)
+            .valueStream()
+            .map(JsonNode::asText)
+            .toList();
     LocalCallInspector.CallVerdicts verdicts =
-        inspector.inspect(context.call().run(), guards, local);
+        inspector.inspect(context.call().run(), guards, local, actions);
     // No approval may lift a denial that protects the client's data.
     Map<Integer, List<String>> approvers = new HashMap<>(verdicts.approvers());
     approvers.keySet().removeAll(denials.keySet());

@@ -5,6 +5,7 @@ import com.google.common.cache.CacheBuilder;
 import com.google.common.collect.Comparators;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.LegacyErrorPhrases;
+import io.signalbox.protocol.local.LocalToolCall;
 import io.signalbox.protocol.quota.Bill;
 import io.signalbox.protocol.quota.BudgetBalance;
 import io.signalbox.protocol.quota.QuotaAmounts;
@@ -123,8 +124,12 @@ public final class QuotaAccounting implements QuotaPrefetcher, CallBudget, Quota
     Instant startedAt = clock.instant();
     Outcome outcome = call.get();
     long elapsedMillis = Duration.between(startedAt, clock.instant()).toMillis();
-    end(outcome, request.mode())
-        .ifPresent(end -> settle(bill, end, actualUsage(outcome, elapsedMillis)));
+    // An action counts once it is handed to its caller, whatever the caller reports.
+    Optional<End> ending =
+        request.hasToolOfKind(LocalToolCall.KIND)
+            ? Optional.of(End.DONE)
+            : end(outcome, request.mode());
+    ending.ifPresent(end -> settle(bill, end, actualUsage(outcome, elapsedMillis)));
     return outcome;
   }
 

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.agent.ClientTool;
 import io.signalbox.protocol.encryption.ContentRestorer;
+import io.signalbox.protocol.job.CallerAction;
 import io.signalbox.protocol.local.LocalCallFacts;
 import io.signalbox.protocol.run.CallTimeline;
 import io.signalbox.protocol.run.CallTimeline.Call;
@@ -142,7 +143,7 @@ final class JournalledCallCollector {
   }
 
   private void addTool(ToolDefinition tool) {
-    if (!tool.kind().equals(ClientTool.ANSWER_KIND)) {
+    if (!tool.kind().equals(ClientTool.ANSWER_KIND) && !CallerAction.isAction(tool)) {
       tools.put(tool.name(), tool);
     }
   }

@@ -293,7 +293,9 @@ public final class RunDiagnoser {
           String reason = wait.principal() + " must connect an account of " + wait.server();
           yield stuck(it.task, held, Kind.CONNECTION, reason);
         }
-        case RunEvent.CallHeld.CONFIRMATION_RULE, RunEvent.CallHeld.CLIENT_RULE ->
+        case RunEvent.CallHeld.CONFIRMATION_RULE,
+            RunEvent.CallHeld.CLIENT_RULE,
+            HoldReason.CALLER_RULE ->
             waiting(it.task, held, Kind.EVENT, held.event().why());
         case String _ when rule.equals(HoldReason.SERVICE_RULE) ->
             waiting(it.task, held, Kind.TIMER, held.event().why());

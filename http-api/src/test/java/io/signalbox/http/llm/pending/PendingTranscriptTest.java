@@ -71,7 +71,13 @@ class PendingTranscriptTest {
       throws IOException {
     JsonNode result = tree(mcpResult);
     JobToolCallView call =
-        new JobToolCallView(REFERENCE, "shop.pay", tree("{'n':1,'x':0}"), Optional.empty(), false);
+        new JobToolCallView(
+            REFERENCE,
+            "shop.pay",
+            tree("{'n':1,'x':0}"),
+            Optional.empty(),
+            false,
+            Optional.empty());
     ClientRequest request = request(format, body);
     return new String(
         PendingTranscript.find(request, List::of)

@@ -242,6 +242,9 @@ public final class AuditEntryExtractor {
     if (event.path("fact").asText().equals("approvalDecided") && event.hasNonNull("arguments")) {
       detail.put("edited", true);
     }
+    if (event.path("fact").asText().equals("callLeased")) {
+      detail.put("reportedBy", "client");
+    }
     for (String inner : List.of("detail", "vote", "workflow")) {
       if (event.path(inner).isObject()) {
         detail.set(inner, event.path(inner));

@@ -201,7 +201,7 @@ public final class RunEffectDeriver {
           Stream.of();
       case RunEvent.ApprovalDelegated _, RunEvent.GrantUsed _ -> Stream.of();
       case RunEvent.ItemStarted _, RunEvent.ItemCompleted _, RunEvent.ItemFaulted _ -> Stream.of();
-      case RunEvent.CallJudged _, RunEvent.CallAnswered _ -> Stream.of();
+      case RunEvent.CallJudged _, RunEvent.CallAnswered _, RunEvent.CallLeased _ -> Stream.of();
       case RunEvent.ReplayStarted _, RunEvent.CallReplayed _ -> Stream.of();
       case RunEvent.RunLabelled _, RunEvent.RunCompensating _, RunEvent.CompensationStarted _ ->
           Stream.of();

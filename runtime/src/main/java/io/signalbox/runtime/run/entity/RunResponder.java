@@ -12,6 +12,7 @@ import io.signalbox.runtime.run.interpreter.decision.JobAnswer;
 import io.signalbox.runtime.run.interpreter.decision.RunInput;
 import io.signalbox.runtime.run.state.JobEventApplier;
 import io.signalbox.runtime.run.state.ListenEventApplier;
+import io.signalbox.runtime.run.state.RunEffect;
 import io.signalbox.runtime.run.state.RunPhase;
 import io.signalbox.runtime.run.state.RunState;
 import io.signalbox.runtime.run.state.RunViews;
@@ -76,6 +77,11 @@ final class RunResponder {
   void replyToBatch(
       List<PendingReply> replies, RunState before, List<RunEvent> events, RunState state) {
     for (PendingReply pending : replies) {
+      pending
+          .jobAnswer()
+          .flatMap(JobAnswer::check)
+          .map(RunEffect.SendCall::new)
+          .ifPresent(dispatcher::execute);
       boolean deferred = deferredStarter.filter(pending.replyTo()::equals).isPresent();
       if (deferred) {
         deferredStarter = Optional.empty();
@@ -228,7 +234,10 @@ final class RunResponder {
 
     RunReply.IsCall call = JobEventApplier.callStatus(run, state, it.call(), false);
     boolean hasUpdate =
-        it.atOnce() || call.outcome().isPresent() || (call.waitsFor().isPresent() && !it.patient());
+        it.atOnce()
+            || call.outcome().isPresent()
+            || (it.call() > 0 && call.awaitsCaller())
+            || ((call.waitsFor().isPresent() || call.lease().isPresent()) && !it.patient());
 
     if (hasUpdate) {
       it.replyTo().tell(call);

@@ -1,6 +1,7 @@
 package io.signalbox.runtime.run.interpreter;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.access.OwnedNames;
 import io.signalbox.protocol.agent.ClientTool;
 import io.signalbox.protocol.agent.SessionOwners;
@@ -22,6 +23,7 @@ import io.signalbox.runtime.run.interpreter.hold.GuardrailHoldHandler;
 import io.signalbox.runtime.run.interpreter.tool.AgentMessageHandler;
 import io.signalbox.runtime.run.interpreter.tool.ReplayHandler;
 import io.signalbox.runtime.run.state.AgentCall;
+import io.signalbox.runtime.run.state.JobActions;
 import io.signalbox.runtime.run.state.TaskExecution;
 import io.signalbox.runtime.run.state.TaskState;
 import io.signalbox.runtime.run.state.TaskState.Stage;
@@ -56,7 +58,7 @@ record CallOutcomeHandler(
       var published = new Outcome.Succeeded(emitting.event().toJson(), Usage.NONE);
       context.settle(execution, answer.key(), published, "answer");
     } else if (execution.work() instanceof TaskState.Held held) {
-      if (held.doubts() > 0
+      if ((held.doubts() > 0 || JobActions.isAction(execution))
           && answer.outcome() instanceof Outcome.Succeeded
           && answer.guardrailReport().isEmpty()) {
         settler.settle(execution, held.key(), answer.outcome(), "answer");
@@ -104,6 +106,19 @@ record CallOutcomeHandler(
               && ClientTool.findHandedOver(failure).isPresent()
               && call.tool().filter(ClientTool::runsInClient).isPresent() ->
           answerRequests.awaitClient(execution, call, ClientTool.findHandedOver(failure).get());
+      // Only the caller knows whether its function has failed, and it repeats an unchecked report.
+      case Outcome.Failed failure
+          when JobActions.activeLease(execution).isPresent()
+              && failure.errorCode() != ErrorCode.TOOL_ERROR -> {}
+      case Outcome.Failed failure
+          when current
+              && call.stage() == Stage.SENT
+              && JobActions.isAction(execution)
+              && ClientTool.findHandedOver(failure).isPresent() ->
+          recorder.lease(
+              execution,
+              JobActions.lease(execution).orElseThrow().holder(),
+              ClientTool.findHandedOver(failure));
       case Outcome.Failed failure when current && isSessionNameTaken(call, failure) ->
           sendToOwnSession(execution, call);
       case Outcome.Failed failure

@@ -8,6 +8,7 @@ import io.signalbox.protocol.job.ModelToolCall;
 import io.signalbox.protocol.job.ResultExcerpt;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.runtime.run.job.JobModelDetails.ShownResult;
+import io.signalbox.runtime.run.state.JobActions;
 import io.signalbox.runtime.run.state.JobCallRequests.Request;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -167,6 +168,16 @@ public record JobModelCallMatcher(JobHistory history, JobRequest.Model request, 
 
   private static Optional<JobCall> findShown(
       TranscriptCall entry, List<JobCall> candidates, List<JobCall> taken) {
+    // An application words the result of its own function as it likes, and may leave it out.
+    Optional<JobCall> action =
+        candidates.stream()
+            .filter(
+                it -> JobActions.isAction(it.execution()) && !it.isOwed() && !taken.contains(it))
+            .filter(it -> it.hasFailed() || entry.shows() != TranscriptResult.FAILURE || entry.excerpt().orElse("").isEmpty())
+            .findFirst();
+    if (action.isPresent()) {
+      return action;
+    }
     if (entry.excerpt().isEmpty()) {
       return Optional.empty();
     }

@@ -1,5 +1,6 @@
 package io.signalbox.runtime.run.job;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.job.JobRequestFacts.Slot;
 import io.signalbox.protocol.job.ModelToolCall;
 import io.signalbox.protocol.local.TaintEvidence;
@@ -7,6 +8,7 @@ import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.protocol.transcript.TranscriptAnalyzer.JobFacts;
 import io.signalbox.runtime.catalog.TenantRules;
 import io.signalbox.runtime.run.state.JobCallCaller;
+import io.signalbox.runtime.run.state.JobActions;
 import io.signalbox.runtime.run.state.JobCallRequests;
 import io.signalbox.runtime.run.state.JobEventApplier;
 import io.signalbox.runtime.run.state.RunState;
@@ -30,7 +32,9 @@ public final class JobTaintFacts {
                     Optional.ofNullable(state.startInfo().input().path(JobFacts.TASK).textValue()),
                     job.children().stream()
                         .map(state::get)
-                        .filter(it -> it.work() instanceof TaskState.Returned)
+                        .filter(
+                            it ->
+                                it.work() instanceof TaskState.Returned && !JobActions.isAction(it))
                         .flatMap(it -> it.asked().stream())
                         .filter(it -> hasTrustedResults(rules.tools().get(it.tool())))
                         .map(it -> new ModelToolCall("", it.tool(), it.arguments()))
@@ -48,7 +52,10 @@ public final class JobTaintFacts {
   public static TaintEvidence evidenceOf(RunState state, TaskExecution execution) {
     JobCall call = JobCall.of(execution);
     return evidenceOf(
-        state, call.target(), call.claims().stream().map(JobCallRequests.Claim::slot).toList());
+        state,
+        call.target(),
+        call.received().about(),
+        call.claims().stream().map(JobCallRequests.Claim::slot).toList());
   }
 
   /**
@@ -56,11 +63,13 @@ public final class JobTaintFacts {
    *
    * @param slots the tool calls of replies that the call answers, beginning with its own
    */
-  public static TaintEvidence evidenceOf(RunState state, String tool, List<Slot> slots) {
+  public static TaintEvidence evidenceOf(
+      RunState state, String tool, JsonNode details, List<Slot> slots) {
+    Optional<String> gatewayTool = Optional.of(tool).filter(_ -> !details.has(JobActions.FIELD));
     return slots.stream()
         .findFirst()
         .map(it -> TaintEvidence.of(JobCall.of(state.get(it.reply())).toolCallJson(it.index())))
-        .filter(it -> it.gatewayTool().equals(Optional.of(tool)))
+        .filter(it -> it.gatewayTool().equals(gatewayTool))
         .orElse(TaintEvidence.UNKNOWN);
   }
 }

@@ -1,6 +1,7 @@
 package io.signalbox.runtime.run.state;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.job.ActionLease;
 import io.signalbox.protocol.job.JobNotice;
 import io.signalbox.protocol.job.JobRequest;
 import io.signalbox.protocol.job.JobRequestFacts;
@@ -15,8 +16,13 @@ import java.util.function.UnaryOperator;
  * @param about the call's details, as in {@code RunEvent.JobAsked}
  * @param requests the first request and the latest of each of a few processes, oldest first
  * @param tracking absent if only earlier versions have handled the call
+ * @param lease the latest lease, if the call is an action
  */
-public record JobCallRequests(JsonNode about, List<Request> requests, Optional<Tracking> tracking) {
+public record JobCallRequests(
+    JsonNode about,
+    List<Request> requests,
+    Optional<Tracking> tracking,
+    Optional<ActionLease> lease) {
   private static final int MAX_REQUESTS = 5;
 
   public JobCallRequests {
@@ -122,12 +128,12 @@ public record JobCallRequests(JsonNode about, List<Request> requests, Optional<T
     if (all.size() > MAX_REQUESTS) {
       all.remove(1);
     }
-    return new JobCallRequests(about, all, tracking);
+    return new JobCallRequests(about, all, tracking, lease);
   }
 
   JobCallRequests track(UnaryOperator<Tracking> change) {
     return new JobCallRequests(
-        about, requests, Optional.of(change.apply(tracking.orElse(Tracking.NONE))));
+        about, requests, Optional.of(change.apply(tracking.orElse(Tracking.NONE))), lease);
   }
 
   public long lastSeq() {

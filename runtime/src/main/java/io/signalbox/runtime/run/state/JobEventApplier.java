@@ -57,7 +57,8 @@ public final class JobEventApplier {
     }
     JobCallRequests.Request request =
         request(state, event.process(), event.ticket(), event.facts());
-    JobCallRequests first = new JobCallRequests(event.about(), List.of(request), Optional.empty());
+    JobCallRequests first =
+        new JobCallRequests(event.about(), List.of(request), Optional.empty(), Optional.empty());
     RunState asked = withCall.put(withCall.get(event.id()).withDelivery(first));
     return resetIdleTimer(track(asked, event.id(), request, event.facts()), at);
   }
@@ -188,7 +189,13 @@ public final class JobEventApplier {
       boolean mayRepeat = tracking.isPresent() && tracking.get().mayRepeat();
       String digest = JsonDigest.of(identity);
       return Optional.of(
-          new JobToolCallView(digest, asked.tool(), asked.arguments(), asked.edited(), mayRepeat));
+          new JobToolCallView(
+              digest,
+              asked.tool(),
+              asked.arguments(),
+              asked.edited(),
+              mayRepeat,
+              JobActions.activeLease(execution)));
     }
   }
 }

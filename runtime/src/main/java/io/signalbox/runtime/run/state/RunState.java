@@ -155,6 +155,7 @@ public record RunState(
       }
       case RunEvent.CallDispatched dispatched ->
           CallEventApplier.dispatched(RepairState.onDispatched(this, dispatched), dispatched);
+      case RunEvent.CallLeased leased -> JobActions.leased(this, leased, at);
       case RunEvent.CallAnswered _ -> this;
       case RunEvent.CallHeld held -> CallEventApplier.held(this, held);
       case RunEvent.CallUnknown unknown -> CallEventApplier.unknown(this, unknown, at);

@@ -152,7 +152,7 @@ public final class RunWaits {
       case UNKNOWN_OUTCOME, JOB_EVIDENCE -> Optional.empty();
       case CONFIRMATION -> Optional.of(Kind.CONFIRMATION);
       case CLIENT -> Optional.of(Kind.CLIENT);
-      case FREEZE, LIMIT, SERVICE, CONSENT -> Optional.of(Kind.OTHER);
+      case FREEZE, LIMIT, SERVICE, CONSENT, CALLER -> Optional.of(Kind.OTHER);
       case ORDER ->
           Optional.of(Kind.OTHER).filter(_ -> held.rule().equals(HoldReason.ORDER_WAIT_RULE));
       case REPLAY -> {

@@ -4,8 +4,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.primitives.Longs;
 import io.signalbox.protocol.action.Action;
 import io.signalbox.protocol.agent.ClientTool;
+import io.signalbox.protocol.approval.StandingGrant;
 import io.signalbox.protocol.blob.BlobExternalizer;
 import io.signalbox.protocol.guardrail.HeldResults;
+import io.signalbox.protocol.job.CallerAction;
 import io.signalbox.protocol.run.ActionScope;
 import io.signalbox.protocol.run.CallState;
 import io.signalbox.protocol.run.Outcome;
@@ -15,6 +17,7 @@ import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.tool.InternalTools;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.protocol.tool.ToolRisk;
+import io.signalbox.runtime.policy.LocalTarget;
 import io.signalbox.runtime.policy.PolicyDecision;
 import io.signalbox.runtime.policy.PolicyEngine;
 import io.signalbox.runtime.policy.PolicyRequest;
@@ -212,12 +215,22 @@ public record ActionClaimer(DecisionContext context) {
   private ActionRow.Call call(
       long number, TaskExecution parent, String agent, ToolDefinition tool, JsonNode arguments) {
     RunState state = context.state();
+    String name = tool.name();
+    ToolDefinition identified = tool;
+    if (CallerAction.isAction(tool)) {
+      // A caller chooses its function's name, so it must not pass for a tool or another team's
+      // function.
+      String local = StandingGrant.LOCAL_PREFIX + name;
+      String team = state.startInfo().owner().team().orElse("");
+      identified = LocalTarget.definition(local + ":" + team).withAction(tool.action());
+      name = context.rules().tool(name).isPresent() ? local : name;
+    }
     ActionRow.Content content =
-        context.actions().facts().content(tool, arguments, context.formatAtLeast(9));
+        context.actions().facts().content(identified, arguments, context.formatAtLeast(9));
     return new ActionRow.Call(
         context.run().id(),
         number,
-        tool.name(),
+        name,
         agent,
         state.startInfo().owner(),
         state.startInfo().parent().flatMap(ParentRun::root).orElse(context.run().id()),

@@ -152,7 +152,7 @@ public record ApprovalRequester(DecisionContext context) {
             ? approval.tool().map(LocalTarget::definition)
             : approval
                 .tool()
-                .flatMap(it -> policies.findTool(policies.agent(execution), it))
+                .flatMap(it -> policies.findTool(execution, it))
                 .or(() -> repeatedTool(approval.termsOrDefault().rules(), approval.details()));
     Optional<ApprovalConditions> current =
         tool.isEmpty() && approval.tool().isEmpty()

@@ -5,15 +5,18 @@ import io.signalbox.jq.ExpressionException;
 import io.signalbox.jq.Expressions;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.definition.WorkflowTask;
+import io.signalbox.protocol.job.CallerAction;
 import io.signalbox.runtime.policy.PolicyCheckResult.RequireApproval;
 import io.signalbox.runtime.policy.PolicyDecision;
 import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
+import io.signalbox.runtime.run.state.JobActions;
 import io.signalbox.runtime.run.state.TaskExecution;
 import io.signalbox.runtime.run.state.TaskState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** The approval that a requester puts on its own call. It adds a rule, and never removes one. */
@@ -39,6 +42,7 @@ record DeclaredApproval(DecisionContext context, TaskExecution execution) {
   Optional<JsonNode> known() {
     return template()
         .filter(it -> !it.toString().contains("${"))
+        .or(() -> JobActions.find(execution).flatMap(CallerAction::approval))
         .or(
             () ->
                 execution.work() instanceof TaskState.Approving it
@@ -61,6 +65,12 @@ record DeclaredApproval(DecisionContext context, TaskExecution execution) {
    * Adds the approval to the policies' decision. A declaration that is unusable refuses the call.
    */
   PolicyDecision addTo(PolicyDecision decision, Set<String> granted) {
+    return addTo(decision, granted, this::evaluate);
+  }
+
+  /** Adds this declaration, for a call that may not have an execution of its own yet. */
+  PolicyDecision addTo(
+      PolicyDecision decision, Set<String> granted, Supplier<Optional<JsonNode>> declaration) {
     if (decision instanceof PolicyDecision.Refused || granted.contains(RULE)) {
       return decision;
     }
@@ -68,7 +78,7 @@ record DeclaredApproval(DecisionContext context, TaskExecution execution) {
         new ArrayList<RequireApproval>(
             decision instanceof PolicyDecision.Held held ? held.approvals() : List.of());
     try {
-      evaluate().map(this::require).ifPresent(due::add);
+      declaration.get().map(this::require).ifPresent(due::add);
     } catch (ExpressionException | IllegalArgumentException e) {
       return new PolicyDecision.Refused(RULE, "the call's approval is invalid: " + e.getMessage());
     }

@@ -22,6 +22,7 @@ import io.signalbox.runtime.policy.PolicyEngine;
 import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
 import io.signalbox.runtime.run.interpreter.decision.FreezeRules;
 import io.signalbox.runtime.run.interpreter.decision.RunCallers;
+import io.signalbox.runtime.run.state.JobActions;
 import io.signalbox.runtime.run.state.TaskExecution;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -196,7 +197,7 @@ final class LocalCallAuthorizer {
       return !isFrozen;
     }
     return isFrozen
-        || (version != context.rules().version()
+        || ((version != context.rules().version() || entry.decision().rule().equals(LocalCallDecision.GATEWAY_RULE))
             && !(evaluate(call, entry.granted()) instanceof PolicyDecision.Allowed));
   }
 
@@ -209,6 +210,10 @@ final class LocalCallAuthorizer {
 
   /** Returns the policy engine's decision, without recording it. */
   PolicyDecision evaluate(LocalToolCall call, Set<String> granted) {
+    if (isAction(call)) {
+      return new PolicyDecision.Allowed(
+          LocalCallDecision.GATEWAY_RULE, LocalTarget.definition(call.name()), List.of());
+    }
     return PolicyEngine.decide(
         policies
             .policyRequest("", call.name(), call.arguments(), Optional.empty(), granted)
@@ -222,7 +227,17 @@ final class LocalCallAuthorizer {
         : new LocalTarget(call, false);
   }
 
+  /**
+   * The call of a declared action is decided when the caller requests it, whatever rules name it.
+   */
+  private boolean isAction(LocalToolCall call) {
+    return JobActions.declared(context.state()).contains(call.qualifiedName());
+  }
+
   private boolean isDecidedElsewhere(LocalToolCall call) {
+    if (isAction(call)) {
+      return true;
+    }
     return target(call).isDecidedElsewhere(context.rules().accessRules().policies())
         && !context.rules().taint().namesLocalTool(call.name());
   }

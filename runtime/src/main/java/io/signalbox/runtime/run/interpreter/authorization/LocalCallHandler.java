@@ -21,6 +21,7 @@ import io.signalbox.runtime.policy.PolicyDecision;
 import io.signalbox.runtime.run.interpreter.authorization.LocalCallAuthorizer.Candidate;
 import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
 import io.signalbox.runtime.run.interpreter.decision.RunCallers;
+import io.signalbox.runtime.run.state.JobActions;
 import io.signalbox.runtime.run.state.JobEventApplier;
 import io.signalbox.runtime.run.state.LocalCallHolds;
 import io.signalbox.runtime.run.state.TaskExecution;
@@ -78,7 +79,12 @@ public record LocalCallHandler(
                         context.rules(),
                         RunCallers.of(context, recorder.modelCall()))
                     != ToolLocation.GATEWAY;
-    List<LocalToolResult> results = all.stream().filter(isLocal).toList();
+    List<String> actions = JobActions.declared(context.state());
+    List<LocalToolResult> results =
+        all.stream()
+            .filter(isLocal)
+            .filter(it -> it.name().filter(actions::contains).isEmpty())
+            .toList();
     results.stream().limit(MAX_CALLS).forEach(recorder::result);
     if (results.size() > MAX_CALLS) {
       recorder.omitted(results.size() - MAX_CALLS, "results");

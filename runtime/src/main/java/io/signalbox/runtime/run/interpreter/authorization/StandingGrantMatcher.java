@@ -2,6 +2,8 @@ package io.signalbox.runtime.run.interpreter.authorization;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.approval.StandingGrant;
+import io.signalbox.protocol.job.CallerAction;
+import io.signalbox.protocol.local.LocalToolCall;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.runtime.definition.JsonHashes;
@@ -33,6 +35,11 @@ public final class StandingGrantMatcher {
       ToolDefinition tool,
       JsonNode arguments,
       List<PolicyCheckResult.RequireApproval> due) {
+    if (CallerAction.isAction(tool)) {
+      return finder(context)
+          .findLocal(context.requester(), LocalToolCall.of("", tool.name(), arguments))
+          .filter(_ -> due.stream().allMatch(it -> GrantFinder.answers(it.rule(), true)));
+    }
     return due.size() == 1 && GrantFinder.answers(due.getFirst().rule(), false)
         ? finder(context).find(agent, tool, arguments)
         : Optional.empty();

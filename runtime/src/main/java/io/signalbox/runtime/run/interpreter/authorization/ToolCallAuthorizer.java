@@ -7,6 +7,7 @@ import io.signalbox.protocol.Json;
 import io.signalbox.protocol.access.OwnedNames;
 import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.definition.CallKind;
+import io.signalbox.protocol.job.CallerAction;
 import io.signalbox.protocol.local.TaintEvidence;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.ShownContent;
@@ -31,6 +32,7 @@ import io.signalbox.runtime.run.job.JobRestartCheck;
 import io.signalbox.runtime.run.job.JobTaintFacts;
 import io.signalbox.runtime.run.job.JobToolDetails;
 import io.signalbox.runtime.run.state.AgentCallHistory;
+import io.signalbox.runtime.run.state.JobActions;
 import io.signalbox.runtime.run.state.JobEventApplier;
 import io.signalbox.runtime.run.state.RunStartInfo;
 import io.signalbox.runtime.run.state.RunWaits;
@@ -190,10 +192,11 @@ public record ToolCallAuthorizer(DecisionContext context) {
         : "";
   }
 
-  /** Returns the tool that a name means for the agent, which may be a client tool. */
-  public Optional<ToolDefinition> findTool(String agent, String name) {
+  /** Returns the tool that a name means for a call, which may be a client tool or an action. */
+  public Optional<ToolDefinition> findTool(TaskExecution execution, String name) {
+    String agent = agent(execution);
     return agent.isEmpty()
-        ? context.rules().tool(name)
+        ? JobActions.toolOf(execution).or(() -> context.rules().tool(name))
         : SenderTools.find(context.rules(), context.state().startInfo(), agent, name);
   }
 
@@ -251,8 +254,20 @@ public record ToolCallAuthorizer(DecisionContext context) {
             .withEvidence(evidence)
             .withEarlierCalls(
                 earlier.stream().limit(MAX_EARLIER_CALLS).map(JobCall::arguments).toList());
+    TaskExecution job = JobEventApplier.openJob(context.state()).orElseThrow();
+    if (details.has(JobActions.FIELD)) {
+      CallerAction action = CallerAction.parse(details.get(JobActions.FIELD));
+      // The schema follows from the requested arguments, and not from an edit.
+      ToolDefinition function =
+          Optional.ofNullable(context.state().live().get(number))
+              .flatMap(JobActions::toolOf)
+              .orElseGet(() -> action.define(tool, arguments));
+      return new DeclaredApproval(context, job)
+          .addTo(
+              actions().decide(request.asAction(function), number, job), granted, action::approval);
+    }
     return JobToolDetails.read(details).child().isPresent()
         ? ChangedEffectCheck.decideChildRun(request)
-        : actions().decide(request, number, JobEventApplier.openJob(context.state()).orElseThrow());
+        : actions().decide(request, number, job);
   }
 }

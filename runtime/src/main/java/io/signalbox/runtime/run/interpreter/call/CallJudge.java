@@ -91,8 +91,7 @@ public record CallJudge(
       return new Judgement(first.get(), arguments, Set.of());
     }
     Set<String> granted =
-        new TreeSet<>(
-            granted(execution, policies.findTool(policies.agent(execution), name), arguments));
+        new TreeSet<>(granted(execution, policies.findTool(execution, name), arguments));
     List<RequireApproval> kept = new ArrayList<>();
     for (RequireApproval approval :
         CallWait.of(execution.work()).map(CallWait::laterApprovals).orElse(List.of())) {

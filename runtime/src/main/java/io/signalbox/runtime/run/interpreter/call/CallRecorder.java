@@ -1,5 +1,6 @@
 package io.signalbox.runtime.run.interpreter.call;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.account.ActingAccount;
 import io.signalbox.protocol.account.ConsentWait;
@@ -20,6 +21,7 @@ import io.signalbox.runtime.run.interpreter.decision.AccountSelector;
 import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
 import io.signalbox.runtime.run.interpreter.decision.FreezeRules;
 import io.signalbox.runtime.run.state.CallApprovals;
+import io.signalbox.runtime.run.state.JobActions;
 import io.signalbox.runtime.run.state.PlanningCalls;
 import io.signalbox.runtime.run.state.TaskExecution;
 import io.signalbox.runtime.run.state.TaskState;
@@ -61,6 +63,9 @@ public record CallRecorder(DecisionContext context) {
 
   private static final Duration RUN_WAIT = Duration.ofDays(30);
 
+  /** The job's idle timeout limits this wait. A hold without an end would count as a freeze. */
+  private static final Duration CALLER_WAIT = Duration.ofDays(3650);
+
   /**
    * Holds a permitted call for a freeze, for consent or for an earlier write, and returns whether
    * it did.
@@ -79,7 +84,36 @@ public record CallRecorder(DecisionContext context) {
     freeze.ifPresent(it -> holdUntilThaw(execution, call, it));
     return freeze.isPresent()
         || holdIfUnconnected(execution, call)
-        || holdIfOutOfTurn(execution, call);
+        || holdIfOutOfTurn(execution, call)
+        || holdForCaller(execution, call);
+  }
+
+  /**
+   * An action can be approved while its process is dead, so it is sent only when it is collected.
+   */
+  private boolean holdForCaller(TaskExecution execution, TaskState.Calling call) {
+    boolean waits =
+        JobActions.isAction(execution)
+            && !JobActions.awaitsCaller(execution)
+            && !context.isReplay();
+    if (waits) {
+      hold(execution, call, HoldReason.CALLER_RULE, "the agent must collect the call", CALLER_WAIT);
+    }
+    return waits;
+  }
+
+  /**
+   * Begins or extends the lease of a dispatched action.
+   *
+   * @param checked the arguments, if the holder may execute the call from now on
+   */
+  public void lease(TaskExecution execution, String holder, Optional<JsonNode> checked) {
+    var call = (TaskState.Calling) execution.work();
+    Instant until = leaseExpiry(call.kind(), call.tool());
+    Optional<String> by = checked.map(_ -> context.requester());
+    context.record(
+        new RunEvent.CallLeased(
+            execution.id(), execution.task(), call.key(), holder, until, checked, by));
   }
 
   /** Holds a write behind the earlier writes of its reply, and returns whether it must wait. */

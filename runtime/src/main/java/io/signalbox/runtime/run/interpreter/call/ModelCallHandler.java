@@ -8,6 +8,7 @@ import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.access.Teams;
 import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.definition.CallKind;
+import io.signalbox.protocol.job.CallerAction;
 import io.signalbox.protocol.quota.ModelPayer;
 import io.signalbox.protocol.run.ParentRun;
 import io.signalbox.protocol.run.ReplayMode;
@@ -20,6 +21,7 @@ import io.signalbox.runtime.delegation.ModelCallPermissionCheck.Result;
 import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
 import io.signalbox.runtime.run.interpreter.decision.FreezeRules;
 import io.signalbox.runtime.run.job.JobTaintFacts;
+import io.signalbox.runtime.run.state.JobActions;
 import io.signalbox.runtime.run.state.RunStartInfo;
 import io.signalbox.runtime.run.state.RunState;
 import io.signalbox.runtime.run.state.TaskExecution;
@@ -54,6 +56,8 @@ public record ModelCallHandler(DecisionContext context, CallRefuser refuser, Cal
     arguments.set("request", call.arguments().path("request"));
     JobTaintFacts.forModelCall(call.id(), state, rules)
         .ifPresent(it -> arguments.set(TranscriptAnalyzer.JobFacts.FIELD, Json.tree(it)));
+    JobActions.declared(state)
+        .forEach(it -> arguments.withArrayProperty(CallerAction.NAMES_FIELD).add(it));
     var origin =
         new MessageOrigin(
             FreezeRules.namespaces(startInfo),

@@ -5,6 +5,7 @@ import io.signalbox.protocol.Json;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.ValidationError;
 import io.signalbox.protocol.definition.CallKind;
+import io.signalbox.protocol.job.ActionLease;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.Usage;
@@ -17,6 +18,7 @@ import io.signalbox.runtime.run.interpreter.decision.WorkflowErrors;
 import io.signalbox.runtime.run.interpreter.task.TaskCompleter;
 import io.signalbox.runtime.run.state.CallEventApplier;
 import io.signalbox.runtime.run.state.CallSideEffects;
+import io.signalbox.runtime.run.state.JobActions;
 import io.signalbox.runtime.run.state.TaskExecution;
 import io.signalbox.runtime.run.state.TaskState;
 import io.signalbox.runtime.run.state.TaskState.Stage;
@@ -198,6 +200,18 @@ public record UnknownOutcomeHandler(
   /** Handles a call whose lease expired or whose executor was lost. */
   public void onNoAnswer(
       TaskExecution execution, TaskState.Calling call, String reason, ErrorCode code) {
+    if (call.stage() == Stage.SENT && JobActions.lease(execution).isPresent()) {
+      Optional<ActionLease> lease = JobActions.activeLease(execution);
+      if (lease.isEmpty()) {
+        onLeaseExpired(execution, call); // The function cannot have begun.
+        return;
+      }
+      if (code == ErrorCode.NODE_LOST) {
+        // The function outlives the gateway, and could not renew its lease in the meantime.
+        recorder.lease(execution, lease.get().holder(), Optional.empty());
+        return;
+      }
+    }
     switch (call.stage()) {
       case SENT -> applyPolicy(execution, call, reason, code, Duration.ZERO);
       case PROBING ->
@@ -217,7 +231,7 @@ public record UnknownOutcomeHandler(
               .withCode(ErrorCode.RUN_STATE_CONFLICT));
     }
     TaskExecution execution = found.get();
-    Optional<Outcome> outcome = outcome(resolution);
+    Optional<Outcome> outcome = outcome(resolution, JobActions.isAction(execution));
     if (execution.work() instanceof TaskState.Abandoned && outcome.isEmpty()) {
       return Optional.of(
           new Refusal.Conflict(
@@ -274,13 +288,13 @@ public record UnknownOutcomeHandler(
     return problem + "; name one in 'call': " + String.join(", ", asked) + ".";
   }
 
-  private Optional<Outcome> outcome(RunInput.Resolved resolution) {
+  private Optional<Outcome> outcome(RunInput.Resolved resolution, boolean isAction) {
     return switch (resolution.outcome()) {
       case "succeeded" ->
           Optional.of(new Outcome.Succeeded(resolution.result().orElse(Json.object()), Usage.NONE));
       case "failed" -> {
         String detail =
-            context.state().startInfo().repliesToBrowser()
+            context.state().startInfo().repliesToBrowser() || isAction
                 ? "The call failed."
                 : resolution.by() + " says it failed: " + resolution.reason();
         yield Optional.of(new Outcome.Failed("runtime", 500, detail, Optional.empty()));

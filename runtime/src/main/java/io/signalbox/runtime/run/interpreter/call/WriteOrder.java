@@ -3,11 +3,14 @@ package io.signalbox.runtime.run.interpreter.call;
 import io.signalbox.protocol.run.CallTimeline;
 import io.signalbox.protocol.run.HoldReason;
 import io.signalbox.protocol.run.RunEvent;
+import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.protocol.tool.ToolRisk;
+import io.signalbox.runtime.policy.LocalTarget;
 import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
 import io.signalbox.runtime.run.job.JobReplyPosition;
 import io.signalbox.runtime.run.state.CallEventApplier;
 import io.signalbox.runtime.run.state.CallWait;
+import io.signalbox.runtime.run.state.JobActions;
 import io.signalbox.runtime.run.state.JobEventApplier;
 import io.signalbox.runtime.run.state.RunWaits;
 import io.signalbox.runtime.run.state.TaskExecution;
@@ -70,8 +73,13 @@ public record WriteOrder(DecisionContext context) {
     Instant until = execution.startedAt().plus(REQUEST_TIMEOUT);
     return JobReplyPosition.of(execution)
         .filter(_ -> context.now().isBefore(until))
-        .flatMap(it -> it.findUnrequestedWrite(context.state(), context.rules().tools().values()))
+        .flatMap(it -> it.findUnrequestedWrite(context.state(), tools()))
         .map(tool -> new Hold(HoldReason.ORDER_RULE, describe(tool), until));
+  }
+
+  private List<ToolDefinition> tools() {
+    var actions = JobActions.declared(context.state()).stream().map(LocalTarget::definition);
+    return Stream.concat(actions, context.rules().tools().values().stream()).toList();
   }
 
   private static String describe(String earlierTool) {
@@ -98,7 +106,10 @@ public record WriteOrder(DecisionContext context) {
     return !CallWait.holdsResult(call.work())
         && CallEventApplier.currentCall(context.state(), call.id())
             .map(TaskState.Calling::tool)
-            .orElseGet(() -> context.rules().tool(call.asked().orElseThrow().tool()))
+            .orElseGet(
+                () ->
+                    JobActions.toolOf(call)
+                        .or(() -> context.rules().tool(call.asked().orElseThrow().tool())))
             .filter(it -> it.risk() != ToolRisk.READ)
             .isPresent();
   }

@@ -214,7 +214,7 @@ public record ApprovalVoteHandler(
       return localCalls.checkEdit(open.execution(), vote.arguments().get());
     }
     String name = open.approval().tool().get();
-    ToolDefinition tool = policies.findTool(policies.agent(open.execution()), name).orElse(null);
+    ToolDefinition tool = policies.findTool(open.execution(), name).orElse(null);
     if (tool == null) {
       return Optional.of(
           new Refusal.Conflict("There is no tool " + name + " any more.")

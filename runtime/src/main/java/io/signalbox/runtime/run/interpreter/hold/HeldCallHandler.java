@@ -46,6 +46,7 @@ public record HeldCallHandler(
     switch (call.reason()) {
       case JOB_EVIDENCE -> jobToolCalls.review(execution);
       case CONFIRMATION, CLIENT -> answers.expireIfDue(execution, call);
+      case CALLER -> {} // Only a request shows that a process is there to execute the call.
       case ORDER -> {
         if (!recorder.holdIfOutOfTurn(execution, CallEventApplier.asCalling(call))) {
           endWait(execution, call);

@@ -1,10 +1,12 @@
 package io.signalbox.runtime.run.interpreter.tool;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.definition.CallKind;
+import io.signalbox.protocol.job.CallerAction;
 import io.signalbox.protocol.job.JobDelivery;
 import io.signalbox.protocol.job.JobRequest;
 import io.signalbox.protocol.job.JobRequestFacts;
@@ -36,12 +38,14 @@ import io.signalbox.runtime.run.job.JobModelCallMatcher;
 import io.signalbox.runtime.run.job.JobRestartCheck;
 import io.signalbox.runtime.run.job.JobToolRequest;
 import io.signalbox.runtime.run.job.UnfinishedJobCheck;
+import io.signalbox.runtime.run.state.JobActions;
 import io.signalbox.runtime.run.state.JobCallRequests;
 import io.signalbox.runtime.run.state.JobEventApplier;
 import io.signalbox.runtime.run.state.RunPhase;
 import io.signalbox.runtime.run.state.RunState;
 import io.signalbox.runtime.run.state.RunViews;
 import io.signalbox.runtime.run.state.TaskExecution;
+import io.signalbox.runtime.run.state.TaskState;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -72,7 +76,23 @@ public record JobHandler(
             .withLease(context.now().plus(idle)));
   }
 
+  /** The names are arguments of the job's own call, so other names open the job again. */
+  private Optional<Refusal> declare(TaskExecution job, List<String> names) {
+    var call = (TaskState.Calling) job.work();
+    JsonNode arguments =
+        call.arguments().<ObjectNode>deepCopy().set(CallerAction.NAMES_FIELD, Json.tree(names));
+    var again =
+        OutgoingCall.again(
+            call.withArguments(arguments), "the agent has declared its actions", Optional.empty());
+    gate.send(job, again.withLease(call.leaseUntil()));
+    return answer(job, new JobAnswer(job.id(), false, Optional.empty()));
+  }
+
   public Optional<Refusal> onRequest(RunInput.JobRequested it) {
+    if (it.request().equals(new JobRequest.Declare(JobActions.declared(context.state())))) {
+      context.answer(new JobAnswer(RunState.ROOT, true, Optional.empty()));
+      return Optional.empty();
+    }
     // A refusal discards these events, so only the job's owner resumes it.
     if (UnfinishedJobCheck.awaitsAgent(context.state().phase())) {
       context.record(new RunEvent.RunResumed(it.by(), context.state().phase().pausedSince()));
@@ -104,6 +124,8 @@ public record JobHandler(
         end(job, it.by());
         yield Optional.empty();
       }
+      case JobRequest.Declare request -> declare(job, request.actions());
+      case JobRequest.Report _ -> throw new IllegalStateException("A report has its own handler.");
       case JobRequest.Model request -> onModelRequest(it, job, history, request);
       case JobRequest.Tool request -> onToolRequest(it, job, history, request);
     };
@@ -293,7 +315,12 @@ public record JobHandler(
 
   private JobToolRequest toolRequest(RunInput.JobRequested input, JobRequest.Tool tool) {
     boolean readOnly =
-        context.rules().tool(tool.tool()).filter(it -> it.risk() == ToolRisk.READ).isPresent();
+        tool.action().isEmpty()
+            && context
+                .rules()
+                .tool(tool.tool())
+                .filter(it -> it.risk() == ToolRisk.READ)
+                .isPresent();
     return new JobToolRequest(tool, sender(input, tool.sender()), readOnly, context.now());
   }
 

@@ -1,6 +1,7 @@
 package io.signalbox.runtime.run.interpreter.tool;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.job.JobRequest;
 import io.signalbox.protocol.job.JobRequestFacts;
@@ -21,6 +22,7 @@ import io.signalbox.runtime.run.job.JobCallMatch;
 import io.signalbox.runtime.run.job.JobHistory;
 import io.signalbox.runtime.run.job.JobRestartCheck;
 import io.signalbox.runtime.run.job.JobTaintFacts;
+import io.signalbox.runtime.run.state.JobActions;
 import io.signalbox.runtime.run.state.JobEventApplier;
 import io.signalbox.runtime.run.state.TaskExecution;
 import io.signalbox.runtime.run.state.TaskState;
@@ -57,11 +59,13 @@ public record JobToolCallHandler(
       JobRequest.Tool request,
       JobCallMatch.Started match,
       JobRequestFacts facts) {
+    ObjectNode about = match.details().toJson();
+    request.action().ifPresent(it -> about.set(JobActions.FIELD, it));
     JsonNode details =
-        RunCallers.recordIn(
-            context, input, CallTracing.recordIn(match.details().toJson(), request.sender()));
+        RunCallers.recordIn(context, input, CallTracing.recordIn(about, request.sender()));
     boolean mayRepeat = match.details().mayRepeat();
-    var evidence = JobTaintFacts.evidenceOf(context.state(), request.tool(), match.slots());
+    var evidence =
+        JobTaintFacts.evidenceOf(context.state(), request.tool(), details, match.slots());
     long number = context.nextSeq();
     PolicyDecision decision =
         policies.decideJobCall(
@@ -159,7 +163,8 @@ public record JobToolCallHandler(
     }
     // Each interval doubles the time waited, so a long wait adds few events.
     Duration waited = Duration.between(call.execution().startedAt(), context.now());
-    Optional<ToolDefinition> tool = context.rules().tool(call.target());
+    Optional<ToolDefinition> tool =
+        JobActions.toolOf(call.execution()).or(() -> context.rules().tool(call.target()));
     Instant until =
         context.now().plus(NEXT_REQUEST_TIMEOUT).plus(otherIsBusy ? waited : Duration.ZERO);
     context.record(
