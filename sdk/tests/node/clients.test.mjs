@@ -9,7 +9,7 @@ import { HttpAgent } from '@ag-ui/client'
 import { createOpenAI } from '@ai-sdk/openai'
 import { DefaultChatTransport, embed, generateText, readUIMessageStream, stepCountIs, streamText, validateUIMessages } from 'ai'
 import OpenAI from 'openai'
-import { Client, Session, data, job, replay } from 'signalbox'
+import { ActionRejectedError, Client, JobEndedError, Session, action, data, idempotencyKey, job, replay, sharedModel } from 'signalbox'
 import { tools } from 'signalbox/ai'
 
 const { SIGNALBOX_URL: url, SIGNALBOX_KEY: apiKey, ADMIN_KEY: key } = process.env
@@ -157,4 +157,54 @@ test('the stock clients of both chat protocols accept the streams of an agent', 
   const client = new HttpAgent({ url: `${agent}/ag-ui`, headers, initialMessages })
   await client.runAgent()
   assert.deepEqual(client.messages.map((it) => it.content), ['Hello', CLEAR])
+})
+
+/** Decides the job's first approval. */
+async function decide({ run }, body) {
+  const admin = new Client({ key })
+  for await (const { type, data: { approvalId: id } } of admin.events(run)) {
+    if (type === 'approval.requested') return data(await admin.api.POST('/v1/approvals/{id}/decisions', { params: { path: { id } }, body }))
+  }
+}
+
+test('an action runs once with its edit, and not after a restart, in a replay or when it is rejected', async () => {
+  const paid = []
+  const pay = action('pay', (input, context) => paid.push([input, context, idempotencyKey().startsWith('node-pay')]), { approvers: ['role:admin'], show: (_, context) => context })
+  const due = new Date(0)
+  const work = () => pay({ amount: 40, due }, { flight: 'X9' })
+  await assert.rejects(work(), /no current job/)
+  await assert.rejects(job('node-pay', async (it) => {
+    await Promise.all([work(), decide(it, { decision: 'approve', arguments: { amount: 30, due, flight: 'X9' } })])
+    throw new RangeError('The process has died.')
+  }), RangeError)
+  assert.equal(await job('node-pay', work), 1)
+  await assert.rejects(job('node-pay', work), JobEndedError)
+  assert.equal((await replay('node-pay', work)).verdict, 'same')
+  await assert.rejects(job('node-rejected', (it) => Promise.all([work(), decide(it, { decision: 'reject' })])), ActionRejectedError)
+  assert.deepEqual(paid, [[{ amount: 30, due }, { flight: 'X9' }, true]])
+})
+
+test('equal actions are separate effects, and only an idempotent one runs again after an error', async (context) => {
+  context.mock.method(console, 'warn', () => {})
+  const keys = []
+  const count = action('count', () => keys.push(idempotencyKey()))
+  const flaky = action('flaky', () => { assert.equal(keys.push(idempotencyKey()), 4) }, { idempotent: true })
+  const declined = action('declined', () => { throw new RangeError('No funds.') }, { cleanFailures: [RangeError] })
+  await job('node-equal', async () => {
+    assert.deepEqual((await Promise.all([count({}), count({})])).toSorted(), [1, 2])
+    await flaky({})
+    await assert.rejects(declined({}), { kind: 'failed', message: 'No funds.' })
+    await assert.rejects(action('typo', assert.fail, { aprovers: ['role:admin'] })({}), /aprovers/)
+  })
+  assert.deepEqual([keys.length, new Set(keys).size], [4, 3])
+})
+
+test('a shared model client follows the current job', async () => {
+  const client = new OpenAI({ ...sharedModel, maxRetries: 0 })
+  const ask = () => client.chat.completions.create({ model: 'm', messages: [{ role: 'user', content: 'Hello' }] })
+  await Promise.all(['node-left', 'node-right'].map(async (name) => {
+    await job(name, ask)
+    assert.equal((await all(new Client({ key }).events(`${name}.job`))).filter(({ type }) => type === 'model.called').length, 1)
+  }))
+  await assert.rejects(ask(), ({ cause }) => /no current job/.test(cause.message))
 })

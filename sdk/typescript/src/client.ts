@@ -1,6 +1,6 @@
 import { EventSourceParserStream } from 'eventsource-parser/stream'
 import createClient, { type Client as Api } from 'openapi-fetch'
-import { SignalboxError } from './error.js'
+import { SignalboxError, errorOf } from './error.js'
 import type { components, paths } from './schema.js'
 
 export { SignalboxError }
@@ -17,7 +17,7 @@ export interface Options {
 
 /** Returns the body of a `Client.api` response. Throws a SignalboxError for a status other than 2xx. */
 export function data<T>(reply: { data?: T; error?: unknown; response: Response }): T {
-  if (!reply.response.ok) throw new SignalboxError(reply.response.status, reply.error ?? {})
+  if (!reply.response.ok) throw errorOf(reply.response.status, reply.error ?? {})
   return reply.data as T
 }
 
@@ -33,7 +33,7 @@ async function confirmed(response: Response): Promise<Response> {
 }
 
 const REQUEST_TIMEOUT_MS = 120_000
-const pause = (): Promise<void> => new Promise((go) => setTimeout(go, 1000))
+export const pause = (): Promise<void> => new Promise((go) => setTimeout(go, 1000))
 
 /**
  * The API client. It retries requests while the gateway is unavailable. A retried POST takes effect only once.
@@ -44,13 +44,13 @@ export class Client {
   readonly key: string
   /** The whole HTTP API, typed by its OpenAPI document. */
   readonly api: Api<paths>
-  readonly #patience: number
+  readonly patience: number
 
   constructor({ url = process.env.SIGNALBOX_URL ?? 'http://127.0.0.1:7420', key = process.env.SIGNALBOX_KEY, patience = 60_000 }: Options = {}) {
     if (!key) throw new Error('No API key was provided. Pass the `key` option or set SIGNALBOX_KEY.')
     this.url = url.replace(url === activeReplay() ? /\/(?:jobs|replays)\/[^/]+$/ : /\/$/, '')
     this.key = key
-    this.#patience = patience
+    this.patience = patience
     this.api = createClient<paths>({ baseUrl: this.url, headers: { Authorization: `Bearer ${key}` }, fetch: (request) => this.#route(request) })
   }
 
@@ -99,7 +99,7 @@ export class Client {
   }
 
   async #send(request: Request): Promise<Response> {
-    for (const end = Date.now() + this.#patience; ; await pause()) {
+    for (const end = Date.now() + this.patience; ; await pause()) {
       try {
         const response = await fetch(request.clone(), { signal: AbortSignal.any([request.signal, AbortSignal.timeout(REQUEST_TIMEOUT_MS)]) })
         if (response.status !== 503 || Date.now() > end) return response

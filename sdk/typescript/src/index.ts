@@ -1,5 +1,7 @@
+export { ActionError, ActionRejectedError, action, idempotencyKey, type ActionOptions } from './actions.js'
 export { Client, SignalboxError, data, type HistoryEvent, type Options } from './client.js'
-export { Job, job, type Result, type Tool } from './jobs.js'
+export { JobEndedError } from './error.js'
+export { Job, currentJob, job, sharedModel, type Result, type Tool } from './jobs.js'
 export { Replay, replay, type Comparison, type ReplayOptions } from './replays.js'
 export { Session, type SessionEvent, type SessionOptions } from './sessions.js'
 export type { components, paths } from './schema.js'

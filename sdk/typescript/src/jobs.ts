@@ -1,4 +1,6 @@
-import { Client, SignalboxError, activeReplay, data, type HistoryEvent } from './client.js'
+import { Client, activeReplay, data, pause, type HistoryEvent } from './client.js'
+import { createContext } from './context.js'
+import { errorOf } from './error.js'
 
 export interface Tool {
   name: string
@@ -51,6 +53,40 @@ function readResult({ content, isError, _meta: meta = {} }: Called): Result {
   return { text, failed: isError ?? false, notes, forModel, ...(editedArguments && { editedArguments }) }
 }
 
+const current = createContext<Job>()
+const actions = new Set<string>()
+
+/** Returns the job whose work is running, and throws outside a job. */
+export function currentJob(): Job {
+  const found = current.getStore()
+  if (!found) throw new Error('There is no current job. Call this inside job(NAME, async () => ...).')
+  return found
+}
+
+/** Notes that jobs decide this function when it is called, and not in a model's reply. */
+export function declareAction(name: string): void {
+  actions.add(name)
+}
+
+const PLACEHOLDER = 'http://signalbox.invalid'
+
+/** Options for a model client that many jobs share. Each request goes to the current job, and fails outside a job. */
+export const sharedModel: { baseURL: string; apiKey: string; fetch: typeof fetch } = {
+  baseURL: `${PLACEHOLDER}/v1`,
+  apiKey: 'the key of the current job',
+  fetch: async (input, init) => {
+    const opened = currentJob()
+    const request = new Request(input, init)
+    if (!request.url.startsWith(`${PLACEHOLDER}/`)) throw new Error(`The shared model client cannot send to ${request.url}. Keep its baseURL.`)
+    await opened.declare()
+    const headers = new Headers(request.headers)
+    for (const name of ['x-api-key', 'x-goog-api-key']) headers.delete(name)
+    for (const [name, value] of Object.entries(opened.mcp.headers)) headers.set(name, value)
+    const url = opened.model.baseURL.replace(/\/v1$/, '') + request.url.slice(PLACEHOLDER.length)
+    return fetch(url, { ...init, method: request.method, headers, signal: init?.signal ?? request.signal, body: request.body && await request.arrayBuffer() })
+  },
+}
+
 /** An open job. `run` is the ID of its run. */
 export class Job {
   /** Options for OpenAI's client, and for `createOpenAI`. */
@@ -61,6 +97,9 @@ export class Job {
   readonly interrupted = new Map<string, string>()
   /** Opening a job again starts the work again, so each opening counts as a new process. */
   readonly #process = { 'Signalbox-Process': crypto.randomUUID() }
+  /** The calls that ended without a result, by their parameters. The next equal call continues one. */
+  readonly #unfinished: { params: string; id: string }[] = []
+  #declared = 0
   readonly #path: string
   readonly name: string
 
@@ -76,28 +115,38 @@ export class Job {
 
   /** Lists the tools that the API key may call. */
   async tools(): Promise<Tool[]> {
-    return (await this.#rpc<{ tools: Tool[] }>('tools/list', {})).tools
+    return (await this.rpc<{ tools: Tool[] }>('tools/list', {})).tools
   }
 
   /**
    * Calls a tool and waits for its result. With `interrupt`, returns early if the call needs approval.
-   * `key` distinguishes calls that are otherwise identical.
+   * `key` names a step, which is executed once in the job.
    */
   async call(name: string, input: unknown, { interrupt, key }: { interrupt?: boolean; key?: string } = {}): Promise<Result> {
-    const params = { name, arguments: input, _meta: { 'io.signalbox/key': key } }
-    for (;;) {
-      const called = await this.#rpc<Called>('tools/call', params, interrupt ? '1' : undefined)
-      const { _meta: meta } = called
-      const pending = meta?.['io.signalbox/pending']
-      if (!pending) {
-        this.interrupted.delete(JSON.stringify(params))
-        return readResult(called)
+    const params = { name, arguments: input, _meta: { 'io.signalbox/key': key ?? null, 'io.signalbox/stableId': true } }
+    const text = JSON.stringify(params)
+    return this.identified(params, async ({ id }) => {
+      for (;;) {
+        const called = await this.rpc<Called>('tools/call', params, id, interrupt ? '1' : undefined)
+        const { _meta: meta } = called
+        const pending = meta?.['io.signalbox/pending']
+        if (!pending) {
+          if (!this.#unfinished.some((it) => it.params === text)) this.interrupted.delete(text)
+          return readResult(called)
+        }
+        if (interrupt && pending.kind === 'approval') {
+          this.interrupted.set(text, pending.id)
+          this.#unfinished.push({ params: text, id })
+          return { ...readResult(called), failed: false, approval: pending.id }
+        }
       }
-      if (interrupt && pending.kind === 'approval') {
-        this.interrupted.set(JSON.stringify(params), pending.id)
-        return { ...readResult(called), failed: false, approval: pending.id }
-      }
-    }
+    })
+  }
+
+  /** Runs the work with this job as the current one. */
+  async enter<T>(work: () => Promise<T>): Promise<T> {
+    await this.declare()
+    return current.run(this, work)
   }
 
   /** Yields the events of the job's history until the job ends. */
@@ -105,16 +154,40 @@ export class Job {
     return this.client.events(this.run)
   }
 
-  async #rpc<T>(method: string, params: object, hold?: string): Promise<T> {
-    const body = { jsonrpc: '2.0', id: 1, method, params }
-    const reply = data(await this.client.api.POST(`${this.#path}/mcp` as '/jobs/{job}/mcp', { params: { path: { job: this.name }, query: { hold }, header: this.#process }, body })) as { result: T; error?: { message: string } }
-    if (reply.error) throw new SignalboxError(200, reply.error)
-    return reply.result
+  /** @internal Tells the job of the actions that it does not know yet. */
+  async declare(): Promise<void> {
+    const names = [...actions]
+    if (names.length > this.#declared) await this.rpc('signalbox/declare', { actions: names })
+    this.#declared = names.length
+  }
+
+  /** @internal Gives a call the ID for all of its requests. A new ID is a new effect, so a call that throws leaves its ID to its retry. */
+  async identified<T>(params: object, send: (call: { id: string }) => Promise<T>): Promise<T> {
+    const text = JSON.stringify(params)
+    const index = this.#unfinished.findIndex((it) => it.params === text)
+    const [call] = index < 0 ? [{ params: text, id: crypto.randomUUID() }] : this.#unfinished.splice(index, 1)
+    try {
+      return await send(call)
+    } catch (error) {
+      this.#unfinished.push(call)
+      throw error
+    }
+  }
+
+  /** @internal Sends one JSON-RPC request to the job. */
+  async rpc<T>(method: string, params: object, id: string = crypto.randomUUID(), hold?: string): Promise<T> {
+    const body = { jsonrpc: '2.0', id, method, params }
+    for (const end = Date.now() + this.client.patience; ; await pause()) {
+      const reply = data(await this.client.api.POST(`${this.#path}/mcp` as '/jobs/{job}/mcp', { params: { path: { job: this.name }, query: { hold }, header: this.#process }, body })) as { result: T; error?: { message: string } }
+      if (!reply.error) return reply.result
+      const error = errorOf(200, reply.error)
+      if (!['unavailable', 'overloaded'].includes(error.code ?? '') || Date.now() > end) throw error
+    }
   }
 }
 
 /**
- * Opens or resumes a job. Throws a SignalboxError (409) if the job has already ended.
+ * Opens or resumes a job, which is the current one during `work`. Throws a JobEndedError if the job has already ended.
  * The job ends when `work` returns. If `work` throws or leaves a call pending, the job stays open
  * until it has received no requests for `idle` seconds.
  * `task` is the user's request. Taint tracking then trusts it and nothing else in the job's prompts.
@@ -123,8 +196,8 @@ export class Job {
  */
 export async function job<T>(name: string, work: (job: Job) => Promise<T>, { client = new Client(), idle, ...body }: { client?: Client; idle?: number; task?: string; onBehalfOf?: string } = {}): Promise<T> {
   const path = { job: name }
-  const opened = new Job(client, name, data(await client.api.PUT('/jobs/{job}', { params: { path, query: { idle: idle?.toString() } }, body })).id)
-  const result = await work(opened)
+  const opened = new Job(client, name, data(await client.api.PUT('/jobs/{job}', { params: { path, query: { idle: idle?.toString() } }, body: { ...body, ...(actions.size > 0 && { actions: [...actions] }) } })).id)
+  const result = await opened.enter(() => work(opened))
   const run = data(await client.api.GET('/jobs/{job}', { params: { path } }))
   if (opened.interrupted.size === 0 && run.status === 'waiting' && run.waitingFor.length === 0) data(await client.api.DELETE('/jobs/{job}', { params: { path } }))
   return result

@@ -33,7 +33,7 @@ export async function replay(of: NonNullable<Opening['replay']>, work: (replay: 
   const { id, replay: confirmation } = data(await client.api.PUT('/jobs/{job}', { params, body: { ...settings, replay: of } }))
   const opened = new Replay(client, name, id, confirmation?.input, confirmation?.warnings.map((it) => it.message) ?? [], confirmation?.path)
   try {
-    await work(opened)
+    await opened.enter(() => work(opened))
   } finally {
     data(await client.api.DELETE('/jobs/{job}', { params }))
   }

@@ -1,0 +1,168 @@
+import { pause } from './client.js'
+import { createContext } from './context.js'
+import { SignalboxError } from './error.js'
+import { currentJob, declareAction, type Job } from './jobs.js'
+
+export interface ActionOptions<Parameters extends unknown[]> {
+  /** The people who must approve each call, as `role:NAME` or `user:ID`. The gateway's own rules apply too. */
+  approvers?: string[]
+  /** Further conditions of that approval. `expires` is an ISO 8601 duration. */
+  approval?: { title?: string; editable?: string[]; quorum?: number; expires?: string; notify?: string[]; reasonRequired?: boolean }
+  description?: string
+  /** The JSON Schema that an approver's edit must match. By default, an edit must keep the names and types of the arguments. */
+  parameters?: Record<string, unknown>
+  /** JSON pointers to the arguments that name the object of the effect. A second call for that object asks a person, in any job. */
+  identity?: string[]
+  /** A JSON pointer to the argument that policies add up, and its unit. */
+  amount?: string
+  unit?: string
+  /** Whether an interrupted call may run again under the same `idempotencyKey()` without asking a person. */
+  idempotent?: boolean
+  /** Returns further arguments that approvers and policies see, and cannot change. */
+  show?: (...parameters: Parameters) => Record<string, unknown>
+  /** Returns the name of a step, which takes effect once in the job. */
+  key?: (...parameters: Parameters) => string
+  /** The errors which prove that the function had no effect. Any other error is an unknown outcome. */
+  cleanFailures?: (abstract new (...parameters: never[]) => unknown)[]
+  /** How many seconds the process may be silent before the outcome is unknown. The default is 30. */
+  lease?: number
+}
+
+/** An action has no result. The message is fit for a model, while `detail` may have an approver's name and comment. */
+export class ActionError extends SignalboxError {
+  readonly detail: string
+
+  /** `withheld` means that the function took effect, and that a guardrail keeps its result back. */
+  constructor(readonly kind: 'rejected' | 'denied' | 'failed' | 'unknown' | 'withheld', { message, detail, code }: { message: string; detail: string; code?: string }) {
+    super(200, { message, code })
+    this.detail = detail
+  }
+}
+
+/** A person or a rule has refused the call, so the function did not run. */
+export class ActionRejectedError extends ActionError {}
+
+interface Execution {
+  arguments: Record<string, unknown>
+  idempotencyKey: string
+  lease: unknown
+  leaseSeconds: number
+}
+
+interface Answer {
+  'io.signalbox/pending'?: object
+  'io.signalbox/execute'?: Execution
+  'io.signalbox/result'?: unknown
+  'io.signalbox/withheld'?: boolean
+  'io.signalbox/failure'?: { kind: ActionError['kind']; message: string; detail: string; code: string }
+}
+
+type Report = { lease: unknown } & ({ result: unknown } | { error: string } | { unknown: string })
+
+const running = createContext<{ key: string; calls: number }>()
+
+/** Returns the key of the running action. It is the same for every attempt of a call, so pass it to the service that you call. */
+export function idempotencyKey(): string {
+  const key = running.getStore()?.key
+  if (key === undefined) throw new Error('idempotencyKey() works only inside an action.')
+  return key
+}
+
+/**
+ * Returns a function whose calls are decided and recorded by the current job. A finished call returns its recorded result after a
+ * restart, and an interrupted one waits for a person. The first parameter and the result are JSON. Further parameters are passed
+ * on and not recorded.
+ */
+export function action<Input extends object, Rest extends unknown[], Output>(
+  name: string,
+  run: (input: Input, ...rest: Rest) => Output | Promise<Output>,
+  options: ActionOptions<[Input, ...Rest]> = {},
+): (input: Input, ...rest: Rest) => Promise<Output> {
+  // An unknown option goes to the gateway, which refuses it.
+  const { approvers, approval, identity, amount, unit, show, key: step, lease: leaseSeconds, cleanFailures = [], ...others } = options
+  declareAction(name)
+  return async (input, ...rest) => {
+    const job = currentJob()
+    await job.declare()
+    if (typeof input !== 'object' || input === null || Array.isArray(input)) throw new TypeError(`The first argument of the action ${name} must be an object.`)
+    const shown = JSON.parse(JSON.stringify(show?.(input, ...rest) ?? {})) as object
+    const hidden = Object.keys(shown).find((it) => Object.hasOwn(input, it))
+    if (hidden) throw new TypeError(`The read-only argument ${hidden} of the action ${name} would hide one of its own.`)
+    const description = {
+      ...others,
+      leaseSeconds,
+      readOnly: Object.keys(shown),
+      ...((approvers ?? approval) && { approval: { approvers, ...approval } }),
+      ...((identity ?? amount ?? unit) && { action: { identity, amount, unit } }),
+    }
+    const sent = JSON.parse(JSON.stringify({ ...input, ...shown })) as Record<string, unknown>
+    // A restart skips the calls inside a finished action, so later equal calls must not get their results.
+    const outer = running.getStore()
+    const stepKey = step?.(input, ...rest) ?? (outer ? `${outer.key}/${outer.calls++}` : null)
+    const params = { name, arguments: sent, _meta: { 'io.signalbox/key': stepKey, 'io.signalbox/stableId': true, 'io.signalbox/action': description } }
+
+    const execute = async ({ lease, arguments: final, idempotencyKey: key }: Execution): Promise<Report> => {
+      // An unchanged argument keeps its class, such as Date.
+      const own = new Map<string, unknown>(Object.entries(input))
+      const entries = Object.entries(final).filter(([it]) => !Object.hasOwn(shown, it))
+        .map(([it, value]) => [it, JSON.stringify(value) === JSON.stringify(own.get(it)) ? own.get(it) : value])
+      let hasReturned = false
+      try {
+        const result = await running.run({ key, calls: 0 }, () => run(Object.fromEntries(entries) as Input, ...rest))
+        hasReturned = true
+        return { lease, result: JSON.parse(JSON.stringify(result ?? null)) as unknown }
+      } catch (error) {
+        if (!hasReturned && cleanFailures.some((it) => error instanceof it)) return { lease, error: error instanceof Error ? error.message : String(error) }
+        console.warn(`The outcome of the action ${name} in the run ${job.run} is unknown.`, error)
+        return { lease, unknown: String(error) }
+      }
+    }
+    return resultOf(await complete(job, params, execute)) as Output
+  }
+}
+
+/** The last report of each unfinished call. A call that is resumed after an outage sends it again, and does not run twice. */
+const reports = new WeakMap<object, Report>()
+
+function complete(job: Job, params: object, execute: (execution: Execution) => Promise<Report>): Promise<Answer> {
+  return job.identified(params, async (call) => {
+    for (;;) {
+      const report = reports.get(call)
+      if (report) await send(job, call.id, report)
+      reports.delete(call)
+      const { _meta: answer = {} } = await job.rpc<{ _meta?: Answer }>('tools/call', params, call.id)
+      const execution = answer['io.signalbox/execute']
+      if (execution) reports.set(call, await whileLeased(job, call.id, execution, execute))
+      else if (!answer['io.signalbox/pending']) return answer
+    }
+  })
+}
+
+async function whileLeased(job: Job, id: string, execution: Execution, execute: (execution: Execution) => Promise<Report>): Promise<Report> {
+  // A failed renewal needs no handling, because a late report still settles the call.
+  const renew = (): void => void job.rpc('signalbox/report', { lease: execution.lease }, id).catch(() => undefined)
+  const timer = setInterval(renew, execution.leaseSeconds * 1000 / 3)
+  try {
+    return await execute(execution)
+  } finally {
+    clearInterval(timer)
+  }
+}
+
+async function send(job: Job, id: string, report: Report): Promise<void> {
+  try {
+    while ((await job.rpc<{ pending: boolean }>('signalbox/report', report, id)).pending) await pause()
+  } catch (error) {
+    if (!(error instanceof SignalboxError)) throw error
+    if ([400, 413].includes(error.status) && 'result' in report) return send(job, id, { lease: report.lease, unknown: `The result was refused: ${error.message}` })
+    if (error.code !== 'wait_ended') throw error
+  }
+}
+
+function resultOf(answer: Answer): unknown {
+  const failure = answer['io.signalbox/failure']
+  if (failure) throw new (['rejected', 'denied'].includes(failure.kind) ? ActionRejectedError : ActionError)(failure.kind, failure)
+  const result = answer['io.signalbox/result']
+  if (answer['io.signalbox/withheld']) throw new ActionError('withheld', { message: 'The call was made, but its result cannot be shown.', detail: JSON.stringify(result) })
+  return result
+}
