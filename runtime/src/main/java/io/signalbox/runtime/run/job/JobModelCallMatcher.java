@@ -173,7 +173,11 @@ public record JobModelCallMatcher(JobHistory history, JobRequest.Model request, 
         candidates.stream()
             .filter(
                 it -> JobActions.isAction(it.execution()) && !it.isOwed() && !taken.contains(it))
-            .filter(it -> it.hasFailed() || entry.shows() != TranscriptResult.FAILURE || entry.excerpt().orElse("").isEmpty())
+            .filter(
+                it ->
+                    it.hasFailed()
+                        || entry.shows() != TranscriptResult.FAILURE
+                        || entry.excerpt().orElse("").isEmpty())
             .findFirst();
     if (action.isPresent()) {
       return action;

@@ -197,7 +197,8 @@ final class LocalCallAuthorizer {
       return !isFrozen;
     }
     return isFrozen
-        || ((version != context.rules().version() || entry.decision().rule().equals(LocalCallDecision.GATEWAY_RULE))
+        || ((version != context.rules().version()
+                || entry.decision().rule().equals(LocalCallDecision.GATEWAY_RULE))
             && !(evaluate(call, entry.granted()) instanceof PolicyDecision.Allowed));
   }
 
