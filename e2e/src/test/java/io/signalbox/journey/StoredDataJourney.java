@@ -194,6 +194,8 @@ class StoredDataJourney {
     client.post("/v1/approvals/" + repeat + "/decisions", "{decision: reject}").expect(200);
     assertThat(client.completed("repaired").path("output").asText()).isEqualTo("echo");
 
+    client.post("/v1/runs/faulted/retry", "{}").expect(202);
+    assertThat(client.ended("faulted").at("/error/title").asText()).isEqualTo("Broken");
     String sign = client.waiting("early", "approval").at("/waitingFor/0/id").asText();
     client
         .keyFor("user:clerk", "clerk")

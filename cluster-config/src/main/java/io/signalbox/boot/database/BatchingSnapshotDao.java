@@ -2,6 +2,7 @@ package io.signalbox.boot.database;
 
 import io.signalbox.protocol.journal.UnreadableRows;
 import io.signalbox.protocol.support.cluster.FreshEntityIds;
+import io.signalbox.protocol.support.cluster.OutdatedSnapshots;
 import io.signalbox.protocol.support.cluster.RecoveryGuard;
 import io.signalbox.protocol.support.crypto.EntityKeyExchange;
 import io.signalbox.runtime.encryption.ContentKeyStore;
@@ -56,6 +57,7 @@ public final class BatchingSnapshotDao extends DefaultSnapshotDao {
   private final ContentKeyStore keys;
   private final SequenceNumberCache sequenceCache;
   private final FreshEntityIds freshIds;
+  private final OutdatedSnapshots outdated;
 
   /** The plugin calls this constructor through the setting {@code jdbc-snapshot-store.dao}. */
   public BatchingSnapshotDao(
@@ -68,6 +70,7 @@ public final class BatchingSnapshotDao extends DefaultSnapshotDao {
     super(database, profile, settings, serialization, threads, materializer);
     this.sequenceCache = SequenceNumberCache.of(serialization.system());
     this.freshIds = FreshEntityIds.of(serialization.system());
+    this.outdated = OutdatedSnapshots.of(serialization.system());
     this.keyExchange = EntityKeyExchange.of(serialization.system());
     this.keys = ContentKeyStore.of(serialization.system());
     var executor =
@@ -116,6 +119,9 @@ public final class BatchingSnapshotDao extends DefaultSnapshotDao {
                   if (state == SNAPSHOT) {
                     // An abandoned recovery may have left an outdated number.
                     var _ = sequenceCache.take(persistenceId);
+                    if (outdated.take(persistenceId)) {
+                      return CompletableFuture.completedStage(Option.empty());
+                    }
                     return FutureConverters.asJava(super.latestSnapshot(persistenceId))
                         .thenApply(snapshot -> snapshot.map(BatchingSnapshotDao::withRowNumber))
                         .exceptionally(failure -> withoutSnapshot(persistenceId, failure));

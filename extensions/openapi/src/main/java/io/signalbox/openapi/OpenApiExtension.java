@@ -35,6 +35,7 @@ import java.net.URI;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import kamon.context.Context;
 
 /** Imports OpenAPI documents as tools, and executes these tools and {@code call: openapi}. */
 public final class OpenApiExtension implements Extension {
@@ -179,8 +180,15 @@ public final class OpenApiExtension implements Extension {
       var authorization =
           authorizations.resolveEndpoint(callArguments, call.run().tenant(), masker);
       authorization.expose(http.boundBy(masker), callArguments, masker);
-      return HttpCallRunner.execute(
-          http.boundBy(masker), buildCall(call, operation, masker), authorization, masker::mask);
+      Outcome outcome =
+          HttpCallRunner.execute(
+              http.boundBy(masker),
+              buildCall(call, operation, masker),
+              authorization,
+              masker::mask);
+      return outcome instanceof Outcome.Succeeded it
+          ? new Outcome.Succeeded(it.result(), it.usage(), it.note(), operation.isSafe())
+          : outcome;
     }
 
     private OpenApiOperation findOperation(HttpCallScope http, Perform call, SecretMasker masker)

@@ -126,6 +126,11 @@ public enum CallState {
     return findNext(event).orElse(this);
   }
 
+  /** Returns the state of a new call that has this outcome. */
+  public static CallState of(Outcome outcome) {
+    return TRANSITIONS.getOrDefault(REQUESTED, Map.of()).getOrDefault(trigger(outcome), REQUESTED);
+  }
+
   /** Returns the state after an event of this call, or nothing if the table does not list it. */
   Optional<CallState> findNext(RunEvent event) {
     Optional<Trigger> trigger = trigger(event).filter(_ -> !(isFinal() && endsTask(event)));
@@ -216,12 +221,18 @@ public enum CallState {
   }
 
   private static Trigger trigger(RunEvent.CallSettled event) {
-    return switch (event.outcome()) {
+    boolean isWithdrawn =
+        event.outcome() instanceof Outcome.Failed
+            && event.settledBy().equals(RunEvent.CallSettled.WITHDRAWAL);
+    return isWithdrawn ? Trigger.ABANDON : trigger(event.outcome());
+  }
+
+  private static Trigger trigger(Outcome outcome) {
+    return switch (outcome) {
       case Outcome.Succeeded _ -> Trigger.SUCCEED;
       case Outcome.Unknown _ -> Trigger.DOUBT;
       case Outcome.Absent _ -> Trigger.RETRY;
-      case Outcome.Failed _ when event.settledBy().equals(RunEvent.CallSettled.WITHDRAWAL) ->
-          Trigger.ABANDON;
+
       case Outcome.Failed it when it.error().flatMap(WorkflowError::rule).isPresent() ->
           Trigger.DENY;
       case Outcome.Failed it -> it.status() == 408 ? Trigger.TIME_OUT : Trigger.FAIL;

@@ -91,7 +91,8 @@ public final class CallTimeline {
           case RunEvent.CallResolved it -> it.id();
           case RunEvent.CallReplayed it -> it.id();
           // A result that a retry uses again is no second call.
-          case RunEvent.CallSettled it when !it.settledBy().equals(KeptCall.SETTLED_BY) -> it.id();
+          case RunEvent.CallSettled it when !it.settledBy().equals(CallSummary.SETTLED_BY) ->
+              it.id();
           case RunEvent.TaskCompleted it -> it.id();
           case RunEvent.TaskFaulted it -> it.id();
           case RunEvent.TaskCancelled it -> it.id();

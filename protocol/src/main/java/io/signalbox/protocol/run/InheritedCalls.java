@@ -17,20 +17,23 @@ import java.util.Optional;
  * @param calls its calls, oldest first
  * @param kept the writes of its own tasks, if an operator has retried its parent; format level 9
  * @param eventsSince the time from which the new child gets its correlated events; format level 9
+ * @param decisions the votes on its calls; release 0.6 ignores them
  */
 public record InheritedCalls(
     String run,
     List<ToolDefinition> tools,
     List<Call> calls,
-    Optional<List<KeptCall>> kept,
-    Optional<Instant> eventsSince) {
+    Optional<List<CallSummary>> kept,
+    Optional<Instant> eventsSince,
+    Optional<List<CallDecision>> decisions) {
   public InheritedCalls {
     tools = List.copyOf(tools);
     calls = List.copyOf(calls);
+    decisions = decisions.filter(it -> !it.isEmpty());
   }
 
-  public InheritedCalls keeping(List<KeptCall> writes, Optional<Instant> since) {
-    return new InheritedCalls(run, tools, calls, Optional.of(writes), since);
+  public InheritedCalls keeping(List<CallSummary> writes, Optional<Instant> since) {
+    return new InheritedCalls(run, tools, calls, Optional.of(writes), since, decisions);
   }
 
   /**

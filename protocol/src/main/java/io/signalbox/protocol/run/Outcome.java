@@ -29,7 +29,8 @@ public sealed interface Outcome extends Sent {
    */
   default Outcome mapMessages(UnaryOperator<String> mapper) {
     return switch (this) {
-      case Succeeded it -> new Succeeded(it.result(), it.usage(), it.note().map(mapper));
+      case Succeeded it ->
+          new Succeeded(it.result(), it.usage(), it.note().map(mapper), it.readOnly());
       case Failed it -> it.mapMessages(mapper);
       case Unknown it -> {
         String detail = mapper.apply(it.detail());
@@ -62,15 +63,29 @@ public sealed interface Outcome extends Sent {
    * The call took effect with this result. For a probe, the marker was found.
    *
    * @param note an additional note for the history
+   * @param readOnly whether the executor found that the operation only reads; release 0.6 ignores
+   *     it
    */
-  record Succeeded(JsonNode result, Usage usage, @ErasableContent.Elements Optional<String> note)
+  record Succeeded(
+      JsonNode result,
+      Usage usage,
+      @ErasableContent.Elements Optional<String> note,
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean readOnly)
       implements Outcome {
     @JsonCreator
     public Succeeded {}
 
+    public Succeeded(JsonNode result, Usage usage, Optional<String> note) {
+      this(result, usage, note, false);
+    }
+
     /** Creates a success without a note. */
     public Succeeded(JsonNode result, Usage usage) {
       this(result, usage, Optional.empty());
+    }
+
+    public Succeeded withResult(JsonNode other) {
+      return new Succeeded(other, usage, note, readOnly);
     }
   }
 

@@ -10,13 +10,19 @@ import java.util.Optional;
  * @param calls the calls of the restarted tasks that must not simply be made again, oldest first
  * @param rewind present if a list of tasks goes back to an earlier one
  * @param context the context with which the restarted task first began, if it has changed since
+ * @param decisions the votes on the calls of the restarted tasks; release 0.6 ignores them
  */
-public record RetryPlan(List<KeptCall> calls, Optional<Rewind> rewind, Optional<JsonNode> context) {
+public record RetryPlan(
+    List<CallSummary> calls,
+    Optional<Rewind> rewind,
+    Optional<JsonNode> context,
+    Optional<List<CallDecision>> decisions) {
   public static final RetryPlan EMPTY =
-      new RetryPlan(List.of(), Optional.empty(), Optional.empty());
+      new RetryPlan(List.of(), Optional.empty(), Optional.empty(), Optional.empty());
 
   public RetryPlan {
     calls = List.copyOf(calls);
+    decisions = decisions.filter(it -> !it.isEmpty());
   }
 
   /**

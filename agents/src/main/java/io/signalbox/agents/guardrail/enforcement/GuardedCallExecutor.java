@@ -117,10 +117,7 @@ public record GuardedCallExecutor(GuardrailEnforcer enforcer) {
     Optional<GuardrailReport> merged = mergeReports(before, inspection.report());
     boolean blocked = inspection.report().map(it -> it.verdict() == Verdict.BLOCKED).orElse(false);
     if (!blocked) {
-      return toResult(
-          request,
-          new Outcome.Succeeded(inspection.content(), succeeded.usage(), succeeded.note()),
-          merged);
+      return toResult(request, succeeded.withResult(inspection.content()), merged);
     }
     // A call that had a side effect is never reported as failed, because it would be retried.
     boolean readOnly = request.tool().map(it -> it.risk() == ToolRisk.READ).orElse(false);

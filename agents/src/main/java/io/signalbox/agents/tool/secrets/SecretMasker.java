@@ -215,7 +215,7 @@ public final class SecretMasker {
     }
     Outcome masked = outcome.mapMessages(replacer::replaceIn);
     return masked instanceof Outcome.Succeeded ok
-        ? new Outcome.Succeeded(mask(ok.result()), ok.usage(), ok.note())
+        ? ok.withResult(mask(ok.result()))
         : masked.withErrorResponse(outcome.errorResponse().map(this::mask));
   }
 }

@@ -2,9 +2,9 @@ package io.signalbox.incidents.diagnosis;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.NullNode;
+import io.signalbox.protocol.run.CallSummary;
 import io.signalbox.protocol.run.CallTimeline;
 import io.signalbox.protocol.run.CallTimeline.Recorded;
-import io.signalbox.protocol.run.KeptCall;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunEventBatch;
 import io.signalbox.protocol.run.RunStatus;
@@ -159,7 +159,7 @@ public final class DiagnosisHistory {
         execution(it.id()).attempts = it.attempt();
       }
       case RunEvent.CallDispatched it -> it.tool().ifPresent(tool -> tools.put(tool.name(), tool));
-      case RunEvent.CallSettled it when it.settledBy().equals(KeptCall.SETTLED_BY) ->
+      case RunEvent.CallSettled it when it.settledBy().equals(CallSummary.SETTLED_BY) ->
           execution(it.id()).call =
               Optional.ofNullable(settledByKey.get(it.key())).flatMap(timeline::find);
       case RunEvent.CallSettled it -> settledByKey.put(it.key(), it.id());

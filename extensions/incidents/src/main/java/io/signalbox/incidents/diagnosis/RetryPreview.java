@@ -4,15 +4,16 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.LowerCaseEnum;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.run.CallState;
+import io.signalbox.protocol.run.CallSummary;
 import io.signalbox.protocol.run.CallTimeline;
-import io.signalbox.protocol.run.KeptCall;
+import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.ParentRun;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
-import io.signalbox.protocol.tool.ToolRisk;
 import io.signalbox.runtime.failover.AffectedRunTable;
 import io.signalbox.runtime.run.interpreter.RetryPlanner;
 import io.signalbox.runtime.run.interpreter.decision.PlannedRetry;
+import io.signalbox.runtime.run.state.CallSideEffects;
 import io.signalbox.runtime.run.state.RunStartInfo;
 import io.signalbox.runtime.storage.Sql;
 import java.sql.SQLException;
@@ -139,18 +140,17 @@ public record RetryPreview(
       CallTimeline.Request request = call.request().event();
       Optional<RunEvent.CallDispatched> sent = call.first(RunEvent.CallDispatched.class);
       boolean writes =
-          switch (request.kind()) {
-            case TOOL -> sent.flatMap(it -> it.risk()).orElse(ToolRisk.WRITE) != ToolRisk.READ;
-            case HTTP -> !request.target().matches("(?s)(GET|HEAD|OPTIONS) .*");
-            case OPENAPI, PROCESS, A2A -> true;
-            case AGENT, APPROVAL, WORKFLOW, MODEL, JOB -> false;
-          };
+          CallSideEffects.writes(request.kind(), request.target(), sent.flatMap(it -> it.risk()))
+              && call.first(RunEvent.CallSettled.class)
+                  .filter(it -> it.outcome() instanceof Outcome.Succeeded ok && ok.readOnly())
+                  .isEmpty();
       if (writes && task.isIn(CallState.SUCCEEDED)) {
         keptWrites++;
         return;
       }
       if (isRestarted) {
-        sends.add(new Send(task.task, KeptCall.targetOf(request.kind(), request.target()), writes));
+        sends.add(
+            new Send(task.task, CallSummary.targetOf(request.kind(), request.target()), writes));
       }
       // A run assumes that the person who retries it has checked such a call.
       OnUnknownOutcome policy = sent.map(it -> it.onUnknownOutcome()).orElse(OnUnknownOutcome.ASK);

@@ -43,7 +43,7 @@ public final class RecoveryGuard<T extends Stored> {
   /** A loaded snapshot with the number of its last row, which Pekko does not pass to entities. */
   public record LoadedSnapshot(long row, Object snapshot) {}
 
-  /** Replaces the snapshot of a set-aside entity. The snapshot store does not store it. */
+  /** Replaces a snapshot that must not be stored, such as that of a set-aside entity. */
   public record WithheldSnapshot() {}
 
   private final ActorSystem system;
@@ -154,6 +154,11 @@ public final class RecoveryGuard<T extends Stored> {
   public void onRecovered(Runnable passivate) {
     long highest = rowNumber.getAsLong();
     order.complete(highest).ifPresent(this::setAside);
+    if (failure.isPresent()
+        && failure.get().cause() instanceof OutdatedSnapshotException outdated) {
+      OutdatedSnapshots.of(system).add(persistenceId);
+      throw outdated;
+    }
     lastRow = lastRow.filter(_ -> failure.isPresent() && lastRowNumber == highest);
     UnreadableEntityReporter.of(system).report(persistenceId, failure);
     if (failure.isPresent()) {

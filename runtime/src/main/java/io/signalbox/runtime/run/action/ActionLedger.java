@@ -133,6 +133,16 @@ public final class ActionLedger {
                 : new ActionRow(call, old.progress(), old.delivery()));
   }
 
+  /** Claims a call that a fork sends again, because its source may have edited its own since. */
+  public void claimResent(ActionRow.Call call, Instant now) {
+    claimed.add(call.id());
+    var progress = new ActionRow.Progress(Optional.empty(), now, true, false);
+    rows.putIfAbsent(
+        call.id(),
+        new ActionRow(
+            call, progress, new ActionRow.Delivery(Report.REPORTED, Optional.empty(), false)));
+  }
+
   /** Notes that the requester of a claimed call has gone already. */
   public void markUnreported(ActionRow.Call call) {
     var delivery = new ActionRow.Delivery(Report.UNREPORTED, Optional.empty(), false);

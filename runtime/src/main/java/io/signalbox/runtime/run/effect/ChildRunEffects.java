@@ -17,7 +17,6 @@ import io.signalbox.protocol.run.WorkflowError;
 import io.signalbox.runtime.run.interpreter.agent.ActionScopes;
 import io.signalbox.runtime.run.interpreter.decision.FreezeRules;
 import io.signalbox.runtime.run.job.CallTracing;
-import io.signalbox.runtime.run.state.AgentCallHistory;
 import io.signalbox.runtime.run.state.ChildRunCall;
 import io.signalbox.runtime.run.state.ChildRunEventApplier;
 import io.signalbox.runtime.run.state.JobCallCaller;
@@ -29,7 +28,6 @@ import io.signalbox.runtime.run.state.RunState;
 import io.signalbox.runtime.run.state.RunViews;
 import io.signalbox.runtime.run.state.TaskExecution;
 import io.signalbox.runtime.run.state.TaskState;
-import io.signalbox.runtime.run.state.UnsettledCall;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -234,7 +232,6 @@ final class ChildRunEffects {
     }
     boolean timedOut = task.isPresent() && failure.status() == 408;
     return failedCalls.contains(CallKind.AGENT)
-        || ((timedOut || !failedCalls.isEmpty())
-            && (!AgentCallHistory.isEmpty(after) || UnsettledCall.hasContinuableChild(after)));
+        || ((timedOut || !failedCalls.isEmpty()) && ReplacedChildRuns.hasAgentWork(after));
   }
 }

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.calllog.AdoptCall;
+import io.signalbox.protocol.cluster.FormatLevel;
 import io.signalbox.protocol.journal.JournalRow;
 import io.signalbox.protocol.run.InheritedCalls;
 import io.signalbox.protocol.run.RunCommand;
@@ -189,7 +190,11 @@ public final class RunEntity
   public SnapshotAdapter<PersistedRun> snapshotAdapter() {
     return recoveryGuard.snapshots(
         emptyState(),
-        persisted -> entity.cipher.encrypt(RunSnapshot.of(persisted), SNAPSHOTS),
+        persisted ->
+            FormatLevel.of(entity.context.getSystem())
+                    .atLeast(RunSnapshot.formatOf(persisted.state()))
+                ? entity.cipher.encrypt(RunSnapshot.of(persisted), SNAPSHOTS)
+                : new RecoveryGuard.WithheldSnapshot(),
         stored -> ((RunSnapshot) entity.cipher.decrypt(stored, SNAPSHOTS)).toPersistedRun());
   }
 

@@ -10,7 +10,6 @@ import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Usage;
 import io.signalbox.protocol.run.WorkflowError;
 import io.signalbox.runtime.run.interpreter.call.AbandonedCallHandler;
-import io.signalbox.runtime.run.interpreter.call.AbandonedCallResumer;
 import io.signalbox.runtime.run.interpreter.call.AnswerRequester;
 import io.signalbox.runtime.run.interpreter.call.CallFinder;
 import io.signalbox.runtime.run.interpreter.call.CallRecorder;
@@ -33,7 +32,6 @@ import java.util.Optional;
 record CallOutcomeHandler(
     DecisionContext context,
     CallRecorder recorder,
-    AbandonedCallResumer resumedCalls,
     CallSettler settler,
     UnknownOutcomeHandler unknownOutcomes,
     ChildRunHandler children,
@@ -48,9 +46,7 @@ record CallOutcomeHandler(
       return;
     }
     if (found.isEmpty()) {
-      if (!new AbandonedCallHandler(context).onOutcome(answer)) {
-        resumedCalls.onLateOutcome(answer);
-      }
+      new AbandonedCallHandler(context).onOutcome(answer);
       return;
     }
     TaskExecution execution = found.get();

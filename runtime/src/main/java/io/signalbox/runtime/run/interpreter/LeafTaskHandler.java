@@ -16,7 +16,7 @@ import io.signalbox.protocol.definition.FlowDirective;
 import io.signalbox.protocol.definition.WorkflowTask;
 import io.signalbox.protocol.event.CloudEvent;
 import io.signalbox.protocol.reference.ResourceId;
-import io.signalbox.protocol.run.KeptCall;
+import io.signalbox.protocol.run.CallSummary;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.WorkflowError;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
@@ -79,7 +79,7 @@ record LeafTaskHandler(
         case WorkflowTask.Wait task ->
             startWait(execution, context.duration(task.duration(), execution.input(), variables));
         case WorkflowTask.Emit task -> emit(execution, task, variables);
-        case WorkflowTask.Listen _ when repairs().reusesAnswer(execution, KeptCall.LISTEN) -> {}
+        case WorkflowTask.Listen _ when repairs().reusesAnswer(execution, CallSummary.LISTEN) -> {}
         case WorkflowTask.Listen _ when context.isReplay() -> replays.refuseToListen(execution);
         case WorkflowTask.Listen task -> listeners.begin(execution, task, variables);
         case WorkflowTask.Call task -> beginCall(execution, task, variables);
@@ -179,7 +179,7 @@ record LeafTaskHandler(
   private void beginApproval(TaskExecution execution, JsonNode with) {
     if (context.isReplay()) {
       replays.dispatchApprovalTask(execution, with);
-    } else if (!repairs().reusesAnswer(execution, KeptCall.APPROVAL)) {
+    } else if (!repairs().reusesAnswer(execution, CallSummary.APPROVAL)) {
       approvalRequests.requestForTask(execution, with);
     }
   }
@@ -277,8 +277,9 @@ record LeafTaskHandler(
         && RunCallers.reaches(context, execution, new ResourceId(ResourceId.CREW, crew.get()));
   }
 
-  private void beginToolCall(TaskExecution execution, String name, JsonNode arguments) {
-    if (repairs().prepare(execution, CallKind.TOOL, name, arguments).isEmpty()) {
+  private void beginToolCall(TaskExecution execution, String name, JsonNode computed) {
+    JsonNode arguments = repairs().prepare(execution, CallKind.TOOL, name, computed).orElse(null);
+    if (arguments == null) {
       return;
     }
     PolicyDecision decision =

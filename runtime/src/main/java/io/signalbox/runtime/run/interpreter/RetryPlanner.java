@@ -2,7 +2,7 @@ package io.signalbox.runtime.run.interpreter;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.definition.CallKind;
-import io.signalbox.protocol.run.KeptCall;
+import io.signalbox.protocol.run.CallSummary;
 import io.signalbox.protocol.run.RetryPlan;
 import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.protocol.run.RunEvent;
@@ -10,13 +10,12 @@ import io.signalbox.protocol.run.RunEventBatch;
 import io.signalbox.protocol.tool.InternalTools;
 import io.signalbox.runtime.run.interpreter.decision.PlannedRetry;
 import io.signalbox.runtime.run.interpreter.decision.RunInput;
-import io.signalbox.runtime.run.state.AgentCallHistory;
+import io.signalbox.runtime.run.state.AttemptHistory;
 import io.signalbox.runtime.run.state.RunState;
 import io.signalbox.runtime.run.state.RunViews;
 import io.signalbox.runtime.run.state.StepCursor;
 import io.signalbox.runtime.run.state.TaskExecution;
 import io.signalbox.runtime.run.state.TaskState;
-import io.signalbox.runtime.run.state.UnsettledCall;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -137,7 +136,7 @@ public final class RetryPlanner {
   private void onStarted(RunState state, RunEvent.TaskStarted event) {
     var subtasks = subtasksOf(event.parent());
     if (!subtasks.containsKey(event.task())) {
-      String path = AgentCallHistory.path(state, state.get(event.id()));
+      String path = AttemptHistory.path(state, state.get(event.id()));
       var cursor = state.get(event.parent()).work().stepCursor();
       var start =
           new Start(event.id(), event.parent(), event.task(), path, cursor, state.context());
@@ -166,7 +165,7 @@ public final class RetryPlanner {
   }
 
   private static Stream<TaskExecution> lineage(RunState state, long id) {
-    return AgentCallHistory.lineage(state, state.get(id));
+    return AttemptHistory.lineage(state, state.get(id));
   }
 
   /** Returns the plan after all batches were applied, or the reason why there is none. */
@@ -195,11 +194,11 @@ public final class RetryPlanner {
     Set<String> outdated =
         from.stream()
             .flatMap(this::callsAfterCompleted)
-            .filter(KeptCall::onlyReceived)
-            .map(KeptCall::key)
+            .filter(CallSummary::onlyReceived)
+            .map(CallSummary::key)
             .collect(Collectors.toSet());
     var reached = starts.stream().flatMap(it -> writes.reachedSince(it.id(), scopeOf(it)));
-    List<KeptCall> calls =
+    List<CallSummary> calls =
         writes.withUnused(reached).stream()
             .filter(it -> !outdated.contains(it.key()) && !continuesUnderItsKey(state, it))
             .toList();
@@ -215,7 +214,14 @@ public final class RetryPlanner {
     boolean isMigrated = starts.stream().anyMatch(it -> writes.hasMigratedSince(it.id()));
     return new PlannedRetry.Ready(
         RunViews.endTime(state.phase()),
-        new RetryPlan(calls, rewind, context),
+        new RetryPlan(
+            calls,
+            rewind,
+            context,
+            Optional.of(
+                starts.stream()
+                    .flatMap(it -> writes.decisionsSince(it.id(), scopeOf(it)))
+                    .toList())),
         cancelled,
         rewind.isPresent() || calls.stream().anyMatch(it -> needsPlan(state, it, isMigrated)));
   }
@@ -282,7 +288,7 @@ public final class RetryPlanner {
                     .formatted(pointer, it.task()));
   }
 
-  private Stream<KeptCall> callsAfterCompleted(NamedTask from) {
+  private Stream<CallSummary> callsAfterCompleted(NamedTask from) {
     return completedNamed.contains(from.id())
         ? writes.since(from.id(), scopeOf(from.start()))
         : Stream.empty();
@@ -298,11 +304,12 @@ public final class RetryPlanner {
                     .formatted(it.task(), WriteHistory.MAX_BYTES >> 20));
   }
 
-  private static boolean continuesUnderItsKey(RunState state, KeptCall call) {
+  private static boolean continuesUnderItsKey(RunState state, CallSummary call) {
     return call.result().isEmpty()
         && call.runs().isEmpty()
-        && UnsettledCall.findByKey(state, call.key())
-            .filter(it -> it.call().stage() != TaskState.Stage.TOLD)
+        && AttemptHistory.of(state)
+            .findOpen(call.path(), call.key())
+            .filter(it -> it.stage() != TaskState.Stage.TOLD)
             .isPresent();
   }
 
@@ -312,13 +319,13 @@ public final class RetryPlanner {
   }
 
   /** Returns whether a run that ignores the plan, as release 0.5 does, could repeat this write. */
-  private static boolean needsPlan(RunState state, KeptCall call, boolean isMigrated) {
+  private static boolean needsPlan(RunState state, CallSummary call, boolean isMigrated) {
     boolean hasAgents =
         call.calls(CallKind.AGENT)
             || call.target()
-                .startsWith(KeptCall.targetOf(CallKind.WORKFLOW, InternalTools.CREWS + "/"));
+                .startsWith(CallSummary.targetOf(CallKind.WORKFLOW, InternalTools.CREWS + "/"));
     return !call.onlyReceived()
         && !(hasAgents && call.result().isEmpty())
-        && (isMigrated || UnsettledCall.findByKey(state, call.key()).isEmpty());
+        && (isMigrated || AttemptHistory.of(state).findOpen(call.path(), call.key()).isEmpty());
   }
 }

@@ -85,7 +85,7 @@ record RunInputRouter(
     var answerRequests = new AnswerRequester(context, refuser);
     var judge = new CallJudge(context, policies, approvalRequests);
     var gate = new CallGate(context, judge, answerRequests, refuser, recorder);
-    var resumedCalls = new AbandonedCallResumer(context, completer, agentRetries, recorder, gate);
+    var resumedCalls = new AbandonedCallResumer(context, agentRetries, recorder, gate);
     var calls = new CallSender(context, completer, gate, resumedCalls);
     var settler = new CallSettler(context, canceller, localCalls);
     var unknownOutcomes = new UnknownOutcomeHandler(context, gate, recorder, settler, completer);
@@ -140,7 +140,6 @@ record RunInputRouter(
         new CallOutcomeHandler(
             context,
             recorder,
-            resumedCalls,
             settler,
             unknownOutcomes,
             children,

@@ -4,31 +4,32 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.blob.JsonSizeEstimator;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.run.ApprovalView;
+import io.signalbox.protocol.run.CallDecision;
 import io.signalbox.protocol.run.CallState;
-import io.signalbox.protocol.run.KeptCall;
+import io.signalbox.protocol.run.CallSummary;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.runtime.match.EventRoutingKey;
 import io.signalbox.runtime.run.interpreter.agent.AgentMessageTree;
 import io.signalbox.runtime.run.interpreter.hold.ApprovalHandler;
-import io.signalbox.runtime.run.state.AgentCallHistory;
+import io.signalbox.runtime.run.state.AttemptHistory;
 import io.signalbox.runtime.run.state.CallEventApplier;
+import io.signalbox.runtime.run.state.CallRecord;
 import io.signalbox.runtime.run.state.CallSideEffects;
 import io.signalbox.runtime.run.state.ChildRunCall;
 import io.signalbox.runtime.run.state.ListenEventApplier;
 import io.signalbox.runtime.run.state.ReceivedEvents;
 import io.signalbox.runtime.run.state.RepairState;
-import io.signalbox.runtime.run.state.RetainedAgentCall;
 import io.signalbox.runtime.run.state.RunPhase;
 import io.signalbox.runtime.run.state.RunState;
 import io.signalbox.runtime.run.state.RunViews;
 import io.signalbox.runtime.run.state.TaskExecution;
 import io.signalbox.runtime.run.state.TaskState;
-import io.signalbox.runtime.run.state.UnsettledCall;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -56,8 +57,9 @@ public final class WriteHistory {
   private final Map<Long, JsonNode> requestedArguments = new HashMap<>();
   private final Map<Long, Long> retriedAt = new HashMap<>();
   private final Set<Long> correlatedListeners = new HashSet<>();
+  private final Set<CallDecision> decisions = new LinkedHashSet<>();
   private RunState state = RunState.UNSTARTED;
-  private RepairState unused = RepairState.of(state);
+  private AttemptHistory unused = AttemptHistory.of(state);
   private long bytes;
   private long forgottenUntil;
   private long migratedAt;
@@ -70,12 +72,12 @@ public final class WriteHistory {
     /** The listen task that handled an event with this call, or else the root. */
     final long listener;
 
-    KeptCall call;
+    CallSummary call;
     boolean isKept;
     boolean isCompleted;
     long bytes;
 
-    Entry(KeptCall call, List<Long> lineage, long listener) {
+    Entry(CallSummary call, List<Long> lineage, long listener) {
       this.call = call;
       this.lineage = lineage;
       this.listener = listener;
@@ -96,7 +98,10 @@ public final class WriteHistory {
     RunState before = state;
     state = state.after(event, at);
     if (state.live().containsKey(RunState.ROOT)) {
-      unused = RepairState.of(state);
+      unused = AttemptHistory.of(state);
+    }
+    if (event instanceof RunEvent.ApprovalDecided && !unused.decisions().isEmpty()) {
+      decisions.add(unused.decisions().getLast());
     }
     // Only the agents of a crew write, and the run's state keeps their calls.
     if (state.begun().isPresent() && !RunViews.isCrew(state)) {
@@ -107,7 +112,7 @@ public final class WriteHistory {
   private void apply(RunEvent event, RunState before) {
     switch (event) {
       case RunEvent.TaskStarted it ->
-          UnsettledCall.find(state, state.get(it.id()))
+          AttemptHistory.findOpen(state, state.get(it.id()))
               .map(open -> byKey.get(open.call().key()))
               .ifPresent(earlier -> add(it.id(), earlier.call, earlier.isKept));
       case RunEvent.CallHeld it -> requestedArguments.putIfAbsent(it.id(), it.arguments());
@@ -118,7 +123,7 @@ public final class WriteHistory {
               && approval.status().equals("approved") ->
           addAnswer(
               it.id(),
-              KeptCall.APPROVAL,
+              CallSummary.APPROVAL,
               approval.id(),
               ApprovalHandler.taskOutput(
                   approval.decisions(), approval.arguments(), false, it.vote().at()));
@@ -126,13 +131,15 @@ public final class WriteHistory {
           when state.get(it.id()).work() instanceof TaskState.Consuming work
               && work.closed()
               && !work.listening().each() ->
-          addAnswer(it.id(), KeptCall.LISTEN, work.subscription(), ListenEventApplier.output(work));
+          addAnswer(
+              it.id(), CallSummary.LISTEN, work.subscription(), ListenEventApplier.output(work));
       case RunEvent.ListenStarted it
           when ListenEventApplier.subscriptionFilters(it).stream()
               .anyMatch(EventRoutingKey::isCorrelated) ->
           correlatedListeners.add(it.id());
       case RunEvent.EventEmitted it -> {
-        KeptCall emit = call(it.event().id() + "@" + it.id(), KeptCall.EMIT, it.event().toJson());
+        CallSummary emit =
+            call(it.event().id() + "@" + it.id(), CallSummary.EMIT, it.event().toJson());
         add(it.id(), emit.withResult(Optional.of(it.event().toJson())), true);
       }
       case RunEvent.CallDispatched it -> onDispatched(it);
@@ -143,10 +150,9 @@ public final class WriteHistory {
                   .filter(CallSideEffects::hasSideEffects)
                   .isPresent() ->
           find(it.key()).ifPresent(entry -> entry.isKept = true);
-      case RunEvent.CallSettled it when it.settledBy().equals(KeptCall.SETTLED_BY) ->
-          RepairState.of(before)
-              .find(AgentCallHistory.path(before, before.get(it.id())), it.key())
-              .ifPresent(call -> add(it.id(), call, true));
+      case RunEvent.CallSettled it when it.settledBy().equals(CallSummary.SETTLED_BY) ->
+          AttemptHistory.find(before, it.id(), it.key())
+              .ifPresent(earlier -> add(it.id(), earlier.call(), true));
       case RunEvent.CallSettled it ->
           find(it.key())
               .or(() -> Optional.ofNullable(byExecution.get(it.id())))
@@ -193,11 +199,7 @@ public final class WriteHistory {
   private void onDispatched(RunEvent.CallDispatched event) {
     TaskExecution execution = state.get(event.id());
     boolean isChild = event.kind() == CallKind.WORKFLOW;
-    // Arguments that are stored as a blob do not show the method.
-    boolean writes =
-        event.kind() == CallKind.HTTP
-            ? !event.target().matches("(?s)(GET|HEAD|OPTIONS) .*")
-            : isChild || CallSideEffects.writes((TaskState.Calling) execution.work());
+    boolean writes = isChild || CallSideEffects.writes((TaskState.Calling) execution.work());
     if (execution.asked().isPresent()) {
       Optional.ofNullable(byExecution.get(AgentMessageTree.rootTask(state, execution).id()))
           .ifPresent(agent -> agent.isKept |= writes);
@@ -210,7 +212,8 @@ public final class WriteHistory {
         event.kind() == CallKind.TOOL
             ? requestedArguments.computeIfAbsent(event.id(), _ -> event.arguments())
             : event.arguments();
-    KeptCall call = call(event.key(), KeptCall.targetOf(event.kind(), event.target()), arguments);
+    CallSummary call =
+        call(event.key(), CallSummary.targetOf(event.kind(), event.target()), arguments);
     if (isChild) {
       ChildRunCall.takenOverCall(arguments).flatMap(this::find).ifPresent(this::remove);
       List<String> runs = ChildRunCall.allRuns(arguments);
@@ -218,8 +221,8 @@ public final class WriteHistory {
     } else if (event.kind() == CallKind.PROCESS && !arguments.path("await").asBoolean(true)) {
       add(event.id(), call.withResult(Optional.of(execution.input())), true);
     } else {
-      var agentCalls = AgentCallHistory.of(state, execution);
-      add(event.id(), call, agentCalls.stream().anyMatch(RetainedAgentCall::mayHaveTakenEffect));
+      var agentCalls = AttemptHistory.ofAgents(state, execution);
+      add(event.id(), call, agentCalls.stream().anyMatch(CallRecord::mayHaveTakenEffect));
     }
   }
 
@@ -243,34 +246,34 @@ public final class WriteHistory {
     }
     // An agent or a child may have written whatever its own outcome is.
     if (!isDelegated(entry.call)) {
-      entry.isKept = outcome instanceof Outcome.Succeeded;
+      entry.isKept = outcome instanceof Outcome.Succeeded it && !it.readOnly();
     }
   }
 
-  private static boolean isDelegated(KeptCall call) {
+  private static boolean isDelegated(CallSummary call) {
     return call.calls(CallKind.AGENT) || !call.runs().isEmpty();
   }
 
   private void addAnswer(long id, String target, String key, JsonNode result) {
-    KeptCall answered = call(key, target, RepairState.dataOf(state, state.get(id), target));
+    CallSummary answered = call(key, target, RepairState.dataOf(state, state.get(id), target));
     add(id, answered.withResult(Optional.of(result)), true);
   }
 
-  private static KeptCall call(String key, String target, JsonNode arguments) {
-    return new KeptCall(key, "", "", "", target, arguments, Optional.empty(), List.of());
+  private static CallSummary call(String key, String target, JsonNode arguments) {
+    return new CallSummary(key, "", "", "", target, arguments, Optional.empty(), List.of());
   }
 
   /** Records that the call now belongs to this task execution. */
-  private void add(long id, KeptCall call, boolean isKept) {
+  private void add(long id, CallSummary call, boolean isKept) {
     TaskExecution execution = state.get(id);
-    List<TaskExecution> lineage = AgentCallHistory.lineage(state, execution).toList();
+    List<TaskExecution> lineage = AttemptHistory.lineage(state, execution).toList();
     if (lineage.stream().anyMatch(it -> it.work() instanceof TaskState.Undo)) {
       return;
     }
     find(call.key()).ifPresent(this::remove);
     var entry =
         new Entry(
-            call.at(AgentCallHistory.path(state, execution), execution.task()),
+            call.at(AttemptHistory.path(state, execution), execution.task()),
             lineage.stream().map(TaskExecution::id).toList(),
             lineage.stream()
                 .skip(1)
@@ -335,15 +338,22 @@ public final class WriteHistory {
   }
 
   /** Returns the calls that the tasks below this path have made from this history number on. */
-  Stream<KeptCall> since(long seq, String scope) {
+  Stream<CallSummary> since(long seq, String scope) {
     return entries(seq, scope).map(it -> usable(it).within(scope));
   }
 
   /** Returns those of them that a restart reaches. An event is never handled a second time. */
-  Stream<KeptCall> reachedSince(long seq, String scope) {
+  Stream<CallSummary> reachedSince(long seq, String scope) {
     return entries(seq, scope)
         .filter(it -> it.listener == RunState.ROOT || it.listener < seq)
         .map(it -> usable(it).within(scope));
+  }
+
+  /** Returns the votes on the calls of those tasks. */
+  Stream<CallDecision> decisionsSince(long seq, String scope) {
+    return decisions.stream()
+        .filter(it -> it.id() >= seq && it.path().startsWith(scope))
+        .map(it -> it.withoutScope().within(scope));
   }
 
   private Stream<Entry> entries(long seq, String scope) {
@@ -355,7 +365,7 @@ public final class WriteHistory {
    * An agent, a child or a sender can give a better answer without repeating a write. An answer on
    * which its task has failed is therefore used again only by a corrected workflow.
    */
-  private KeptCall usable(Entry entry) {
+  private CallSummary usable(Entry entry) {
     boolean canImprove = isDelegated(entry.call) || entry.call.onlyReceived();
     return canImprove && !entry.isCompleted && !hasMigratedSince(entry.id())
         ? entry.call.withResult(Optional.empty())
@@ -363,20 +373,20 @@ public final class WriteHistory {
   }
 
   /** Adds the calls that earlier retries have kept and that no task has taken over since. */
-  List<KeptCall> withUnused(Stream<KeptCall> calls) {
-    Map<String, KeptCall> all = new LinkedHashMap<>();
-    Stream<KeptCall> kept =
-        unused.all().filter(it -> find(it.key()).map(entry -> entry.isKept).orElse(true));
-    BinaryOperator<KeptCall> keepWiderScope =
+  List<CallSummary> withUnused(Stream<CallSummary> calls) {
+    Map<String, CallSummary> all = new LinkedHashMap<>();
+    Stream<CallSummary> kept =
+        unused.planned().filter(it -> find(it.key()).map(entry -> entry.isKept).orElse(true));
+    BinaryOperator<CallSummary> keepWiderScope =
         (fresh, old) -> fresh.scope().startsWith(old.scope()) ? fresh.within(old.scope()) : fresh;
     Stream.concat(calls, kept).forEach(call -> all.merge(call.key(), call, keepWiderScope));
     return List.copyOf(all.values());
   }
 
   /** Returns the calls for the child that replaces this run. Another version asks for approvals. */
-  public List<KeptCall> forSuccessor(String run, String digest) {
+  public List<CallSummary> forSuccessor(String run, String digest) {
     if (state.begun().isEmpty() || state.phase() instanceof RunPhase.Erased || forgottenUntil > 0) {
-      return List.of(KeptCall.unknown(run));
+      return List.of(CallSummary.unknown(run));
     }
     boolean isSameVersion = migratedAt == 0 && state.startInfo().digest().equals(digest);
     // The new child gets the correlated events again, and so reaches the calls that they caused.
@@ -386,7 +396,7 @@ public final class WriteHistory {
             it.listener == RunState.ROOT
                 || (getsEvents && correlatedListeners.contains(it.listener));
     return withUnused(entries(0, "").filter(isInherited).map(this::usable)).stream()
-        .filter(it -> isSameVersion || !it.target().equals(KeptCall.APPROVAL))
+        .filter(it -> isSameVersion || !it.target().equals(CallSummary.APPROVAL))
         .map(it -> it.within(""))
         .toList();
   }

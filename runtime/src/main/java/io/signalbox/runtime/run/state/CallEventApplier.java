@@ -43,17 +43,7 @@ public final class CallEventApplier {
             previous.map(TaskState.Calling::doubts).orElse(0),
             Optional.of(event.leaseUntil()),
             previous.flatMap(TaskState.Calling::unansweredUntil));
-    RunState sent = withTool.withTaskState(event.id(), calling);
-    // A fork sends an agent call that was in progress again.
-    boolean restarted =
-        event.kind() == CallKind.AGENT
-            && state.get(event.id()).asked().isEmpty()
-            && state.get(event.id()).work() instanceof TaskState.Calling;
-    RunState next =
-        restarted
-            ? AgentCallHistory.onRetried(sent, event.id())
-            : ReplacedChildRuns.onContinued(sent, event);
-    return UnsettledCall.remove(next, event.id(), Optional.of(event.key()));
+    return withTool.withTaskState(event.id(), calling);
   }
 
   static RunState held(RunState state, RunEvent.CallHeld event) {
@@ -78,8 +68,7 @@ public final class CallEventApplier {
             previous.flatMap(TaskState.Calling::sentUntil),
             previous.flatMap(TaskState.Calling::unansweredUntil),
             event.approvals());
-    RunState held = withTool.withTaskState(event.id(), work);
-    return UnsettledCall.remove(held, event.id(), Optional.of(event.key()));
+    return withTool.withTaskState(event.id(), work);
   }
 
   private static Optional<ToolDefinition> tool(RunState state, CallKind kind, String target) {
@@ -132,11 +121,10 @@ public final class CallEventApplier {
     return currentCall(state, id)
         .or(
             () ->
-                Optional.ofNullable(state.live().get(id))
-                    .flatMap(execution -> UnsettledCall.find(state, execution))
-                    .map(UnsettledCall::call)
-                    .filter(it -> it.key().equals(key)))
-        .or(() -> AgentCallHistory.findOpen(state, key).map(UnsettledCall::call));
+                AttemptHistory.at(state, state.get(id))
+                    .filter(it -> it.hasKey(key))
+                    .flatMap(it -> it.open().stream())
+                    .findFirst());
   }
 
   /** Returns the call that a task execution has sent or holds. */
@@ -197,18 +185,16 @@ public final class CallEventApplier {
   }
 
   static RunState settled(RunState before, RunEvent.CallSettled event) {
-    RunState state =
-        AgentCallHistory.onSettled(
-            AbandonedCalls.remove(GivenUpCall.onSettled(before, event), event.key()), event);
+    RunState state = AbandonedCalls.remove(GivenUpCall.onSettled(before, event), event.key());
     TaskExecution execution = state.live().get(event.id());
     RunState open =
         execution != null && execution.work() instanceof TaskState.Calling work
-            ? UnsettledCall.retainFailedChild(
+            ? ChildRunEventApplier.retainFailed(
                 withServer(state, work, event.outcome()), execution, work, event.outcome())
             : state;
     RunState next =
         execution == null
-            ? UnsettledCall.settled(state, event)
+            ? state
             : open.withTaskState(event.id(), new TaskState.Returned(event.outcome()));
     return ConversationProgress.after(
         next.plusUsage(CallUsage.ofRun(event), CallUsage.unreported(state, event)),

@@ -33,7 +33,9 @@ public final class ChildRunEventApplier {
     TaskState.Calling call = work.withArguments(ChildRunCall.pinned(work.arguments(), event));
     RunState next = state.put(execution.with(call));
     // A crew that an agent or a job calls is kept with the other calls of that agent or job.
-    return event.hasAgents() && execution.asked().isEmpty() && awaitedChild(call).isPresent()
+    return (event.hasAgents() || AttemptHistory.mayRestart(state, execution))
+            && execution.asked().isEmpty()
+            && awaitedChild(call).isPresent()
         ? ReplacedChildRuns.onPinned(next, execution, event)
         : next;
   }
@@ -52,9 +54,22 @@ public final class ChildRunEventApplier {
     for (long member : subtree) {
       Optional<TaskExecution> leaving = leaving(state.get(member));
       rest = leaving.isPresent() ? rest.put(leaving.get()) : rest;
+      rest = AttemptHistory.retain(state, state.get(member), rest);
     }
-    List<TaskExecution> removed = subtree.reversed().stream().map(state::get).toList();
-    return AgentCallHistory.retain(state, removed, UnsettledCall.retain(state, removed, rest));
+    return rest;
+  }
+
+  /** Keeps a faulted child, so that a retry can continue it. An agent continues only a crew. */
+  static RunState retainFailed(
+      RunState state, TaskExecution execution, TaskState.Calling call, Outcome outcome) {
+    return outcome instanceof Outcome.Failed it
+            && it.error().isPresent()
+            && awaitedChild(call).isPresent()
+            && (it.continuable() || execution.asked().isEmpty())
+        ? AttemptHistory.of(state)
+            .plus(CallRecord.of(state, execution, true, outcome, Optional.of(call)))
+            .storeIn(state)
+        : state;
   }
 
   /** Returns the executions that outlive the end of the run. */

@@ -25,6 +25,18 @@ public record GivenUpCall(long id, String task, String key, int attempt) {
     return calls.flatMap(all -> all.stream().filter(it -> it.key.equals(key)).findFirst());
   }
 
+  /** Returns the call with this key if it is in doubt, and only a retry would continue it. */
+  public static Optional<GivenUpCall> findResumable(RunState state, String key) {
+    return AttemptHistory.of(state)
+        .all()
+        .filter(
+            it ->
+                it.hasKey(key) && it.open().isPresent() && it.outcome() instanceof Outcome.Unknown)
+        .filter(_ -> AbandonedCalls.find(state, key).isEmpty())
+        .findFirst()
+        .map(it -> new GivenUpCall(it.id(), it.call().task(), key, 0));
+  }
+
   /** Remembers or forgets a call, given the state before the event. */
   static RunState onSettled(RunState state, RunEvent.CallSettled event) {
     Optional<GivenUpCall> added =

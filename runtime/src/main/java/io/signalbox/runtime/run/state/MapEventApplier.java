@@ -45,7 +45,7 @@ public final class MapEventApplier {
     TaskExecution item = state.get(event.id());
     JsonNode output = ((TaskState.Item) item.work()).cursor().value();
     TaskState.Mapping work = (TaskState.Mapping) state.get(item.parent()).work();
-    RunState ended = AgentCallHistory.onTaskEnded(state, event.id()).without(event.id());
+    RunState ended = state.without(event.id());
     var outputs = plus(work.outputs(), event.index(), output);
     return ended.withTaskState(
         item.parent(), work.with(work.next(), outputs, work.errors(), work.failed()));
@@ -56,7 +56,7 @@ public final class MapEventApplier {
     TaskState.Mapping work = (TaskState.Mapping) state.get(item.parent()).work();
     Map<Integer, WorkflowError> errors =
         work.collect() ? plus(work.errors(), event.index(), event.error()) : work.errors();
-    return AgentCallHistory.onTaskEnded(state, event.id())
+    return state
         .without(event.id())
         .withTaskState(
             item.parent(), work.with(work.next(), work.outputs(), errors, work.failed() + 1));

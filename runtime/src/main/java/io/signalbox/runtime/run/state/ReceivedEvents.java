@@ -3,8 +3,8 @@ package io.signalbox.runtime.run.state;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.event.CloudEvent;
+import io.signalbox.protocol.run.CallSummary;
 import io.signalbox.protocol.run.InheritedCalls;
-import io.signalbox.protocol.run.KeptCall;
 import io.signalbox.protocol.run.RunEvent;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -111,12 +111,10 @@ public record ReceivedEvents(Optional<Instant> since, List<Receipt> receipts) {
               new ReceivedEvents(it.inherited().flatMap(InheritedCalls::eventsSince), List.of());
           // A restarted task takes its events again, unless it gets them as its kept answer.
           case RunEvent.RunRetried it when it.plan().isPresent() ->
-              current.withKept(RepairState.of(after).all(), 0, Use.RETURNED);
-          case RunEvent.CallSettled it when it.settledBy().equals(KeptCall.SETTLED_BY) ->
+              current.withKept(AttemptHistory.of(after).planned(), 0, Use.RETURNED);
+          case RunEvent.CallSettled it when it.settledBy().equals(CallSummary.SETTLED_BY) ->
               current.withKept(
-                  RepairState.of(before)
-                      .find(AgentCallHistory.path(before, before.get(it.id())), it.key())
-                      .stream(),
+                  AttemptHistory.find(before, it.id(), it.key()).map(CallRecord::call).stream(),
                   it.id(),
                   Use.ITEM);
           case RunEvent.RunForked _ -> new ReceivedEvents(Optional.of(at), List.of());
@@ -125,10 +123,10 @@ public record ReceivedEvents(Optional<Instant> since, List<Receipt> receipts) {
     return next.equals(current) ? after : after.with(after.startInfo().withReceived(next));
   }
 
-  private ReceivedEvents withKept(Stream<KeptCall> calls, long id, Use use) {
+  private ReceivedEvents withKept(Stream<CallSummary> calls, long id, Use use) {
     Map<String, Receipt> kept = new LinkedHashMap<>();
     calls
-        .filter(it -> it.target().equals(KeptCall.LISTEN) && it.result().isPresent())
+        .filter(it -> it.target().equals(CallSummary.LISTEN) && it.result().isPresent())
         .flatMap(it -> it.arguments().path(KEPT_FIELD).propertyStream())
         .map(it -> new Receipt(it.getKey(), Instant.parse(it.getValue().asText()), id, id, use))
         .forEach(receipt -> kept.put(receipt.key, receipt));

@@ -5,22 +5,23 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.definition.CallKind;
+import io.signalbox.protocol.run.CallDecision;
+import io.signalbox.protocol.run.CallSummary;
 import io.signalbox.protocol.run.InheritedCalls;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.tool.ToolDefinition;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Passes the calls of agents from a child run to the child that replaces it in a retry. The parent
- * keeps only the ids of a task's children, as an entry of its {@link AgentCallHistory}. A new child
- * inherits those entries too, so children are replaced at every depth. All methods are pure.
+ * Passes the calls of agents and people's decisions from a child run to the child that replaces it
+ * in a retry. The parent keeps only the ids of a task's children, as an entry of its {@link
+ * AttemptHistory}. A new child inherits those entries too, so children are replaced at every depth.
+ * All methods are pure.
  */
 public final class ReplacedChildRuns {
   /** No tool can have this name, so no request of an agent matches such an entry. */
@@ -42,9 +43,9 @@ public final class ReplacedChildRuns {
         execution.work() instanceof TaskState.Calling it
             ? ChildRunCall.repairedRuns(it.arguments())
             : List.of();
-    return !repaired.isEmpty() || AgentCallHistory.isEmpty(state)
+    return !repaired.isEmpty()
         ? repaired
-        : AgentCallHistory.ofAllAttempts(state, execution).stream()
+        : AttemptHistory.at(state, execution)
             .filter(it -> hasKey(it, key))
             .flatMap(it -> runs(it).skip(1))
             .toList();
@@ -52,9 +53,8 @@ public final class ReplacedChildRuns {
 
   /** Records a task's new child in place of the child of the task's earlier attempt. */
   static RunState onPinned(RunState state, TaskExecution execution, RunEvent.ChildPinned event) {
-    List<RetainedAgentCall> entries =
-        new ArrayList<>(AgentCallHistory.ofAllAttempts(state, execution));
-    Optional<RetainedAgentCall> earlier =
+    List<CallRecord> entries = AttemptHistory.at(state, execution).toList();
+    Optional<CallRecord> earlier =
         Stream.concat(
                 entries.stream().filter(it -> hasKey(it, event.key())),
                 entries.stream().filter(it -> isChild(it) && it.retried()))
@@ -63,41 +63,38 @@ public final class ReplacedChildRuns {
     Stream.concat(Stream.of(event.run()), earlier.stream().flatMap(ReplacedChildRuns::runs))
         .limit(MAX_RUNS)
         .forEach(arguments.putArray(RUNS)::add);
-    earlier.ifPresent(entries::remove);
-    entries.add(
-        new RetainedAgentCall(
-            earlier.map(RetainedAgentCall::id).orElse(execution.id()),
+    var child =
+        new CallRecord(
+            earlier.map(CallRecord::id).orElse(execution.id()),
             execution.parent(),
-            execution.task(),
-            new TaskExecution.ToolCallOrigin(NO_SESSION, event.key(), CHILD_RUN, arguments),
+            CallRecord.summarize(
+                AttemptHistory.path(state, execution), execution.task(), Optional.empty()),
+            Optional.of(
+                new TaskExecution.ToolCallOrigin(NO_SESSION, event.key(), CHILD_RUN, arguments)),
+            event.hasAgents(),
             new Outcome.Unknown("the child run holds the outcomes"),
             Optional.empty(),
-            true,
-            false));
-    return AgentCallHistory.replace(state, execution, entries);
+            false);
+    AttemptHistory history = AttemptHistory.of(state);
+    return earlier.map(history::minus).orElse(history).plus(child).storeIn(state);
   }
 
-  /** A child that a retry continues belongs to the new attempt, so no other child replaces it. */
-  static RunState onContinued(RunState state, RunEvent.CallDispatched event) {
-    if (event.kind() != CallKind.WORKFLOW || AgentCallHistory.isEmpty(state)) {
-      return state;
-    }
-    TaskExecution execution = state.get(event.id());
-    var attempts = AgentCallHistory.ofAllAttempts(state, execution);
-    var updated =
-        attempts.stream().map(it -> hasKey(it, event.key()) ? it.asCurrent() : it).toList();
-    return AgentCallHistory.replace(state, execution, updated);
+  /** Returns whether agents have worked in this run, or may have in one of its children. */
+  public static boolean hasAgentWork(RunState state) {
+    return AttemptHistory.of(state)
+        .all()
+        .anyMatch(it -> isChild(it) ? it.writes() : it.origin().isPresent() || it.holdsAgentWork());
   }
 
-  static boolean isChild(RetainedAgentCall entry) {
-    return entry.asked().tool().equals(CHILD_RUN);
+  static boolean isChild(CallRecord entry) {
+    return entry.origin().isPresent() && entry.asked().tool().equals(CHILD_RUN);
   }
 
-  private static boolean hasKey(RetainedAgentCall entry, String key) {
+  static boolean hasKey(CallRecord entry, String key) {
     return isChild(entry) && entry.asked().callId().equals(key);
   }
 
-  private static Stream<String> runs(RetainedAgentCall entry) {
+  private static Stream<String> runs(CallRecord entry) {
     return entry.asked().arguments().path(RUNS).valueStream().map(JsonNode::asText);
   }
 
@@ -106,22 +103,26 @@ public final class ReplacedChildRuns {
   /** Returns the calls that a run held in its last state that had a root execution. */
   public static InheritedCalls export(String run, RunState last) {
     List<InheritedCalls.Call> calls =
-        AgentCallHistory.all(last).entrySet().stream()
-            .flatMap(task -> task.getValue().stream().map(it -> Map.entry(task.getKey(), it)))
-            .sorted(Comparator.comparingLong(it -> it.getValue().id()))
-            .map(it -> export(it.getKey(), it.getValue()))
+        AttemptHistory.of(last)
+            .all()
+            .filter(it -> it.origin().isPresent())
+            .sorted(Comparator.comparingLong(CallRecord::id))
+            .map(ReplacedChildRuns::export)
             .toList();
     var called = calls.stream().map(InheritedCalls.Call::tool).collect(Collectors.toSet());
     var tools = last.tools().values().stream().filter(it -> called.contains(it.name())).toList();
-    return new InheritedCalls(run, tools, calls, Optional.empty(), Optional.empty());
+    var decisions =
+        AttemptHistory.of(last).decisions().stream().map(CallDecision::forSuccessor).toList();
+    return new InheritedCalls(
+        run, tools, calls, Optional.empty(), Optional.empty(), Optional.of(decisions));
   }
 
-  private static InheritedCalls.Call export(String path, RetainedAgentCall call) {
+  private static InheritedCalls.Call export(CallRecord call) {
     // Only its own parent can continue a crew that failed.
     boolean failedCrew = call.open().filter(it -> it.kind() != CallKind.TOOL).isPresent();
     return new InheritedCalls.Call(
-        path,
-        call.task(),
+        call.call().path(),
+        call.call().task(),
         call.asked().session(),
         call.asked().callId(),
         call.asked().tool(),
@@ -130,7 +131,7 @@ public final class ReplacedChildRuns {
         failedCrew
             ? new Outcome.Unknown("the crew failed, and its agents may have made calls")
             : call.outcome(),
-        call.sideEffects(),
+        call.writes(),
         call.open()
             .filter(_ -> !failedCrew)
             .map(
@@ -151,11 +152,14 @@ public final class ReplacedChildRuns {
   static RunState inherit(RunState started, InheritedCalls inherited) {
     RunState state = started;
     if (inherited.kept().isPresent()) {
-      state = RepairState.keep(started, inherited.kept().get(), started.nextSeq());
+      state = RepairState.retriedAt(started, started.nextSeq());
     }
     for (ToolDefinition tool : inherited.tools()) {
       state = state.withTool(tool);
     }
+    AttemptHistory history =
+        AttemptHistory.of(state)
+            .withPlan(inherited.kept().orElse(List.of()), inherited.decisions());
     long id = -inherited.calls().size();
     for (InheritedCalls.Call call : inherited.calls()) {
       Optional<ToolDefinition> tool = Optional.ofNullable(state.tools().get(call.tool()));
@@ -168,12 +172,20 @@ public final class ReplacedChildRuns {
               Optional.empty(),
               call.edited());
       var open = call.open().map(it -> asCalling(it, call.tool(), tool));
-      var retained =
-          new RetainedAgentCall(
-              id++, 0, call.task(), origin, call.outcome(), open, call.sideEffects(), true);
-      state = AgentCallHistory.add(state, call.path(), retained);
+      CallSummary summary = CallRecord.summarize(call.path(), call.task(), open);
+      history =
+          history.plus(
+              new CallRecord(
+                  id++,
+                  0,
+                  summary,
+                  Optional.of(origin),
+                  call.sideEffects(),
+                  call.outcome(),
+                  open,
+                  true));
     }
-    return state;
+    return history.storeIn(state);
   }
 
   private static TaskState.Calling asCalling(

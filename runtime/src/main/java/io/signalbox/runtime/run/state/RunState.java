@@ -77,7 +77,8 @@ public record RunState(
   }
 
   public RunState after(RunEvent event, Instant at) {
-    RunState next = ReceivedEvents.apply(this, event, at, apply(event, at));
+    RunState next =
+        ReceivedEvents.apply(this, event, at, AttemptHistory.apply(this, event, apply(event, at)));
     return CallApprovals.apply(this, event, next).advanceSeq(event.sequenceCount());
   }
 
@@ -97,10 +98,7 @@ public record RunState(
       case RunEvent.RunRetried retried -> {
         RunState planned =
             retried.plan().map(it -> RepairState.onRetried(this, it, retried.by())).orElse(this);
-        RunState resumed =
-            AgentCallHistory.onRetried(
-                UnsettledCall.onRunRetried(planned.withPhase(new RunPhase.Running()), retried),
-                ROOT);
+        RunState resumed = planned.withPhase(new RunPhase.Running());
         yield retried.deadlines().map(it -> TaskDeadlines.replace(resumed, it, at)).orElse(resumed);
       }
       case RunEvent.RunFrozen frozen ->
@@ -124,8 +122,7 @@ public record RunState(
       case RunEvent.TaskSkipped skipped ->
           TaskEventApplier.completeStep(
               this, skipped.parent(), skipped.task(), Optional.empty(), skipped.then());
-      case RunEvent.TaskCompleted completed ->
-          TaskEventApplier.complete(RepairState.onCompleted(this, completed.id()), completed);
+      case RunEvent.TaskCompleted completed -> TaskEventApplier.complete(this, completed);
       case RunEvent.TaskFaulted faulted ->
           ChildRunEventApplier.abandon(SagaEventApplier.onFaulted(this, faulted), faulted.id());
       case RunEvent.TaskCancelled cancelled -> ChildRunEventApplier.abandon(this, cancelled.id());
@@ -153,16 +150,15 @@ public record RunState(
         var work = new TaskState.Returned(CallEventApplier.refusal(it.why(), it.task(), it.rule()));
         yield add(newToolCall(it.id(), it.parent(), it.task(), at, asked, work));
       }
-      case RunEvent.CallDispatched dispatched ->
-          CallEventApplier.dispatched(RepairState.onDispatched(this, dispatched), dispatched);
+
       case RunEvent.CallLeased leased -> JobActions.leased(this, leased, at);
+      case RunEvent.CallDispatched dispatched -> CallEventApplier.dispatched(this, dispatched);
       case RunEvent.CallAnswered _ -> this;
       case RunEvent.CallHeld held -> CallEventApplier.held(this, held);
       case RunEvent.CallUnknown unknown -> CallEventApplier.unknown(this, unknown, at);
       case RunEvent.CallProbed probed -> CallEventApplier.probed(this, probed);
       case RunEvent.CallSettled settled ->
-          JobEventApplier.resetIdleTimer(
-              CallEventApplier.settled(RepairState.onSettled(this, settled), settled), at);
+          JobEventApplier.resetIdleTimer(CallEventApplier.settled(this, settled), at);
       case RunEvent.JobAsked requested -> JobEventApplier.asked(this, requested, at);
       case RunEvent.JobRecalled recalled -> JobEventApplier.recalled(this, recalled, at);
       case RunEvent.CallResolved resolved -> CallEventApplier.resolved(this, resolved.id());
@@ -213,8 +209,7 @@ public record RunState(
             migrated.renewals().map(it -> RepairState.onMigrated(this, it)).orElse(this);
         yield renewed.with(startInfo().migrated(migrated.workflow(), migrated.digest()));
       }
-      case RunEvent.RunForked forked ->
-          AgentCallHistory.onForked(RunForkEventApplier.fork(this, forked, at), forked);
+      case RunEvent.RunForked forked -> RunForkEventApplier.fork(this, forked, at);
       case RunEvent.ChildPinned pinned -> ChildRunEventApplier.pinned(this, pinned);
       case RunEvent.ChildReleased released -> withoutOne(released.id());
     };

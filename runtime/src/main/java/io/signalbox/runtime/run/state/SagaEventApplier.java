@@ -54,7 +54,8 @@ public final class SagaEventApplier {
                 Optional.empty(),
                 Optional.empty(),
                 new TaskState.Undoing(0, 0))
-            .withRepair(root.repair());
+            .withRepair(root.repair())
+            .withHistory(root.history());
     PMap<Long, TaskExecution> live = HashTreePMap.empty();
     for (TaskExecution execution : state.live().values()) {
       if (execution.work() instanceof TaskState.Undo) {

@@ -8,7 +8,6 @@ import io.signalbox.protocol.run.RunEvent;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.Optional;
-import org.pcollections.HashTreePMap;
 
 /** Applies task events to the run state. All methods are pure and total. */
 public final class TaskEventApplier {
@@ -77,7 +76,6 @@ public final class TaskEventApplier {
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),
-            Optional.empty(),
             Optional.empty());
     return moveCursor(state.add(started), event.parent(), event.task());
   }
@@ -93,10 +91,7 @@ public final class TaskEventApplier {
     return moved.map(work -> state.put(execution.with(work))).orElse(state);
   }
 
-  static RunState complete(RunState before, RunEvent.TaskCompleted event) {
-    RunState state =
-        UnsettledCall.remove(
-            AgentCallHistory.onTaskEnded(before, event.id()), event.id(), Optional.empty());
+  static RunState complete(RunState state, RunEvent.TaskCompleted event) {
     TaskExecution execution = state.get(event.id());
     JsonNode output = event.output().orElseGet(() -> storedOutput(execution));
     RunState registered = state;
@@ -151,11 +146,10 @@ public final class TaskEventApplier {
     var catching =
         new TaskState.Trying(
             work.retries(), Optional.empty(), error, work.since(), cursor, Optional.empty());
-    return state.put(execution.withUnsettledCalls(HashTreePMap.empty()).with(catching));
+    return state.put(execution.with(catching));
   }
 
-  static RunState scheduleRetry(RunState before, RunEvent.RetryScheduled event) {
-    RunState state = AgentCallHistory.onRetried(before, event.id());
+  static RunState scheduleRetry(RunState state, RunEvent.RetryScheduled event) {
     TaskExecution execution = state.get(event.id());
     TaskState.Trying work = (TaskState.Trying) execution.work();
     StepCursor cursor = StepCursor.start(work.cursor().steps(), execution.input());
@@ -163,7 +157,7 @@ public final class TaskEventApplier {
     var retrying =
         new TaskState.Trying(
             event.attempt(), retryAt, Optional.empty(), work.since(), cursor, Optional.empty());
-    return state.put(UnsettledCall.onTryRestarted(execution).with(retrying));
+    return state.put(execution.with(retrying));
   }
 
   static RunState retry(RunState state, RunEvent.TaskRetried event) {

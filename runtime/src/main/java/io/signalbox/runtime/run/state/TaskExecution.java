@@ -5,13 +5,10 @@ import io.signalbox.protocol.SessionId;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
-import org.pcollections.HashTreePMap;
-import org.pcollections.PMap;
 import org.pcollections.TreePSet;
 
 /**
@@ -25,8 +22,7 @@ import org.pcollections.TreePSet;
  * @param raw the raw input, if {@code input.from} changed it
  * @param extensions the extensions that apply to the task
  * @param asked present if an agent requested it as a tool call
- * @param unsettled the open calls of abandoned subtasks, by the position of those tasks
- * @param agentCalls on the root, the calls that {@link AgentCallHistory} keeps
+ * @param history on the root, the run's earlier calls
  * @param approvals read it through {@link CallApprovals#of}
  * @param repair on the root, what retries and migrations have left for later tasks
  */
@@ -42,15 +38,12 @@ public record TaskExecution(
     TaskState work,
     Optional<JsonNode> raw,
     Optional<List<String>> extensions,
-    Optional<Map<String, UnsettledCall>> unsettled,
-    Optional<Map<String, List<RetainedAgentCall>>> agentCalls,
+    Optional<AttemptHistory> history,
     Optional<CallApprovals> approvals,
     Optional<RepairState> repair) {
   public TaskExecution {
     children = persistent(children);
     extensions = extensions.map(List::copyOf);
-    unsettled = unsettled.filter(it -> !it.isEmpty()).map(TaskExecution::persistent);
-    agentCalls = agentCalls.filter(it -> !it.isEmpty());
   }
 
   /** Creates an execution without children whose input was not transformed. */
@@ -77,12 +70,7 @@ public record TaskExecution(
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),
-        Optional.empty(),
         Optional.empty());
-  }
-
-  private static PMap<String, UnsettledCall> persistent(Map<String, UnsettledCall> calls) {
-    return calls instanceof PMap<String, UnsettledCall> map ? map : HashTreePMap.from(calls);
   }
 
   private static TreePSet<Long> persistent(SortedSet<Long> children) {
@@ -136,17 +124,8 @@ public record TaskExecution(
     return copy(it -> it.asked = asked.map(change));
   }
 
-  /** Returns the calls that abandoned subtasks left open. */
-  PMap<String, UnsettledCall> unsettledCalls() {
-    return unsettled.isEmpty() ? HashTreePMap.empty() : persistent(unsettled.get());
-  }
-
-  TaskExecution withUnsettledCalls(PMap<String, UnsettledCall> calls) {
-    return copy(it -> it.unsettled = Optional.of(calls));
-  }
-
-  TaskExecution withAgentCalls(Map<String, List<RetainedAgentCall>> calls) {
-    return copy(it -> it.agentCalls = Optional.of(calls));
+  TaskExecution withHistory(Optional<AttemptHistory> next) {
+    return copy(it -> it.history = next);
   }
 
   TaskExecution withApprovals(Optional<CallApprovals> next) {
@@ -212,8 +191,7 @@ public record TaskExecution(
         it.work,
         it.raw,
         it.extensions,
-        it.unsettled,
-        it.agentCalls,
+        it.history,
         it.approvals,
         it.repair);
   }
@@ -228,8 +206,7 @@ public record TaskExecution(
     Optional<ToolCallOrigin> asked = asked();
     TaskState work = work();
     Optional<JsonNode> raw = raw();
-    Optional<Map<String, UnsettledCall>> unsettled = unsettled();
-    Optional<Map<String, List<RetainedAgentCall>>> agentCalls = agentCalls();
+    Optional<AttemptHistory> history = history();
     Optional<CallApprovals> approvals = approvals();
     Optional<RepairState> repair = repair();
   }

@@ -24,11 +24,12 @@ import io.signalbox.runtime.run.entity.RunEntity;
 import io.signalbox.runtime.run.entity.RunSnapshot;
 import io.signalbox.runtime.run.entity.RunSnapshotSerializer;
 import io.signalbox.runtime.run.interpreter.decision.RunInput;
-import io.signalbox.runtime.run.state.AgentCallHistory;
+import io.signalbox.runtime.run.state.AttemptHistory;
 import io.signalbox.runtime.run.state.RunEffect;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Every retry of an agent task continues after the calls of its earlier attempts. */
@@ -97,6 +98,54 @@ class AgentRetryHandlerTest {
     assertThat(run.sent()).hasSize(1);
     assertThat(last(run, SessionCommand.ToolSettled.class).outcome().toString())
         .contains("R-7", "not made again");
+  }
+
+  @Test
+  void aRejectedCallAsksAgainInAnyWordsAlthoughNoRuleDoes() {
+    for (String arguments : List.of("{\"a\":1}", "{\"a\":2}")) {
+      RunSimulator run = request(start(PLAIN, "role:boss"), "pay", "{\"a\":1}");
+      run.decide(
+          run.facts(RunEvent.ApprovalRequested.class).getLast().approvalId(),
+          "reject",
+          "user:bob",
+          "boss");
+      request(retry(fail(run.tool("pay", OnUnknownOutcome.ASK))), "pay", arguments);
+      assertThat(run.sent()).isEmpty();
+      run.decide(
+          run.facts(RunEvent.ApprovalRequested.class).getLast().approvalId(),
+          "approve",
+          "user:bob",
+          "boss");
+      assertThat(run.sent()).hasSize(1);
+    }
+  }
+
+  private static RunSimulator approve(RunSimulator run, String... edit) {
+    return run.edit(
+        run.facts(RunEvent.ApprovalRequested.class).getLast().approvalId(),
+        Stream.of(edit).findFirst(),
+        Optional.empty(),
+        "user:bob",
+        "boss");
+  }
+
+  private static RunSimulator repeatCallInFlight() {
+    RunSimulator run = approve(request(start(PLAIN, "role:boss"), "pay", "{\"a\":1}"));
+    return request(retry(fail(run)), "pay", "{\"a\":1}");
+  }
+
+  @Test
+  void aResultThatArrivesDuringTheApprovalOfARepeatAnswersIt() {
+    RunSimulator run = repeatCallInFlight();
+    assertThat(approve(run.succeed(run.lastSent().key(), 1, "\"R-7\"")).sent()).hasSize(1);
+    assertThat(last(run, SessionCommand.ToolSettled.class).outcome().toString()).contains("R-7");
+  }
+
+  @Test
+  void anEditedRepeatAsksWhetherItIsMadeAsWell() {
+    RunSimulator run = approve(repeatCallInFlight(), "{\"a\":2}");
+    assertThat(run.sent()).hasSize(1);
+    assertThat(approve(run).lastSent().arguments()).isEqualTo(json("{\"a\":2}"));
   }
 
   @Test
@@ -173,7 +222,7 @@ class AgentRetryHandlerTest {
     RunSimulator run =
         retry(fail(pay(start("- l: {for: {in: '${ [1, 2] }'}, do: [" + TASK + "]}"))));
     assertThat(shown(run.succeed(message(run).key(), 1, "{}"))).isEmpty();
-    assertThat(AgentCallHistory.isEmpty(run.state)).isTrue();
+    assertThat(AttemptHistory.of(run.state).calls().isEmpty()).isTrue();
     assertThat(pay(run).sent()).hasSize(2);
   }
 
@@ -306,7 +355,7 @@ class AgentRetryHandlerTest {
   @Test
   void theKeptCallsSurviveASnapshot() throws Exception {
     RunSimulator run = fail(request(pay(start(PLAIN)), "pay", "{\"a\":2}"));
-    assertThat(AgentCallHistory.isEmpty(run.state)).isFalse();
+    assertThat(AttemptHistory.of(run.state).calls()).isNotEmpty();
     var serializer = new RunSnapshotSerializer();
     var snapshot = RunSnapshot.of(new RunEntity.PersistedRun(run.state, "head", false));
     assertThat(serializer.fromBinary(serializer.toBinary(snapshot), serializer.manifest(snapshot)))

@@ -123,8 +123,26 @@ class ReplacedChildRunsTest {
   }
 
   @Test
-  void aChildWithoutAgentsOrOfALaterIterationReplacesNone() {
-    assertThat(order(pin(parent(TIMED, false).pass(TIMEOUT), false)).replaces()).isEmpty();
+  void aChildWithoutAgentsPassesOnItsRejection() {
+    StartRun order = order(pin(parent(TIMED, false).pass(TIMEOUT), false));
+    assertThat(order.replaces()).isPresent();
+    String pay = "- pay: {call: tool, with: {tool: pay}}";
+    RunSimulator first =
+        RunSimulator.of(pay)
+            .tool("pay", OnUnknownOutcome.ASK, "role:boss")
+            .give(new RunInput.Start(order, ""))
+            .decide("r1-2", "reject", "user:bob", "boss");
+    var inherited = Optional.of(ReplacedChildRuns.export("r0", first.state));
+    RunSimulator second =
+        RunSimulator.of(pay)
+            .tool("pay", OnUnknownOutcome.ASK)
+            .give(new RunInput.Start(order, "", Optional.empty(), inherited));
+    assertThat(second.sent()).isEmpty();
+    assertThat(second.decide("r1-2", "approve", "user:bob", "boss").sent()).hasSize(1);
+  }
+
+  @Test
+  void aChildOfALaterIterationReplacesNone() {
     RunSimulator loop = parent("{l: {for: {in: '${ [1, 2] }'}, do: [" + TIMED + "]}}", true);
     String first = started(loop).key();
     pin(loop.succeed(first, 1, "{}"), true);

@@ -11,10 +11,12 @@ import io.signalbox.protocol.run.ForkRun;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunStatus;
+import io.signalbox.protocol.tool.ActionDeclaration;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
 import io.signalbox.runtime.catalog.TenantRules;
 import io.signalbox.runtime.definition.DefinitionReadResult;
 import io.signalbox.runtime.definition.DefinitionReader;
+import io.signalbox.runtime.run.action.ActionLedger;
 import io.signalbox.runtime.run.effect.RunEffectDeriver;
 import io.signalbox.runtime.run.interpreter.decision.RunBounds;
 import io.signalbox.runtime.run.interpreter.decision.RunInput;
@@ -106,6 +108,33 @@ class RunForkHandlerTest {
     assertThat(probed.facts(RunEvent.CallProbed.class)).hasSize(1);
     Forked failed = fork(calling(OnUnknownOutcome.FAIL), CALL);
     assertThat(failed.status()).isEqualTo(RunStatus.FAULTED);
+  }
+
+  @Test
+  void aCallThatIsSentAgainIsClaimedWithTheAmountThatItSends() {
+    String tasks = CALL.replace("{}", "{amount: 500}");
+    RunSimulator play = RunSimulator.of(tasks).tool("t", OnUnknownOutcome.ASK);
+    var action =
+        new ActionDeclaration(
+            List.of(), Optional.of("/amount"), Optional.empty(), Optional.empty());
+    play.tool(play.rules().tool("t").orElseThrow().withAction(Optional.of(action))).start("{}");
+    var resend =
+        new RunInput.Resolved(
+            "/do/0/a", Optional.empty(), "retry", Optional.empty(), "Checked.", "user:bob");
+    var ledger = new ActionLedger(FORK.id(), ActionLedger.Facts.NONE);
+    new RunInterpreter(RunBounds.STANDARD, _ -> true)
+        .decide(
+            FORK,
+            play.definition,
+            play.rules(),
+            fork(play, tasks).state(),
+            resend,
+            play.now,
+            () -> false,
+            ledger);
+    assertThat(ledger.claims())
+        .extracting(it -> it.toAction().amount().orElseThrow().intValue())
+        .containsExactly(500);
   }
 
   @Test

@@ -10,15 +10,12 @@ import io.signalbox.protocol.tool.InternalTools;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
 import io.signalbox.runtime.run.interpreter.decision.RunInput;
-import io.signalbox.runtime.run.state.AgentCallHistory;
-import io.signalbox.runtime.run.state.ChildRunCall;
+import io.signalbox.runtime.run.state.AttemptHistory;
+import io.signalbox.runtime.run.state.CallRecord;
 import io.signalbox.runtime.run.state.RepairState;
-import io.signalbox.runtime.run.state.RetainedAgentCall;
 import io.signalbox.runtime.run.state.RunState;
 import io.signalbox.runtime.run.state.RunWaits;
 import io.signalbox.runtime.run.state.TaskExecution;
-import io.signalbox.runtime.run.state.TaskState;
-import io.signalbox.runtime.run.state.UnsettledCall;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -44,20 +41,20 @@ public record AgentRetryHandler(DecisionContext context) {
   static List<EarlierCall> earlierCalls(
       RunId run, RunState state, TaskExecution execution, String agent) {
     return EarlierCall.excerpts(
-        AgentCallHistory.of(state, execution).stream()
+        AttemptHistory.ofAgents(state, execution).stream()
             .filter(it -> it.asked().session().agent().equals(agent) && !isDeliveredMessage(it))
             .sorted(
-                Comparator.comparing(RetainedAgentCall::mayHaveTakenEffect)
-                    .thenComparingLong(RetainedAgentCall::id)
+                Comparator.comparing(CallRecord::mayHaveTakenEffect)
+                    .thenComparingLong(CallRecord::id)
                     .reversed())
             .limit(MAX_SHOWN_CALLS)
-            .sorted(Comparator.comparingLong(RetainedAgentCall::id))
+            .sorted(Comparator.comparingLong(CallRecord::id))
             .map(
                 it ->
                     new EarlierCall(
                         run.id() + "-" + it.parent(),
                         it.asked().tool(),
-                        it.asked().edited().orElse(it.asked().arguments()),
+                        it.sentArguments(),
                         it.asked().edited().isPresent(),
                         it.outcome()))
             .toList(),
@@ -68,7 +65,7 @@ public record AgentRetryHandler(DecisionContext context) {
    * The sender of a one-way message never sees the answer, but must know if there was none. The run
    * itself resends a message that a session has refused.
    */
-  private static boolean isDeliveredMessage(RetainedAgentCall call) {
+  private static boolean isDeliveredMessage(CallRecord call) {
     return call.asked().callId().contains(RunWaits.RECEIVER_SEPARATOR)
         && (call.outcome() instanceof Outcome.Succeeded || isSessionRefusal(call.outcome()));
   }
@@ -81,9 +78,9 @@ public record AgentRetryHandler(DecisionContext context) {
   }
 
   /** Returns the refused one-way messages of earlier attempts that have not been sent again. */
-  public static List<RetainedAgentCall> findUndelivered(RunState state, TaskExecution task) {
-    List<RetainedAgentCall> refused = new ArrayList<>();
-    for (RetainedAgentCall call : AgentCallHistory.of(state, task)) {
+  public static List<CallRecord> findUndelivered(RunState state, TaskExecution task) {
+    List<CallRecord> refused = new ArrayList<>();
+    for (CallRecord call : AttemptHistory.ofAgents(state, task)) {
       if (call.asked().callId().contains(RunWaits.RECEIVER_SEPARATOR)) {
         refused.removeIf(it -> it.parent() != call.parent() && it.isRepeatedBy(call.asked()));
         Optional.of(call).filter(it -> isSessionRefusal(it.outcome())).ifPresent(refused::add);
@@ -100,8 +97,8 @@ public record AgentRetryHandler(DecisionContext context) {
    * did. Each earlier call answers one request.
    */
   public boolean tryAnswer(TaskExecution execution) {
-    Optional<RetainedAgentCall> earlier =
-        repeated(execution).filter(it -> it.open().isEmpty()).findFirst();
+    Optional<CallRecord> earlier =
+        repeated(execution).filter(it -> it.stepFor(true) == CallRecord.Step.REUSE).findFirst();
     if (earlier.isPresent()) {
       Outcome outcome = earlier.get().outcome();
       if (outcome instanceof Outcome.Succeeded ok) {
@@ -129,37 +126,48 @@ public record AgentRetryHandler(DecisionContext context) {
     var origin =
         new TaskExecution.ToolCallOrigin(
             request.session(), request.callId(), request.tool(), request.arguments());
-    List<RetainedAgentCall> writes =
-        AgentCallHistory.of(context.state(), agent).stream()
+    List<CallRecord> writes =
+        AttemptHistory.ofAgents(context.state(), agent).stream()
             .filter(it -> it.mayHaveTakenEffect() && it.asked().tool().equals(request.tool()))
             .toList();
     return writes.stream().anyMatch(it -> it.isRepeatedBy(origin))
         ? List.of()
         : writes.reversed().stream()
             .filter(it -> it.id() < retriedAt)
-            .map(it -> it.asked().edited().orElse(it.asked().arguments()))
+            .map(CallRecord::sentArguments)
             .toList();
   }
 
   /** Returns the open call that an agent's allowed request continues, if there is one. */
-  public Optional<TaskState.Calling> findOpen(TaskExecution execution, JsonNode arguments) {
-    boolean edited = execution.asked().orElseThrow().edited().isPresent();
-    return Stream.concat(
-            repeated(execution)
-                .flatMap(it -> it.open().stream())
-                .filter(it -> !edited || it.arguments().equals(arguments)),
-            UnsettledCall.failedCrews(context.state(), execution)
-                .map(UnsettledCall::call)
-                .filter(
-                    it ->
-                        ChildRunCall.read(it.arguments())
-                            .input()
-                            .equals(ChildRunCall.read(arguments).input())))
+  public Optional<CallRecord> findOpen(TaskExecution execution, JsonNode arguments) {
+    // A crew that has failed also continues if its agent asks again in the same attempt.
+    Stream<CallRecord> crews =
+        AttemptHistory.at(context.state(), execution)
+            .filter(it -> it.parent() == execution.parent() && it.holdsAgentWork())
+            .filter(it -> it.call().arguments().path("input").equals(arguments.path("input")));
+    return Stream.concat(repeated(execution).filter(it -> it.open().isPresent()), crews)
         .findFirst();
   }
 
-  private Stream<RetainedAgentCall> repeated(TaskExecution execution) {
-    return AgentCallHistory.of(context.state(), execution).stream()
+  /** Returns the arguments of the writes that a request repeated until an approver edited it. */
+  public List<JsonNode> findChangedByEdit(TaskExecution execution) {
+    return execution.asked().flatMap(it -> it.edited()).stream()
+        .flatMap(
+            edit ->
+                requestedAgain(execution)
+                    .map(CallRecord::sentArguments)
+                    .filter(it -> !it.equals(edit)))
+        .toList();
+  }
+
+  private Stream<CallRecord> repeated(TaskExecution execution) {
+    Optional<JsonNode> edit = execution.asked().orElseThrow().edited();
+    return requestedAgain(execution)
+        .filter(it -> edit.stream().allMatch(it.sentArguments()::equals));
+  }
+
+  private Stream<CallRecord> requestedAgain(TaskExecution execution) {
+    return AttemptHistory.ofAgents(context.state(), execution).stream()
         .filter(it -> it.mayHaveTakenEffect() && it.isRepeatedBy(execution.asked().orElseThrow()));
   }
 }

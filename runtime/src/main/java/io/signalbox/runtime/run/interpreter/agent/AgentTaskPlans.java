@@ -20,9 +20,9 @@ import io.signalbox.runtime.catalog.TenantRules;
 import io.signalbox.runtime.policy.PolicyRequest;
 import io.signalbox.runtime.policy.TaintFacts;
 import io.signalbox.runtime.run.interpreter.decision.FreezeRules;
-import io.signalbox.runtime.run.state.AgentCallHistory;
+import io.signalbox.runtime.run.state.AttemptHistory;
+import io.signalbox.runtime.run.state.CallRecord;
 import io.signalbox.runtime.run.state.PlanningCalls;
-import io.signalbox.runtime.run.state.RetainedAgentCall;
 import io.signalbox.runtime.run.state.RunState;
 import io.signalbox.runtime.run.state.TaskExecution;
 import io.signalbox.runtime.run.state.TaskState;
@@ -193,9 +193,9 @@ public record AgentTaskPlans(TenantRules rules, RunState state, TaskExecution ca
   /** Returns the calls of the tool that have or may have an effect, also in earlier attempts. */
   private List<JsonNode> earlier(ToolDefinition tool) {
     Stream<TaskExecution.ToolCallOrigin> retried =
-        AgentCallHistory.of(state, caller).stream()
-            .filter(RetainedAgentCall::mayHaveTakenEffect)
-            .map(RetainedAgentCall::asked);
+        AttemptHistory.ofAgents(state, caller).stream()
+            .filter(CallRecord::mayHaveTakenEffect)
+            .map(CallRecord::asked);
     Stream<TaskExecution.ToolCallOrigin> current =
         AgentMessageTree.callsInTask(state, caller).stream()
             .filter(it -> !(it.work() instanceof TaskState.Returned(Outcome.Failed _)))

@@ -26,9 +26,9 @@ import io.signalbox.protocol.tool.ToolTaint;
 import io.signalbox.runtime.catalog.TenantRules;
 import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
 import io.signalbox.runtime.run.state.AgentCall;
-import io.signalbox.runtime.run.state.AgentCallHistory;
+import io.signalbox.runtime.run.state.AttemptHistory;
+import io.signalbox.runtime.run.state.CallRecord;
 import io.signalbox.runtime.run.state.PlanningCalls;
-import io.signalbox.runtime.run.state.RetainedAgentCall;
 import io.signalbox.runtime.run.state.RunStartInfo;
 import io.signalbox.runtime.run.state.RunState;
 import io.signalbox.runtime.run.state.RunWaits;
@@ -116,7 +116,7 @@ public final class TaintSources {
     var data = AgentCall.of(call).content().data().filter(it -> !it.isEmpty());
     data.ifPresent(it -> read.add(content("data given with the message", it, false)));
     int number = 0;
-    for (RetainedAgentCall earlier : retainedCalls(state, caller)) {
+    for (CallRecord earlier : retainedCalls(state, caller)) {
       number++;
       if (!earlier.outcome().wasRefusedByGateway()) {
         boolean own = earlier.asked().session().agent().equals(call.target());
@@ -208,8 +208,8 @@ public final class TaintSources {
     return read.stream();
   }
 
-  private static List<RetainedAgentCall> retainedCalls(RunState state, TaskExecution caller) {
-    return AgentCallHistory.of(state, caller).stream()
+  private static List<CallRecord> retainedCalls(RunState state, TaskExecution caller) {
+    return AttemptHistory.ofAgents(state, caller).stream()
         .filter(it -> !PlanningCalls.isPlanning(it.asked()))
         .toList();
   }

@@ -29,16 +29,15 @@ import io.signalbox.runtime.run.action.ActionRow;
 import io.signalbox.runtime.run.interpreter.agent.ActionScopes;
 import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
 import io.signalbox.runtime.run.job.JobHistory;
-import io.signalbox.runtime.run.state.AgentCallHistory;
+import io.signalbox.runtime.run.state.AttemptHistory;
 import io.signalbox.runtime.run.state.CallApprovals;
 import io.signalbox.runtime.run.state.CallEventApplier;
+import io.signalbox.runtime.run.state.CallRecord;
 import io.signalbox.runtime.run.state.JobEventApplier;
-import io.signalbox.runtime.run.state.RetainedAgentCall;
 import io.signalbox.runtime.run.state.RunStartInfo;
 import io.signalbox.runtime.run.state.RunState;
 import io.signalbox.runtime.run.state.TaskExecution;
 import io.signalbox.runtime.run.state.TaskState;
-import io.signalbox.runtime.run.state.UnsettledCall;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -123,8 +122,19 @@ public record ActionClaimer(DecisionContext context) {
       } else if (awaitsReceipt()) {
         context.actions().awaitReceipt(call);
       }
+    } else if (needsHistory && isRecorded && resendsSourceCall(number)) {
+      context
+          .actions()
+          .claimResent(call(number, parent, agent, tool.get(), request.arguments()), context.now());
     }
     return decision;
+  }
+
+  private boolean resendsSourceCall(long number) {
+    return context.state().startInfo().forkedFrom().isPresent()
+        && CallEventApplier.currentCall(context.state(), number)
+            .filter(it -> !ActionRow.runOf(it.key()).equals(context.run().id()))
+            .isPresent();
   }
 
   /**
@@ -193,21 +203,20 @@ public record ActionClaimer(DecisionContext context) {
     }
     return agent.isEmpty()
         ? execution
-            .flatMap(it -> UnsettledCall.find(context.state(), it))
-            .filter(
-                it -> it.call().target().equals(tool) && it.call().arguments().equals(arguments))
+            .flatMap(it -> AttemptHistory.findOpen(context.state(), it))
+            .flatMap(CallRecord::open)
+            .filter(it -> it.target().equals(tool) && it.arguments().equals(arguments))
             .isPresent()
         : earlierAttempts(parent, agent, tool)
             .filter(it -> execution.isEmpty() || it.open().isPresent())
             .anyMatch(
                 it ->
-                    it.asked().edited().orElse(it.asked().arguments()).equals(arguments)
+                    it.sentArguments().equals(arguments)
                         || (execution.isEmpty() && it.asked().arguments().equals(arguments)));
   }
 
-  private Stream<RetainedAgentCall> earlierAttempts(
-      TaskExecution parent, String agent, String tool) {
-    return AgentCallHistory.of(context.state(), parent).stream()
+  private Stream<CallRecord> earlierAttempts(TaskExecution parent, String agent, String tool) {
+    return AttemptHistory.ofAgents(context.state(), parent).stream()
         .filter(it -> it.mayHaveTakenEffect() && it.asked().tool().equals(tool))
         .filter(it -> it.asked().session().agent().equals(agent));
   }

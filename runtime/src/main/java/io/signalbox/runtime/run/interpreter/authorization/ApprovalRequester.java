@@ -12,7 +12,7 @@ import io.signalbox.protocol.approval.ApprovalTerms;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.protocol.run.ApprovalView.Escalation;
-import io.signalbox.protocol.run.KeptCall;
+import io.signalbox.protocol.run.CallSummary;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.TaskCall;
 import io.signalbox.protocol.tool.ToolDefinition;
@@ -86,7 +86,7 @@ public record ApprovalRequester(DecisionContext context) {
   }
 
   private Optional<ToolDefinition> repeatedTool(List<String> rules, JsonNode details) {
-    String prefix = KeptCall.targetOf(CallKind.TOOL, "");
+    String prefix = CallSummary.targetOf(CallKind.TOOL, "");
     return Optional.of(details.at("/now/target").asText())
         .filter(it -> rules.contains(RepairState.REPEAT_RULE) && it.startsWith(prefix))
         .flatMap(it -> context.rules().tool(it.substring(prefix.length())));

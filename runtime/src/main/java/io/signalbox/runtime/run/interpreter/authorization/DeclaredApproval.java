@@ -20,8 +20,8 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** The approval that a requester puts on its own call. It adds a rule, and never removes one. */
-record DeclaredApproval(DecisionContext context, TaskExecution execution) {
-  static final String RULE = "call-approvers";
+public record DeclaredApproval(DecisionContext context, TaskExecution execution) {
+  public static final String RULE = "call-approvers";
 
   /** The field of a request's details that has the evaluated declaration. */
   static final String FIELD = "declaredApproval";

@@ -31,7 +31,7 @@ import io.signalbox.runtime.run.job.JobHistory;
 import io.signalbox.runtime.run.job.JobRestartCheck;
 import io.signalbox.runtime.run.job.JobTaintFacts;
 import io.signalbox.runtime.run.job.JobToolDetails;
-import io.signalbox.runtime.run.state.AgentCallHistory;
+import io.signalbox.runtime.run.state.AttemptHistory;
 import io.signalbox.runtime.run.state.JobActions;
 import io.signalbox.runtime.run.state.JobEventApplier;
 import io.signalbox.runtime.run.state.RunStartInfo;
@@ -111,7 +111,7 @@ public record ToolCallAuthorizer(DecisionContext context) {
     RunStartInfo run = context.state().startInfo();
     return SenderTools.canAskSender(run)
         && !run.labels().containsKey(MessageOrigin.UNTRUSTED_INPUT_LABEL)
-        && AgentCallHistory.lineage(context.state(), caller).noneMatch(RunWaits::isOneWay);
+        && AttemptHistory.lineage(context.state(), caller).noneMatch(RunWaits::isOneWay);
   }
 
   /** Returns whether the sender's confirmation of a call still answers this taint rule. */
@@ -172,7 +172,9 @@ public record ToolCallAuthorizer(DecisionContext context) {
       return decideJobCallAgain(execution, tool, arguments, granted);
     }
     var request = policyRequest(agent(execution), tool, arguments, Optional.empty(), granted);
-    return decide(request, execution);
+    return decide(
+        request.withEarlierCalls(new AgentRetryHandler(context).findChangedByEdit(execution)),
+        execution);
   }
 
   /** Returns the decision on a workflow's HTTP call or process, which rules know by this name. */

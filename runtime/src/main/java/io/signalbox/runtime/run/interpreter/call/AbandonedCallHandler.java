@@ -31,11 +31,10 @@ import java.util.Optional;
 public record AbandonedCallHandler(DecisionContext context) {
   private static final Duration PROBE_LEASE = Duration.ofSeconds(30);
 
-  /** Handles an answer, and returns false if it is not for an abandoned call. */
-  public boolean onOutcome(RunInput.Performed answer) {
-    Optional<TaskExecution> found = AbandonedCalls.find(context.state(), answer.key());
-    found.ifPresent(it -> onOutcome(it, AbandonedCalls.of(it).call(), answer));
-    return found.isPresent();
+  /** Handles the answer to a call whose task has ended. */
+  public void onOutcome(RunInput.Performed answer) {
+    AbandonedCalls.find(context.state(), answer.key())
+        .ifPresent(it -> onOutcome(it, AbandonedCalls.of(it).call(), answer));
   }
 
   private void onOutcome(
@@ -72,6 +71,7 @@ public record AbandonedCallHandler(DecisionContext context) {
   public boolean onLateAnswer(RunInput.Performed answer) {
     Optional<GivenUpCall> found =
         GivenUpCall.find(context.state(), answer.key())
+            .or(() -> GivenUpCall.findResumable(context.state(), answer.key()))
             .filter(
                 it ->
                     switch (answer.outcome()) {

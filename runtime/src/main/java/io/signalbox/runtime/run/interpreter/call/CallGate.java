@@ -23,13 +23,14 @@ import io.signalbox.runtime.run.interpreter.call.CallJudge.Judgement;
 import io.signalbox.runtime.run.interpreter.call.OutgoingCall.Continuation;
 import io.signalbox.runtime.run.interpreter.decision.AccountSelector;
 import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
+import io.signalbox.runtime.run.state.AttemptHistory;
 import io.signalbox.runtime.run.state.CallApprovals;
 import io.signalbox.runtime.run.state.CallEventApplier;
+import io.signalbox.runtime.run.state.CallRecord;
 import io.signalbox.runtime.run.state.CallWait;
 import io.signalbox.runtime.run.state.PlanningCalls;
 import io.signalbox.runtime.run.state.TaskExecution;
 import io.signalbox.runtime.run.state.TaskState;
-import io.signalbox.runtime.run.state.UnsettledCall;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -73,7 +74,12 @@ public record CallGate(
 
   void send(TaskExecution caller, OutgoingCall request, Preparation preparation) {
     TaskExecution execution = context.state().get(caller.id());
-    Optional<Judgement> judgement = judge.decide(execution, request);
+    Optional<Judgement> judgement =
+        judge
+            .decide(execution, request)
+            .map(
+                it ->
+                    request.attempts() > 0 ? it : EarlierDecisions.applyTo(it, context, execution));
     TaskState.Calling call = describe(execution, request, judgement);
     if (judgement.isPresent() && !isPermitted(execution, call, judgement.get())) {
       return;
@@ -194,7 +200,8 @@ public record CallGate(
         new CurrentConditions(context, execution, Optional.of(tool)).ofFirst(due).rules();
     List<RequireApproval> first = due.stream().filter(it -> shared.contains(it.rule())).toList();
     String agent = judge.policies().agent(execution);
-    ObjectNode details = Json.object();
+    ObjectNode details =
+        EarlierDecisions.of(context, execution, tool).describe(judgement.arguments());
     StandingGrantMatcher.finder(context)
         .findOutdated(agent, tool, judgement.arguments())
         .forEach(it -> details.withArrayProperty("outdatedGrants").add(it));
@@ -218,7 +225,7 @@ public record CallGate(
     String key = request.continuation().map(Continuation::key).orElse(context.keyOf(execution));
     int doubts =
         CallEventApplier.currentCall(context.state(), execution.id())
-            .or(() -> UnsettledCall.find(context.state(), execution).map(UnsettledCall::call))
+            .or(() -> AttemptHistory.findOpen(context.state(), execution).flatMap(CallRecord::open))
             .filter(it -> it.key().equals(key))
             .map(TaskState.Calling::doubts)
             .orElse(0);

@@ -26,6 +26,7 @@ import io.signalbox.runtime.run.interpreter.decision.AccountSelector;
 import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
 import io.signalbox.runtime.run.interpreter.decision.RunCallers;
 import io.signalbox.runtime.run.interpreter.decision.WorkflowSecretAccess;
+import io.signalbox.runtime.run.state.AttemptHistory;
 import io.signalbox.runtime.run.state.CallApprovals;
 import io.signalbox.runtime.run.state.CallWait;
 import io.signalbox.runtime.run.state.JobEventApplier;
@@ -117,7 +118,9 @@ public record CallJudge(
     Optional<PolicyDecision.Refused> refusal =
         new WorkflowSecretAccess(context.definition(), context.rules())
             .findRefusal(call.arguments());
-    if (refusal.isEmpty() && context.rules().accessRules().policies().all().isEmpty()) {
+    if (refusal.isEmpty()
+        && context.rules().accessRules().policies().all().isEmpty()
+        && AttemptHistory.of(context.state()).decisions().isEmpty()) {
       return Optional.empty();
     }
     String name = new TaskCall(call.kind(), call.target(), call.onUnknownOutcome()).name();

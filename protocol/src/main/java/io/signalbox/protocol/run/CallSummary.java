@@ -7,7 +7,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A write, a child run or an answer from an earlier attempt of a workflow's task. Format level 9.
+ * The position, the request and the result of an earlier call, as the plan of a retry stores them.
+ * Format level 9.
  *
  * @param scope the path of the restarted work, with whose completion the call is forgotten
  * @param path the position of its task, including the indexes of enclosing iterations
@@ -16,7 +17,7 @@ import java.util.Optional;
  * @param result absent if the call may have taken effect, but has no result that can be used
  * @param runs for an awaited child, its id and those of the children that it replaced
  */
-public record KeptCall(
+public record CallSummary(
     String key,
     String scope,
     String path,
@@ -35,7 +36,7 @@ public record KeptCall(
   /** The {@code settledBy} value of a call that got an earlier result instead of being sent. */
   public static final String SETTLED_BY = "retry";
 
-  public KeptCall {
+  public CallSummary {
     runs = List.copyOf(runs);
   }
 
@@ -48,9 +49,17 @@ public record KeptCall(
     };
   }
 
+  /** Returns the target of the calls that rules and approvals know by this name. */
+  public static String targetOf(String name) {
+    if (!TaskCall.isName(name)) {
+      return targetOf(CallKind.TOOL, name);
+    }
+    return name.startsWith("run:") ? CallKind.PROCESS.text() : name.substring("call:".length());
+  }
+
   /** Returns the stand-in for the calls of a run whose history cannot be read in full. */
-  public static KeptCall unknown(String run) {
-    return new KeptCall(run, "", "", "", UNKNOWN, Json.object(), Optional.empty(), List.of());
+  public static CallSummary unknown(String run) {
+    return new CallSummary(run, "", "", "", UNKNOWN, Json.object(), Optional.empty(), List.of());
   }
 
   public boolean calls(CallKind kind) {
@@ -62,19 +71,19 @@ public record KeptCall(
     return target.equals(LISTEN) || target.equals(APPROVAL);
   }
 
-  public KeptCall within(String other) {
-    return new KeptCall(key, other, path, task, target, arguments, result, runs);
+  public CallSummary within(String other) {
+    return new CallSummary(key, other, path, task, target, arguments, result, runs);
   }
 
-  public KeptCall at(String otherPath, String otherTask) {
-    return new KeptCall(key, scope, otherPath, otherTask, target, arguments, result, runs);
+  public CallSummary at(String otherPath, String otherTask) {
+    return new CallSummary(key, scope, otherPath, otherTask, target, arguments, result, runs);
   }
 
-  public KeptCall withResult(Optional<JsonNode> other) {
-    return new KeptCall(key, scope, path, task, target, arguments, other, runs);
+  public CallSummary withResult(Optional<JsonNode> other) {
+    return new CallSummary(key, scope, path, task, target, arguments, other, runs);
   }
 
-  public KeptCall withRuns(List<String> others) {
-    return new KeptCall(key, scope, path, task, target, arguments, result, others);
+  public CallSummary withRuns(List<String> others) {
+    return new CallSummary(key, scope, path, task, target, arguments, result, others);
   }
 }

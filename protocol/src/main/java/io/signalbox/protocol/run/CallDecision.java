@@ -1,0 +1,64 @@
+package io.signalbox.protocol.run;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * One person's vote on a call, which binds the later attempts of the call's task.
+ *
+ * @param id the task execution that made the call, or 0 if it belongs to a replaced child
+ * @param scope the path of the restarted work in which it binds; absent until there is a retry
+ * @param target as in {@link CallSummary}
+ * @param arguments the arguments that the person was shown
+ * @param state the state of the call after the vote
+ */
+public record CallDecision(
+    long id,
+    String path,
+    Optional<String> scope,
+    String target,
+    JsonNode arguments,
+    Optional<JsonNode> edited,
+    ApprovalView.Vote vote,
+    List<String> approvers,
+    CallState state) {
+  public CallDecision {
+    approvers = List.copyOf(approvers);
+  }
+
+  /** Returns the arguments that the person has left. */
+  public JsonNode finalArguments() {
+    return edited.orElse(arguments);
+  }
+
+  /** Returns whether the person refused the call as it was shown. */
+  public boolean objects() {
+    return state == CallState.REJECTED || edited.isPresent();
+  }
+
+  /** Returns whether the vote completed the approval. */
+  public boolean permits() {
+    return state == CallState.REQUESTED;
+  }
+
+  /** Returns a copy that also binds in the work at this path. */
+  public CallDecision within(String restarted) {
+    return with(id, scope.filter(restarted::startsWith).or(() -> Optional.of(restarted)));
+  }
+
+  /** Returns a copy that binds nothing until the next retry. */
+  public CallDecision withoutScope() {
+    return with(id, Optional.empty());
+  }
+
+  /** Returns a copy that binds all tasks of the child which replaces its run. */
+  public CallDecision forSuccessor() {
+    return with(0, Optional.of(""));
+  }
+
+  private CallDecision with(long otherId, Optional<String> otherScope) {
+    return new CallDecision(
+        otherId, path, otherScope, target, arguments, edited, vote, approvers, state);
+  }
+}

@@ -1,0 +1,145 @@
+package io.signalbox.runtime.run.interpreter.call;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.run.CallDecision;
+import io.signalbox.protocol.run.CallSummary;
+import io.signalbox.protocol.tool.ToolDefinition;
+import io.signalbox.runtime.policy.PolicyCheckResult;
+import io.signalbox.runtime.policy.PolicyDecision;
+import io.signalbox.runtime.policy.SteeredCallConfirmation;
+import io.signalbox.runtime.run.interpreter.authorization.DeclaredApproval;
+import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
+import io.signalbox.runtime.run.state.AttemptHistory;
+import io.signalbox.runtime.run.state.TaskExecution;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * Applies what people decided in earlier attempts to a call. An edit replaces the arguments that it
+ * was made for, and only a new approval overrules a rejection or an edit.
+ */
+record EarlierDecisions(RepeatMatcher matcher) {
+  private static final String RULE = "decided-before";
+  private static final int MAX_SHOWN = 20;
+
+  static EarlierDecisions of(
+      DecisionContext context, TaskExecution execution, ToolDefinition tool) {
+    return new EarlierDecisions(
+        new RepeatMatcher(context, execution, CallSummary.targetOf(tool.name())));
+  }
+
+  /** Returns the computed arguments, followed by what each vote on them has left. */
+  List<JsonNode> versionsOf(JsonNode computed) {
+    List<JsonNode> versions = new ArrayList<>(List.of(computed));
+    for (CallDecision it : all().toList()) {
+      versions.stream()
+          .filter(
+              version ->
+                  hasPosition(it, version) && matcher.isSameSince(it.id(), it.arguments(), version))
+          .findFirst()
+          .map(it.edited()::orElse)
+          .ifPresent(versions::add);
+    }
+    return versions;
+  }
+
+  /** Adds an approval to the judgement of a call that would overrule a person. */
+  static CallJudge.Judgement applyTo(
+      CallJudge.Judgement judgement, DecisionContext context, TaskExecution execution) {
+    PolicyDecision decision = judgement.decision();
+    Optional<CallDecision> overruled =
+        decision
+            .permittedTool()
+            .flatMap(it -> of(context, execution, it).findOverruled(judgement.arguments()));
+    if (overruled.isEmpty()) {
+      return judgement;
+    }
+    List<PolicyCheckResult.RequireApproval> due =
+        new ArrayList<>(decision instanceof PolicyDecision.Held it ? it.approvals() : List.of());
+    // The call's own approval always asks a person, whereas a standing grant can answer others.
+    if (due.stream().anyMatch(it -> it.rule().equals(DeclaredApproval.RULE))) {
+      return judgement;
+    }
+    // The approvers whom the present rules ask take the place of the earlier ones.
+    List<String> approvers =
+        due.stream()
+            .filter(it -> SteeredCallConfirmation.ruleOf(it).isEmpty())
+            .findFirst()
+            .map(it -> it.approvers())
+            .orElse(overruled.get().approvers());
+    due.add(
+        new PolicyCheckResult.RequireApproval(
+            RULE,
+            approvers,
+            "a person rejected or edited this call in an earlier attempt",
+            Optional.empty()));
+    var held =
+        new PolicyDecision.Held(
+            due.getFirst().rule(), decision.permittedTool().orElseThrow(), due, decision.notes());
+    return new CallJudge.Judgement(held, judgement.arguments(), judgement.granted());
+  }
+
+  private Optional<CallDecision> findOverruled(JsonNode arguments) {
+    List<CallDecision> votes = about(arguments);
+    return votes.stream().noneMatch(CallDecision::objects)
+            || all().anyMatch(it -> isOwn(it) && it.permits())
+        ? Optional.empty()
+        : Optional.of(votes.getLast())
+            .filter(
+                it ->
+                    !it.permits() || !matcher.isSameSince(it.id(), it.finalArguments(), arguments));
+  }
+
+  /** Returns the details with which an approval shows the earlier votes. */
+  ObjectNode describe(JsonNode arguments) {
+    ObjectNode details = Json.object();
+    List<CallDecision> votes = about(arguments);
+    for (CallDecision it : votes.subList(Math.max(0, votes.size() - MAX_SHOWN), votes.size())) {
+      ObjectNode vote = (ObjectNode) Json.tree(it.vote());
+      details.withArrayProperty("earlierDecisions").add(vote);
+      if (it.edited().isPresent()) {
+        vote.set("arguments", RepairHandler.mask(it.target(), it.finalArguments()));
+        details.putIfAbsent("requestedArguments", RepairHandler.mask(it.target(), it.arguments()));
+      }
+    }
+    return details;
+  }
+
+  /** Returns the earlier votes on these arguments, or else those on this task's call. */
+  private List<CallDecision> about(JsonNode arguments) {
+    Predicate<CallDecision> isSame =
+        it ->
+            matcher.isSame(it.arguments(), arguments)
+                || matcher.isSame(it.finalArguments(), arguments);
+    Predicate<CallDecision> hasPosition = it -> hasPosition(it, arguments);
+    return Stream.of(isSame.and(hasPosition), isSame, hasPosition)
+        .map(test -> all().filter(it -> !isOwn(it) && test.test(it)).toList())
+        .filter(it -> !it.isEmpty())
+        .findFirst()
+        .orElse(List.of());
+  }
+
+  private boolean hasPosition(CallDecision decision, JsonNode arguments) {
+    return matcher
+        .sharesIdentity(decision.arguments(), arguments)
+        .orElseGet(() -> matcher.hasPosition(decision.path()));
+  }
+
+  private Stream<CallDecision> all() {
+    return AttemptHistory.of(matcher.context().state()).decisions().stream()
+        .filter(it -> it.target().equals(matcher.target()))
+        .filter(
+            it ->
+                isOwn(it)
+                    || it.scope().filter(scope -> matcher.path().startsWith(scope)).isPresent());
+  }
+
+  private boolean isOwn(CallDecision decision) {
+    return decision.id() == matcher.execution().id();
+  }
+}

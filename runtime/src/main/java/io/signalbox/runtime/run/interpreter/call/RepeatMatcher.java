@@ -1,0 +1,190 @@
+package io.signalbox.runtime.run.interpreter.call;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.TextNode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.definition.CallKind;
+import io.signalbox.protocol.run.CallSummary;
+import io.signalbox.protocol.tool.InternalTools;
+import io.signalbox.protocol.tool.ToolDefinition;
+import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
+import io.signalbox.runtime.run.state.AgentCall;
+import io.signalbox.runtime.run.state.AttemptHistory;
+import io.signalbox.runtime.run.state.CallRecord;
+import io.signalbox.runtime.run.state.ChildRunCall;
+import io.signalbox.runtime.run.state.ReceivedEvents;
+import io.signalbox.runtime.run.state.RepairState;
+import io.signalbox.runtime.run.state.TaskExecution;
+import io.signalbox.runtime.run.state.TaskState;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Finds the earlier call that a task's request repeats. A declared identity counts first, then
+ * equal arguments, and then the position, because items can be reordered and tasks can move.
+ *
+ * @param target the request's target, as in {@link CallSummary}
+ */
+record RepeatMatcher(DecisionContext context, TaskExecution execution, String target) {
+  private static final Pattern LIST_INDEX = Pattern.compile("/\\d+/");
+
+  /** The fields that the run adds to the arguments of agents and built-in tools. */
+  private static final List<String> ADDED_FIELDS =
+      List.of(AgentCall.VOUCHED, "session", "scopes", "by", "trust");
+
+  /**
+   * Returns the earlier write of a request.
+   *
+   * @param versions the computed arguments, followed by each edit of them
+   */
+  Optional<CallRecord> find(List<JsonNode> versions) {
+    Predicate<CallRecord> isSame = it -> repeats(it.call(), versions);
+    List<CallRecord> own =
+        AttemptHistory.at(context.state(), execution).filter(CallRecord::isPlanned).toList();
+    return own.stream()
+        .filter(isSame)
+        .min(Comparator.comparing(it -> it.call().result().isEmpty()))
+        .or(
+            () ->
+                findOpen(versions.getLast())
+                    .filter(
+                        it ->
+                            !it.call().calls(CallKind.WORKFLOW)
+                                && own.stream()
+                                    .noneMatch(kept -> kept.call().key().equals(it.call().key()))))
+        .or(() -> findMoved(isSame, versions.getFirst()));
+  }
+
+  private Optional<CallRecord> findMoved(Predicate<CallRecord> isSame, JsonNode arguments) {
+    String task = withoutIndexes(execution.task());
+    List<CallRecord> calls =
+        planned()
+            .filter(it -> !it.call().onlyReceived())
+            .filter(
+                it ->
+                    it.call().task().endsWith(task.substring(task.lastIndexOf("/")))
+                        || !context.definition().steps().containsKey(it.call().task()))
+            .filter(it -> isSame.test(it) || hasIdentity(it.call(), arguments).orElse(true))
+            .toList();
+    Predicate<CallRecord> hasPosition = it -> hasPosition(it.call().path());
+    Predicate<CallRecord> isOrphan =
+        it ->
+            it.call().target().equals(CallSummary.UNKNOWN)
+                || (it.call().target().equals(target) && isOrphan(it.call()));
+    return Stream.of(
+            calls.stream().filter(isSame.and(hasPosition)),
+            calls.stream()
+                .filter(
+                    isSame.and(isOrphan.or(it -> withoutIndexes(it.call().task()).equals(task)))),
+            calls.stream().filter(it -> hasIdentity(it.call(), arguments).orElse(false)),
+            calls.reversed().stream().filter(hasPosition),
+            calls.stream().filter(isOrphan))
+        .flatMap(it -> it)
+        .findFirst();
+  }
+
+  /** Returns the call that this task has left open, unless it has another identity. */
+  Optional<CallRecord> findOpen(JsonNode arguments) {
+    return AttemptHistory.findOpen(context.state(), execution)
+        .filter(it -> hasIdentity(it.call(), arguments).orElse(true));
+  }
+
+  /** Returns the calls that plans have kept for the work around this task. */
+  Stream<CallRecord> planned() {
+    String path = path();
+    return AttemptHistory.of(context.state())
+        .all()
+        .filter(it -> it.isPlanned() && path.startsWith(it.call().scope()));
+  }
+
+  /** Returns whether the workflow no longer has the call's task. */
+  boolean isOrphan(CallSummary call) {
+    var tasks = context.definition().steps().keySet();
+    return !tasks.contains(call.task())
+        && tasks.stream()
+            .map(RepeatMatcher::withoutIndexes)
+            .noneMatch(withoutIndexes(call.task())::equals);
+  }
+
+  boolean hasPosition(String path) {
+    return withoutIndexes(path).equals(withoutIndexes(path()));
+  }
+
+  private static String withoutIndexes(String pointer) {
+    return LIST_INDEX.matcher(pointer).replaceAll("/");
+  }
+
+  private Optional<Boolean> hasIdentity(CallSummary call, JsonNode arguments) {
+    return sharesIdentity(call.arguments(), arguments).filter(_ -> call.target().equals(target));
+  }
+
+  /** Compares the identities of two requests, if both have one. */
+  Optional<Boolean> sharesIdentity(JsonNode earlier, JsonNode now) {
+    return tool()
+        .flatMap(ToolDefinition::action)
+        .flatMap(
+            action ->
+                action.identityOf(earlier).flatMap(it -> action.identityOf(now).map(it::equals)));
+  }
+
+  boolean repeats(CallSummary call, List<JsonNode> versions) {
+    return call.target().equals(target)
+        && versions.stream().anyMatch(it -> isSame(call.arguments(), it));
+  }
+
+  /** A number changes its Java type when it is read from the journal. */
+  boolean isSame(JsonNode earlier, JsonNode now) {
+    return Json.isSameValue(essence(earlier), essence(now));
+  }
+
+  /** Also accepts later timestamps, if only a try has restarted the task since this execution. */
+  boolean isSameSince(long id, JsonNode earlier, JsonNode now) {
+    return isSame(earlier, now)
+        || (id > RepairState.of(context.state()).retriedAt()
+            && AttemptHistory.lineage(context.state(), execution)
+                .filter(it -> it.id() < id && it.work() instanceof TaskState.Trying)
+                .anyMatch(
+                    it ->
+                        new TimestampComparator(it.startedAt(), context.now())
+                            .matches(essence(earlier), essence(now))));
+  }
+
+  /** Returns the arguments without the parts that differ between runs and attempts. */
+  JsonNode essence(JsonNode arguments) {
+    if (!(arguments instanceof ObjectNode fields)) {
+      return arguments;
+    }
+    ObjectNode copy = Json.object().setAll(fields);
+    return switch (target.split(" ", 2)[0]) {
+      case "workflow" -> ChildRunCall.read(arguments).input();
+      case CallSummary.LISTEN -> copy.without(ReceivedEvents.KEPT_FIELD);
+      case CallSummary.EMIT -> copy.remove(List.of("id", "time", "source"));
+      case "agent" -> copy.remove(ADDED_FIELDS);
+      case "tool" ->
+          tool().filter(InternalTools::isInternal).isPresent() ? copy.remove(ADDED_FIELDS) : copy;
+      default -> copy.has("secrets") ? withoutTag(copy.without("secrets"), arguments) : copy;
+    };
+  }
+
+  /** Removes the run's own tag, which the arguments name, from the markers of secrets. */
+  static JsonNode withoutTag(JsonNode value, JsonNode arguments) {
+    String tag = arguments.at("/secrets/tag").asText();
+    return Json.mapTexts(value, it -> TextNode.valueOf(it.asText().replace(tag, "")));
+  }
+
+  Optional<ToolDefinition> tool() {
+    String prefix = CallSummary.targetOf(CallKind.TOOL, "");
+    return target.startsWith(prefix)
+        ? context.rules().tool(target.substring(prefix.length()))
+        : Optional.empty();
+  }
+
+  String path() {
+    return AttemptHistory.path(context.state(), execution);
+  }
+}

@@ -1,0 +1,462 @@
+package io.signalbox.runtime.run.state;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.definition.CallKind;
+import io.signalbox.protocol.run.ApprovalView;
+import io.signalbox.protocol.run.CallDecision;
+import io.signalbox.protocol.run.CallState;
+import io.signalbox.protocol.run.CallSummary;
+import io.signalbox.protocol.run.Outcome;
+import io.signalbox.protocol.run.RunEvent;
+import io.signalbox.protocol.tool.OnUnknownOutcome;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.pcollections.TreePMap;
+
+/**
+ * The one record of a run's earlier calls and of people's decisions on them, for as long as their
+ * tasks can be retried. The root execution holds it. All methods are pure.
+ *
+ * @param calls by the path of their task, which is the same in every attempt and differs between
+ *     the iterations of a loop
+ * @param decisions oldest first
+ */
+public record AttemptHistory(
+    NavigableMap<String, List<CallRecord>> calls, List<CallDecision> decisions) {
+  private static final AttemptHistory EMPTY = new AttemptHistory(TreePMap.empty(), List.of());
+
+  /** Beyond this number of tasks, the calls of further completed tasks are not kept. */
+  private static final int MAX_TASKS = 500;
+
+  /** The limit for the agents of one task. The oldest calls without an effect are dropped first. */
+  private static final int MAX_CALLS = 2_000;
+
+  public AttemptHistory {
+    calls = calls instanceof TreePMap ? calls : TreePMap.from(calls);
+  }
+
+  public static AttemptHistory of(RunState state) {
+    TaskExecution root = state.live().get(RunState.ROOT);
+    return root == null ? EMPTY : root.history().orElse(EMPTY);
+  }
+
+  public Stream<CallRecord> all() {
+    return calls.values().stream().flatMap(List::stream);
+  }
+
+  public List<CallRecord> at(String path) {
+    return calls.getOrDefault(path, List.of());
+  }
+
+  /** Returns the calls of the task that this execution belongs to, oldest first. */
+  public static Stream<CallRecord> at(RunState state, TaskExecution execution) {
+    return of(state).calls.isEmpty()
+        ? Stream.empty()
+        : of(state).at(path(state, execution)).stream();
+  }
+
+  /** Returns the calls that agents made in earlier attempts of this execution's task. */
+  public static List<CallRecord> ofAgents(RunState state, TaskExecution execution) {
+    return at(state, execution).filter(it -> it.origin().isPresent() && it.retried()).toList();
+  }
+
+  /** Returns the call that an earlier attempt of this workflow task has left open. */
+  public static Optional<CallRecord> findOpen(RunState state, TaskExecution execution) {
+    return at(state, execution).filter(CallRecord::isTaskCall).findFirst();
+  }
+
+  /** Returns the call that can continue under this key. */
+  public Optional<TaskState.Calling> findOpen(String path, String key) {
+    return at(path).stream()
+        .filter(it -> it.hasKey(key))
+        .flatMap(it -> it.open().stream())
+        .findFirst();
+  }
+
+  /** Returns the call with this key, which is usually one of this execution's task. */
+  public static Optional<CallRecord> find(RunState state, long id, String key) {
+    return at(state, state.get(id))
+        .filter(it -> it.hasKey(key))
+        .findFirst()
+        .or(() -> of(state).all().filter(it -> it.hasKey(key)).findFirst());
+  }
+
+  /** Returns the calls that plans have kept, and that no task has taken over yet. */
+  public Stream<CallSummary> planned() {
+    return all().filter(CallRecord::isPlanned).map(CallRecord::call);
+  }
+
+  // Applying events
+
+  /** Updates the record in the state that an event has led to. */
+  static RunState apply(RunState before, RunEvent event, RunState after) {
+    AttemptHistory history = of(after);
+    if (event instanceof RunEvent.ApprovalDecided it) {
+      return history.onDecided(before, it).storeIn(after);
+    }
+    if (event instanceof RunEvent.RunRetried it) {
+      return history.onRunRetried(before, it).storeIn(after);
+    }
+    if (history.equals(EMPTY)) {
+      return after;
+    }
+    return switch (event) {
+      case RunEvent.CallHeld it -> takeOver(after, it.id(), it.key());
+      case RunEvent.CallDispatched it ->
+          onDispatched(before, it, takeOver(after, it.id(), it.key()));
+      case RunEvent.CallSettled it -> onSettled(before, it, after);
+      case RunEvent.TaskCompleted it -> history.onEnded(before, it.id()).storeIn(after);
+      case RunEvent.ItemCompleted it -> history.onEnded(before, it.id()).storeIn(after);
+      case RunEvent.ItemFaulted it -> history.onEnded(before, it.id()).storeIn(after);
+      case RunEvent.ErrorCaught it -> giveUp(after, it.id());
+      // The compensations of a loop's iterations share their path.
+      case RunEvent.CompensationStarted it -> giveUp(after, it.id());
+      case RunEvent.RunCompensating _ ->
+          history.without("", it -> it.origin().isPresent()).storeIn(after);
+      case RunEvent.RetryScheduled it ->
+          history.onTryRestarted(path(after, after.get(it.id()))).storeIn(after);
+      // A fork with another input starts a new task. No fork replaces a child of its source.
+      case RunEvent.RunForked it ->
+          (it.value().isPresent()
+                  ? new AttemptHistory(
+                      history.without("", call -> call.origin().isPresent()).calls, List.of())
+                  : history.without("", ReplacedChildRuns::isChild).retried("", CallDecision::path))
+              .storeIn(after);
+      default -> after; // No other event ends, restarts or continues the call of a task.
+    };
+  }
+
+  /** Keeps the call of an execution that ends early. A job keeps its own history. */
+  static RunState retain(RunState before, TaskExecution removed, RunState rest) {
+    return CallRecord.ofAbandoned(before, removed)
+        .filter(_ -> !isInJob(before, removed))
+        .map(it -> of(rest).plus(it).storeIn(rest))
+        .orElse(rest);
+  }
+
+  /** Keeps a rejection or an edit, and the votes that follow one. */
+  private AttemptHistory onDecided(RunState state, RunEvent.ApprovalDecided event) {
+    TaskExecution execution = state.get(event.id());
+    ApprovalView approval = ((TaskState.Approving) execution.work()).approval();
+    JsonNode repeat = approval.details().path("now");
+    Optional<String> target =
+        approval
+            .tool()
+            .map(CallSummary::targetOf)
+            .or(
+                () ->
+                    RepairState.ruleOf(approval.terms()).map(_ -> repeat.path("target").asText()));
+    if (target.isEmpty() || CallWait.holdsResult(execution.work()) || isInJob(state, execution)) {
+      return this;
+    }
+    var decision =
+        new CallDecision(
+            event.id(),
+            path(state, execution),
+            Optional.empty(),
+            target.get(),
+            approval.arguments().or(() -> repeat.optional("arguments")).orElseGet(Json::object),
+            event.arguments(),
+            event.vote(),
+            approval.approvers(),
+            CallState.AWAITING_DECISION.after(event));
+    return decision.objects() || decisions.stream().anyMatch(it -> it.target().equals(target.get()))
+        ? new AttemptHistory(calls, Stream.concat(decisions.stream(), Stream.of(decision)).toList())
+        : this;
+  }
+
+  /**
+   * A person who retries a run is assumed to have checked, so calls that would need a resolution
+   * are sent again. Nobody can have checked a call that is still in flight. Before format level 9,
+   * it was sent again too.
+   */
+  private AttemptHistory onRunRetried(RunState state, RunEvent.RunRetried event) {
+    Set<String> inFlight = event.plan().isPresent() ? AbandonedCalls.inFlight(state) : Set.of();
+    UnaryOperator<TaskState.Calling> check =
+        it ->
+            it.onUnknownOutcome() == OnUnknownOutcome.ASK && !inFlight.contains(it.key())
+                ? it.withUnknownAttempts(0)
+                : it;
+    return event
+        .plan()
+        .map(it -> withPlan(it.calls(), it.decisions()))
+        .orElse(this)
+        .retried("", CallDecision::path)
+        .update(
+            "",
+            all ->
+                all.map(it -> it.isTaskCall() ? it.with(it.outcome(), it.open().map(check)) : it));
+  }
+
+  /** Replaces the calls of the previous plan, and adds the decisions. */
+  AttemptHistory withPlan(List<CallSummary> kept, Optional<List<CallDecision>> decided) {
+    AttemptHistory next = without("", CallRecord::isPlanned);
+    for (var task : kept.stream().collect(Collectors.groupingBy(CallSummary::path)).entrySet()) {
+      next =
+          next.put(
+              task.getKey(),
+              Stream.concat(
+                  task.getValue().stream().map(CallRecord::of), next.at(task.getKey()).stream()));
+    }
+    Map<List<?>, CallDecision> merged = new LinkedHashMap<>();
+    Stream.concat(decisions.stream(), decided.stream().flatMap(List::stream))
+        .sorted(Comparator.comparingLong(CallDecision::id))
+        .forEach(
+            it ->
+                merged.merge(
+                    List.of(it.id(), it.path(), it.vote()),
+                    it,
+                    (old, _) -> old.within(it.scope().orElse(it.path()))));
+    return new AttemptHistory(next.calls, List.copyOf(merged.values()));
+  }
+
+  /** A try starts its children afresh, except those that hold the work of agents. */
+  private AttemptHistory onTryRestarted(String path) {
+    return without(
+            path,
+            it -> it.isTaskCall() && it.call().calls(CallKind.WORKFLOW) && !it.holdsAgentWork())
+        .retried(path, _ -> path);
+  }
+
+  /** Makes the calls and decisions below this path available to the attempt that follows. */
+  private AttemptHistory retried(String path, Function<CallDecision, String> scope) {
+    return new AttemptHistory(
+        update(path, all -> all.map(it -> it.withRetried(true))).calls,
+        decisions.stream()
+            .map(it -> it.path().startsWith(path) ? it.within(scope.apply(it)) : it)
+            .toList());
+  }
+
+  /**
+   * Forgets the calls within a task that has ended, because a jump back to it means new work.
+   * Decisions and the effects of agents stay while a try or a parent run may still retry it.
+   */
+  private AttemptHistory onEnded(RunState state, long id) {
+    String path = path(state, state.get(id));
+    boolean mayRestart = mayRestart(state, state.get(id));
+    Predicate<CallRecord> stays =
+        it ->
+            mayRestart
+                && it.origin().isPresent()
+                && (it.mayHaveTakenEffect() || ReplacedChildRuns.isChild(it))
+                && hasRoomFor(it);
+    Predicate<CallDecision> ends = it -> it.scope().orElse(it.path()).startsWith(path);
+    return new AttemptHistory(
+        without(path, it -> it.call().scope().startsWith(path) && !stays.test(it)).calls,
+        decisions.stream()
+            .filter(it -> mayRestart || !ends.test(it))
+            .map(it -> ends.test(it) ? it.withoutScope() : it)
+            .toList());
+  }
+
+  /** Children without agents are counted apart, so that they displace no agent's write. */
+  private boolean hasRoomFor(CallRecord call) {
+    return calls.size() <= MAX_TASKS
+        || calls.values().stream()
+                .filter(
+                    task ->
+                        task.stream()
+                            .anyMatch(
+                                it -> it.origin().isPresent() && it.writes() == call.writes()))
+                .count()
+            <= MAX_TASKS;
+  }
+
+  /** Returns whether an enclosing try or a parent run can start the task again. */
+  static boolean mayRestart(RunState state, TaskExecution execution) {
+    return state.startInfo().parent().isPresent()
+        || lineage(state, execution).skip(1).anyMatch(it -> it.work() instanceof TaskState.Trying);
+  }
+
+  /** Forgets the open calls of the workflow's tasks within this execution. */
+  static RunState giveUp(RunState state, long id) {
+    return of(state).without(path(state, state.get(id)), CallRecord::isTaskCall).storeIn(state);
+  }
+
+  private static RunState onDispatched(
+      RunState before, RunEvent.CallDispatched event, RunState state) {
+    TaskExecution execution = before.get(event.id());
+    String path = path(before, execution);
+    if (event.kind() == CallKind.WORKFLOW) {
+      // A child is continued under its key, or replaced by a call that names it.
+      String key = ChildRunCall.takenOverCall(event.arguments()).orElse(event.key());
+      RunState rest = useUp(useUp(state, event.id(), event.key()), event.id(), key);
+      return of(rest)
+          .update(
+              path,
+              all ->
+                  all.map(
+                      it -> ReplacedChildRuns.hasKey(it, event.key()) ? it.withRetried(false) : it))
+          .storeIn(rest);
+    }
+    // A fork sends an agent call that was in progress again.
+    return event.kind() == CallKind.AGENT
+            && execution.asked().isEmpty()
+            && execution.work() instanceof TaskState.Calling
+        ? of(state).retried(path, _ -> path).storeIn(state)
+        : state;
+  }
+
+  /** Applies a late outcome, or forgets a call whose outcome a new execution has reused. */
+  private static RunState onSettled(RunState before, RunEvent.CallSettled event, RunState state) {
+    TaskExecution execution = before.live().get(event.id());
+    if (execution == null) {
+      Predicate<CallRecord> isLate = it -> it.open().isPresent() && it.hasKey(event.key());
+      return of(state)
+          .all()
+          .filter(isLate)
+          .findFirst()
+          .map(it -> of(state).onLateOutcome(it, event.outcome()).storeIn(state))
+          .orElse(state);
+    }
+    if (event.settledBy().equals(CallSummary.SETTLED_BY)) {
+      return useUp(state, event.id(), event.key());
+    }
+    // The key of an agent's reused outcome ends with the id of the earlier execution.
+    return ofAgents(state, execution).stream()
+        .filter(
+            it ->
+                !(execution.work() instanceof TaskState.Calling)
+                    && event.key().endsWith("-" + it.id()))
+        .findFirst()
+        .map(it -> takeOver(state, event.id(), it))
+        .orElse(state);
+  }
+
+  /** An agent is shown every outcome, but a workflow's task needs only a result. */
+  private AttemptHistory onLateOutcome(CallRecord call, Outcome outcome) {
+    return call.origin().isPresent() || outcome instanceof Outcome.Succeeded
+        ? minus(call).plus(call.with(outcome, call.open().filter(_ -> call.isTaskCall())))
+        : minus(call);
+  }
+
+  /** Each call of a plan serves one task. */
+  private static RunState useUp(RunState state, long id, String key) {
+    return find(state, id, key).map(it -> of(state).minus(it).storeIn(state)).orElse(state);
+  }
+
+  /** Forgets the open call that an execution continues under this key, or has replaced. */
+  private static RunState takeOver(RunState state, long id, String key) {
+    return at(state, state.get(id))
+        .filter(it -> it.open().isPresent() && it.hasKey(key))
+        .findFirst()
+        .map(it -> takeOver(state, id, it))
+        .orElseGet(() -> giveUp(state, id));
+  }
+
+  /**
+   * An agent's request takes over an approver's edit. For a task's call, the deadlines of the
+   * restarted tasks are lifted, so that it has the time it needs.
+   */
+  private static RunState takeOver(RunState state, long id, CallRecord earlier) {
+    RunState next = of(state).minus(earlier).storeIn(state);
+    if (earlier.origin().isPresent()) {
+      return next.put(next.get(id).withEditedArguments(earlier.sentArguments()));
+    }
+    RunState lifted = next;
+    TaskExecution at = next.get(id);
+    for (; at.id() > earlier.id(); at = next.get(at.parent())) {
+      lifted = lifted.put(at.relocated(at.parent(), Optional.empty(), at.work()));
+    }
+    if (at.work() instanceof TaskState.Trying work) {
+      // A child that a try continues gets the time of an ordinary attempt.
+      return earlier.holdsAgentWork()
+          ? next
+          : lifted.put(at.with(work.withTimes(work.since(), Optional.empty())));
+    }
+    return lifted;
+  }
+
+  // Changing the record
+
+  /** Adds a call, unless its execution has one already. */
+  AttemptHistory plus(CallRecord call) {
+    List<CallRecord> task = new ArrayList<>(at(call.call().path()));
+    if (task.stream().noneMatch(it -> it.id() == call.id() && it.origin().equals(call.origin()))) {
+      task.add(call);
+    }
+    task.sort(Comparator.comparingLong(CallRecord::id));
+    if (task.size() > MAX_CALLS) {
+      task.stream()
+          .filter(it -> it.origin().isPresent())
+          .min(Comparator.comparing(CallRecord::mayHaveTakenEffect))
+          .ifPresent(task::remove);
+    }
+    return put(call.call().path(), task.stream());
+  }
+
+  AttemptHistory minus(CallRecord call) {
+    return without(call.call().path(), call::equals);
+  }
+
+  private AttemptHistory without(String path, Predicate<CallRecord> matches) {
+    return update(path, all -> all.filter(matches.negate()));
+  }
+
+  /** Changes the calls of each task at or below this path. */
+  private AttemptHistory update(String path, UnaryOperator<Stream<CallRecord>> change) {
+    AttemptHistory next = this;
+    for (var task : calls.subMap(path, path + Character.MAX_VALUE).entrySet()) {
+      next = next.put(task.getKey(), change.apply(task.getValue().stream()));
+    }
+    return next;
+  }
+
+  private AttemptHistory put(String path, Stream<CallRecord> records) {
+    var tasks = (TreePMap<String, List<CallRecord>>) calls;
+    List<CallRecord> task = records.toList();
+    return new AttemptHistory(
+        task.isEmpty() ? tasks.minus(path) : tasks.plus(path, task), decisions);
+  }
+
+  RunState storeIn(RunState state) {
+    TaskExecution root = state.live().get(RunState.ROOT);
+    return root == null
+        ? state
+        : state.put(root.withHistory(Optional.of(this).filter(it -> !it.equals(EMPTY))));
+  }
+
+  private static boolean isInJob(RunState state, TaskExecution execution) {
+    return lineage(state, execution)
+        .anyMatch(
+            it ->
+                JobEventApplier.delivery(it).isPresent()
+                    || (it.work() instanceof TaskState.Calling call
+                        && call.kind() == CallKind.JOB));
+  }
+
+  /** Returns the execution and its ancestors, innermost first. */
+  public static Stream<TaskExecution> lineage(RunState state, TaskExecution execution) {
+    return Stream.iterate(execution, Objects::nonNull, it -> state.live().get(it.parent()));
+  }
+
+  /** Returns the path of the workflow's task. It begins with the path of each enclosing task. */
+  public static String path(RunState state, TaskExecution execution) {
+    StringBuilder path = new StringBuilder();
+    String iteration = "";
+    for (TaskExecution at :
+        lineage(state, execution).filter(it -> it.asked().isEmpty()).toList().reversed()) {
+      path.append(iteration).append(at.task());
+      path.append(at.work() instanceof TaskState.Item item ? "#" + item.index() + "|" : "|");
+      if (at.work() instanceof TaskState.Loop loop) {
+        iteration = "#" + loop.index();
+      } else {
+        iteration = at.work() instanceof TaskState.Consuming it ? "#" + it.index() : "";
+      }
+    }
+    return path.toString();
+  }
+}

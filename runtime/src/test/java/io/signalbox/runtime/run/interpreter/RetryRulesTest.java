@@ -1,0 +1,258 @@
+package io.signalbox.runtime.run.interpreter;
+
+import static io.signalbox.runtime.run.interpreter.RunSimulator.json;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.run.Outcome;
+import io.signalbox.protocol.run.Perform;
+import io.signalbox.protocol.run.RunCommand;
+import io.signalbox.protocol.run.RunEvent;
+import io.signalbox.protocol.run.RunStatus;
+import io.signalbox.protocol.run.Usage;
+import io.signalbox.protocol.support.cluster.OutdatedSnapshotException;
+import io.signalbox.protocol.tool.ActionDeclaration;
+import io.signalbox.protocol.tool.OnUnknownOutcome;
+import io.signalbox.runtime.run.entity.RunEntity;
+import io.signalbox.runtime.run.entity.RunSnapshot;
+import io.signalbox.runtime.run.entity.RunSnapshotSerializer;
+import io.signalbox.runtime.run.interpreter.decision.RunInput;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A retry ignores neither changed arguments nor what a person has decided. */
+class RetryRulesTest {
+  private static final String PAY =
+      "{pay: {call: tool, with: {tool: pay, arguments: {amount: 500}}}}";
+  private static final String LOOK =
+      "{look: {call: http, with: {method: get, endpoint: 'https://a.example/'}}}";
+  private static final String POST =
+      "{pay: {call: http, with: {method: post, endpoint: 'https://a.example/', body: '${ %s }'}}}";
+  private static final String PAY_INPUT = PAY.replace("{amount: 500}", "'${ . }'");
+  private static final String TRY =
+      "- t: {try: [%s], catch: {retry: {delay: PT5S, limit: {attempt: {count: 3}}}}}";
+  private static final String BAD = "output: {as: '{} + 1'}";
+
+  private RunSimulator run = RunSimulator.of("- " + PAY);
+
+  private void start(String tasks) {
+    run = RunSimulator.of(tasks).tool("pay", OnUnknownOutcome.ASK, "role:boss").start("{}");
+  }
+
+  private RunEvent.ApprovalRequested request() {
+    return run.facts(RunEvent.ApprovalRequested.class).getLast();
+  }
+
+  private void decide(String decision) {
+    run.decide(request().approvalId(), decision, "user:bob", "boss", "approver");
+    assertThat(run.refusal).isEmpty();
+  }
+
+  private void edit(int amount) {
+    run.edit(
+        request().approvalId(),
+        Optional.of("{\"amount\":" + amount + "}"),
+        Optional.empty(),
+        "user:bob",
+        "boss");
+    assertThat(run.refusal).isEmpty();
+  }
+
+  private void answer(String result) {
+    run.succeed(run.lastSent().key(), run.lastSent().attempt(), result);
+  }
+
+  private void refuse() {
+    run.fail(run.lastSent().key(), 1, "validation", 422);
+  }
+
+  private void answer503() {
+    var answer = new Outcome.Failed("communication", 503, "busy", Optional.empty());
+    run.give(
+        new RunInput.Performed(
+            run.lastSent().key(), 1, new Outcome.Unknown("busy", Optional.of(answer), false)));
+  }
+
+  /** Lets a try retry, or else an operator. */
+  private void retry() {
+    if (run.status() == RunStatus.FAULTED) {
+      run.give(
+          new RunInput.Control(
+              RunCommand.Verb.RETRY, "user:ada", Optional.empty(), Optional.empty()));
+    } else {
+      run.crash().pass(Duration.ofSeconds(5));
+    }
+  }
+
+  private void retryWithoutRule() {
+    run.tool("pay", OnUnknownOutcome.ASK);
+    retry();
+  }
+
+  private List<Integer> amounts() {
+    return run.sent().stream()
+        .flatMap(it -> it.arguments().findValues("amount").stream())
+        .map(JsonNode::asInt)
+        .toList();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"- %s", TRY, "- all: {do: [{t: {try: [%s], catch: {}}}], " + BAD + "}"})
+  void aRejectedCallAsksAgainAndShowsTheRejection(String workflow) {
+    start(workflow.formatted(PAY));
+    for (int i = 1; i <= 2; i++) {
+      decide("reject");
+      retryWithoutRule();
+      assertThat(request().details().path("earlierDecisions")).hasSize(i);
+      assertThat(request().approvers()).containsExactly("role:boss");
+    }
+    assertThat(amounts()).isEmpty();
+    decide("approve");
+    refuse();
+    retry();
+    assertThat(amounts()).containsExactly(500, 500);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"- %s", TRY, "- all: {do: [{t: {try: [%s], catch: {}}}], " + BAD + "}"})
+  void aRetryStartsFromTheLatestEdit(String workflow) {
+    start(workflow.formatted(PAY));
+    edit(50);
+    refuse();
+    retry();
+    assertThat(request().arguments()).contains(json("{\"amount\":50}"));
+    assertThat(request().details().at("/requestedArguments/amount").asInt()).isEqualTo(500);
+    edit(40);
+    refuse();
+    retryWithoutRule();
+    assertThat(amounts()).containsExactly(50, 40, 40);
+  }
+
+  @Test
+  void anEditOfOtherArgumentsIsNeitherSentNorForgotten() {
+    start(TRY.formatted(LOOK + ", " + PAY_INPUT));
+    answer("{\"amount\":500}");
+    edit(50);
+    refuse();
+    retryWithoutRule();
+    answer("{\"amount\":600}");
+    assertThat(amounts()).containsExactly(50);
+    decide("approve");
+    assertThat(amounts()).containsExactly(50, 600);
+  }
+
+  @Test
+  void aDecisionBindsNoLaterItem() {
+    start("- all: {for: {in: '[1, 2]'}, do: [" + PAY + "]}");
+    edit(50);
+    refuse();
+    retryWithoutRule();
+    answer("{}");
+    assertThat(amounts()).containsExactly(50, 50, 500);
+  }
+
+  @Test
+  void anEditOfACallInDoubtIsNotReplacedByThatCall() {
+    start("- " + PAY.replace("call: tool", "timeout: {after: PT1S}, call: tool"));
+    decide("approve");
+    run.pass(Duration.ofSeconds(2)).pass(Duration.ofMinutes(1));
+    retry();
+    edit(50);
+    assertThat(request().title()).startsWith("Repeat");
+    run.tool("pay", OnUnknownOutcome.ASK);
+    decide("approve");
+    assertThat(amounts()).containsExactly(500, 50);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"now", "(now * 1000)", "(now + 3600 | todate)", "\"at \\(now)\"", ".at"})
+  void aTryResumesItsCallIfOnlyATimestampHasChanged(String time) {
+    start(
+        TRY.formatted("{stamp: {set: {at: '${ now }'}}}, " + POST.formatted("{at: " + time + "}")));
+    answer503();
+    run.now = run.now.plusMillis(250);
+    retry();
+    assertThat(run.sent()).hasSize(2);
+    assertThat(run.lastSent().key()).isEqualTo(run.sent().getFirst().key());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"A,B", "1000000001,1000000002", "2026-01-01T10:00:00Z,2026-01-01T11:00:00Z"})
+  void aTryAsksIfAnythingElseHasChanged(String first, String second) {
+    start(TRY.formatted(LOOK + ", " + POST.formatted("{at: now, id: .}")));
+    answer("\"" + first + "\"");
+    answer503();
+    retry();
+    answer("\"" + second + "\"");
+    assertThat(run.sent()).hasSize(3);
+    decide("approve");
+    assertThat(run.lastSent().arguments().at("/body/id").asText()).isEqualTo(second);
+    assertThat(run.sent()).extracting(Perform::key).doesNotHaveDuplicates();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1,1", "2,2"})
+  void anIdentityDecidesWhichWriteIsARepeat(int order, int payments) {
+    start("- all: {do: [" + LOOK + ", " + PAY_INPUT + "], " + BAD + "}");
+    var action =
+        new ActionDeclaration(
+            List.of("/order"), Optional.empty(), Optional.empty(), Optional.empty());
+    run.tool(
+        run.tool("pay", OnUnknownOutcome.ASK)
+            .rules()
+            .tool("pay")
+            .orElseThrow()
+            .withAction(Optional.of(action)));
+    answer("{\"order\":1,\"amount\":5}");
+    answer("{}");
+    retry();
+    answer("{\"order\":" + order + ",\"amount\":6}");
+    assertThat(amounts()).hasSize(payments);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void anOpenApiOperationIsMadeAgainOnlyIfItReads(boolean reads) {
+    start(
+        "- a: {call: openapi, with: {document: {endpoint: 'https://a.example/'}, operationId: it}, "
+            + BAD
+            + "}");
+    run.give(
+        new RunInput.Performed(
+            run.lastSent().key(),
+            1,
+            new Outcome.Succeeded(json("1"), Usage.NONE, Optional.empty(), reads)));
+    retry();
+    assertThat(run.sent()).hasSize(reads ? 2 : 1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "\"unsettled\":{}",
+        "\"agentCalls\":{}",
+        "\"repair\":{\"calls\":{},\"permitted\":[],\"renewals\":[],\"retriedAt\":1}"
+      })
+  void noReleaseReadsASnapshotWhoseEarlierCallsItWouldOverlook(String field) throws Exception {
+    start("- " + PAY);
+    assertThat(RunSnapshot.formatOf(run.state)).isLessThan(11);
+    decide("reject");
+    assertThat(RunSnapshot.formatOf(run.state)).isEqualTo(11);
+    var serializer = new RunSnapshotSerializer();
+    var snapshot = RunSnapshot.of(new RunEntity.PersistedRun(run.state, "", false));
+    byte[] stored = serializer.toBinary(snapshot);
+    String name = serializer.manifest(snapshot);
+    assertThat(serializer.fromBinary(stored, name)).isEqualTo(snapshot);
+    String old =
+        new String(stored, StandardCharsets.UTF_8).replace("\"history\":", field + ",\"history\":");
+    assertThatThrownBy(() -> serializer.fromBinary(old.getBytes(StandardCharsets.UTF_8), name))
+        .isInstanceOf(OutdatedSnapshotException.class);
+  }
+}
