@@ -10,7 +10,7 @@ import subprocess
 import tempfile
 import threading
 import urllib.request
-from collections.abc import Iterator
+from collections.abc import Callable, Iterable, Iterator
 from contextlib import contextmanager, suppress
 from pathlib import Path
 from typing import Any
@@ -55,11 +55,13 @@ class Gateway(socketserver.ThreadingTCPServer):
         with urllib.request.urlopen(request, timeout=60) as response:
             return json.loads(response.read() or "null")
 
-    def kill(self, node: int) -> None:
-        """Kills a node with SIGKILL and returns when it has restarted."""
+    def kill(self, node: int, meanwhile: Iterable[Callable[[], None]] = ()) -> None:
+        """Kills a node with SIGKILL and returns when it has restarted. The steps in `meanwhile` run while it is down."""
         self.ready.remove(node)
         os.kill(int((self.data / f"node-{node}.pid").read_text()), signal.SIGKILL)
         threading.Event().wait(1)
+        for step in meanwhile:
+            step()
         self.launcher("start", *self.options)
         self.ready.add(node)
 
@@ -69,7 +71,7 @@ class _Proxy(socketserver.BaseRequestHandler):
 
     def handle(self) -> None:
         with (
-            suppress(OSError),
+            suppress(OSError, IndexError),  # No node may be ready.
             socket.create_connection(("127.0.0.1", self.server.port + random.choice(list(self.server.ready)) - 1)) as node,
         ):
             threading.Thread(target=_copy, args=(self.request, node), daemon=True).start()

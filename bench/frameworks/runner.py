@@ -25,19 +25,24 @@ LONGEST = 120
 
 
 class AgentRunner:
-    def __init__(self, framework: str) -> None:
-        command = [python(EXAMPLES / framework), Path(__file__), EXAMPLES / framework / "agent.py"]
-        self.parent = subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True, env={**os.environ, **QUIET})
+    def __init__(self, framework: str, program: Path | None = None, longest: int = LONGEST) -> None:
+        script = program or EXAMPLES / framework / "agent.py"
+        self.command = [str(it) for it in (python(EXAMPLES / framework), __file__, script, longest)]
+        self.longest = longest
+        self.parent: subprocess.Popen[str] | None = None
         self.asking = threading.Lock()
 
     def run(self, environment: dict[str, str], dies: Callable[[], bool]) -> str | None:
         """Runs the agent and returns its output, or None if it was killed because `dies` returned true."""
-        assert self.parent.stdin and self.parent.stdout
         with tempfile.NamedTemporaryFile() as output:
             with self.asking:
+                if self.parent is None:
+                    variables = {**os.environ, **QUIET, **environment}
+                    self.parent = subprocess.Popen(self.command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True, env=variables)
+                assert self.parent.stdin and self.parent.stdout
                 print(json.dumps([output.name, environment]), file=self.parent.stdin, flush=True)
                 process = int(self.parent.stdout.readline())
-            end = time.monotonic() + LONGEST
+            end = time.monotonic() + self.longest
             try:
                 while OVER not in (said := Path(output.name).read_text(errors="replace")) and time.monotonic() < end:
                     if dies():
@@ -48,11 +53,12 @@ class AgentRunner:
                 os.kill(process, signal.SIGKILL)
 
     def close(self) -> None:
-        self.parent.communicate(timeout=60)
+        if self.parent:
+            self.parent.communicate(timeout=60)
 
 
-def serve(example: str) -> None:
-    main = runpy.run_path(example)["main"]
+def serve(example: str, longest: int) -> None:
+    runpy.run_path(example)
     for late in ("openai.resources", "mcp"):
         importlib.import_module(late)
     # Children are never reaped, so a child's PID cannot be reused before it is killed.
@@ -61,13 +67,13 @@ def serve(example: str) -> None:
         if child := os.fork():
             print(child, flush=True)
             continue
-        signal.alarm(2 * LONGEST)
+        signal.alarm(2 * longest)
         os.environ.update(environment)
         os.dup2(os.open(os.devnull, os.O_RDONLY), 0)
         os.dup2(os.open(output, os.O_WRONLY), 1)
         os.dup2(1, 2)
         try:
-            asyncio.run(main())
+            asyncio.run(runpy.run_path(example)["main"]())  # Its top level may read the environment.
         except BaseException:
             traceback.print_exc()
         print(OVER, flush=True)
@@ -75,4 +81,4 @@ def serve(example: str) -> None:
 
 
 if __name__ == "__main__":
-    serve(sys.argv[1])
+    serve(sys.argv[1], int(sys.argv[2]))

@@ -14,10 +14,12 @@ HEAD = '''"""Generated from the OpenAPI document."""
 from typing import Any, cast
 
 from . import models
-from .wire import Wire, segment
+from .wire import AsyncWire, Wire, segment
+'''
+CLASS = '''
 
 
-class Operations(Wire):
+class {0}Operations({0}Wire):
     """The gateway's HTTP API."""
 '''
 SCALARS = {"integer": "int", "number": "float", "boolean": "bool", "array": "list[str]"}
@@ -34,7 +36,7 @@ def kind(holder: dict[str, Any]) -> str:
     return "models." + name.rsplit("/", 1)[1] if name else "Any"
 
 
-def method(document: dict[str, Any], path: str, verb: str) -> str:
+def method(document: dict[str, Any], path: str, verb: str, is_async: bool) -> str:
     def resolved(it: dict[str, Any]) -> Any:
         *_, group, name = it.get("$ref", "/").split("/")
         return document["components"][group][name] if name else it
@@ -51,9 +53,9 @@ def method(document: dict[str, Any], path: str, verb: str) -> str:
     address = re.sub(r"{(\w+)}", r"{segment(\1)}", path)
     values = ", ".join(f"{it['name']!r}: {snake(it['name'])}" for it in query)
     return f"""
-    def {snake(operation["operationId"])}({", ".join(parameters)}, headers: dict[str, str] | None = None) -> {result}:
+    {"async " * is_async}def {snake(operation["operationId"])}({", ".join(parameters)}, headers: dict[str, str] | None = None) -> {result}:
         {operation.get("summary", "")!r}
-        return cast({result!r}, self.request({verb.upper()!r}, f{address!r}, {"body" if body else None}, {{{values}}}, headers))
+        return cast({result!r}, {"await " * is_async}self.request({verb.upper()!r}, f{address!r}, {"body" if body else None}, {{{values}}}, headers))
 """
 
 
@@ -69,5 +71,8 @@ class Generation(BuildHookInterface):
             check=True,
         )
         document = yaml.safe_load(source.read_text("utf-8"))
-        methods = [method(document, path, verb) for path, item in document["paths"].items() for verb in item if verb != "parameters"]
-        (package / "operations.py").write_text(HEAD + "".join(methods), "utf-8")
+        operations = [(path, verb) for path, item in document["paths"].items() for verb in item if verb != "parameters"]
+        text = HEAD
+        for is_async in (False, True):
+            text += CLASS.format("Async" * is_async) + "".join(method(document, *it, is_async) for it in operations)
+        (package / "operations.py").write_text(text, "utf-8")

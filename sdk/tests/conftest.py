@@ -2,10 +2,10 @@ import os
 from functools import partial
 
 import pytest
+from actions.bank import Bank
 from commands import check
 from gateway import running
 from packages import QUIET
-from shop import MockShop
 from signalbox import Client
 
 ASKS = """
@@ -17,7 +17,7 @@ do:
 
 @pytest.fixture(scope="session")
 def shop():
-    return MockShop(slow=0.5, thinking=0.2)
+    return Bank(slow=0.5, thinking=0.2)
 
 
 @pytest.fixture(scope="session")

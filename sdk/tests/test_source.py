@@ -22,7 +22,14 @@ PYTHON = (
     "examples/python-tool",
 )
 MODEL_CLIENTS = ("stand_in", "coding_agents.py", "llama_server.py", "model_gateway.py", "network.py", "processes.py")
-TYPED = ("sdk/python/src", "bench/frameworks", "sdk/tests/standalone_java.py", *(f"sdk/tests/model_clients/{it}" for it in MODEL_CLIENTS))
+TYPED = (
+    "sdk/python/src",
+    "bench/frameworks",
+    "sdk/tests/actions",
+    "examples/get-started/refund.py",
+    "sdk/tests/standalone_java.py",
+    *(f"sdk/tests/model_clients/{it}" for it in MODEL_CLIENTS),
+)
 
 
 def test_the_python_is_formatted_linted_and_typed():

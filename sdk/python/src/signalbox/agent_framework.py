@@ -1,6 +1,5 @@
 """Adapts the tools of a job for Microsoft Agent Framework."""
 
-import asyncio
 from typing import Any
 
 from agent_framework import Content, FunctionTool
@@ -18,7 +17,7 @@ def tools(job: Job, *, interrupt: bool = False) -> list[FunctionTool]:
 
     def wrapped(tool: Tool) -> FunctionTool:
         async def call(**arguments: Any) -> str:
-            result = await asyncio.to_thread(job.call, tool.name, arguments, interrupt=interrupt)
+            result = await job.acall(tool.name, arguments, interrupt=interrupt)
             if result.approval:
                 wanted = Content.from_function_call(result.approval, tool.name, arguments=arguments)
                 raise UserInputRequiredException([Content.from_function_approval_request(result.approval, wanted)])

@@ -1,7 +1,5 @@
 """Adapts the tools of a job for AutoGen."""
 
-import asyncio
-
 from autogen_agentchat.conditions import FunctionalTermination
 from autogen_core import CancellationToken
 from autogen_core.tools import BaseTool
@@ -19,7 +17,7 @@ class _Wrapped(BaseTool):
 
     async def run(self, args: BaseModel, cancellation_token: CancellationToken) -> str:
         arguments = args.model_dump(mode="json", exclude_unset=True)
-        return (await asyncio.to_thread(self._job.call, self.name, arguments, interrupt=self._interrupt)).for_model
+        return (await self._job.acall(self.name, arguments, interrupt=self._interrupt)).for_model
 
 
 def tools(job: Job, *, interrupt: bool = False) -> list[BaseTool]:

@@ -7,10 +7,14 @@ from collections.abc import Iterator
 import httpx
 
 from .models import HistoryEvent
-from .operations import Operations
+from .operations import AsyncOperations, Operations
 from .wire import content, lines, segment
 
 ENDED = ("completed", "faulted", "cancelled")
+
+
+class AsyncClient(AsyncOperations):
+    """Provides the API operations of `Client` as coroutines."""
 
 
 class Client(Operations):

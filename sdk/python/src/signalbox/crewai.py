@@ -5,10 +5,32 @@ from contextlib import contextmanager
 from typing import Any
 
 from crewai.flow import Flow, HumanFeedbackPending, PendingFeedbackContext
+from crewai.llms.hooks.base import BaseInterceptor
 from crewai.tools import BaseTool
 from crewai.utilities.pydantic_schema_utils import create_model_from_schema
 
 from .jobs import Job, Tool
+from .model_clients import follow_job, model_options
+
+
+def model() -> dict[str, Any]:
+    """Returns keyword arguments for an `LLM` in OpenAI's format, with which each request goes to the current job."""
+    return {**model_options(), "interceptor": _JobInterceptor()}
+
+
+class _JobInterceptor(BaseInterceptor):
+    def on_outbound(self, message: Any) -> Any:
+        follow_job(message)
+        return message
+
+    def on_inbound(self, message: Any) -> Any:
+        return message
+
+    async def aon_outbound(self, message: Any) -> Any:
+        return self.on_outbound(message)
+
+    async def aon_inbound(self, message: Any) -> Any:
+        return message
 
 
 def tools(job: Job, *, interrupt: bool = False) -> list[BaseTool]:

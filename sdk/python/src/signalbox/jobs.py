@@ -1,16 +1,29 @@
 """Durable jobs. When a job is restarted, its completed calls are replayed from the journal."""
 
+import json
 import os
+import threading
 import uuid
-from collections.abc import Iterator, Mapping
-from contextlib import contextmanager
+from collections.abc import Callable, Iterator, Mapping
+from contextlib import ContextDecorator, ExitStack, contextmanager
+from contextvars import ContextVar, copy_context
+from copy import copy
 from dataclasses import dataclass
-from typing import Any
+from functools import wraps
+from typing import Any, ParamSpec, Self, TypeVar
 from urllib.parse import unquote
 
-from .client import Client
-from .models import HistoryEvent, JobOpening
-from .wire import SignalboxError, active_replay, segment
+from .calls import AsyncChannel, Call, Channel, lane
+from .client import AsyncClient, Client
+from .models import HistoryEvent, Run
+from .wire import AsyncWire, active_replay, complete, segment
+
+P = ParamSpec("P")
+T = TypeVar("T")
+
+_current: ContextVar["Job | None"] = ContextVar("signalbox_job", default=None)
+#: The names of the decorated functions of this process.
+_actions: set[str] = set()
 
 
 @dataclass(frozen=True)
@@ -61,19 +74,33 @@ def _read_result(result: dict[str, Any], approval: str | None = None) -> Result:
     return Result(text, result.get("isError", False), approval, tuple(notes), meta.get("io.signalbox/editedArguments"), for_model)
 
 
+def _opening(idle: int | None, task: str | None, on_behalf_of: str | None) -> dict[str, Any]:
+    body = {field: value for field, value in (("task", task), ("onBehalfOf", on_behalf_of)) if value is not None}
+    return {"body": body or None, "idle": None if idle is None else str(idle)}
+
+
 class Job:
     """An open job. Pass `base_url`, `key` and `headers` to a model client, and `mcp_url` and `headers` to an MCP client."""
 
     def __init__(
         self, client: Client, name: str, idle: int | None = None, task: str | None = None, on_behalf_of: str | None = None
     ) -> None:
-        opening: JobOpening = {}
-        if task is not None:
-            opening["task"] = task
-        if on_behalf_of is not None:
-            opening["onBehalfOf"] = on_behalf_of
-        opened = client.open_job(name, opening or None, idle=None if idle is None else str(idle))
-        self._attach(client, name, opened["id"])
+        self._attach(client, name, client.open_job(name, **_opening(idle, task, on_behalf_of))["id"])
+        complete(self._declare(self._blocking))
+
+    @classmethod
+    async def _open_async(cls, client: Client, name: str, idle: int | None, task: str | None, on_behalf_of: str | None) -> Self:
+        it = cls.__new__(cls)
+        async with lane("jobs"):
+            opened = await AsyncClient.like(client).open_job(name, **_opening(idle, task, on_behalf_of))
+        it._attach(client, name, opened["id"])
+        await it._declare(it._async)
+        return it
+
+    async def _declare(self, channel: Channel) -> None:
+        while (names := sorted(_actions)) != self._declared:
+            await channel.send(Call(), "signalbox/declare", {"actions": names})
+            self._declared = names
 
     def _attach(self, client: Client, name: str, run: str, path: str | None = None) -> None:
         replay = active_replay() if client.follows_replay else None
@@ -90,6 +117,11 @@ class Job:
         self.headers = {"Authorization": f"Bearer {self.key}", "Signalbox-Process": uuid.uuid4().hex}
         #: The calls that were interrupted for approval and have not been repeated yet, by approval ID.
         self.interrupted: dict[str, tuple[str, dict[str, Any]]] = {}
+        self._unfinished: dict[str, list[Call]] = {}
+        self._declared: list[str] = []
+        self._lock = threading.Lock()
+        self._blocking = Channel(client, self._address, self.headers)
+        self._async = AsyncChannel(client, self._address, self.headers)
 
     @property
     def model(self) -> dict[str, Any]:
@@ -100,44 +132,144 @@ class Job:
         """Lists the tools that the API key may call."""
         return [
             Tool(it["name"], it.get("description", ""), {"properties": {}, **it["inputSchema"]})
-            for it in self._rpc("tools/list", {})["tools"]
+            for it in complete(self._blocking.send(Call(), "tools/list", {}))["tools"]
         ]
 
     def call(self, tool: str, arguments: Mapping[str, Any], *, interrupt: bool = False, key: str | None = None) -> Result:
         """Calls a tool and waits for its result.
 
-        With `interrupt`, returns early if the call needs approval. `key` distinguishes calls that are otherwise identical.
+        With `interrupt`, returns early if the call needs approval. `key` names a step, which takes effect once in the job.
         """
-        params = {"name": tool, "arguments": dict(arguments), "_meta": {"io.signalbox/key": key}}
-        while True:
-            result = self._rpc("tools/call", params, "1" if interrupt else None)
-            pending = result.get("_meta", {}).get("io.signalbox/pending")
-            if pending is None:
-                for approval, call in list(self.interrupted.items()):
-                    if call == (tool, arguments):
-                        self.interrupted.pop(approval, None)
-                return _read_result(result)
-            if interrupt and pending.get("kind") == "approval":
-                self.interrupted[pending["id"]] = (tool, dict(arguments))
-                return _read_result({**result, "isError": False}, pending["id"])
+        return complete(self._call(self._blocking, tool, dict(arguments), interrupt, key))
+
+    async def acall(self, tool: str, arguments: Mapping[str, Any], *, interrupt: bool = False, key: str | None = None) -> Result:
+        """Calls a tool like `call`, and waits without a thread."""
+        return await self._call(self._async, tool, dict(arguments), interrupt, key)
 
     def events(self) -> Iterator[HistoryEvent]:
         """Yields the events of the job's history until the job ends."""
         return self.client.events(self.run)
 
-    def _rpc(self, method: str, params: dict[str, Any], hold: str | None = None) -> Any:
-        body = {"jsonrpc": "2.0", "id": 1, "method": method, "params": params}
-        reply = self.client.request("POST", f"{self._address}/mcp", body, {"hold": hold}, self.headers)
-        if "error" in reply:
-            raise SignalboxError(200, reply["error"])
-        return reply["result"]
+    async def _call(self, channel: Channel, tool: str, arguments: dict[str, Any], interrupt: bool, key: str | None) -> Result:
+        with self._begin(tool, arguments, key) as (call, params):
+            while True:
+                result = await channel.send(call, "tools/call", params, "1" if interrupt else None)
+                pending = result.get("_meta", {}).get("io.signalbox/pending")
+                if pending is None:
+                    call.is_finished = True
+                    for approval, interrupted in list(self.interrupted.items()):
+                        if interrupted == (tool, arguments):
+                            self.interrupted.pop(approval, None)
+                    return _read_result(result)
+                if interrupt and pending.get("kind") == "approval":
+                    self.interrupted[pending["id"]] = (tool, arguments)
+                    return _read_result({**result, "isError": False}, pending["id"])
+
+    @contextmanager
+    def _begin(self, tool: str, arguments: dict[str, Any], key: str | None) -> Iterator[tuple[Call, dict[str, Any]]]:
+        """Begins a call, or continues an equal one whose caller left without its result. A retry is then no second effect."""
+        params = {"name": tool, "arguments": arguments, "_meta": {"io.signalbox/key": key, "io.signalbox/stableId": True}}
+        signature = json.dumps(json.loads(json.dumps(params)), sort_keys=True)  # Only text keys can be sorted.
+        with self._lock:
+            call = self._unfinished[signature].pop(0) if self._unfinished.get(signature) else Call()
+        try:
+            yield call, params
+        finally:
+            if not call.is_finished:
+                with self._lock:
+                    self._unfinished.setdefault(signature, []).append(call)
+
+    def _is_done(self, run: Run) -> bool:
+        return not self.interrupted and run["status"] == "waiting" and not run["waitingFor"]
+
+
+def current_job() -> Job | None:
+    """Returns the job of the enclosing `with` block. Tasks inherit it, and so do the threads in which frameworks run tools."""
+    return _current.get()
+
+
+def bind(function: Callable[P, T]) -> Callable[P, T]:
+    """Returns a plain function that keeps the current job when another thread calls it."""
+    context = copy_context()
+
+    @wraps(function)
+    def bound(*args: P.args, **kwargs: P.kwargs) -> T:
+        return context.copy().run(function, *args, **kwargs)
+
+    return bound
 
 
 @contextmanager
+def ambient(opened: Job) -> Iterator[None]:
+    """Makes a job the current one."""
+    outer = _current.get()
+    _current.set(opened)
+    try:
+        yield
+    finally:
+        _current.set(outer)  # A token would fail where a web framework ends the block in another context.
+
+
+def declare(action: str) -> None:
+    """Tells the current job and all later ones that this function is decided when it is called, and not in a model's reply."""
+    _actions.add(action)
+    if opened := current_job():
+        complete(opened._declare(opened._blocking))
+
+
+@dataclass
+class JobBlock(ContextDecorator):
+    """The result of `job`, for `with` or `async with`."""
+
+    _name: str
+    _client: Client | AsyncClient | None
+    _options: tuple[int | None, str | None, str | None]
+
+    def __enter__(self) -> Job:
+        with ExitStack() as stack:
+            return self._enter(stack, Job(self._connect(stack), self._name, *self._options))
+
+    async def __aenter__(self) -> Job:
+        with ExitStack() as stack:
+            return self._enter(stack, await Job._open_async(self._connect(stack), self._name, *self._options))
+
+    def __exit__(self, failure: type[BaseException] | None, *_: object) -> None:
+        with self._stack:
+            if failure is None and self._job._is_done(self._job.client.get_job(self._name)):
+                self._job.client.end_job(self._name)
+
+    async def __aexit__(self, failure: type[BaseException] | None, *_: object) -> None:
+        with self._stack:
+            if failure is None:
+                async with lane("jobs"), AsyncClient.like(self._job.client) as client:
+                    if self._job._is_done(await client.get_job(self._name)):
+                        await client.end_job(self._name)
+
+    def _connect(self, stack: ExitStack) -> Client:
+        if self._client is not None and not isinstance(self._client, AsyncWire):
+            return self._client
+        own = Client.like(self._client) if self._client else Client()
+        stack.callback(own.close)
+        return own
+
+    def _enter(self, stack: ExitStack, opened: Job) -> Job:
+        stack.enter_context(ambient(opened))
+        self._job, self._stack = opened, stack.pop_all()
+        return opened
+
+    def _recreate_cm(self) -> Self:
+        return copy(self)
+
+
 def job(
-    name: str, *, client: Client | None = None, idle: int | None = None, task: str | None = None, on_behalf_of: str | None = None
-) -> Iterator[Job]:
-    """Opens or resumes a job. Raises SignalboxError (409) if the job has already ended.
+    name: str,
+    *,
+    client: Client | AsyncClient | None = None,
+    idle: int | None = None,
+    task: str | None = None,
+    on_behalf_of: str | None = None,
+) -> JobBlock:
+    """Opens or resumes a job, which is the current one in the `with` or `async with` block. Raises JobEnded if it has already ended.
 
     The job ends when the block exits. If the block raises or leaves a call pending, the job stays open
     until it has received no requests for `idle` seconds.
@@ -147,13 +279,4 @@ def job(
 
     Under `signalbox suites replay`, `signalbox suites eval` and the pytest fixture, this joins their replay job instead, whatever the name is.
     """
-    own = client or Client()
-    try:
-        opened = Job(own, name, idle, task, on_behalf_of)
-        yield opened
-        run = own.get_job(name)
-        if not opened.interrupted and run["status"] == "waiting" and not run["waitingFor"]:
-            own.end_job(name)
-    finally:
-        if client is None:
-            own.close()
+    return JobBlock(name, client, (idle, task, on_behalf_of))

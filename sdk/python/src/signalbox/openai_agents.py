@@ -1,6 +1,5 @@
 """Adapts the tools of a job for the OpenAI Agents SDK."""
 
-import asyncio
 import json
 from typing import Any
 
@@ -23,7 +22,7 @@ def tools(job: Job, *, interrupt: bool = False) -> list[FunctionTool]:
 
         async def waits(_: object, arguments: dict[str, Any], call_id: str) -> bool:
             # Only making the call reveals whether a policy requires approval.
-            result = await asyncio.to_thread(job.call, tool.name, arguments, interrupt=True)
+            result = await job.acall(tool.name, arguments, interrupt=True)
             if not result.approval:
                 done[call_id] = result.for_model
             return bool(result.approval)
@@ -31,7 +30,7 @@ def tools(job: Job, *, interrupt: bool = False) -> list[FunctionTool]:
         async def call(context: ToolContext[Any], arguments: str) -> str:
             if context.tool_call_id in done:
                 return done.pop(context.tool_call_id)
-            return (await asyncio.to_thread(job.call, tool.name, json.loads(arguments or "{}"))).for_model
+            return (await job.acall(tool.name, json.loads(arguments or "{}"))).for_model
 
         return FunctionTool(
             tool.name, tool.description, tool.parameters, call, strict_json_schema=False, needs_approval=waits if interrupt else False

@@ -19,6 +19,7 @@ from typing import Any
 import pytest
 
 from .client import Client
+from .jobs import ambient
 from .pytest_evaluations import FIXTURE, MAX_REPEATS, NOTE, Reporter, Slot, alone, assign, printable
 from .replays import Replay
 from .wire import SignalboxError, confirmed, segment
@@ -140,7 +141,8 @@ def signalbox_case(request: pytest.FixtureRequest, monkeypatch: pytest.MonkeyPat
         case = Case(client, path, trial)
         for name, value in case.environment().items():
             monkeypatch.setenv(name, value)
-        yield case
+        with ambient(case):
+            yield case
         if stash.get(_IS_SKIPPED, False):
             client.request("POST", f"{path}/finish", {"skip": True})
         else:

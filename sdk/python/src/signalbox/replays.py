@@ -9,8 +9,8 @@ from contextlib import contextmanager
 from typing import Any
 
 from .client import Client
-from .jobs import Job
-from .wire import active_replay, confirmed, segment
+from .jobs import Job, ambient
+from .wire import active_replay, complete, confirmed, segment
 
 _PROVIDER_KEY = re.compile(
     "(OPENAI|AZURE|AZURE_OPENAI|AZURE_AI|ANTHROPIC|CLAUDE_CODE|CODEX|GEMINI|GOOGLE|GOOGLE_GENERATIVE_AI|VERTEX|MISTRAL|GROQ|CO|COHERE"
@@ -31,6 +31,7 @@ class Replay(Job):
     def __init__(self, client: Client, name: str, opened: Mapping[str, Any]) -> None:
         confirmation = confirmed(opened)["replay"]
         self._attach(client, name, opened["id"], confirmation.get("path"))
+        complete(self._declare(self._blocking))
         self.input: Any = confirmation.get("input")
         self.task = self.input if isinstance(self.input, str) else "" if self.input is None else json.dumps(self.input)
         self.warnings: list[str] = [it["message"] for it in confirmation.get("warnings", [])]
@@ -105,7 +106,8 @@ def replay(
     try:
         opened = Replay(own, name, own.request("PUT", f"/jobs/{segment(name)}", body))
         try:
-            yield opened
+            with ambient(opened):
+                yield opened
         finally:
             own.end_job(name)
     finally:

@@ -1,14 +1,20 @@
 """The HTTP transport, which retries requests while the gateway is unavailable."""
 
+import asyncio
 import os
 import re
+import ssl
 import time
 import uuid
-from collections.abc import Iterator
-from typing import Any
+from abc import ABC, abstractmethod
+from collections.abc import Coroutine, Iterator
+from functools import lru_cache
+from typing import Any, Self, TypeVar, cast
 from urllib.parse import quote
 
 import httpx
+
+T = TypeVar("T")
 
 
 class SignalboxError(Exception):
@@ -18,6 +24,28 @@ class SignalboxError(Exception):
         super().__init__(problem.get("detail") or problem.get("message") or str(problem))
         self.status = status
         self.problem = problem
+        data = problem.get("data")
+        #: The stable error code, such as `job_in_use`.
+        self.code = (data if isinstance(data, dict) else problem).get("code")
+
+
+class JobEnded(SignalboxError):
+    """The job has already ended, so a task that is delivered again has nothing left to do."""
+
+
+def refusal(status: int, problem: dict[str, Any]) -> SignalboxError:
+    """Returns the exception for an error response."""
+    error = SignalboxError(status, problem)
+    return JobEnded(status, problem) if error.code == "job_ended" else error
+
+
+def complete(steps: Coroutine[Any, Any, T]) -> T:
+    """Runs a coroutine that blocks instead of suspending. The blocking and the async API share their logic in this way."""
+    try:
+        steps.send(None)
+    except StopIteration as done:
+        return cast(T, done.value)
+    raise RuntimeError("A blocking call tried to use an event loop.")
 
 
 _JOB_PATH = re.compile(r"/(?:jobs|replays)/[^/]+(/.*)?")
@@ -49,7 +77,7 @@ def content(response: httpx.Response) -> Any:
     response.read()
     is_json = response.headers.get("content-type", "").split(";")[0].endswith(("/json", "+json"))
     if not response.is_success:
-        raise SignalboxError(response.status_code, response.json() if is_json else {"detail": response.text})
+        raise refusal(response.status_code, response.json() if is_json else {"detail": response.text})
     return response.json() if is_json else response.text or None
 
 
@@ -61,8 +89,20 @@ def lines(response: httpx.Response) -> Iterator[str]:
         yield from whole
 
 
-class Wire:
-    """Sends requests to a gateway.
+def gateway_url(url: str | None = None) -> str:
+    """Returns the gateway's own address, also while SIGNALBOX_URL names a replay."""
+    url = (url or os.environ.get("SIGNALBOX_URL", "http://127.0.0.1:7420")).rstrip("/")
+    return url.rsplit("/", 2)[0] if url == active_replay() else url
+
+
+@lru_cache(maxsize=1)
+def _tls(*_variables: str | None) -> ssl.SSLContext:
+    """Loads the certificates once, because that takes longer than a request."""
+    return httpx.create_ssl_context()
+
+
+class BaseWire(ABC):
+    """Addresses and retries the requests to a gateway.
 
     `url` and `key` default to SIGNALBOX_URL and SIGNALBOX_KEY. `patience` is the number of seconds
     for which a request is retried while the gateway is unavailable.
@@ -74,40 +114,50 @@ class Wire:
     follows_replay = True
 
     def __init__(self, url: str | None = None, key: str | None = None, patience: float = 60) -> None:
-        self.url = (url or os.environ.get("SIGNALBOX_URL", "http://127.0.0.1:7420")).rstrip("/")
-        if self.url == active_replay():
-            self.url = self.url.rsplit("/", 2)[0]
+        self.url = gateway_url(url)
         self.key = key or os.environ["SIGNALBOX_KEY"]
         self.patience = patience
-        self.http = httpx.Client(base_url=self.url, headers={"Authorization": f"Bearer {self.key}"}, timeout=httpx.Timeout(120, connect=5))
+        self._options: dict[str, Any] = {
+            "base_url": self.url,
+            "headers": {"Authorization": f"Bearer {self.key}"},
+            "timeout": httpx.Timeout(120, connect=5),
+            "verify": _tls(os.environ.get("SSL_CERT_FILE"), os.environ.get("SSL_CERT_DIR")),
+        }
 
-    def request(
-        self, method: str, path: str, body: Any = None, query: dict[str, Any] | None = None, headers: dict[str, str] | None = None
-    ) -> Any:
-        """Sends a request. A retried POST takes effect only once.
+    @classmethod
+    def like(cls, other: "BaseWire") -> Self:
+        """Returns a client with the address, key and patience of another."""
+        client = cls(other.url, other.key, other.patience)
+        client.follows_replay = other.follows_replay
+        return client
 
-        A text or bytes body is sent unchanged, as YAML unless `headers` sets another content type.
-        """
+    @abstractmethod
+    async def _exchange(self, method: str, path: str, **options: Any) -> httpx.Response: ...
+
+    @abstractmethod
+    async def _sleep(self, seconds: float) -> None: ...
+
+    async def _route(self, method: str, path: str, body: Any, query: dict[str, Any] | None, headers: dict[str, str] | None) -> Any:
         in_job = _JOB_PATH.fullmatch(path)
         is_job_itself = in_job is not None and not in_job[1]
         replay = active_replay() if self.follows_replay else None
         if replay is None or (method == "GET" and not in_job):
-            response = self._send(method, path, body, query, headers)
+            response = await self._send(method, path, body, query, headers)
             asks_for_replay = is_job_itself and method == "PUT" and isinstance(body, dict) and "replay" in body
             return confirmed(response) if asks_for_replay else response
         headers = {**(headers or {}), "Authorization": f"Bearer {os.environ['SIGNALBOX_KEY']}"}
         if is_job_itself:
             # The replay is already open, and its opener ends it.
-            return None if method == "DELETE" else confirmed(self._send("GET", replay, None, None, headers))
+            return None if method == "DELETE" else confirmed(await self._send("GET", replay, None, None, headers))
         try:
-            return self._send(method, replay + (in_job[1] if in_job else path), body, query, headers)
+            return await self._send(method, replay + (in_job[1] if in_job else path), body, query, headers)
         except SignalboxError as error:
             if in_job or error.status not in (403, 404, 405):
                 raise
             detail = f"{method} {path} failed in a replay, where only the job's models and tools are available: {error}"
             raise SignalboxError(error.status, {**error.problem, "detail": detail}) from error
 
-    def _send(self, method: str, path: str, body: Any, query: dict[str, Any] | None, headers: dict[str, str] | None) -> Any:
+    async def _send(self, method: str, path: str, body: Any, query: dict[str, Any] | None, headers: dict[str, str] | None) -> Any:
         raw = isinstance(body, str | bytes)
         own = httpx.Headers({"Content-Type": "application/yaml"} if raw else {})
         if method == "POST" and path.startswith("/") and not _JOB_PATH.fullmatch(path):
@@ -117,7 +167,7 @@ class Wire:
         end = time.monotonic() + self.patience
         while True:
             try:
-                response = self.http.request(
+                response = await self._exchange(
                     method, path, params=given, headers=own, content=body if raw else None, json=None if raw else body
                 )
                 if response.status_code != 503 or time.monotonic() > end:
@@ -125,7 +175,61 @@ class Wire:
             except httpx.TransportError:
                 if time.monotonic() > end:
                     raise
-            time.sleep(1)
+            await self._sleep(1)
+
+
+class Wire(BaseWire):
+    """Sends requests and blocks until they are answered."""
+
+    def __init__(self, url: str | None = None, key: str | None = None, patience: float = 60) -> None:
+        super().__init__(url, key, patience)
+        # Calls that wait must not use up the connections that the renewal of a lease needs. Each has a thread, which limits them.
+        self.http = httpx.Client(**self._options, limits=httpx.Limits(max_connections=None, max_keepalive_connections=20))
+
+    def request(
+        self, method: str, path: str, body: Any = None, query: dict[str, Any] | None = None, headers: dict[str, str] | None = None
+    ) -> Any:
+        """Sends a request. A retried POST takes effect only once.
+
+        A text or bytes body is sent unchanged, as YAML unless `headers` sets another content type.
+        """
+        return complete(self._route(method, path, body, query, headers))
 
     def close(self) -> None:
         self.http.close()
+
+    async def _exchange(self, method: str, path: str, **options: Any) -> httpx.Response:
+        return self.http.request(method, path, **options)
+
+    async def _sleep(self, seconds: float) -> None:
+        time.sleep(seconds)
+
+
+class AsyncWire(BaseWire):
+    """Sends requests with asyncio. Inside `async with`, it reuses connections. Otherwise it keeps none, and serves any event loop."""
+
+    _pool: httpx.AsyncClient | None = None
+
+    async def request(
+        self, method: str, path: str, body: Any = None, query: dict[str, Any] | None = None, headers: dict[str, str] | None = None
+    ) -> Any:
+        """Sends a request, like `Wire.request`."""
+        return await self._route(method, path, body, query, headers)
+
+    async def __aenter__(self) -> Self:
+        self._pool = httpx.AsyncClient(**self._options)
+        return self
+
+    async def __aexit__(self, *_: object) -> None:
+        pool, self._pool = self._pool, None
+        if pool:
+            await pool.aclose()
+
+    async def _exchange(self, method: str, path: str, **options: Any) -> httpx.Response:
+        if self._pool:
+            return await self._pool.request(method, path, **options)
+        async with httpx.AsyncClient(**self._options) as http:
+            return await http.request(method, path, **options)
+
+    async def _sleep(self, seconds: float) -> None:
+        await asyncio.sleep(seconds)

@@ -31,7 +31,7 @@ final class GetStartedJourney {
           "install.md",
           "first-model-call.md",
           "first-workflow.md",
-          "durable-agent.md",
+          "record-a-job.md",
           "regression-test.md");
   private static final Path GUIDES = Path.of("../docs/guides");
 
@@ -44,6 +44,9 @@ final class GetStartedJourney {
           "long-lived-agent.md",
           "email-triage.md",
           "workflow-tests.md");
+
+  /** This page needs two terminals, so the tests of the Python SDK follow it. */
+  private static final String SDK_PAGE = "durable-agent.md";
 
   private static final String CI_PAGE = "regression-test.md";
   private static final String DOCUMENTED_ADDRESS = "127.0.0.1:7420";
@@ -139,6 +142,7 @@ final class GetStartedJourney {
   private static List<TutorialStep> steps() throws IOException {
     try (Stream<Path> files = Files.list(TUTORIALS)) {
       assertThat(files.map(file -> file.getFileName().toString()))
+          .filteredOn(it -> !it.equals(SDK_PAGE))
           .containsExactlyInAnyOrderElementsOf(PAGES);
     }
     List<TutorialStep> steps = new ArrayList<>();

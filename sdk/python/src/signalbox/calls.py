@@ -1,0 +1,65 @@
+"""Sends the requests of a job's tool calls, from a thread or from an event loop."""
+
+import asyncio
+import time
+import uuid
+from dataclasses import dataclass, field
+from typing import Any
+from weakref import WeakValueDictionary
+
+from .client import AsyncClient, Client
+from .wire import refusal
+
+_LANE_WIDTH = 100
+_lanes: WeakValueDictionary[tuple[asyncio.AbstractEventLoop, str], asyncio.Semaphore] = WeakValueDictionary()
+
+
+def lane(kind: str) -> asyncio.Semaphore:
+    """Limits this event loop's open requests of one kind. Waiting calls take turns, and delay neither new calls nor results."""
+    return _lanes.setdefault((asyncio.get_running_loop(), kind), asyncio.Semaphore(_LANE_WIDTH))
+
+
+@dataclass
+class Call:
+    """One wanted call. All its requests have the same ID, by which the gateway tells a retry from a second, equal call."""
+
+    id: str = field(default_factory=lambda: str(uuid.uuid4()))
+    is_waiting: bool = False
+    is_finished: bool = False
+    #: The lease under which an action's function last ran, and its outcome.
+    report: dict[str, Any] | None = None
+
+
+@dataclass
+class Channel:
+    """A job's MCP endpoint. The coroutines of this class block, so run them with `complete`."""
+
+    client: Client
+    address: str
+    headers: dict[str, str]
+
+    async def send(self, call: Call, method: str, params: dict[str, Any], hold: str | None = None) -> Any:
+        body = {"jsonrpc": "2.0", "id": call.id, "method": method, "params": params}
+        reply = await self._post("waiting" if call.is_waiting else method, body, {"hold": hold})
+        if "error" in reply:
+            raise refusal(200, reply["error"])
+        pending = reply["result"].get("_meta", {}).get("io.signalbox/pending")
+        call.is_waiting = pending is not None and pending.get("kind") != "caller"
+        return reply["result"]
+
+    async def sleep(self, seconds: float) -> None:
+        time.sleep(seconds)
+
+    async def _post(self, kind: str, body: dict[str, Any], query: dict[str, Any]) -> Any:
+        return self.client.request("POST", f"{self.address}/mcp", body, query, self.headers)
+
+
+class AsyncChannel(Channel):
+    """The same endpoint for asyncio. It keeps no connection, because some frameworks start an event loop for each tool call."""
+
+    async def sleep(self, seconds: float) -> None:
+        await asyncio.sleep(seconds)
+
+    async def _post(self, kind: str, body: dict[str, Any], query: dict[str, Any]) -> Any:
+        async with lane(kind):
+            return await AsyncClient.like(self.client).request("POST", f"{self.address}/mcp", body, query, self.headers)

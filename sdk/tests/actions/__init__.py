@@ -1,0 +1,1 @@
+"""Tests of the functions that an agent executes itself."""
