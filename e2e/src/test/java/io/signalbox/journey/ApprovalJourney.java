@@ -120,6 +120,31 @@ class ApprovalJourney {
     }
   }
 
+  @Test
+  void aRunBehindAnotherRunsApprovalNamesItInItsDiagnosis() throws Exception {
+    try (RecordingService outside = RecordingService.open()) {
+      tool("eraser", outside);
+      admin
+          .put(
+              "/v1/agents/desk",
+              "{model: scripted/x, tools: [eraser], script: [{tool: eraser, arguments: {}}, {reply: Done.}]}")
+          .expect(201);
+      admin.deploy(
+          "shared",
+          "do: [{ask: {call: agent, with: {agent: desk, message: Erase., session: one}}}]");
+      String first = admin.start("shared", "");
+      String id = approval(admin.waiting(first, "approval"));
+      String second = admin.start("shared", "");
+
+      Eventually.get(
+          "the diagnosis names the approval",
+          () -> admin.get("/v1/runs/" + second + "/diagnosis").expect(200).json(),
+          it -> it.at("/causes/0/why").asText().endsWith("which waits for approval " + id));
+      assertThat(admin.get("/v1/runs/" + first + "/diagnosis").expect(200).json().toString())
+          .doesNotContain("is busy");
+    }
+  }
+
   private static void awaitInInbox(Client approver, String id) throws Exception {
     Eventually.get(
         "the inbox has the request",

@@ -140,6 +140,11 @@ public record DiagnosisQuery(Connection connection, ContentKeyStore keys) {
     RunDiagnosis found =
         RunDiagnoser.diagnose(history, definition, Alike.NONE, now)
             .withProblems(ids, findSimilar(run, ids, visibility));
+    found =
+        new BusySessionQuery(connection, keys, visibility)
+            .find(run, history)
+            .map(found::withBusySession)
+            .orElse(found);
     for (RunFacts facts : RunFacts.load(connection, List.of(run))) {
       found = addSilentCauses(found, facts, problems);
       // A job still waits for requests after one of its calls has failed.

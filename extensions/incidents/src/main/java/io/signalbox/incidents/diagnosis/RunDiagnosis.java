@@ -52,6 +52,28 @@ public record RunDiagnosis(
     return new RunDiagnosis(worse, all, chain, differs, alike, advice, retryFrom, problems);
   }
 
+  /**
+   * Returns a copy that says why a message is queued, in place of the bare fact that it is late.
+   */
+  RunDiagnosis withBusySession(Cause cause) {
+    List<Cause> all =
+        Stream.concat(causes.stream().filter(it -> it.seq() != cause.seq()), Stream.of(cause))
+            .toList();
+    String advice =
+        all.size() > 1
+            ? next
+            : "This run continues once the other run's turn has ended. Decide its approval if it has one, or give each run a session of its own.";
+    return new RunDiagnosis(
+        state == State.WELL ? State.WAITING : state,
+        all,
+        chain,
+        differs,
+        alike,
+        advice,
+        retryFrom,
+        problems);
+  }
+
   /** Returns a copy that tells which fields of a tool have changed, but not their values. */
   public RunDiagnosis withoutToolValues() {
     List<Difference> hidden =

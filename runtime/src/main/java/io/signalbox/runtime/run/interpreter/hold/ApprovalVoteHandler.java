@@ -91,6 +91,10 @@ public record ApprovalVoteHandler(
       for (TaskExecution execution : context.state().live().values()) {
         if (execution.work() instanceof TaskState.Approving it) {
           new ApprovalRequester(context).revise(execution, it.approval());
+          if (context.bytes() > 0 && context.isBatchFull()) {
+            context.schedule(execution.id()); // Unfinished work brings another tick.
+            return;
+          }
         }
       }
     }
