@@ -38,12 +38,17 @@ record FinalizeScenario(Client client, TestDatabase database, Path data) {
     client.put("/v1/hooks/shop", "{type: github, secret: shop}").problem(409);
     client.put("/v1/reservations/shop", "{tools: [pay]}").problem(409);
     client.put("/v1/policies/direct", "{rules: [{effect: deny, tools: ['run:*']}]}").problem(409);
+    client
+        .post(
+            "/v1/workflows",
+            "{document: {dsl: 1.0.3, namespace: default, name: guarded, version: 1.0.0}, do: [{pay: {call: tool, with: {tool: pay, approval: {approvers: ['role:finance']}}}}]}")
+        .problem(409);
 
-    assertThat(finalizeWithAnswer(cli, "y\n").expect(0)).contains("is at format level 10");
-    assertThat(storedLevel()).isEqualTo(10);
+    assertThat(finalizeWithAnswer(cli, "y\n").expect(0)).contains("is at format level 11");
+    assertThat(storedLevel()).isEqualTo(11);
     client.post(UPGRADE + "/finalize", "{}").expect(200);
     assertThat(Client.yaml(cli.run("upgrade", "finalize", "--yes", "--json").expect(0)))
-        .isEqualTo(Client.yaml("{level: 10, newestLevel: 10, finalized: true, olderNodes: []}"));
+        .isEqualTo(Client.yaml("{level: 11, newestLevel: 11, finalized: true, olderNodes: []}"));
     assertThat(cli.run("status").expect(0)).doesNotContain("finalize");
     awaitMetric("signalbox_upgrade_pending 0");
     JsonNode audited =
@@ -56,12 +61,12 @@ record FinalizeScenario(Client client, TestDatabase database, Path data) {
 
     try (Connection connection = JournalChainReader.open(database)) {
       assertThatThrownBy(() -> registerLikeThePreviousRelease(connection))
-          .hasMessageContaining("format level 10");
+          .hasMessageContaining("format level 11");
       // A failover to a standby that lags has the same effect.
       Sql.update(connection, "update format_level set level = 7");
     }
     assertThat(client.get(UPGRADE).expect(200).json().path("finalized").asBoolean()).isTrue();
-    assertThat(storedLevel()).isEqualTo(10);
+    assertThat(storedLevel()).isEqualTo(11);
   }
 
   /** A stand-in for a node of release 0.4, which executes the same statements. */

@@ -1,6 +1,5 @@
 package io.signalbox.runtime.run.state;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import io.signalbox.protocol.guardrail.GuardrailAction;
 import io.signalbox.protocol.guardrail.GuardrailFinding;
 import io.signalbox.protocol.guardrail.GuardrailReport;
@@ -33,7 +32,7 @@ public record CallApprovals(
     Optional<String> cleared,
     List<List<String>> guardrails,
     Optional<Attempt> interrupted,
-    @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, Long> votes) {
+    Map<String, Long> votes) {
 
   private static final CallApprovals NONE =
       new CallApprovals(

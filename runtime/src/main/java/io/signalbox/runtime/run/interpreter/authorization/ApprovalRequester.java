@@ -4,8 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.access.Caller;
-import io.signalbox.protocol.access.Role;
-import io.signalbox.protocol.access.Teams;
 import io.signalbox.protocol.approval.ApprovalPolicy;
 import io.signalbox.protocol.approval.ApprovalPreview;
 import io.signalbox.protocol.approval.ApprovalTerms;
@@ -32,7 +30,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /** Records every request for an approval, and revises an open one when its rules have changed. */
 public record ApprovalRequester(DecisionContext context) {
@@ -211,10 +208,11 @@ public record ApprovalRequester(DecisionContext context) {
                 it ->
                     new Escalation(
                         since.plus(it.after()),
-                        withOwnerLeads(it.to()),
+                        CurrentConditions.withOwnerLeads(context, it.to()),
                         Optional.of(it.channels())))
             .toList();
-    List<String> asked = new ArrayList<>(approvers(conditions.approvers()));
+    List<String> asked =
+        new ArrayList<>(CurrentConditions.approvers(context, conditions.approvers()));
     steps.stream()
         .limit(open.map(ApprovalView::escalated).orElse(0))
         .forEach(it -> asked.addAll(it.to()));
@@ -270,39 +268,6 @@ public record ApprovalRequester(DecisionContext context) {
           .forEach(all::add);
     }
     return all.stream().distinct().toList();
-  }
-
-  /**
-   * While teams are separated, a request that names nobody asks the team's leads and the
-   * administrators.
-   */
-  public List<String> approvers(List<String> named) {
-    Teams teams = context.rules().accessRules().roles().teams();
-    if (!named.isEmpty() || !teams.separated()) {
-      return withOwnerLeads(named);
-    }
-    Stream<String> leads =
-        context.state().startInfo().owner().team().map(teams.defined()::get).stream()
-            .flatMap(it -> it.leads().stream().sorted());
-    return Stream.concat(leads, Stream.of("role:" + Role.ADMIN)).toList();
-  }
-
-  /** Names the paying team's leads in place of the placeholder, or else the administrators. */
-  private List<String> withOwnerLeads(List<String> named) {
-    if (!named.contains(Teams.OWNER_LEADS)) {
-      return named;
-    }
-    Teams teams = context.rules().accessRules().roles().teams();
-    Optional<String> team = context.state().startInfo().owner().team();
-    String role =
-        team.map(teams.defined()::get)
-            .filter(it -> !it.leads().isEmpty())
-            .map(it -> Teams.leadRoleOf(it.name()))
-            .orElse(Role.ADMIN);
-    return named.stream()
-        .map(it -> it.equals(Teams.OWNER_LEADS) ? "role:" + role : it)
-        .distinct()
-        .toList();
   }
 
   /** Requests one approval for these rules, and shows the further details with it. */

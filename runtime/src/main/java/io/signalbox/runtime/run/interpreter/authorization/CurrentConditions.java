@@ -2,6 +2,8 @@ package io.signalbox.runtime.run.interpreter.authorization;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.access.Role;
+import io.signalbox.protocol.access.Teams;
 import io.signalbox.protocol.agent.AgentDefinition;
 import io.signalbox.protocol.approval.ApprovalPolicy;
 import io.signalbox.protocol.local.LocalToolCall;
@@ -99,10 +101,7 @@ public record CurrentConditions(
             .flatMap(AgentDefinition::owner)
             .filter(_ -> policy.excludeOwner());
     return new ApprovalConditions(
-        List.of(rule),
-        new ApprovalRequester(context).approvers(approvers),
-        policy,
-        owner.stream().toList());
+        List.of(rule), approvers(context, approvers), policy, owner.stream().toList());
   }
 
   /** Returns whether an approved rule needs no other votes. A standing grant relies on none. */
@@ -112,7 +111,7 @@ public record CurrentConditions(
         || approversOf(rule).stream()
             .allMatch(
                 it ->
-                    new ApprovalRequester(context).approvers(it).containsAll(reliedOn)
+                    approvers(context, it).containsAll(reliedOn)
                         && given.votes().getOrDefault(rule, 1L) >= of(rule, it).policy().quorum());
   }
 
@@ -157,5 +156,38 @@ public record CurrentConditions(
 
   private Optional<Policy.Rule> findRule(String name) {
     return context.rules().accessRules().policies().findRule(name);
+  }
+
+  /**
+   * While teams are separated, a request that names nobody asks the team's leads and the
+   * administrators.
+   */
+  static List<String> approvers(DecisionContext context, List<String> named) {
+    Teams teams = context.rules().accessRules().roles().teams();
+    if (!named.isEmpty() || !teams.separated()) {
+      return withOwnerLeads(context, named);
+    }
+    Stream<String> leads =
+        context.state().startInfo().owner().team().map(teams.defined()::get).stream()
+            .flatMap(it -> it.leads().stream().sorted());
+    return Stream.concat(leads, Stream.of("role:" + Role.ADMIN)).toList();
+  }
+
+  /** Names the paying team's leads in place of the placeholder, or else the administrators. */
+  static List<String> withOwnerLeads(DecisionContext context, List<String> named) {
+    if (!named.contains(Teams.OWNER_LEADS)) {
+      return named;
+    }
+    Teams teams = context.rules().accessRules().roles().teams();
+    Optional<String> team = context.state().startInfo().owner().team();
+    String role =
+        team.map(teams.defined()::get)
+            .filter(it -> !it.leads().isEmpty())
+            .map(it -> Teams.leadRoleOf(it.name()))
+            .orElse(Role.ADMIN);
+    return named.stream()
+        .map(it -> it.equals(Teams.OWNER_LEADS) ? "role:" + role : it)
+        .distinct()
+        .toList();
   }
 }
