@@ -31,6 +31,6 @@ def read_cases(reports: Iterable[Path]) -> list[Case]:
 
 
 def _parse(element: ElementTree.Element) -> Case:
-    name = element.get("classname", "").rpartition(".")[2] + "#" + re.sub(r"\(.*?\)", "", element.get("name", ""))
+    name = element.get("classname", "").rpartition(".")[2] + "#" + re.sub(r"\(.*?\)", "", element.get("id") or element.get("name", ""))
     tags = {it.tag for it in element}
     return Case(name, "failed" if tags & {"failure", "error"} else "skipped" if "skipped" in tags else "passed")

@@ -82,9 +82,11 @@ public final class TestWorker {
   private void run(String name, TestPlan plan, Path claim) throws IOException {
     output.println("Running " + name);
     var listener = new SummaryGeneratingListener();
-    launcher.execute(plan, listener, new LegacyXmlReportGeneratingListener(claim, output));
-    Files.move(
-        claim.resolve("TEST-junit-jupiter.xml"), claim.resolveSibling("TEST-" + name + ".xml"));
+    var names = new DynamicTestNames();
+    launcher.execute(plan, listener, names, new LegacyXmlReportGeneratingListener(claim, output));
+    Path report = claim.resolve("TEST-junit-jupiter.xml");
+    Files.writeString(report, names.insertInto(Files.readString(report)));
+    Files.move(report, claim.resolveSibling("TEST-" + name + ".xml"));
     var summary = listener.getSummary();
     for (var failure : summary.getFailures()) {
       output.printf("%n[ERROR] %s %s%n", name, failure.getTestIdentifier().getDisplayName());

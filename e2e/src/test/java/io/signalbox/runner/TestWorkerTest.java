@@ -9,8 +9,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,7 +24,13 @@ class TestWorkerTest {
   @BeforeAll
   static void runWorker() throws Exception {
     var lines =
-        Stream.of(Passes.class, Claimed.class, FailsAtTheEnd.class, Hangs.class, Exits.class)
+        Stream.of(
+                Passes.class,
+                Scenarios.class,
+                Claimed.class,
+                FailsAtTheEnd.class,
+                Hangs.class,
+                Exits.class)
             .map(it -> "unit " + it.getName() + " !omitted");
     Path queue = Files.write(folder.resolve("queue"), lines.toList());
     Files.createDirectories(claim(Claimed.class));
@@ -52,6 +60,13 @@ class TestWorkerTest {
         .content()
         .contains("tests=\"1\" skipped=\"0\" failures=\"0\" errors=\"0\"");
     assertThat(claim(Passes.class).resolve("finished")).exists();
+  }
+
+  @Test
+  void aDynamicTestIsReportedByName() {
+    assertThat(report(Scenarios.class))
+        .content()
+        .contains("<testcase name=\"A refund of &lt;$1\" id=\"all()[1]\"");
   }
 
   @Test
@@ -89,6 +104,13 @@ class TestWorkerTest {
     @Test
     @Tag("omitted")
     void omitted() {}
+  }
+
+  static class Scenarios {
+    @TestFactory
+    DynamicTest all() {
+      return DynamicTest.dynamicTest("A refund of <$1", () -> {});
+    }
   }
 
   static class Claimed extends Passes {}
