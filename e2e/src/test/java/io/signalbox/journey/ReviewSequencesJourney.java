@@ -101,6 +101,7 @@ class ReviewSequencesJourney {
         sequences.stream().mapToInt(it -> it.queue.size()).sum());
     assertThat(violations).isEmpty();
     assertThat(approved.size() + rejected.size()).isPositive();
+    assertThat(sandbox.effects("jira.issue", 0)).as("the tickets").isNotEmpty();
   }
 
   private void deploy() throws Exception {

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Checks how PostgreSQL plans the journal's frequent statements. */
 class JournalPlanTest {
-  @RegisterExtension static final TestDatabase DATABASE = new TestDatabase();
+  @RegisterExtension static final TestDatabase DATABASE = TestDatabase.onQuietServer();
 
   private static final String COUNTS =
       """

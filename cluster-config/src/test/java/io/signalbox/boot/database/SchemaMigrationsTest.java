@@ -23,7 +23,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 @Timeout(60)
 class SchemaMigrationsTest {
-  @RegisterExtension static final TestDatabase DATABASE = new TestDatabase();
+  @RegisterExtension static final TestDatabase DATABASE = TestDatabase.onQuietServer();
 
   private static void start(String url, String password) throws IOException {
     SchemaMigrations.run(new DatabaseAddress(url, DATABASE.user(), password));

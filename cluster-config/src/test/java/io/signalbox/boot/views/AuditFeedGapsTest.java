@@ -31,7 +31,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Checks that a collector gets a gap for each deletion of items that it has not received. */
 class AuditFeedGapsTest {
-  @RegisterExtension static final TestDatabase DATABASE = new TestDatabase();
+  @RegisterExtension static final TestDatabase DATABASE = TestDatabase.onQuietServer();
   private static final String CALL_WITHOUT_RUN =
       """
       insert into model_call (started_at, input_tokens, cached_tokens, cache_write_tokens,

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 class ClusterPollerTest {
-  @RegisterExtension static final TestDatabase DATABASE = new TestDatabase();
+  @RegisterExtension static final TestDatabase DATABASE = TestDatabase.onQuietServer();
 
   private final ActorTestKit first = ActorTestKit.create("polls", WakerClusterTest.CLUSTER);
   private final ActorTestKit second = ActorTestKit.create("polls", WakerClusterTest.CLUSTER);

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Checks that the cost of recurring queries does not grow with the number of runs. */
 class LongJournalTest {
-  @RegisterExtension static final TestDatabase DATABASE = new TestDatabase();
+  @RegisterExtension static final TestDatabase DATABASE = TestDatabase.onQuietServer();
   private static final int PAST = 30_000;
 
   /** As the reader leaves them behind. */

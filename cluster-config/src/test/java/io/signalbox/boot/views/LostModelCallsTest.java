@@ -43,7 +43,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Checks which journals make the views log a model call as lost. */
 class LostModelCallsTest {
-  @RegisterExtension static final TestDatabase DATABASE = new TestDatabase();
+  @RegisterExtension static final TestDatabase DATABASE = TestDatabase.onQuietServer();
   private static final String THREAD = "1".repeat(32);
   private static final String DIGEST = "2".repeat(32);
 

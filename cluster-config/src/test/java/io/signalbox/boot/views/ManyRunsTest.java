@@ -33,7 +33,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** Counts the rows that PostgreSQL reads for lists of 100 000 runs and for a long history. */
 @Tag("long")
 class ManyRunsTest {
-  @RegisterExtension static final TestDatabase DATABASE = new TestDatabase();
+  @RegisterExtension static final TestDatabase DATABASE = TestDatabase.onQuietServer();
   private static final int RUNS = 100_000;
 
   /** PostgreSQL may switch to a generic plan after ten executions of a statement. */

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 class MisplacedTenantsTest {
-  @RegisterExtension static final TestDatabase DATABASE = new TestDatabase();
+  @RegisterExtension static final TestDatabase DATABASE = TestDatabase.onQuietServer();
 
   @Test
   void aTenantOfAnotherClusterWithLocalWorkIsFound() throws SQLException {

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Checks that a full batch is distributed to several readers. Here, twenty rows fill a batch. */
 class ParallelReadersTest {
-  @RegisterExtension static final TestDatabase DATABASE = new TestDatabase();
+  @RegisterExtension static final TestDatabase DATABASE = TestDatabase.onQuietServer();
   private static final ViewSettings FOUR =
       ViewsHarness.settings("batch = 20, readers = 4, max-backoff = 1 s");
   private static final int RUNS = 12;

@@ -42,7 +42,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 class PostgresViewsTest {
-  @RegisterExtension static final TestDatabase DATABASE = new TestDatabase();
+  @RegisterExtension static final TestDatabase DATABASE = TestDatabase.onQuietServer();
   private static final int LONG_TURNS = 1_000;
   private static Optional<ViewsHarness> views = Optional.empty();
 

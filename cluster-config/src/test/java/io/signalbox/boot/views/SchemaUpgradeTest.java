@@ -25,7 +25,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Migrates a database with runs to the current schema while the previous version still uses it. */
 class SchemaUpgradeTest {
-  @RegisterExtension static final TestDatabase DATABASE = new TestDatabase();
+  @RegisterExtension static final TestDatabase DATABASE = TestDatabase.onQuietServer();
   private static final String JOURNAL_IN_ONE_TABLE = "18";
 
   private static HikariDataSource schema(String name) {

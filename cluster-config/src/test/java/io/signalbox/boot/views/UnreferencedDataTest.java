@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 class UnreferencedDataTest {
-  @RegisterExtension static final TestDatabase DATABASE = new TestDatabase();
+  @RegisterExtension static final TestDatabase DATABASE = TestDatabase.onQuietServer();
   private static final BlobSettings SETTINGS =
       new BlobSettings(32 * 1024, 0, Duration.ofHours(1), Duration.ofMinutes(1), 2);
 

@@ -41,7 +41,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests the views of what a user can decide, what needs attention and what was spent. */
 class UserOverviewTest {
-  @RegisterExtension static final TestDatabase DATABASE = new TestDatabase();
+  @RegisterExtension static final TestDatabase DATABASE = TestDatabase.onQuietServer();
   private static final Instant NOW = TestJournalWriter.BEGIN.plusSeconds(60);
   private static Optional<ViewsHarness> views = Optional.empty();
 

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 class WakerClusterTest {
-  @RegisterExtension static final TestDatabase DATABASE = new TestDatabase();
+  @RegisterExtension static final TestDatabase DATABASE = TestDatabase.onQuietServer();
   private static final Duration TIMEOUT = TestTime.scale(Duration.ofSeconds(40));
   static final Config CLUSTER =
       ConfigFactory.parseString(

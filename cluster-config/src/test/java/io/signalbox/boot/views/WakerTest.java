@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 class WakerTest {
-  @RegisterExtension static final TestDatabase DATABASE = new TestDatabase();
+  @RegisterExtension static final TestDatabase DATABASE = TestDatabase.onQuietServer();
   private static final Duration SOON = Duration.ofSeconds(20);
   private static final Instant FAR = Instant.parse("2200-01-01T00:00:00Z");
   private static final ViewSettings SETTINGS =
