@@ -2,7 +2,7 @@
 // and licence limits, and compresses the files that the gateway serves.
 import { spawnSync } from 'node:child_process'
 import { createHash } from 'node:crypto'
-import { existsSync, mkdirSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
+import { copyFileSync, existsSync, mkdirSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join, relative } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { constants, gzipSync } from 'node:zlib'
@@ -78,7 +78,11 @@ const begun = Date.now()
 const now = digest()
 const reusable = fast ? [now, `${now} unchecked`] : [now]
 if (existsSync(stamp) && reusable.includes(readFileSync(stamp, 'utf8')) && existsSync(join(out, 'index.html'))) process.exit(0)
-if (!installed()) run('npm', 'ci', '--no-audit', '--no-fund', '--ignore-scripts')
+if (!installed()) {
+  run('npm', 'ci', '--no-audit', '--no-fund', '--ignore-scripts')
+  // CI's cache recognizes a complete installation by this copy.
+  copyFileSync(join(here, 'package-lock.json'), join(here, 'node_modules/.installed-lock.json'))
+}
 if (fast) run(join(here, 'node_modules/.bin/vite'), 'build')
 else run('npm', 'run', 'build')
 

@@ -9,6 +9,8 @@ from packages import HOME
 
 TIME_FACTOR = int(os.environ.get("SIGNALBOX_TEST_TIME_FACTOR", "1"))
 TIMEOUT = 600 * TIME_FACTOR
+#: CI keeps this folder between runs.
+TYPE_CACHES = HOME / "target/type-caches"
 
 
 def check(*command: str | Path, folder: Path = HOME, environment: Mapping[str, str] | None = None) -> None:

@@ -3,8 +3,8 @@
 import sys
 
 import pytest
-from commands import check
-from packages import HOME, MADE
+from commands import TYPE_CACHES, check
+from packages import HOME
 
 pytestmark = pytest.mark.source
 
@@ -12,7 +12,7 @@ pytestmark = pytest.mark.source
 def test_the_release_check_is_formatted_linted_and_typed() -> None:
     for verb in (["check"], ["format", "--check"]):
         check(sys.executable, "-m", "ruff", *verb, "--no-cache", "--config", "sdk/ruff.toml", "e2e/release")
-    check(sys.executable, "-m", "mypy", "--strict", "--cache-dir", MADE / "mypy-release", "e2e/release")
+    check(sys.executable, "-m", "mypy", "--strict", "--cache-dir", TYPE_CACHES / "mypy-release", "e2e/release")
 
 
 @pytest.mark.skipif(sys.platform != "linux", reason="The release check needs Linux.")

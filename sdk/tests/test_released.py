@@ -117,7 +117,9 @@ def examples(release):
             try:
                 gateway.command("start", "--port", "0", "--config", "examples.conf")
                 gateway.deploy("beyond/*.yaml", "crews/*/agents/*.json", "crews/*/*.json", "crews/*/*.yaml")
-                gateway.deploy("compliance/internal.*.json", "compliance/reviewer.json", "compliance/check-access.yaml", "compliance/review.yaml")
+                gateway.deploy(
+                    "compliance/internal.*.json", "compliance/reviewer.json", "compliance/check-access.yaml", "compliance/review.yaml"
+                )
                 yield gateway
             finally:
                 gateway.command("stop")

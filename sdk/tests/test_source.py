@@ -6,7 +6,7 @@ from pathlib import Path
 import pytest
 import standalone_java
 import typescript_package
-from commands import check
+from commands import TYPE_CACHES, check
 from packages import HOME, MADE, uv
 
 pytestmark = pytest.mark.source
@@ -35,7 +35,7 @@ TYPED = (
 def test_the_python_is_formatted_linted_and_typed():
     for verb in (["check"], ["format", "--check"]):
         check(sys.executable, "-m", "ruff", *verb, "--no-cache", "--config", "sdk/ruff.toml", *PYTHON)
-    check(sys.executable, "-m", "mypy", "--config-file", "sdk/mypy.ini", "--cache-dir", MADE / "mypy", *TYPED)
+    check(sys.executable, "-m", "mypy", "--config-file", "sdk/mypy.ini", "--cache-dir", TYPE_CACHES / "mypy", *TYPED)
     # Each benchmark has its own main.py, so they cannot be checked together.
     check(
         sys.executable,
@@ -44,7 +44,7 @@ def test_the_python_is_formatted_linted_and_typed():
         "--config-file",
         "sdk/mypy.ini",
         "--cache-dir",
-        MADE / "mypy-replay",
+        TYPE_CACHES / "mypy-replay",
         "bench/replay",
         "bench/injection",
     )
@@ -53,9 +53,10 @@ def test_the_python_is_formatted_linted_and_typed():
 @pytest.mark.parametrize("folder", ["bench/peers/langgraph", "examples/python-tool"])
 def test_a_standalone_python_program_is_typed_against_its_own_packages(folder: str) -> None:
     place = MADE / "typed" / Path(folder).name
+    cache = TYPE_CACHES / place.name
     uv("venv", "--allow-existing", "--python", sys.executable, place)
     uv("pip", "install", "--python", place, "-r", HOME / folder / "requirements.txt")
-    check(sys.executable, "-m", "mypy", "--strict", "--python-executable", place / "bin/python", "--cache-dir", place / "mypy", folder)
+    check(sys.executable, "-m", "mypy", "--strict", "--python-executable", place / "bin/python", "--cache-dir", cache, folder)
 
 
 def test_the_java_examples_and_peers_are_compiled_formatted_and_linted(tmp_path: Path) -> None:
@@ -78,9 +79,5 @@ def test_the_typescript_is_linted_and_typed():
 
 def test_the_support_chat_is_linted_and_typed():
     folder = HOME / "examples/support-chat"
-    # The example's launcher recognizes a complete installation by this copy of the lock file.
-    lock, installed = (folder / "package-lock.json").read_bytes(), folder / "node_modules/.installed-lock.json"
-    if not installed.exists() or installed.read_bytes() != lock:
-        check("npm", "ci", *typescript_package.QUIET, folder=folder)
-        installed.write_bytes(lock)
+    typescript_package.install_dependencies(folder)
     check("npm", "run", "check", folder=folder)

@@ -12,6 +12,14 @@ TESTS = HOME / "sdk/tests/node"
 QUIET = ("--no-audit", "--no-fund", "--ignore-scripts")
 
 
+def install_dependencies(folder: Path) -> None:
+    """Does nothing if they are installed. CI's cache and the support chat's launcher also read the copy of the lock file."""
+    lock, installed = (folder / "package-lock.json").read_bytes(), folder / "node_modules/.installed-lock.json"
+    if not installed.exists() or installed.read_bytes() != lock:
+        check("npm", "ci", *QUIET, folder=folder)
+        installed.write_bytes(lock)
+
+
 def install() -> None:
     """Does nothing if the installed package was made from the current sources."""
     written = [it for it in sorted(SOURCE.glob("src/*.ts*")) if it.name != "schema.ts"]
@@ -22,7 +30,7 @@ def install() -> None:
     if stamp.exists() and stamp.read_text() == digest:
         return
     with tempfile.TemporaryDirectory() as packed:
-        check("npm", "ci", *QUIET, folder=SOURCE)
+        install_dependencies(SOURCE)
         check("npm", "pack", "--pack-destination", packed, folder=SOURCE)
         check("npm", "install", "--no-save", *QUIET, *Path(packed).glob("*.tgz"), folder=TESTS)
     stamp.write_text(digest)
