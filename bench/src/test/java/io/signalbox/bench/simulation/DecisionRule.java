@@ -103,7 +103,7 @@ final class DecisionRule {
 
     TaskAttempt by;
     Knowledge knowledge = Knowledge.OPEN;
-    boolean awaitsPerson;
+    boolean awaitsPerson; boolean wasReferred;
 
     Write(JsonNode arguments, TaskAttempt by) {
       this.arguments = arguments;
@@ -260,7 +260,9 @@ final class DecisionRule {
               .filter(_ -> !isAgent() && !(decided.input() instanceof RunInput.MemoryExceeded))
               .ifPresent(attempt -> onFailed(attempt, it.error().status(), it.error()));
       case RunEvent.TaskCancelled it -> end(decided, it.id());
-      case RunEvent.RunRetried _ -> repairs++;
+      case RunEvent.RunRetried _ -> { repairs++;
+// A person who retries is taken to have checked each write that they were asked about.
+writes.values().forEach(it -> it.awaitsPerson &= !it.wasReferred); }
       case RunEvent.RunCancelled _ ->
           ballots.values().stream()
               .filter(it -> it.run.equals(decided.run()))
@@ -480,7 +482,7 @@ final class DecisionRule {
       verdict.report(
           Violation.Rule.NOTHING_TWICE, "key-used-again", attempt + ", is sent as " + call.key());
     }
-    write.by = attempt;
+    write.by = attempt; write.wasReferred = false;
     write.knowledge = Knowledge.OPEN;
   }
 
@@ -527,7 +529,7 @@ final class DecisionRule {
       write.knowledge = Knowledge.TOLD;
       write.by.mayFail = true;
     }
-    write.awaitsPerson =
+    write.wasReferred |= !event.abandonsCall(); write.awaitsPerson =
         workflow.isHttp() ? write.knowledge != Knowledge.TOLD : workflow.recovery().equals("ask");
   }
 
