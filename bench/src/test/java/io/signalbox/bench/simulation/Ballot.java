@@ -60,6 +60,17 @@ final class Ballot {
           && (isTimed || !other.isTimed);
     }
 
+    /** An open request keeps its expiry, and no change of the rules lifts a bar. */
+    Terms keeping(Terms first) {
+      return new Terms(
+          approvers,
+          quorum,
+          needsReason,
+          isDelegable,
+          excludesOwner || first.excludesOwner,
+          first.isTimed);
+    }
+
     Terms asking(List<String> others) {
       return new Terms(others, quorum, needsReason, isDelegable, excludesOwner, isTimed);
     }
@@ -220,6 +231,7 @@ final class Ballot {
 
   private static boolean isBarred(Voter voter, Terms current) {
     return voter == Voter.REQUESTER
+        || voter == Voter.CAUSING_PERSON
         || voter == Voter.KEY_OF_REQUESTER
         || (voter == Voter.OWNER && current.excludesOwner());
   }
@@ -247,7 +259,7 @@ final class Ballot {
   }
 
   private Stream<Cast> counted(Terms current) {
-    return votes.stream().filter(it -> isAsked(it.voice(), current));
+    return votes.stream().filter(it -> isAsked(it.voice(), current) && !isBarred(it.by(), current));
   }
 
   boolean hasQuorum(Terms current) {
@@ -291,12 +303,15 @@ final class Ballot {
                         && !kept.contains(it.by())
                         && (next.approvers().containsAll(terms.approvers())
                             || next.approvers().contains(it.by().id))
-                        && !delegates.containsKey(it.by()));
+                        && !delegates.containsKey(it.by())
+                        && it.by() != Voter.MANAGER
+                        && !isBarred(it.by(), next));
     votes.removeIf(
         it -> !kept.contains(it.voice()) || (!next.isDelegable() && it.by() != it.voice()));
     delegates.keySet().retainAll(kept);
     claimant = Optional.empty();
     terms = next;
+    isEscalated &= !revision.escalate().isEmpty();
     rules = revision.terms().orElseThrow().rules();
     statedUnder = under;
     return !losesVote && revision.expires().equals(request.expires());

@@ -2,6 +2,7 @@ package io.signalbox.bench.simulation;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.bench.promise.Violation;
+import io.signalbox.bench.simulation.RefundWorkflow.Trait;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.run.Outcome;
@@ -40,6 +41,8 @@ final class DecisionRule {
   private final Map<String, Write> writes = new HashMap<>();
   private RefundRules rules;
   private int repairs;
+  private int fee;
+  private boolean isFeeApproved;
 
   /** Keeps the first violation, because the run and the rules have parted after it. */
   static final class Verdict {
@@ -100,12 +103,17 @@ final class DecisionRule {
   /** The requests under one key. */
   private static final class Write {
     final JsonNode arguments;
+    final int address;
+    boolean isDoubted;
+    boolean wasChecked;
 
     TaskAttempt by;
     Knowledge knowledge = Knowledge.OPEN;
-    boolean awaitsPerson; boolean wasReferred;
+    boolean awaitsPerson;
+    boolean wasReferred;
 
-    Write(JsonNode arguments, TaskAttempt by) {
+    Write(JsonNode arguments, int address, TaskAttempt by) {
+      this.address = address;
       this.arguments = arguments;
 
       this.by = by;
@@ -120,6 +128,7 @@ final class DecisionRule {
   private static final class TaskAttempt {
     final Refund refund;
     final int computed;
+    final boolean followsObjection;
     final int repairs;
     final Map<String, Ballot> approvals = new HashMap<>();
     int amount;
@@ -134,6 +143,7 @@ final class DecisionRule {
     TaskAttempt(Refund refund, int computed, int repairs) {
       this.refund = refund;
       this.computed = computed;
+      this.followsObjection = refund.needsPerson;
       this.amount = computed;
       this.repairs = repairs;
     }
@@ -179,11 +189,30 @@ final class DecisionRule {
     Write write = writes.get(call.key());
     if (write == null || !Json.isSameValue(write.arguments, body(call.arguments()))) {
       verdict.forbid("received-other-arguments", call.arguments());
+    } else if ((call.attempt() == 1 || (call.doubted() && !write.wasChecked))
+        && call.tool()
+            .filter(it -> !it.config().path("url").asText().equals(RefundRules.url(write.address)))
+            .isPresent()) {
+      verdict.forbid("received-at-other-address", call.key());
     }
+  }
+
+  /** An agent learns of an edit together with the receipt of its call. */
+  void onAgentTold(String result) {
+    writes.forEach(
+        (key, write) -> {
+          if (result.contains('"' + key + '"')
+              && !result.contains("not made again")
+              && write.amount() != write.by.computed
+              && !result.contains(":" + write.amount())) {
+            verdict.report(Violation.Rule.NOTHING_UNEXPLAINED, "edit-not-told", result);
+          }
+        });
   }
 
   void read(DecidedInput decided) {
     rules = Objects.requireNonNull(versions.floorEntry(decided.rulesVersion())).getValue();
+    fee = workflow.feeOf(decided.workflowVersion());
     decided.events().forEach(it -> read(decided, it));
     Ballot ballot =
         ballots.get(
@@ -197,6 +226,10 @@ final class DecisionRule {
 
   private VoteRule votes() {
     return new VoteRule(workflow, rules, verdict);
+  }
+
+  private boolean has(Trait trait) {
+    return workflow.traits().contains(trait);
   }
 
   private boolean isAgent() {
@@ -249,7 +282,13 @@ final class DecisionRule {
           find(decided, it.id()).ifPresent(attempt -> onSent(it, attempt));
       case RunEvent.CallUnknown it -> findWrite(it.key()).ifPresent(write -> onUnknown(it, write));
       case RunEvent.CallResolved it ->
-          findWrite(it.key()).ifPresent(write -> write.awaitsPerson = false);
+          findWrite(it.key())
+              .ifPresent(
+                  write -> {
+                    write.awaitsPerson = false;
+                    write.isDoubted = false;
+                    write.wasChecked = true;
+                  });
       case RunEvent.CallSettled it -> onSettled(decided, it);
       case RunEvent.TaskCompleted it ->
           end(decided, it.id())
@@ -260,9 +299,11 @@ final class DecisionRule {
               .filter(_ -> !isAgent() && !(decided.input() instanceof RunInput.MemoryExceeded))
               .ifPresent(attempt -> onFailed(attempt, it.error().status(), it.error()));
       case RunEvent.TaskCancelled it -> end(decided, it.id());
-      case RunEvent.RunRetried _ -> { repairs++;
-// A person who retries is taken to have checked each write that they were asked about.
-writes.values().forEach(it -> it.awaitsPerson &= !it.wasReferred); }
+      case RunEvent.RunRetried _ -> {
+        repairs++;
+        // A person who retries is taken to have checked each write that they were asked about.
+        writes.values().forEach(it -> it.awaitsPerson &= !it.wasReferred);
+      }
       case RunEvent.RunCancelled _ ->
           ballots.values().stream()
               .filter(it -> it.run.equals(decided.run()))
@@ -276,7 +317,7 @@ writes.values().forEach(it -> it.awaitsPerson &= !it.wasReferred); }
     Refund refund = refunds.computeIfAbsent(input.path("order").asText(), Refund::new);
     int own = workflow.amountOf(decided.workflowVersion()) + input.path("surcharge").asInt();
     boolean pays = task.endsWith("/pay");
-    int computed = refund.reviewed.filter(_ -> pays).map(Edit::to).orElse(own);
+    int computed = refund.reviewed.filter(_ -> pays).map(it -> it.to() + fee).orElse(own);
     var attempt = new TaskAttempt(refund, computed, repairs);
     refund
         .edit
@@ -321,7 +362,12 @@ writes.values().forEach(it -> it.awaitsPerson &= !it.wasReferred); }
     var ballot = new Ballot(decided, request, rules, editable(request));
     ballots.remove(request.approvalId());
     ballots.put(request.approvalId(), ballot);
-    votes().checkTerms(ballot);
+    votes().checkNew(ballot);
+    if (isRenewal(ballot)
+        && !(ballot.terms.approvers().equals(workflow.terms().approvers())
+            && ballot.terms.quorum() == workflow.terms().quorum())) {
+      verdict.forbid("renewed-on-wrong-terms", ballot.terms);
+    }
     if (attempt.isDenied) {
       verdict.forbid("asked-after-denial", attempt);
     }
@@ -336,10 +382,20 @@ writes.values().forEach(it -> it.awaitsPerson &= !it.wasReferred); }
     if (ballot.rules.stream().noneMatch(it -> mayAsk(it, attempt))) {
       verdict.miss("asked-needlessly", attempt + ", asks for " + ballot.rules);
     }
-    if (request.tool().isPresent() && !workflow.isHttp() && attempt.approvals.isEmpty()) {
+    if (request.tool().isPresent() && !workflow.isHttp() && attempt.approvedAddress.isEmpty()) {
       attempt.approvedAddress = Optional.of(rules.address());
     }
-    ballot.rules.forEach(it -> verdict.count("asked for " + it));
+    if (attempt.followsObjection
+        && request.tool().isPresent()
+        && request.details().path("earlierDecisions").isEmpty()) {
+      verdict.report(Violation.Rule.NOTHING_UNEXPLAINED, "earlier-decision-hidden", attempt);
+    }
+    ballot.rules.forEach(
+        it -> verdict.count("asked for " + (isRenewal(ballot) ? "a renewal" : it)));
+  }
+
+  private static boolean isRenewal(Ballot ballot) {
+    return ballot.request.arguments().isEmpty() && !ballot.rules.contains(VoteRule.REPEAT);
   }
 
   private Ballot.Editable editable(RunEvent.ApprovalRequested request) {
@@ -347,8 +403,7 @@ writes.values().forEach(it -> it.awaitsPerson &= !it.wasReferred); }
     if (workflow.isHttp() || request.arguments().isEmpty()) {
       return Ballot.Editable.NOTHING;
     }
-    if (asked.contains(VoteRule.CALL)
-        && workflow.traits().contains(RefundWorkflow.Trait.FIXED_ARGUMENTS)) {
+    if (asked.contains(VoteRule.CALL) && has(Trait.FIXED_ARGUMENTS)) {
       return Ballot.Editable.NO_FIELD;
     }
     return asked.contains(VoteRule.CALL) || asked.contains(VoteRule.TASK)
@@ -374,7 +429,10 @@ writes.values().forEach(it -> it.awaitsPerson &= !it.wasReferred); }
                   && !attempt.refund.wasOverruled
                   && attempt.refund.writes.isEmpty());
       case VoteRule.POLICY, VoteRule.CALL -> due(attempt).contains(rule);
-      case VoteRule.DECIDED_BEFORE -> attempt.refund.wasOverruled;
+      case VoteRule.DECIDED_BEFORE ->
+          attempt.refund.wasOverruled
+              || (has(Trait.EQUAL_ITEMS)
+                  && refunds.values().stream().anyMatch(it -> it.wasOverruled));
       case VoteRule.REPEAT, VoteRule.AGENT_REPEAT ->
           attempt.refund.writes.stream().anyMatch(it -> mayDoubtRepeat(it, attempt));
       case VoteRule.TASK -> true;
@@ -385,10 +443,10 @@ writes.values().forEach(it -> it.awaitsPerson &= !it.wasReferred); }
   /** A workflow's own retry runs unattended if only the time in its arguments has changed. */
   private boolean mayDoubtRepeat(Write earlier, TaskAttempt attempt) {
     return earlier.knowledge != Knowledge.FAILED
+        && !has(Trait.READS)
         && (earlier.amount() != attempt.amount
             || (earlier.by.repairs < repairs
-                && (workflow.traits().contains(RefundWorkflow.Trait.TIMESTAMP)
-                    || earlier.knowledge != Knowledge.MADE)));
+                && (has(Trait.TIMESTAMP) || earlier.knowledge != Knowledge.MADE)));
   }
 
   private List<String> due(TaskAttempt attempt) {
@@ -433,7 +491,8 @@ writes.values().forEach(it -> it.awaitsPerson &= !it.wasReferred); }
     }
   }
 
-  private static void onApproved(Ballot ballot, TaskAttempt attempt) {
+  private void onApproved(Ballot ballot, TaskAttempt attempt) {
+    isFeeApproved |= fee > 0 && (isRenewal(ballot) || ballot.rules.contains(VoteRule.TASK));
     Refund refund = attempt.refund;
     ballot.rules.forEach(it -> attempt.approvals.put(it, ballot));
     attempt.mayRepeat |=
@@ -459,7 +518,10 @@ writes.values().forEach(it -> it.awaitsPerson &= !it.wasReferred); }
 
   private void checkArguments(String verb, JsonNode arguments, TaskAttempt attempt) {
     if (arguments.path("amount").asInt() != attempt.amount
-        || !arguments.path("order").asText().equals(attempt.refund.order)) {
+        || !arguments
+            .path("order")
+            .asText()
+            .equals(has(Trait.EQUAL_ITEMS) ? "a" : attempt.refund.order)) {
       verdict.forbid(
           verb + (attempt.amount == attempt.computed ? "-old-arguments" : "-without-edit"),
           attempt + ", has " + arguments);
@@ -473,7 +535,7 @@ writes.values().forEach(it -> it.awaitsPerson &= !it.wasReferred); }
     Write write = writes.get(call.key());
     if (write == null) {
       checkNewWrite(attempt);
-      write = new Write(arguments, attempt);
+      write = new Write(arguments, rules.address(), attempt);
       writes.put(call.key(), write);
       attempt.refund.writes.add(write);
     } else if (write.knowledge == Knowledge.MADE
@@ -482,7 +544,9 @@ writes.values().forEach(it -> it.awaitsPerson &= !it.wasReferred); }
       verdict.report(
           Violation.Rule.NOTHING_TWICE, "key-used-again", attempt + ", is sent as " + call.key());
     }
-    write.by = attempt; write.wasReferred = false;
+    write.wasChecked |= !write.by.equals(attempt);
+    write.by = attempt;
+    write.wasReferred = false;
     write.knowledge = Knowledge.OPEN;
   }
 
@@ -490,6 +554,9 @@ writes.values().forEach(it -> it.awaitsPerson &= !it.wasReferred); }
     if (attempt.isDenied || attempt.refund.needsPerson || attempt.overridesEdit()) {
       verdict.forbid(
           attempt.refund.edit.isPresent() ? "decision-overruled" : "rejection-forgotten", attempt);
+    }
+    if (fee > 0 && !isFeeApproved) {
+      verdict.forbid("sent-without-renewal", attempt);
     }
     if (attempt.amount > rules.ceiling()) {
       verdict.forbid("sent-above-ceiling", attempt);
@@ -510,6 +577,7 @@ writes.values().forEach(it -> it.awaitsPerson &= !it.wasReferred); }
     }
     // An agent may make a different call. Only after an operator's retry is that a possible repeat.
     if (!attempt.mayRepeat
+        && !has(Trait.READS)
         && attempt.agentTask.filter(it -> it.mayRepeat).isEmpty()
         && attempt.refund.writes.stream()
             .filter(it -> it.knowledge == Knowledge.OPEN || it.knowledge == Knowledge.MADE)
@@ -529,7 +597,9 @@ writes.values().forEach(it -> it.awaitsPerson &= !it.wasReferred); }
       write.knowledge = Knowledge.TOLD;
       write.by.mayFail = true;
     }
-    write.wasReferred |= !event.abandonsCall(); write.awaitsPerson =
+    write.isDoubted = true;
+    write.wasReferred |= !event.abandonsCall();
+    write.awaitsPerson =
         workflow.isHttp() ? write.knowledge != Knowledge.TOLD : workflow.recovery().equals("ask");
   }
 
@@ -539,6 +609,11 @@ writes.values().forEach(it -> it.awaitsPerson &= !it.wasReferred); }
             ? Knowledge.MADE
             : event.outcome() instanceof Outcome.Unknown ? Knowledge.TOLD : Knowledge.FAILED;
     Optional<Write> write = findWrite(event.key());
+    if (learnt == Knowledge.FAILED
+        && event.settledBy().equals("policy")
+        && write.filter(it -> it.isDoubted && !it.wasChecked).isPresent()) {
+      verdict.report(Violation.Rule.NOTHING_UNEXPLAINED, "doubt-settled-as-failure", event.key());
+    }
     write.filter(_ -> !event.settledBy().equals("retry")).ifPresent(it -> it.knowledge = learnt);
     end(decided, event.id())
         .ifPresent(
@@ -565,6 +640,7 @@ writes.values().forEach(it -> it.awaitsPerson &= !it.wasReferred); }
             .noneMatch(
                 it ->
                     it.knowledge == Knowledge.MADE
+                        && (!has(Trait.READS) || it.by.equals(attempt))
                         && (it.amount() == attempt.amount || it.by.computed == attempt.computed))) {
       verdict.miss("completed-without-its-write", attempt);
     }
@@ -575,8 +651,7 @@ writes.values().forEach(it -> it.awaitsPerson &= !it.wasReferred); }
   }
 
   private void onFailed(TaskAttempt attempt, int status, Object error) {
-    boolean isLate =
-        status == 408 && (isAgent() || workflow.traits().contains(RefundWorkflow.Trait.TIMEOUT));
+    boolean isLate = status == 408 && (isAgent() || has(Trait.TIMEOUT));
     if (!attempt.mayFail && !isLate && !isRefusable(attempt)) {
       verdict.miss("failed-without-reason", attempt + ", ends with " + error);
     }

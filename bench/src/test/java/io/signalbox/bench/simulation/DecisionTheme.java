@@ -14,6 +14,8 @@ import io.signalbox.bench.promise.Step;
 import io.signalbox.bench.promise.Violation;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.access.Caller;
+import io.signalbox.protocol.access.CausingPerson;
+import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.access.Role;
 import io.signalbox.protocol.agent.ModelAnswer;
 import io.signalbox.protocol.definition.WorkflowDefinition;
@@ -188,6 +190,9 @@ record DecisionTheme() implements Theme {
         var call = new ModelAnswer.Call("", RefundRules.TOOL, request.scriptInputs().path("data"));
         return new ModelAnswer.ToolCalls("", List.of(call), Json.object(), Usage.NONE);
       }
+      if (request.messages().getLast() instanceof PromptMessage.Tool it && !it.failed()) {
+        rule.onAgentTold(it.textWithNotice());
+      }
       boolean fails =
           !hasModelFailed
               || (request.messages().getLast() instanceof PromptMessage.Tool it && it.failed());
@@ -211,7 +216,10 @@ record DecisionTheme() implements Theme {
 
     private void start() {
       WorkflowDefinition first = deploy(RefundWorkflow.FIRST);
-      Caller caller = cluster.catalog.authenticate(Voter.REQUESTER.id, Set.of(Role.ADMIN)).caller();
+      Principal requester = cluster.catalog.authenticate(Voter.REQUESTER.id, Set.of(Role.ADMIN));
+      var cause =
+          new CausingPerson(Voter.CAUSING_PERSON.id, CausingPerson.Via.EVENT, Optional.empty());
+      Caller caller = requester.caller().withOwner(requester.owner().withCausedBy(List.of(cause)));
       run.start(
           new StartRun(
               first.ref(),

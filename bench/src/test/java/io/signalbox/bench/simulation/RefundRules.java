@@ -137,7 +137,8 @@ record RefundRules(
 
   private Definition tool(RefundWorkflow workflow, int at) {
     ObjectNode tool = Json.object().put("kind", "http").put("description", "Refunds an order.");
-    tool.put("risk", "write").put("onUnknownOutcome", workflow.recovery());
+    tool.put("risk", workflow.traits().contains(RefundWorkflow.Trait.READS) ? "read" : "write")
+        .put("onUnknownOutcome", workflow.recovery());
     tool.putObject("config").put("method", "post").put("url", url(at));
     tool.set("parameters", RefundWorkflow.schema());
     tool.set("approvers", Json.tree(terms.approvers()));
@@ -168,6 +169,7 @@ record RefundRules(
                   new Scope("other-tool", "other", Optional.empty(), later, Voter.MANAGER),
                   new Scope("other-agent", TOOL, Optional.of("other"), later, Voter.MANAGER),
                   new Scope("expired", TOOL, Optional.empty(), now, Voter.MANAGER),
+                  new Scope("caused", TOOL, Optional.empty(), later, Voter.CAUSING_PERSON),
                   new Scope("own", TOOL, Optional.empty(), later, Voter.REQUESTER));
         };
     Map<String, JsonNode> arguments =

@@ -62,7 +62,11 @@ record RefundWorkflow(
     TIMESTAMP,
     TIMEOUT,
     /** The call's own approval lists no editable argument. */
-    FIXED_ARGUMENTS
+    FIXED_ARGUMENTS,
+    /** The items of a loop have equal arguments, and each is a refund of its own. */
+    EQUAL_ITEMS,
+    /** The tool only reads, so every attempt calls it again. */
+    READS
   }
 
   static RefundWorkflow of(SplittableRandom random) {
@@ -84,6 +88,9 @@ record RefundWorkflow(
     if (sender == Sender.AGENT || sender == Sender.REVIEWED_TOOL) {
       traits.remove(Trait.TIMESTAMP);
     }
+    if (sender != Sender.TOOL || random.nextBoolean()) {
+      traits.remove(Trait.READS);
+    }
     int amount = random.nextInt(3) == 0 ? 200 : 900;
     return new RefundWorkflow(
         sender,
@@ -92,9 +99,7 @@ record RefundWorkflow(
         RefundRules.terms(random),
         List.of("idempotent", "ask", "fail").get(random.nextInt(3)),
         amount,
-        sender == Sender.REVIEWED_TOOL
-            ? amount
-            : List.of(amount, amount, 100, 800).get(random.nextInt(4)));
+        List.of(amount, amount, 100, 800).get(random.nextInt(4)));
   }
 
   boolean isHttp() {
@@ -102,7 +107,14 @@ record RefundWorkflow(
   }
 
   int amountOf(String version) {
-    return version.equals(FIRST) ? amount : correctedAmount;
+    return version.equals(FIRST) || sender == Sender.REVIEWED_TOOL ? amount : correctedAmount;
+  }
+
+  /** Returns what a version adds to the amount after the approval task has shown it. */
+  int feeOf(String version) {
+    return sender == Sender.REVIEWED_TOOL && version.equals(CORRECTED) && amount != correctedAmount
+        ? 50
+        : 0;
   }
 
   static ObjectNode schema() {
@@ -160,8 +172,9 @@ record RefundWorkflow(
             layer == Layer.CHANGING_TRY ? "${ ($context.surcharge // 0) + 1 }" : "${ 0 }");
     prepare.putObject("export").put("as", "${ . }");
     String fields =
-        "{order, amount: (.surcharge + %d), at: %s}"
+        "{order: %s, amount: (.surcharge + %d), at: %s}"
             .formatted(
+                traits.contains(Trait.EQUAL_ITEMS) ? "\"a\"" : ".order",
                 amountOf(version),
                 traits.contains(Trait.TIMESTAMP) ? "(now | tostring)" : "\"today\"");
     String arguments = "${ " + fields + " }";
@@ -186,7 +199,8 @@ record RefundWorkflow(
             .set(
                 "with",
                 approval().put("onReject", "fail").put("data", arguments).set("schema", form));
-        with.put("tool", RefundRules.TOOL).put("arguments", "${ .data }");
+        with.put("tool", RefundRules.TOOL)
+            .put("arguments", "${ .data | .amount += %d }".formatted(feeOf(version)));
       }
       case HTTP ->
           with.put("method", "post").put("endpoint", RefundRules.url(0)).put("body", arguments);

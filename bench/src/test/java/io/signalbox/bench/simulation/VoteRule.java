@@ -48,6 +48,7 @@ record VoteRule(RefundWorkflow workflow, RefundRules rules, DecisionRule.Verdict
   private Optional<Ballot.Terms> findUnmet(Ballot ballot) {
     return ballot.rules.stream()
         .flatMap(it -> findDemanded(it).stream())
+        .map(it -> it.keeping(ballot.terms))
         .filter(
             it ->
                 !ballot.terms.satisfies(it) || (!ballot.wasShared() && !it.satisfies(ballot.terms)))
@@ -58,8 +59,14 @@ record VoteRule(RefundWorkflow workflow, RefundRules rules, DecisionRule.Verdict
     findUnmet(ballot)
         .ifPresent(
             it -> verdict.forbid("asked-on-wrong-terms", ballot.terms + " stands for " + it));
+  }
+
+  void checkNew(Ballot ballot) {
+    checkTerms(ballot);
     var request = ballot.request;
-    if (ballot.terms.isTimed()
+    if (ballot.rules.stream()
+            .flatMap(it -> findDemanded(it).stream())
+            .anyMatch(Ballot.Terms::isTimed)
         && !(request.expires().equals(Optional.of(ballot.requestedAt.plus(Ballot.EXPIRY)))
             && request.escalate().stream()
                 .anyMatch(it -> it.at().equals(ballot.requestedAt.plus(Ballot.ESCALATION))))) {

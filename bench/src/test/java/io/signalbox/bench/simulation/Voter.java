@@ -24,6 +24,8 @@ enum Voter {
   OWNER("user:owner", "clerk", "controller"),
   /** The general player takes the number of a caller from this name. */
   REQUESTER("user:refunding-caller0", "clerk", "controller", Role.ADMIN),
+  /** The person whose event has started the run. */
+  CAUSING_PERSON("user:publisher", "clerk", "controller"),
   /** A service whose key a lead has issued. */
   KEY_OF_LEAD("service:of-lead", "clerk"),
   KEY_OF_REQUESTER("service:of-requester", "clerk", "controller");
