@@ -13,12 +13,14 @@ import io.signalbox.runtime.run.interpreter.decision.RunInput;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
@@ -87,6 +89,7 @@ final class DecisionRule {
   private static final class Refund {
     final String order;
     final List<Write> writes = new ArrayList<>();
+    final List<Edit> allEdits = new ArrayList<>();
     Optional<Edit> edit = Optional.empty();
     Optional<Edit> reviewed = Optional.empty();
 
@@ -131,6 +134,7 @@ final class DecisionRule {
     final boolean followsObjection;
     final int repairs;
     final Map<String, Ballot> approvals = new HashMap<>();
+    final Set<Integer> otherStarts = new HashSet<>();
     int amount;
     Optional<Integer> approvedAddress = Optional.empty();
     Optional<TaskAttempt> agentTask = Optional.empty();
@@ -327,6 +331,15 @@ final class DecisionRule {
               attempt.amount = it.to();
               verdict.count("retry after an edit");
             });
+    // A superseded edit of these arguments may return. After an operator's retry, another time
+    // makes
+    // other arguments. In both cases, only a person can overrule the latest edit.
+    if (attempt.amount == computed || (has(Trait.TIMESTAMP) && repairs > 0)) {
+      attempt.otherStarts.add(computed);
+      refund.allEdits.stream()
+          .filter(it -> it.from() == computed)
+          .forEach(it -> attempt.otherStarts.add(it.to()));
+    }
     attempts.put(decided.run() + "-" + id, attempt);
     return attempt;
   }
@@ -479,6 +492,7 @@ final class DecisionRule {
       if (isOfCall) {
         refund.edit = Optional.of(new Edit(attempt.computed, attempt.amount));
         refund.needsPerson = true;
+        refund.allEdits.add(refund.edit.orElseThrow());
       }
     }
     refund.wasOverruled |= refund.needsPerson;
@@ -499,7 +513,7 @@ final class DecisionRule {
         ballot.rules.contains(VoteRule.REPEAT) || ballot.rules.contains(VoteRule.AGENT_REPEAT);
     if (ballot.rules.contains(VoteRule.TASK)) {
       refund.reviewed = Optional.of(new Edit(attempt.computed, attempt.amount));
-    } else if (ballot.request.tool().isPresent()) {
+    } else if (ballot.request.tool().isPresent() || (!isAgent() && !isRenewal(ballot))) {
       refund.needsPerson = false;
       refund.edit = refund.edit.filter(it -> it.to() == attempt.amount);
     }
@@ -517,6 +531,10 @@ final class DecisionRule {
   // Calls and their ends
 
   private void checkArguments(String verb, JsonNode arguments, TaskAttempt attempt) {
+    if (attempt.otherStarts.contains(arguments.path("amount").asInt())) {
+      attempt.amount = arguments.path("amount").asInt();
+    }
+    attempt.otherStarts.clear();
     if (arguments.path("amount").asInt() != attempt.amount
         || !arguments
             .path("order")
