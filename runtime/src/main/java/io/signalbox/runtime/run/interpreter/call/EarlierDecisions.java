@@ -103,8 +103,8 @@ record EarlierDecisions(RepeatMatcher matcher) {
       ObjectNode vote = (ObjectNode) Json.tree(it.vote());
       details.withArrayProperty("earlierDecisions").add(vote);
       if (it.edited().isPresent()) {
-        vote.set("arguments", RepairHandler.mask(it.target(), it.finalArguments()));
-        details.putIfAbsent("requestedArguments", RepairHandler.mask(it.target(), it.arguments()));
+        vote.set("arguments", RepeatMatcher.mask(it.target(), it.finalArguments()));
+        details.putIfAbsent("requestedArguments", RepeatMatcher.mask(it.target(), it.arguments()));
       }
     }
     return details;

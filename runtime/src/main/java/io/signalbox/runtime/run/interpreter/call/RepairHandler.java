@@ -27,7 +27,6 @@ import io.signalbox.runtime.run.state.CallSideEffects;
 import io.signalbox.runtime.run.state.ChildRunCall;
 import io.signalbox.runtime.run.state.RepairState;
 import io.signalbox.runtime.run.state.TaskExecution;
-import io.signalbox.text.credential.CredentialMasker;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -224,15 +223,9 @@ public record RepairHandler(DecisionContext context) {
   }
 
   private static ObjectNode describe(String target, JsonNode arguments) {
-    return Json.object().put("target", target).set("arguments", mask(target, arguments));
-  }
-
-  /** Returns the arguments as an approver may see them. */
-  static JsonNode mask(String target, JsonNode arguments) {
-    return CredentialMasker.mask(
-        target.startsWith(CallKind.TOOL.text())
-            ? arguments
-            : RepeatMatcher.withoutTag(arguments, arguments));
+    return Json.object()
+        .put("target", target)
+        .set("arguments", RepeatMatcher.mask(target, arguments));
   }
 
   /** Continues a task whose request was rejected or has expired. An approved one begins again. */

@@ -17,6 +17,7 @@ import io.signalbox.runtime.run.state.ReceivedEvents;
 import io.signalbox.runtime.run.state.RepairState;
 import io.signalbox.runtime.run.state.TaskExecution;
 import io.signalbox.runtime.run.state.TaskState;
+import io.signalbox.text.credential.CredentialMasker;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -171,8 +172,14 @@ record RepeatMatcher(DecisionContext context, TaskExecution execution, String ta
     };
   }
 
+  /** Returns the arguments as an approver may see them. */
+  static JsonNode mask(String target, JsonNode arguments) {
+    return CredentialMasker.mask(
+        target.startsWith(CallKind.TOOL.text()) ? arguments : withoutTag(arguments, arguments));
+  }
+
   /** Removes the run's own tag, which the arguments name, from the markers of secrets. */
-  static JsonNode withoutTag(JsonNode value, JsonNode arguments) {
+  private static JsonNode withoutTag(JsonNode value, JsonNode arguments) {
     String tag = arguments.at("/secrets/tag").asText();
     return Json.mapTexts(value, it -> TextNode.valueOf(it.asText().replace(tag, "")));
   }
