@@ -31,21 +31,37 @@ def lint_profile() -> str:
 
 def lint(projects: list[Path], scratch: Path) -> None:
     """Checks copies of the projects in one build, together with the client library that an example uses."""
+    _copy_with_client(projects, scratch)
+    profile = lint_profile().replace("<phase>verify</phase>", "<phase>test-compile</phase>")
+    profile = profile.replace("-Xplugin:ErrorProne", f"-Xplugin:ErrorProne -XepExcludedPaths:{EXCLUDED}")
+    for project in projects:
+        pom = scratch / project.relative_to(HOME) / "pom.xml"
+        pom.write_text(pom.read_text().replace("</project>", f"<profiles>{profile}</profiles></project>"))
+    _maven(scratch, "-Pstandalone", "test-compile")
+
+
+def package(project: Path, scratch: Path) -> Path:
+    """Builds a copy of the project with the client library, and returns its jar."""
+    shutil.rmtree(scratch, ignore_errors=True)
+    _copy_with_client([project], scratch)
+    _maven(scratch, "-DskipTests", "package")
+    return next((scratch / project.relative_to(HOME)).glob("target/*.jar"))
+
+
+def _copy_with_client(projects: list[Path], scratch: Path) -> None:
     modules = ["sdk/java", *(str(it.relative_to(HOME)) for it in projects)]
     for folder in (".mvn", *modules):
         shutil.copytree(HOME / folder, scratch / folder, ignore=shutil.ignore_patterns("target"))
     shutil.rmtree(scratch / "sdk/java/src/test")
     shutil.copy(HOME / "pom.xml", scratch)
-    profile = lint_profile().replace("<phase>verify</phase>", "<phase>test-compile</phase>")
-    profile = profile.replace("-Xplugin:ErrorProne", f"-Xplugin:ErrorProne -XepExcludedPaths:{EXCLUDED}")
-    for module in modules[1:]:
-        pom = scratch / module / "pom.xml"
-        pom.write_text(pom.read_text().replace("</project>", f"<profiles>{profile}</profiles></project>"))
     (scratch / "standalone.xml").write_text(
         "<project><modelVersion>4.0.0</modelVersion><groupId>lint</groupId><artifactId>lint</artifactId><version>1</version>"
         f"<packaging>pom</packaging><modules>{''.join(f'<module>{it}</module>' for it in modules)}</modules></project>"
     )
+
+
+def _maven(scratch: Path, *arguments: str) -> None:
     maven = os.environ.get("SIGNALBOX_MVN") or shutil.which("mvn") or HOME / "mvnw"
     # The option -q would also hide the findings, which are warnings.
     options = ("-B", "--fail-at-end", "-Dorg.slf4j.simpleLogger.defaultLogLevel=warn")
-    check(maven, *options, "-f", "standalone.xml", "-Dfast", "-Pstandalone", "test-compile", folder=scratch)
+    check(maven, *options, "-f", "standalone.xml", "-Dfast", *arguments, folder=scratch)

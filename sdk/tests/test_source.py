@@ -62,7 +62,7 @@ def test_a_standalone_python_program_is_typed_against_its_own_packages(folder: s
 def test_the_java_examples_and_peers_are_compiled_formatted_and_linted(tmp_path: Path) -> None:
     examples = sorted(it.parent for it in HOME.glob("examples/java/*/pom.xml"))
     assert examples
-    standalone_java.lint([*examples, HOME / "bench/peers/dbos-java"], tmp_path)
+    standalone_java.lint([*examples, HOME / "bench/peers/dbos-java", HOME / "sdk/tests/java/paying-agent"], tmp_path)
 
 
 def test_every_planted_fault_applies() -> None:
@@ -74,7 +74,8 @@ def test_every_planted_fault_applies() -> None:
 
 def test_the_typescript_is_linted_and_typed():
     typescript_package.install()
-    check("npm", "run", "lint", folder=typescript_package.SOURCE)
+    check("npm", "run", "lint", "--", typescript_package.AGENT, folder=typescript_package.SOURCE)
+    typescript_package.compile_agent()
 
 
 def test_the_support_chat_is_linted_and_typed():

@@ -9,6 +9,7 @@ from packages import HOME
 
 SOURCE = HOME / "sdk/typescript"
 TESTS = HOME / "sdk/tests/node"
+AGENT = TESTS / "pay-agent.mts"
 QUIET = ("--no-audit", "--no-fund", "--ignore-scripts")
 
 
@@ -34,3 +35,11 @@ def install() -> None:
         check("npm", "pack", "--pack-destination", packed, folder=SOURCE)
         check("npm", "install", "--no-save", *QUIET, *Path(packed).glob("*.tgz"), folder=TESTS)
     stamp.write_text(digest)
+
+
+def compile_agent() -> Path:
+    """Checks the types of the agent that the kill tests run, and returns its program."""
+    install()
+    options = ("--strict", "--skipLibCheck", "--module", "nodenext", "--types", "node")
+    check("npx", "tsc", *options, "--outDir", TESTS / "target", AGENT, folder=SOURCE)
+    return TESTS / "target/pay-agent.mjs"

@@ -26,6 +26,7 @@ class ReleaseVersionTest {
           docs/operations/kubernetes.md has (?:/signalbox:|image.tag=)(\\S+)
           sdk/java/README.md has <version>(.+)</version>
           examples/java/workflow-test/pom.xml has signalbox-client</artifactId><version>(.+?)<
+          sdk/tests/java/paying-agent/pom.xml has signalbox-client</artifactId><version>(.+?)<
           sdk/python/pyproject.toml has ^version = "(.+)"
           sdk/typescript/package.json has "version": "(.+)"
           sdk/typescript/package-lock.json has "name": "signalbox",\\s+"version": "(.+)"

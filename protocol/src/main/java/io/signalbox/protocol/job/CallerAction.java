@@ -65,6 +65,7 @@ public record CallerAction(
               List.of("editable", "notify", "neverBy").forEach(it::texts);
               List.of("reasonRequired", "delegable").forEach(name -> it.flag(name, false));
               it.text("title");
+              it.object("details");
               it.integer("quorum", 1, 1, 100);
               it.duration("expires");
               for (JsonFieldReader step : it.list("escalate")) {

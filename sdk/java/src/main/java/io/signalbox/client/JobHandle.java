@@ -3,6 +3,7 @@ package io.signalbox.client;
 import static io.signalbox.client.RetryingTransport.encode;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.client.SignalboxException.ConflictException;
 import io.signalbox.client.SignalboxException.Problem;
 import io.signalbox.client.SignalboxException.WorkFailedException;
@@ -10,7 +11,9 @@ import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,6 +41,12 @@ public final class JobHandle {
     }
   }
 
+  /** The code of an action. It gets the arguments as an approver has left them. */
+  @FunctionalInterface
+  public interface ActionFunction<A, R> {
+    @Nullable R apply(A arguments) throws Exception;
+  }
+
   /** The start of each note, by the field of {@code _meta} that announces it. */
   private static final Map<String, String> NOTES =
       Map.of(
@@ -51,6 +60,9 @@ public final class JobHandle {
   private final String url;
   private final String process = UUID.randomUUID().toString();
   private final RunHandle run;
+
+  /** The actions that ended without an answer. The next equal call continues one. */
+  private final List<ActionInvocation> unfinished = new CopyOnWriteArrayList<>();
 
   JobHandle(RetryingTransport transport, String name, Object opening) {
     this.transport = transport;
@@ -90,14 +102,16 @@ public final class JobHandle {
 
   /**
    * Calls a tool and waits for its result, also through an approval. The key names this step of the
-   * job: an equal call with the same key gets the first result, in this process or a later one.
+   * job: an equal call with the same key gets the first result, in this process or a later one. A
+   * call with other arguments under that key asks a person.
    */
   public Result call(String key, String tool, Object arguments) {
     var params =
         Map.of("name", tool, "arguments", arguments, "_meta", Map.of("io.signalbox/key", key));
+    String id = UUID.randomUUID().toString();
     JsonNode result;
     do {
-      result = rpc("tools/call", params); // The gateway holds each request for some seconds.
+      result = rpc(id, "tools/call", params); // The gateway holds each request for some seconds.
     } while (result.path("_meta").has("io.signalbox/pending"));
     List<String> texts = new ArrayList<>();
     List<String> notes = new ArrayList<>();
@@ -109,6 +123,80 @@ public final class JobHandle {
     String code = result.path("_meta").path("io.signalbox/code").textValue();
     return new Result(
         String.join("\n", texts), result.path("isError").asBoolean(), code, List.copyOf(notes));
+  }
+
+  /**
+   * Names all functions that a model may request and that run as actions, so that a rule asks once.
+   */
+  public JobHandle declareActions(String... names) {
+    rpc("signalbox/declare", Map.of("actions", names));
+    return this;
+  }
+
+  /** Runs a function as an action with the default options. */
+  public <A, R> R action(String name, A arguments, Class<R> type, ActionFunction<A, R> function) {
+    return action(name, arguments, type, ActionOptions.DEFAULT, function);
+  }
+
+  /**
+   * Runs a function on this thread once the gateway permits it, and records its result. After a
+   * restart, a finished call returns that result, and an interrupted one waits for a person.
+   *
+   * @param arguments a record or a map
+   * @throws SignalboxException.ActionRejectedException if a person or a rule refuses the call
+   */
+  public <A, R> R action(
+      String name,
+      A arguments,
+      Class<R> type,
+      ActionOptions options,
+      ActionFunction<A, R> function) {
+    JsonNode sent = ClientJson.parse(ClientJson.write(arguments), ObjectNode.class);
+    ObjectNode params =
+        ClientJson.convert(Map.of("name", name, "arguments", sent), ObjectNode.class);
+    ActionInvocation outer = ActionInvocation.RUNNING.get();
+    String key = options.key == null && outer != null ? outer.nextInnerKey() : options.key;
+    params
+        .putObject("_meta")
+        .put("io.signalbox/key", key)
+        .put("io.signalbox/stableId", true)
+        .set("io.signalbox/action", options.description);
+    ActionInvocation call = continueOrBegin(params);
+    JsonNode answer;
+    try {
+      answer =
+          call.complete(
+              options,
+              it -> function.apply(it.equals(sent) ? arguments : convertLike(arguments, it)));
+    } catch (RuntimeException | Error e) {
+      unfinished.add(call);
+      throw e;
+    }
+    return ClientJson.convert(ActionInvocation.resultOf(answer), type);
+  }
+
+  private ActionInvocation continueOrBegin(JsonNode params) {
+    for (ActionInvocation call : List.copyOf(unfinished)) {
+      if (call.params.equals(params) && unfinished.remove(call)) {
+        return call;
+      }
+    }
+    return new ActionInvocation(this, params);
+  }
+
+  @SuppressWarnings("unchecked") // The value has the class of the original, or both are maps.
+  private static <A> A convertLike(A original, JsonNode edited) {
+    Class<?> type = original instanceof Map ? Map.class : original.getClass();
+    return (A) ClientJson.convert(edited, type);
+  }
+
+  /** Returns the key of the action that this thread runs. Every attempt of a call has the same. */
+  public String idempotencyKey() {
+    ActionInvocation call = ActionInvocation.RUNNING.get();
+    if (call == null) {
+      throw new IllegalStateException("idempotencyKey() works only on the thread of an action.");
+    }
+    return call.idempotencyKey();
   }
 
   private static boolean isNote(String line, JsonNode meta) {
@@ -124,7 +212,26 @@ public final class JobHandle {
   }
 
   private JsonNode rpc(String method, Object params) {
-    var request = Map.of("jsonrpc", "2.0", "id", 1, "method", method, "params", params);
+    return rpc(UUID.randomUUID().toString(), method, params);
+  }
+
+  JsonNode rpc(String id, String method, Object params) {
+    var backoff = new RetryingTransport.Backoff(transport);
+    while (true) {
+      try {
+        return rpcOnce(id, method, params);
+      } catch (SignalboxException e) {
+        if (e.problem().status() != 500
+            || !Set.of("unavailable", "overloaded").contains(e.code())) {
+          throw e;
+        }
+        backoff.pauseOrThrow(0, e);
+      }
+    }
+  }
+
+  private JsonNode rpcOnce(String id, String method, Object params) {
+    var request = Map.of("jsonrpc", "2.0", "id", id, "method", method, "params", params);
     JsonNode reply = send("POST", mcpUrl(), request);
     if (reply.has("error")) {
       int status = reply.at("/error/code").asInt() == INTERNAL_ERROR ? 500 : 400;

@@ -154,7 +154,7 @@ record RetryingTransport(
       }
     }
 
-    private void pauseOrThrow(long minSeconds, SignalboxException error) {
+    void pauseOrThrow(long minSeconds, SignalboxException error) {
       if (failures++ == 0) {
         firstFailure = System.nanoTime();
       }

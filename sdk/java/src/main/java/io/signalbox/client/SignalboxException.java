@@ -42,6 +42,9 @@ public sealed class SignalboxException extends RuntimeException {
   }
 
   static SignalboxException of(Problem problem) {
+    if ("job_ended".equals(problem.code())) {
+      return new JobEndedException(problem);
+    }
     return switch (problem.status()) {
       case 400, 413, 415, 422 -> new InvalidRequestException(problem);
       case 401, 403 -> new DeniedException(problem);
@@ -75,6 +78,23 @@ public sealed class SignalboxException extends RuntimeException {
     }
   }
 
+  /**
+   * A person or a rule has refused an action, so it did not run. The message is fit for a model.
+   */
+  public static final class ActionRejectedException extends SignalboxException {
+    private final String detail;
+
+    ActionRejectedException(Problem problem, String detail) {
+      super(problem);
+      this.detail = detail;
+    }
+
+    /** Returns the reason, which may have the approver's name and comment. */
+    public String detail() {
+      return detail;
+    }
+  }
+
   /** The resource does not exist, or the caller may not see it. */
   public static final class NotFoundException extends SignalboxException {
     NotFoundException(Problem problem) {
@@ -83,8 +103,15 @@ public sealed class SignalboxException extends RuntimeException {
   }
 
   /** The current state does not allow the request. */
-  public static final class ConflictException extends SignalboxException {
+  public static sealed class ConflictException extends SignalboxException {
     ConflictException(Problem problem) {
+      super(problem);
+    }
+  }
+
+  /** The job has ended, as when a queue delivers a finished task again. */
+  public static final class JobEndedException extends ConflictException {
+    JobEndedException(Problem problem) {
       super(problem);
     }
   }

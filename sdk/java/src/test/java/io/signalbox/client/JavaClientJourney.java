@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -144,6 +145,55 @@ class JavaClientJourney {
     assertThat(calls).hasValue(1);
     restarted.end();
     assertThat(history(job.run())).last().extracting("type").isEqualTo("workflow.completed");
+  }
+
+  @Test
+  void anActionRunsOnceWithItsEditAndNotWhenItIsRejected() {
+    var options = ActionOptions.DEFAULT.approvers("role:admin");
+    Function<JobHandle, Order> pay =
+        job ->
+            job.action(
+                "charge",
+                ORDER,
+                Order.class,
+                options,
+                order -> {
+                  assertThat(job.idempotencyKey()).startsWith("action.job-");
+                  calls.incrementAndGet();
+                  return order;
+                });
+    JobHandle first = client.job("action").declareActions("charge");
+    var paid = CompletableFuture.supplyAsync(() -> pay.apply(first));
+    Order edited = new Order("edited", BigDecimal.ONE, ORDER.due());
+    client.decide(first.run().awaitApproval(TIMEOUT), Decision.approve("Less.", edited));
+    assertThat(paid.join()).isEqualTo(edited);
+
+    JobHandle restarted = client.job("action");
+    assertThat(pay.apply(restarted)).isEqualTo(edited);
+    var second = CompletableFuture.supplyAsync(() -> pay.apply(restarted));
+    client.decide(restarted.run().awaitApproval(TIMEOUT), Decision.reject("Once is enough."));
+    assertThatThrownBy(second::join)
+        .hasCauseInstanceOf(SignalboxException.ActionRejectedException.class);
+    assertThat(calls).hasValue(1);
+    restarted.end();
+    assertThatThrownBy(() -> client.job("action"))
+        .isInstanceOf(SignalboxException.JobEndedException.class);
+  }
+
+  @Test
+  void anIdempotentActionRunsAgainAfterAnExceptionButNotAfterACleanFailure() {
+    JobHandle job = client.job("failing");
+    var options = ActionOptions.DEFAULT.idempotent().cleanFailure(IllegalStateException.class);
+    JobHandle.ActionFunction<Order, Void> charge =
+        order -> {
+          throw calls.incrementAndGet() == 1
+              ? new IOException("Reset.")
+              : new IllegalStateException("No funds.");
+        };
+    assertThatThrownBy(() -> job.action("charge", ORDER, Void.class, options, charge))
+        .hasMessage("No funds.");
+    assertThat(calls).hasValue(2);
+    assertThat(job.action("note", Map.of(), Void.class, none -> null)).isNull();
   }
 
   @Test

@@ -1,0 +1,144 @@
+package io.signalbox.client;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.client.SignalboxException.ActionRejectedException;
+import io.signalbox.client.SignalboxException.InvalidRequestException;
+import io.signalbox.client.SignalboxException.Problem;
+import io.signalbox.client.SignalboxException.WorkFailedException;
+import java.lang.System.Logger.Level;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One call of an action. It keeps its request id and its unsent report, so it can be continued
+ * after an outage without a second effect. Only one thread may use it at a time.
+ */
+final class ActionInvocation {
+  /** The call whose function this thread is running. */
+  static final ThreadLocal<ActionInvocation> RUNNING = new ThreadLocal<>();
+
+  private static final System.Logger LOG = System.getLogger(ActionInvocation.class.getName());
+  private static final String REPORT = "signalbox/report";
+
+  final JsonNode params;
+  private final JobHandle job;
+  private final String id = UUID.randomUUID().toString();
+  private @Nullable ObjectNode report;
+  private String idempotencyKey = "";
+  private int innerCalls;
+
+  ActionInvocation(JobHandle job, JsonNode params) {
+    this.job = job;
+    this.params = params;
+  }
+
+  String idempotencyKey() {
+    return idempotencyKey;
+  }
+
+  /**
+   * A restart skips the calls inside a finished action, so later equal ones must not match them.
+   */
+  String nextInnerKey() {
+    return idempotencyKey + "/" + innerCalls++;
+  }
+
+  /**
+   * Executes the function whenever the gateway says so, and returns the final answer's metadata.
+   */
+  JsonNode complete(ActionOptions options, JobHandle.ActionFunction<JsonNode, ?> function) {
+    while (true) {
+      if (report != null) {
+        send(report);
+        report = null;
+      }
+      JsonNode answer = job.rpc(id, "tools/call", params).path("_meta");
+      if (answer.has("io.signalbox/execute")) {
+        execute(answer.path("io.signalbox/execute"), options, function);
+      } else if (!answer.has("io.signalbox/pending")) {
+        return answer;
+      }
+    }
+  }
+
+  @SuppressWarnings("FutureReturnValueIgnored") // A renewal handles its own failure.
+  private void execute(
+      JsonNode order, ActionOptions options, JobHandle.ActionFunction<JsonNode, ?> function) {
+    Map<String, JsonNode> lease = Map.of("lease", order.path("lease"));
+    ObjectNode outcome = ClientJson.convert(lease, ObjectNode.class);
+    report = outcome.deepCopy().put("unknown", "The function ended with an Error.");
+    long millis = order.path("leaseSeconds").asLong() * 1000 / 3;
+    var renewals = Executors.newSingleThreadScheduledExecutor();
+    renewals.scheduleWithFixedDelay(() -> renew(lease), millis, millis, TimeUnit.MILLISECONDS);
+    ActionInvocation outer = RUNNING.get();
+    idempotencyKey = order.path("idempotencyKey").asText();
+    innerCalls = 0;
+    RUNNING.set(this);
+    boolean hasReturned = false;
+    try {
+      Object result = function.apply(order.path("arguments"));
+      hasReturned = true;
+      outcome.set("result", ClientJson.convert(result, JsonNode.class));
+    } catch (Exception e) {
+      if (e instanceof InterruptedException) {
+        Thread.currentThread().interrupt();
+      }
+      if (!hasReturned && options.cleanFailures.stream().anyMatch(it -> it.isInstance(e))) {
+        outcome.put("error", e.getMessage() == null ? e.toString() : e.getMessage());
+      } else {
+        LOG.log(Level.WARNING, "The outcome of the action " + idempotencyKey + " is unknown.", e);
+        outcome.put("unknown", e.toString());
+      }
+    } finally {
+      RUNNING.set(outer);
+      renewals.shutdownNow();
+    }
+    report = outcome;
+  }
+
+  private void renew(Object lease) {
+    try {
+      job.rpc(id, REPORT, lease);
+    } catch (SignalboxException e) {
+      LOG.log(Level.DEBUG, "A lease was not renewed. A late report still settles the call.", e);
+    }
+  }
+
+  private void send(ObjectNode outcome) {
+    try {
+      while (job.rpc(id, REPORT, outcome).path("pending").asBoolean()) {
+        RetryingTransport.pause(200);
+      }
+    } catch (SignalboxException e) {
+      if (e instanceof InvalidRequestException && outcome.has("result")) {
+        send(outcome.retain("lease").put("unknown", "The result was refused: " + e.getMessage()));
+      } else if (!e.code().equals("wait_ended")) {
+        throw e;
+      }
+    }
+  }
+
+  /** Returns the result in a final answer, or throws its failure. */
+  static JsonNode resultOf(JsonNode answer) {
+    if (answer.has("io.signalbox/withheld")) {
+      throw new WorkFailedException(
+          new Problem(
+              502, "result_withheld", "The call was made, but its result cannot be shown."));
+    }
+    JsonNode failure = answer.get("io.signalbox/failure");
+    if (failure == null) {
+      return answer.required("io.signalbox/result");
+    }
+    String code = failure.path("code").textValue();
+    String message = failure.path("message").asText();
+    throw Set.of("rejected", "denied").contains(failure.path("kind").asText())
+        ? new ActionRejectedException(
+            new Problem(403, code, message), failure.path("detail").asText())
+        : new WorkFailedException(new Problem(502, code, message));
+  }
+}

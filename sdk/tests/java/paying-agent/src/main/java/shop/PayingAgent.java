@@ -1,0 +1,55 @@
+package shop;
+
+import dev.langchain4j.agent.tool.Tool;
+import dev.langchain4j.model.openai.OpenAiChatModel;
+import dev.langchain4j.service.AiServices;
+import io.signalbox.client.ActionOptions;
+import io.signalbox.client.ClientJson;
+import io.signalbox.client.JobHandle;
+import io.signalbox.client.SignalboxClient;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.time.Duration;
+
+/** A LangChain4j agent with one protected method, for actions/test_kill_matrix.py. */
+public record PayingAgent(JobHandle job, ActionOptions options) {
+  interface Support {
+    String handle(String task);
+  }
+
+  record Payment(String order, int amount) {}
+
+  @Tool("Pays an order.")
+  public String pay(String order, int amount) {
+    return job.action("pay", new Payment(order, amount), String.class, options, PayingAgent::post);
+  }
+
+  private static String post(Payment payment) throws IOException, InterruptedException {
+    var request =
+        HttpRequest.newBuilder(URI.create(System.getenv("BANK_URL")))
+            .version(HttpClient.Version.HTTP_1_1)
+            .timeout(Duration.ofMinutes(30))
+            .POST(HttpRequest.BodyPublishers.ofString(ClientJson.write(payment)));
+    return HttpClient.newHttpClient().send(request.build(), BodyHandlers.ofString()).body();
+  }
+
+  public static void main(String[] args) {
+    JobHandle job = SignalboxClient.fromEnvironment().job(System.getenv("JOB"));
+    job.declareActions("pay");
+    Duration lease = Duration.ofSeconds(Long.parseLong(System.getenv("LEASE")));
+    var tools = new PayingAgent(job, ActionOptions.DEFAULT.approvers("role:admin").lease(lease));
+    var model =
+        OpenAiChatModel.builder()
+            .baseUrl(job.modelUrl())
+            .customHeaders(job.headers())
+            .modelName("gpt-4o")
+            .timeout(Duration.ofMinutes(10))
+            .build();
+    Support agent = AiServices.builder(Support.class).chatModel(model).tools(tools).build();
+    System.out.println(agent.handle(System.getenv("TASK")));
+    job.end();
+  }
+}
