@@ -5,14 +5,16 @@ from collections.abc import Callable, Iterator
 from contextlib import ExitStack, closing
 
 import pytest
+import standalone_java
+import typescript_package
 from commands import TIME_FACTOR, TIMEOUT
 from gateway import Gateway, running
 from model_clients.network import LoopbackNetwork
-from packages import EXAMPLES, HOME, python
+from packages import EXAMPLES, HOME, MADE, python
 from runner import AgentRunner
 
 from .bank import FINISHED, Bank, Order
-from .harness import COMMENT, INSIDE, POINTS, PROGRAMS, Agent, Trial, until
+from .harness import COMMENT, INSIDE, POINTS, PROGRAMS, Agent, Program, Trial, until
 
 pytestmark = pytest.mark.long
 
@@ -22,12 +24,20 @@ def in_python(framework: str) -> Agent:
     return AgentRunner(framework, PROGRAMS / f"pay_{framework.replace('-', '_')}.py", TIMEOUT)
 
 
+def in_java() -> Agent:
+    jar = standalone_java.package(HOME / "sdk/tests/java/paying-agent", MADE / "paying-agent")
+    java = f"{os.environ['JAVA_HOME']}/bin/java" if "JAVA_HOME" in os.environ else "java"
+    return Program([java, "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-jar", jar])
+
+
 #: Each entry installs an agent, and starts no process of it.
 AGENTS: dict[str, Callable[[], Agent]] = {
     "openai-agents": lambda: in_python("openai-agents"),
     "langgraph": lambda: in_python("langgraph"),
     "pydantic-ai": lambda: in_python("pydantic-ai"),
     "crewai": lambda: in_python("crewai"),
+    "ai-sdk": lambda: Program(["node", typescript_package.compile_agent()]),
+    "langchain4j": in_java,
 }
 NAMES = os.environ.get("MATRIX_AGENTS", ",".join(AGENTS)).split(",")
 each_agent = pytest.mark.parametrize("agent", NAMES)

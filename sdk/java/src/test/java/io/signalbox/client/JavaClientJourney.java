@@ -186,14 +186,16 @@ class JavaClientJourney {
     var options = ActionOptions.DEFAULT.idempotent().cleanFailure(IllegalStateException.class);
     JobHandle.ActionFunction<Order, Void> charge =
         order -> {
-          throw calls.incrementAndGet() == 1
-              ? new IOException("Reset.")
-              : new IllegalStateException("No funds.");
+          return switch (calls.incrementAndGet()) {
+            case 1 -> throw new IllegalStateException("No funds.");
+            case 2 -> throw new IOException("Reset.");
+            default -> null;
+          };
         };
     assertThatThrownBy(() -> job.action("charge", ORDER, Void.class, options, charge))
         .hasMessage("No funds.");
-    assertThat(calls).hasValue(2);
-    assertThat(job.action("note", Map.of(), Void.class, none -> null)).isNull();
+    assertThat(job.action("charge", ORDER, Void.class, options, charge)).isNull();
+    assertThat(calls).hasValue(3);
   }
 
   @Test
