@@ -264,6 +264,19 @@ class FunctionsJourney {
   }
 
   @Test
+  void aDraftPolicyIsTriedOnPastActions() throws Exception {
+    new Invocation("a", ORDER, "").complete("paid");
+    String draft =
+        "{policies: [{name: %1$s, rules: [{id: no-pay, effect: deny, localTools: [%1$s]}]}]}"
+            .formatted(name);
+    Eventually.get(
+        "the draft would deny the action",
+        () ->
+            admin.post("/v1/policies/replay", draft).expect(200).json().path("changed").toString(),
+        it -> it.contains(name + "/no-pay"));
+  }
+
+  @Test
   void anApprovedCallIsDecidedAgainWhenItIsCollected() throws Exception {
     var call = new Invocation("a", ORDER, APPROVAL);
     call.decide("approve").expect(200);

@@ -11,6 +11,7 @@ import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunEventBatch;
 import io.signalbox.protocol.run.TaskCall;
 import io.signalbox.runtime.policy.PolicyRequest;
+import io.signalbox.runtime.run.state.JobActions;
 import io.signalbox.runtime.run.state.JobCallCaller;
 import io.signalbox.runtime.run.state.PlanningCalls;
 import io.signalbox.runtime.run.state.RunStartInfo;
@@ -65,6 +66,32 @@ final class PastCallReader {
     Call withDecision(String newDecision, List<String> newRules) {
       return new Call(
           run, task, agent, tool, arguments, at, newDecision, newRules, local, requester, start);
+    }
+
+    /** Rules name an action as they name any local tool. */
+    Call asAction() {
+      var facts =
+          new LocalCallFacts(
+              "",
+              0,
+              "",
+              Optional.empty(),
+              Optional.empty(),
+              Optional.empty(),
+              false,
+              Optional.empty());
+      return new Call(
+          run,
+          task,
+          agent,
+          tool,
+          arguments,
+          at,
+          decision,
+          rules,
+          Optional.of(facts),
+          requester,
+          start);
     }
 
     Call withRequester(Requester known) {
@@ -164,6 +191,8 @@ final class PastCallReader {
         String agent = it.session().agent();
         List<String> rules = List.of(it.rule());
         calls.put(it.id(), moment.call(it.task(), agent, it.tool(), it.arguments(), "deny", rules));
+      } else if (event instanceof RunEvent.JobAsked it && it.about().has(JobActions.FIELD)) {
+        calls.computeIfPresent(it.id(), (_, call) -> call.asAction());
       } else if (event instanceof RunEvent.CallJudged it) {
         readDecision(it, moment, startInfo.get());
       } else if (event instanceof RunEvent.ApprovalRequested it && it.tool().isPresent()) {

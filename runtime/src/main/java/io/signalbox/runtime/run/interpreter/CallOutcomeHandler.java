@@ -115,6 +115,11 @@ record CallOutcomeHandler(
               execution,
               JobActions.lease(execution).orElseThrow().holder(),
               ClientTool.findHandedOver(failure));
+      // A clean failure proves only that this attempt had no effect.
+      case Outcome.Failed failure
+          when current && call.doubts() > 0 && JobActions.activeLease(execution).isPresent() ->
+          recorder.referToPerson(
+              execution, call.key(), CallRecorder.EARLIER_ATTEMPT_PREFIX + failure.detail());
       case Outcome.Failed failure when current && isSessionNameTaken(call, failure) ->
           sendToOwnSession(execution, call);
       case Outcome.Failed failure

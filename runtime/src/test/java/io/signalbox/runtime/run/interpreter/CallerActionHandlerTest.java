@@ -3,6 +3,7 @@ package io.signalbox.runtime.run.interpreter;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.agent.ClientTool;
 import io.signalbox.protocol.job.JobRequest;
@@ -121,6 +122,17 @@ class CallerActionHandlerTest {
     assertThat(job.refusal).isPresent();
     report("b", 2, PAID);
     assertThat(job.facts(RunEvent.CallSettled.class)).hasSize(1);
+  }
+
+  @Test
+  void aCleanFailureAfterAnInterruptedAttemptAsksAPerson() {
+    action.put("idempotent", true);
+    collect("a");
+    job.pass(EXPIRY);
+    collect("b");
+    var refused = new Outcome.Failed("runtime", 500, "No connection.", Optional.empty());
+    report("b", 2, Optional.of(refused.withCode(ErrorCode.TOOL_ERROR)));
+    assertThat(waits()).containsExactly("outcome");
   }
 
   @Test
