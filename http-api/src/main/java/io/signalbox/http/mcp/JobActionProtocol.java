@@ -131,7 +131,7 @@ record JobActionProtocol(JobService jobs, ApiCall call) {
                   lease.integer("call", 0, 1, Integer.MAX_VALUE),
                   lease.integer("attempt", 0, 1, Integer.MAX_VALUE),
                   JsonDigest.of(id),
-                  readOutcome(fields));
+                  readOutcome(fields).map(Json::tree));
             });
     RunReply.IsCall status = jobs.submit(call, report, REPORT_TIMEOUT);
     boolean isPending =

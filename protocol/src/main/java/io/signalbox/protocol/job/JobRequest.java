@@ -6,7 +6,6 @@ import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.JsonDigest;
-import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.trace.SpanId;
 import java.time.Instant;
 import java.util.List;
@@ -194,8 +193,11 @@ public sealed interface JobRequest {
   /** Replaces the names of the functions that the caller calls as actions. Format 11. */
   record Declare(List<String> actions) implements JobRequest {}
 
-  /** Reports the outcome of an action, or renews its lease if it has none yet. Format 11. */
-  record Report(long call, int attempt, String requestId, Optional<Outcome> outcome)
+  /**
+   * Reports the JSON of an action's {@code Outcome}, or renews its lease if it has none yet. Format
+   * 11.
+   */
+  record Report(long call, int attempt, String requestId, Optional<JsonNode> outcome)
       implements JobRequest {}
 
   /** Ends the job. */

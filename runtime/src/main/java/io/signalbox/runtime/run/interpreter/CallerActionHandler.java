@@ -89,7 +89,9 @@ record CallerActionHandler(
               .withCode(ErrorCode.WAIT_ENDED));
     }
     Optional<Perform> check =
-        report.outcome().flatMap(it -> settle(execution, report.attempt(), it));
+        report
+            .outcome()
+            .flatMap(it -> settle(execution, report.attempt(), Json.fromTree(it, Outcome.class)));
     renew(context.state().get(execution.id()), holder);
     context.answer(new JobAnswer(execution.id(), check.isEmpty(), Optional.empty(), check));
     return Optional.empty();

@@ -77,7 +77,7 @@ class CallerActionHandlerTest {
 
   private void report(String process, int attempt, Optional<Outcome> outcome) {
     long call = job.facts(RunEvent.JobAsked.class).getFirst().id();
-    give(process, new JobRequest.Report(call, attempt, "", outcome));
+    give(process, new JobRequest.Report(call, attempt, "", outcome.map(Json::tree)));
   }
 
   private List<String> waits() {

@@ -86,7 +86,18 @@ final class LocalCallAuthorizer {
   LocalReply.Entry decide(Candidate candidate, Optional<Long> hold) {
     return hold.isEmpty() && isDecidedElsewhere(candidate.call())
         ? allow(candidate, LocalCallDecision.GATEWAY_RULE)
-        : apply(candidate, hold, evaluate(candidate.call(), candidate.granted()));
+        : apply(candidate, hold, evaluateForReply(candidate));
+  }
+
+  /** An action that a guardrail has held gets its other approvals when it is requested. */
+  private PolicyDecision evaluateForReply(Candidate candidate) {
+    PolicyDecision decision = evaluate(candidate.call(), candidate.granted());
+    if (!(decision instanceof PolicyDecision.Held held) || !isAction(candidate.call())) {
+      return decision;
+    }
+    Set<String> deferred = new TreeSet<>(candidate.granted());
+    held.approvals().forEach(it -> deferred.add(it.rule()));
+    return evaluate(candidate.call(), deferred);
   }
 
   /**
@@ -106,7 +117,7 @@ final class LocalCallAuthorizer {
     List<PolicyCheckResult.RequireApproval> approvals = new ArrayList<>();
     approvals.add(
         new PolicyCheckResult.RequireApproval(finding.rule(), approvers, finding.reason()));
-    if (decision instanceof PolicyDecision.Held held) {
+    if (decision instanceof PolicyDecision.Held held && !isAction(call)) {
       approvals.addAll(held.approvals());
     }
     ToolDefinition tool = LocalTarget.definition(LocalCallRecorder.printable(call.name()));
@@ -211,10 +222,6 @@ final class LocalCallAuthorizer {
 
   /** Returns the policy engine's decision, without recording it. */
   PolicyDecision evaluate(LocalToolCall call, Set<String> granted) {
-    if (isAction(call)) {
-      return new PolicyDecision.Allowed(
-          LocalCallDecision.GATEWAY_RULE, LocalTarget.definition(call.name()), List.of());
-    }
     return PolicyEngine.decide(
         policies
             .policyRequest("", call.name(), call.arguments(), Optional.empty(), granted)
