@@ -37,7 +37,7 @@ class AgentRunner:
         with tempfile.NamedTemporaryFile() as output:
             with self.asking:
                 if self.parent is None:
-                    variables = {**os.environ, **QUIET, **environment}
+                    variables = {"PATH": os.environ["PATH"], **QUIET, **environment}
                     self.parent = subprocess.Popen(self.command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True, env=variables)
                 assert self.parent.stdin and self.parent.stdout
                 print(json.dumps([output.name, environment]), file=self.parent.stdin, flush=True)

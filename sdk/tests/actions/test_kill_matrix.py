@@ -3,6 +3,8 @@
 import os
 from collections.abc import Callable, Iterator
 from contextlib import ExitStack, closing
+from functools import cache
+from pathlib import Path
 
 import pytest
 import standalone_java
@@ -10,7 +12,11 @@ import typescript_package
 from commands import TIME_FACTOR, TIMEOUT
 from gateway import Gateway, running
 from model_clients.network import LoopbackNetwork
+<<<<<<< HEAD
 from packages import EXAMPLES, HOME, MADE, python
+=======
+from packages import EXAMPLES, HOME, MADE, python, uv
+>>>>>>> cd85cb04d (Log the errors of an action that a framework would hide)
 from runner import AgentRunner
 
 from .bank import FINISHED, Bank, Order
@@ -19,8 +25,14 @@ from .harness import COMMENT, INSIDE, POINTS, PROGRAMS, Agent, Program, Trial, u
 pytestmark = pytest.mark.long
 
 
+@cache
+def wheel() -> Path:
+    uv("build", "--wheel", "--clear", "--out-dir", MADE / "wheel", HOME / "sdk/python")
+    return next(MADE.glob("wheel/*.whl"))
+
+
 def in_python(framework: str) -> Agent:
-    python(EXAMPLES / framework, "--editable", HOME / "sdk/python")
+    python(EXAMPLES / framework, "--reinstall-package", "signalbox", wheel())
     return AgentRunner(framework, PROGRAMS / f"pay_{framework.replace('-', '_')}.py", TIMEOUT)
 
 

@@ -16,6 +16,8 @@ _CONTEXTS = (
     ("agents", "RunContextWrapper"),
     ("pydantic_ai", "RunContext"),
     ("langgraph.prebuilt", "ToolRuntime"),
+    ("langgraph.prebuilt", "InjectedState"),
+    ("langgraph.prebuilt", "InjectedStore"),
     ("langchain_core.runnables", "RunnableConfig"),
     ("langchain_core.tools", "InjectedToolCallId"),
 )

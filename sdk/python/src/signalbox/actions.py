@@ -142,6 +142,17 @@ class _Action:
         return FunctionTypes(self.function, self.options.get("omit", []))
 
     async def call(self, args: tuple[Any, ...], kwargs: dict[str, Any]) -> Any:
+        try:
+            return await self._call_in_job(args, kwargs)
+        except ActionError as error:
+            if "on_error" not in self.options:
+                raise
+            return self.options["on_error"](error)
+        except Exception as error:
+            _LOG.error("The call of %s failed: %s", self.name, error)  # Some frameworks hide a tool's exception from the developer.
+            raise
+
+    async def _call_in_job(self, args: tuple[Any, ...], kwargs: dict[str, Any]) -> Any:
         job = current_job()
         if job is None:
             raise OutsideJob(
@@ -151,14 +162,9 @@ class _Action:
         arguments = self.types.bind(args, kwargs)
         if "show" in self.options:
             arguments.show(arguments.pass_to(self.options["show"]))
-        try:
-            with job._begin(self.name, arguments.recorded, self._step(arguments)) as (call, params):
-                params["_meta"]["io.signalbox/action"] = self._declaration(arguments)
-                return await _Execution(self, job, call, arguments).run(params)
-        except ActionError as error:
-            if "on_error" not in self.options:
-                raise
-            return self.options["on_error"](error)
+        with job._begin(self.name, arguments.recorded, self._step(arguments)) as (call, params):
+            params["_meta"]["io.signalbox/action"] = self._declaration(arguments)
+            return await _Execution(self, job, call, arguments).run(params)
 
     def _step(self, arguments: "Arguments") -> str | None:
         if "key" in self.options:

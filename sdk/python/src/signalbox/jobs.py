@@ -97,11 +97,6 @@ class Job:
         await it._declare(it._async)
         return it
 
-    async def _declare(self, channel: Channel) -> None:
-        while (names := sorted(_actions)) != self._declared:
-            await channel.send(Call(), "signalbox/declare", {"actions": names})
-            self._declared = names
-
     def _attach(self, client: Client, name: str, run: str, path: str | None = None) -> None:
         replay = active_replay() if client.follows_replay else None
         self.client = client
@@ -178,6 +173,11 @@ class Job:
             if not call.is_finished:
                 with self._lock:
                     self._unfinished.setdefault(signature, []).append(call)
+
+    async def _declare(self, channel: Channel) -> None:
+        while (names := sorted(_actions)) != self._declared:
+            await channel.send(Call(), "signalbox/declare", {"actions": names})
+            self._declared = names
 
     def _is_done(self, run: Run) -> bool:
         return not self.interrupted and run["status"] == "waiting" and not run["waitingFor"]
