@@ -290,9 +290,7 @@ final class Ballot {
     action.to().ifPresent(it -> delegates.put(by, Voter.of(it)));
   }
 
-  /**
-   * Takes new terms, and returns whether they keep the expiry and the votes that they must keep.
-   */
+  /** Takes new terms, and returns whether they keep the expiry and the right votes. */
   boolean revise(RunEvent.ApprovalRequested revision, RefundRules under, List<Voter> kept) {
     Terms next = Terms.of(revision);
     boolean losesVote =
@@ -314,7 +312,9 @@ final class Ballot {
     isEscalated &= !revision.escalate().isEmpty();
     rules = revision.terms().orElseThrow().rules();
     statedUnder = under;
-    return !losesVote && revision.expires().equals(request.expires());
+    return !losesVote
+        && counted(next).count() == votes.size()
+        && revision.expires().equals(request.expires());
   }
 
   boolean wasShared() {

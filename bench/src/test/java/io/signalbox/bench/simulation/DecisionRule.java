@@ -41,6 +41,7 @@ final class DecisionRule {
   private final Map<String, Ballot> ballots = new LinkedHashMap<>();
   private final Map<String, JsonNode> prepared = new HashMap<>();
   private final Map<String, Write> writes = new HashMap<>();
+  private final Set<String> everAsked = new HashSet<>();
   private RefundRules rules;
   private int repairs;
   private int fee;
@@ -91,7 +92,9 @@ final class DecisionRule {
     final List<Write> writes = new ArrayList<>();
     final List<Edit> allEdits = new ArrayList<>();
     Optional<Edit> edit = Optional.empty();
-    Optional<Edit> reviewed = Optional.empty();
+    
+/** The amounts that approval tasks have granted, by the amounts that they showed. */
+final Map<Integer, Integer> reviews = new HashMap<>();
 
     /** Whether a rejection or an edit has not been followed by a complete approval. */
     boolean needsPerson;
@@ -105,9 +108,12 @@ final class DecisionRule {
 
   /** The requests under one key. */
   private static final class Write {
-    final JsonNode arguments;
+    final List<JsonNode> versions = new ArrayList<>();
     final int address;
     boolean isDoubted;
+/** Whether a person or the policy {@code fail} has allowed another write in its place. */
+boolean mayBeRepeated;
+
     boolean wasChecked;
 
     TaskAttempt by;
@@ -117,13 +123,13 @@ final class DecisionRule {
 
     Write(JsonNode arguments, int address, TaskAttempt by) {
       this.address = address;
-      this.arguments = arguments;
+      this.versions.add(arguments);
 
       this.by = by;
     }
 
     int amount() {
-      return arguments.path("amount").asInt();
+      return versions.getLast().path("amount").asInt();
     }
   }
 
@@ -191,7 +197,7 @@ final class DecisionRule {
   /** The service receives only what the journal has. */
   void onReceived(Perform call) {
     Write write = writes.get(call.key());
-    if (write == null || !Json.isSameValue(write.arguments, body(call.arguments()))) {
+    if (write == null || write.versions.stream().noneMatch(it -> Json.isSameValue(it, body(call.arguments())))) {
       verdict.forbid("received-other-arguments", call.arguments());
     } else if ((call.attempt() == 1 || (call.doubted() && !write.wasChecked))
         && call.tool()
@@ -225,6 +231,10 @@ final class DecisionRule {
                 : decided.input() instanceof RunInput.Handled action ? action.approvalId() : "");
     if (ballot != null && decided.refusal().isPresent()) {
       votes().checkRefused(ballot, decided);
+    } else if (decided.input() instanceof RunInput.Tick) {
+      latestBallot()
+          .filter(it -> it.isOpen && it.run.equals(decided.run()))
+          .ifPresent(votes()::checkTerms);
     }
   }
 
@@ -284,7 +294,7 @@ final class DecisionRule {
       case RunEvent.GrantUsed it -> onGrantUsed(find(decided, it.id()).orElseThrow());
       case RunEvent.CallDispatched it when it.kind() != CallKind.AGENT ->
           find(decided, it.id()).ifPresent(attempt -> onSent(it, attempt));
-      case RunEvent.CallUnknown it -> findWrite(it.key()).ifPresent(write -> onUnknown(it, write));
+      case RunEvent.CallHeld it when isAgent() -> findWrite(it.key()).ifPresent(write -> onResumed(write, find(decided, it.id()).orElseThrow())); case RunEvent.CallUnknown it -> findWrite(it.key()).ifPresent(write -> onUnknown(it, write));
       case RunEvent.CallResolved it ->
           findWrite(it.key())
               .ifPresent(
@@ -321,7 +331,7 @@ final class DecisionRule {
     Refund refund = refunds.computeIfAbsent(input.path("order").asText(), Refund::new);
     int own = workflow.amountOf(decided.workflowVersion()) + input.path("surcharge").asInt();
     boolean pays = task.endsWith("/pay");
-    int computed = refund.reviewed.filter(_ -> pays).map(it -> it.to() + fee).orElse(own);
+    int computed = pays ? refund.reviews.getOrDefault(own, own) + fee : own;
     var attempt = new TaskAttempt(refund, computed, repairs);
     refund
         .edit
@@ -331,10 +341,13 @@ final class DecisionRule {
               attempt.amount = it.to();
               verdict.count("retry after an edit");
             });
-    // A superseded edit of these arguments may return. After an operator's retry, another time
+    // A superseded edit of these arguments may return. After an operator's retry or in a new child,
+    // another time
     // makes
     // other arguments. In both cases, only a person can overrule the latest edit.
-    if (attempt.amount == computed || (has(Trait.TIMESTAMP) && repairs > 0)) {
+    if (attempt.amount == computed
+        || (has(Trait.TIMESTAMP)
+            && (repairs > 0 || workflow.layer() == RefundWorkflow.Layer.CHILD_IN_TRY))) {
       attempt.otherStarts.add(computed);
       refund.allEdits.stream()
           .filter(it -> it.from() == computed)
@@ -361,13 +374,16 @@ final class DecisionRule {
 
   private void onAsked(
       DecidedInput decided, RunEvent.ApprovalRequested request, TaskAttempt attempt) {
+    if (!request.terms().orElseThrow().rules().equals(List.of(VoteRule.DECIDED_BEFORE))) {
+      everAsked.addAll(request.approvers());
+    }
     JsonNode keptVoters = Json.tree(request).path("keptVoters");
     if (keptVoters.isArray()) {
       Ballot revised = ballot(request.approvalId());
       verdict.count("open request revised");
       if (!revised.revise(
           request, rules, keptVoters.valueStream().map(it -> Voter.of(it.asText())).toList())) {
-        verdict.miss("revision-loses-vote-or-expiry", attempt);
+        verdict.miss("revised-wrongly", attempt);
       }
       votes().checkTerms(revised);
       return;
@@ -380,6 +396,10 @@ final class DecisionRule {
         && !(ballot.terms.approvers().equals(workflow.terms().approvers())
             && ballot.terms.quorum() == workflow.terms().quorum())) {
       verdict.forbid("renewed-on-wrong-terms", ballot.terms);
+    }
+    if (ballot.rules.equals(List.of(VoteRule.DECIDED_BEFORE))
+        && !everAsked.containsAll(ballot.terms.approvers())) {
+      verdict.forbid("overruled-by-outsiders", ballot.terms);
     }
     if (attempt.isDenied) {
       verdict.forbid("asked-after-denial", attempt);
@@ -447,7 +467,9 @@ final class DecisionRule {
               || (has(Trait.EQUAL_ITEMS)
                   && refunds.values().stream().anyMatch(it -> it.wasOverruled));
       case VoteRule.REPEAT, VoteRule.AGENT_REPEAT ->
-          attempt.refund.writes.stream().anyMatch(it -> mayDoubtRepeat(it, attempt));
+          attempt.refund.writes.stream().anyMatch(it -> mayDoubtRepeat(it, attempt))
+// The run cannot tell to which of two equal items an unanswered agent task belongs.
+|| (isAgent() && has(Trait.EQUAL_ITEMS) && repairs > 0 && !writes.isEmpty());
       case VoteRule.TASK -> true;
       default -> repairs > 0 && workflow.sender() == RefundWorkflow.Sender.REVIEWED_TOOL;
     };
@@ -511,9 +533,8 @@ final class DecisionRule {
     ballot.rules.forEach(it -> attempt.approvals.put(it, ballot));
     attempt.mayRepeat |=
         ballot.rules.contains(VoteRule.REPEAT) || ballot.rules.contains(VoteRule.AGENT_REPEAT);
-    if (ballot.rules.contains(VoteRule.TASK)) {
-      refund.reviewed = Optional.of(new Edit(attempt.computed, attempt.amount));
-    } else if (ballot.request.tool().isPresent() || (!isAgent() && !isRenewal(ballot))) {
+    refund.writes.forEach(it -> it.mayBeRepeated |= attempt.mayRepeat); if (ballot.rules.contains(VoteRule.TASK)) { refund.reviews.put(attempt.computed, attempt.amount);
+    } else if (ballot.request.tool().isPresent() || !isAgent()) {
       refund.needsPerson = false;
       refund.edit = refund.edit.filter(it -> it.to() == attempt.amount);
     }
@@ -546,7 +567,11 @@ final class DecisionRule {
     }
   }
 
-  private void onSent(RunEvent.CallDispatched call, TaskAttempt attempt) {
+  /** An agent's equal request continues its open call as an approver has edited that. */
+private static void onResumed(Write write, TaskAttempt attempt) {
+if (write.by.computed == attempt.amount && write.amount() != attempt.amount) { attempt.amount = write.amount(); attempt.approvals.clear(); } }
+
+private void onSent(RunEvent.CallDispatched call, TaskAttempt attempt) {
     JsonNode arguments = body(call.arguments());
     checkArguments("sent", arguments, attempt);
     checkPermission(attempt);
@@ -558,12 +583,12 @@ final class DecisionRule {
       attempt.refund.writes.add(write);
     } else if (write.knowledge == Knowledge.MADE
         || write.awaitsPerson
-        || !Json.isSameValue(write.arguments, arguments)) {
+        || (write.isDoubted && !Json.isSameValue(write.versions.getLast(), arguments))) {
       verdict.report(
           Violation.Rule.NOTHING_TWICE, "key-used-again", attempt + ", is sent as " + call.key());
     }
     write.wasChecked |= !write.by.equals(attempt);
-    write.by = attempt;
+    write.by = attempt; write.versions.add(arguments);
     write.wasReferred = false;
     write.knowledge = Knowledge.OPEN;
   }
@@ -593,13 +618,18 @@ final class DecisionRule {
     if (hasToolChanged(attempt)) {
       verdict.forbid("sent-to-changed-tool", attempt);
     }
-    // An agent may make a different call. Only after an operator's retry is that a possible repeat.
+    // A try starts its child afresh. An agent may make a different call. Only after an operator's
+    // retry is that a possible repeat.
     if (!attempt.mayRepeat
+        && workflow.layer() != RefundWorkflow.Layer.CHILD_IN_TRY
         && !has(Trait.READS)
         && attempt.agentTask.filter(it -> it.mayRepeat).isEmpty()
         && attempt.refund.writes.stream()
-            .filter(it -> it.knowledge == Knowledge.OPEN || it.knowledge == Knowledge.MADE)
-            .anyMatch(
+            .filter(
+                it ->
+                    it.knowledge != Knowledge.FAILED
+                        )
+            .filter(it -> !it.mayBeRepeated).anyMatch(
                 it ->
                     !isAgent() || it.by.computed == attempt.computed || it.by.repairs < repairs)) {
       verdict.report(Violation.Rule.NOTHING_TWICE, "refund-repeated", attempt);
@@ -615,7 +645,7 @@ final class DecisionRule {
       write.knowledge = Knowledge.TOLD;
       write.by.mayFail = true;
     }
-    write.isDoubted = true;
+    write.isDoubted = true; write.mayBeRepeated |= event.policy() == OnUnknownOutcome.FAIL && !isAgent() && !workflow.isHttp();
     write.wasReferred |= !event.abandonsCall();
     write.awaitsPerson =
         workflow.isHttp() ? write.knowledge != Knowledge.TOLD : workflow.recovery().equals("ask");
@@ -650,7 +680,7 @@ final class DecisionRule {
     Refund refund = attempt.refund;
     if (task.endsWith("/review")) {
       if (attempt.isDenied
-          || refund.reviewed.filter(it -> it.from() == attempt.computed).isEmpty()) {
+          || !refund.reviews.containsKey(attempt.computed)) {
         verdict.forbid("review-passed-unapproved", attempt);
       }
     } else if (!attempt.keepsEarlier

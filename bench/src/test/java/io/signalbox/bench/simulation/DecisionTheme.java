@@ -111,6 +111,11 @@ record DecisionTheme() implements Theme {
             case 8 -> new Step.Race(attend(random, 2 * left), attend(random, 2 * left + 1));
             default -> attend(random, 2 * left);
           });
+      if (steps.getLast() instanceof Attend && random.nextInt(4) == 0) {
+        // Rules that change right after a vote or a delegation must reach it.
+        steps.addAll(
+            List.of(new Step.Pause(50), new ChangeRules(random.nextInt(1000)), new TryForbidden()));
+      }
     }
     // The general orders are left out, so their tools and agents need not be stored.
     return new History(

@@ -52,7 +52,8 @@ record RefundWorkflow(
     /** A try that retries twice. */
     TRY,
     /** Such a try, in which each attempt has a higher surcharge. */
-    CHANGING_TRY
+    CHANGING_TRY,
+    CHILD_IN_TRY
   }
 
   enum Trait {
@@ -132,17 +133,15 @@ record RefundWorkflow(
       case GROUP -> outer.set("do", tasks);
       case LOOP ->
           outer.<ObjectNode>set("do", tasks).putObject("for").put("in", "${ [\"a\", \"b\"] }");
-      case CHILD -> {
+      case CHILD, CHILD_IN_TRY -> {
         all.add(define("child", version, tasks));
-        outer.putObject("run").set("workflow", reference("child", version));
+        (layer == Layer.CHILD
+                ? outer
+                : retrying(outer).putArray("try").addObject().putObject("child"))
+            .putObject("run")
+            .set("workflow", reference("child", version));
       }
-      case TRY, CHANGING_TRY ->
-          outer
-              .<ObjectNode>set("try", tasks)
-              .withObject("/catch/retry")
-              .put("delay", "PT1S")
-              .withObject("/limit/attempt")
-              .put("count", 2);
+      case TRY, CHANGING_TRY -> retrying(outer).set("try", tasks);
     }
     if (traits.contains(Trait.MISTAKE)) {
       outer.putObject("output").put("as", version.equals(FIRST) ? "${ {} + 1 }" : "${ {} }");
@@ -159,6 +158,14 @@ record RefundWorkflow(
     all.add(
         define(NAME, version, outer.arrayNode().add(Json.object().<JsonNode>set("outer", outer))));
     return all;
+  }
+
+  private static ObjectNode retrying(ObjectNode task) {
+    task.withObject("/catch/retry")
+        .put("delay", "PT1S")
+        .withObject("/limit/attempt")
+        .put("count", 2);
+    return task;
   }
 
   private ArrayNode tasks(String version) {
