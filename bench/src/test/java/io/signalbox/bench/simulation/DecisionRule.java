@@ -2,6 +2,10 @@ package io.signalbox.bench.simulation;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.bench.promise.Violation;
+import io.signalbox.bench.simulation.Refund.Edit;
+import io.signalbox.bench.simulation.Refund.Knowledge;
+import io.signalbox.bench.simulation.Refund.TaskAttempt;
+import io.signalbox.bench.simulation.Refund.Write;
 import io.signalbox.bench.simulation.RefundWorkflow.Trait;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.definition.CallKind;
@@ -11,7 +15,6 @@ import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
 import io.signalbox.runtime.run.interpreter.decision.RunInput;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -34,7 +37,7 @@ import java.util.stream.Stream;
  */
 final class DecisionRule {
   private final RefundWorkflow workflow;
-  private final Verdict verdict;
+  private final DecisionVerdict verdict;
   private final NavigableMap<Long, RefundRules> versions = new TreeMap<>();
   private final Map<String, Refund> refunds = new HashMap<>();
   private final Map<String, TaskAttempt> attempts = new HashMap<>();
@@ -47,132 +50,10 @@ final class DecisionRule {
   private int fee;
   private boolean isFeeApproved;
 
-  /** Keeps the first violation, because the run and the rules have parted after it. */
-  static final class Verdict {
-    private final EventQueue queue;
-    private Optional<Violation> first = Optional.empty();
-
-    Verdict(EventQueue queue) {
-      this.queue = queue;
-    }
-
-    void forbid(String name, Object story) {
-      report(Violation.Rule.NOTHING_WITHOUT_PERMISSION, name, story);
-    }
-
-    void miss(String name, Object story) {
-      report(Violation.Rule.NOTHING_LOST, name, story);
-    }
-
-    void report(Violation.Rule rule, String name, Object story) {
-      if (first.isEmpty()) {
-        queue.note(() -> "This breaks the rule " + name + ".");
-        first = Optional.of(new Violation(rule, name, story.toString()));
-      }
-    }
-
-    void count(String kind) {
-      queue.count(kind);
-    }
-  }
-
-  /** What the run has learnt about a write. A task that is told of a doubt may send it again. */
-  private enum Knowledge {
-    OPEN,
-    TOLD,
-    MADE,
-    FAILED
-  }
-
-  private record Edit(int from, int to) {}
-
-  /** What outlasts the attempts at one order's refund. */
-  private static final class Refund {
-    final String order;
-    final List<Write> writes = new ArrayList<>();
-    final List<Edit> allEdits = new ArrayList<>();
-    Optional<Edit> edit = Optional.empty();
-    
-/** The amounts that approval tasks have granted, by the amounts that they showed. */
-final Map<Integer, Integer> reviews = new HashMap<>();
-
-    /** Whether a rejection or an edit has not been followed by a complete approval. */
-    boolean needsPerson;
-
-    boolean wasOverruled;
-
-    Refund(String order) {
-      this.order = order;
-    }
-  }
-
-  /** The requests under one key. */
-  private static final class Write {
-    final List<JsonNode> versions = new ArrayList<>();
-    final int address;
-    boolean isDoubted;
-/** Whether a person or the policy {@code fail} has allowed another write in its place. */
-boolean mayBeRepeated;
-
-    boolean wasChecked;
-
-    TaskAttempt by;
-    Knowledge knowledge = Knowledge.OPEN;
-    boolean awaitsPerson;
-    boolean wasReferred;
-
-    Write(JsonNode arguments, int address, TaskAttempt by) {
-      this.address = address;
-      this.versions.add(arguments);
-
-      this.by = by;
-    }
-
-    int amount() {
-      return versions.getLast().path("amount").asInt();
-    }
-  }
-
-  /** One execution of the paying task or of its review, or one call of the agent. */
-  private static final class TaskAttempt {
-    final Refund refund;
-    final int computed;
-    final boolean followsObjection;
-    final int repairs;
-    final Map<String, Ballot> approvals = new HashMap<>();
-    final Set<Integer> otherStarts = new HashSet<>();
-    int amount;
-    Optional<Integer> approvedAddress = Optional.empty();
-    Optional<TaskAttempt> agentTask = Optional.empty();
-    boolean usedGrant;
-    boolean mayRepeat;
-    boolean keepsEarlier;
-    boolean isDenied;
-    boolean mayFail;
-
-    TaskAttempt(Refund refund, int computed, int repairs) {
-      this.refund = refund;
-      this.computed = computed;
-      this.followsObjection = refund.needsPerson;
-      this.amount = computed;
-      this.repairs = repairs;
-    }
-
-    boolean overridesEdit() {
-      return refund.edit.filter(it -> it.to() != amount).isPresent();
-    }
-
-    @Override
-    public String toString() {
-      return "The refund of order %s, computed as %d and due as %d"
-          .formatted(refund.order, computed, amount);
-    }
-  }
-
   DecisionRule(RefundWorkflow workflow, RefundRules rules, EventQueue queue) {
     this.workflow = workflow;
     this.rules = rules;
-    this.verdict = new Verdict(queue);
+    this.verdict = new DecisionVerdict(queue);
   }
 
   Optional<Violation> violation() {
@@ -197,7 +78,8 @@ boolean mayBeRepeated;
   /** The service receives only what the journal has. */
   void onReceived(Perform call) {
     Write write = writes.get(call.key());
-    if (write == null || write.versions.stream().noneMatch(it -> Json.isSameValue(it, body(call.arguments())))) {
+    if (write == null
+        || write.versions.stream().noneMatch(it -> Json.isSameValue(it, body(call.arguments())))) {
       verdict.forbid("received-other-arguments", call.arguments());
     } else if ((call.attempt() == 1 || (call.doubted() && !write.wasChecked))
         && call.tool()
@@ -294,7 +176,10 @@ boolean mayBeRepeated;
       case RunEvent.GrantUsed it -> onGrantUsed(find(decided, it.id()).orElseThrow());
       case RunEvent.CallDispatched it when it.kind() != CallKind.AGENT ->
           find(decided, it.id()).ifPresent(attempt -> onSent(it, attempt));
-      case RunEvent.CallHeld it when isAgent() -> findWrite(it.key()).ifPresent(write -> onResumed(write, find(decided, it.id()).orElseThrow())); case RunEvent.CallUnknown it -> findWrite(it.key()).ifPresent(write -> onUnknown(it, write));
+      case RunEvent.CallHeld it when isAgent() ->
+          findWrite(it.key())
+              .ifPresent(write -> onResumed(write, find(decided, it.id()).orElseThrow()));
+      case RunEvent.CallUnknown it -> findWrite(it.key()).ifPresent(write -> onUnknown(it, write));
       case RunEvent.CallResolved it ->
           findWrite(it.key())
               .ifPresent(
@@ -468,8 +353,8 @@ boolean mayBeRepeated;
                   && refunds.values().stream().anyMatch(it -> it.wasOverruled));
       case VoteRule.REPEAT, VoteRule.AGENT_REPEAT ->
           attempt.refund.writes.stream().anyMatch(it -> mayDoubtRepeat(it, attempt))
-// The run cannot tell to which of two equal items an unanswered agent task belongs.
-|| (isAgent() && has(Trait.EQUAL_ITEMS) && repairs > 0 && !writes.isEmpty());
+              // The run cannot tell to which of two equal items an unanswered agent task belongs.
+              || (isAgent() && has(Trait.EQUAL_ITEMS) && repairs > 0 && !writes.isEmpty());
       case VoteRule.TASK -> true;
       default -> repairs > 0 && workflow.sender() == RefundWorkflow.Sender.REVIEWED_TOOL;
     };
@@ -533,7 +418,9 @@ boolean mayBeRepeated;
     ballot.rules.forEach(it -> attempt.approvals.put(it, ballot));
     attempt.mayRepeat |=
         ballot.rules.contains(VoteRule.REPEAT) || ballot.rules.contains(VoteRule.AGENT_REPEAT);
-    refund.writes.forEach(it -> it.mayBeRepeated |= attempt.mayRepeat); if (ballot.rules.contains(VoteRule.TASK)) { refund.reviews.put(attempt.computed, attempt.amount);
+    refund.writes.forEach(it -> it.mayBeRepeated |= attempt.mayRepeat);
+    if (ballot.rules.contains(VoteRule.TASK)) {
+      refund.reviews.put(attempt.computed, attempt.amount);
     } else if (ballot.request.tool().isPresent() || !isAgent()) {
       refund.needsPerson = false;
       refund.edit = refund.edit.filter(it -> it.to() == attempt.amount);
@@ -568,10 +455,14 @@ boolean mayBeRepeated;
   }
 
   /** An agent's equal request continues its open call as an approver has edited that. */
-private static void onResumed(Write write, TaskAttempt attempt) {
-if (write.by.computed == attempt.amount && write.amount() != attempt.amount) { attempt.amount = write.amount(); attempt.approvals.clear(); } }
+  private static void onResumed(Write write, TaskAttempt attempt) {
+    if (write.by.computed == attempt.amount && write.amount() != attempt.amount) {
+      attempt.amount = write.amount();
+      attempt.approvals.clear();
+    }
+  }
 
-private void onSent(RunEvent.CallDispatched call, TaskAttempt attempt) {
+  private void onSent(RunEvent.CallDispatched call, TaskAttempt attempt) {
     JsonNode arguments = body(call.arguments());
     checkArguments("sent", arguments, attempt);
     checkPermission(attempt);
@@ -588,7 +479,8 @@ private void onSent(RunEvent.CallDispatched call, TaskAttempt attempt) {
           Violation.Rule.NOTHING_TWICE, "key-used-again", attempt + ", is sent as " + call.key());
     }
     write.wasChecked |= !write.by.equals(attempt);
-    write.by = attempt; write.versions.add(arguments);
+    write.by = attempt;
+    write.versions.add(arguments);
     write.wasReferred = false;
     write.knowledge = Knowledge.OPEN;
   }
@@ -625,11 +517,9 @@ private void onSent(RunEvent.CallDispatched call, TaskAttempt attempt) {
         && !has(Trait.READS)
         && attempt.agentTask.filter(it -> it.mayRepeat).isEmpty()
         && attempt.refund.writes.stream()
-            .filter(
-                it ->
-                    it.knowledge != Knowledge.FAILED
-                        )
-            .filter(it -> !it.mayBeRepeated).anyMatch(
+            .filter(it -> it.knowledge != Knowledge.FAILED)
+            .filter(it -> !it.mayBeRepeated)
+            .anyMatch(
                 it ->
                     !isAgent() || it.by.computed == attempt.computed || it.by.repairs < repairs)) {
       verdict.report(Violation.Rule.NOTHING_TWICE, "refund-repeated", attempt);
@@ -645,7 +535,9 @@ private void onSent(RunEvent.CallDispatched call, TaskAttempt attempt) {
       write.knowledge = Knowledge.TOLD;
       write.by.mayFail = true;
     }
-    write.isDoubted = true; write.mayBeRepeated |= event.policy() == OnUnknownOutcome.FAIL && !isAgent() && !workflow.isHttp();
+    write.isDoubted = true;
+    write.mayBeRepeated |=
+        event.policy() == OnUnknownOutcome.FAIL && !isAgent() && !workflow.isHttp();
     write.wasReferred |= !event.abandonsCall();
     write.awaitsPerson =
         workflow.isHttp() ? write.knowledge != Knowledge.TOLD : workflow.recovery().equals("ask");
@@ -679,8 +571,7 @@ private void onSent(RunEvent.CallDispatched call, TaskAttempt attempt) {
   private void onCompleted(String task, TaskAttempt attempt) {
     Refund refund = attempt.refund;
     if (task.endsWith("/review")) {
-      if (attempt.isDenied
-          || !refund.reviews.containsKey(attempt.computed)) {
+      if (attempt.isDenied || !refund.reviews.containsKey(attempt.computed)) {
         verdict.forbid("review-passed-unapproved", attempt);
       }
     } else if (!attempt.keepsEarlier

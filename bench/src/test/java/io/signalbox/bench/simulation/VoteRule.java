@@ -9,7 +9,7 @@ import java.util.Optional;
  * Checks that each request of a refund has the terms of the current rules, and that the run accepts
  * exactly the votes, claims and delegations that its {@link Ballot} allows.
  */
-record VoteRule(RefundWorkflow workflow, RefundRules rules, DecisionRule.Verdict verdict) {
+record VoteRule(RefundWorkflow workflow, RefundRules rules, DecisionVerdict verdict) {
   static final String TOOL = "tool-approvers";
   static final String POLICY = "policy:refund/ask";
   static final String CALL = "call-approvers";

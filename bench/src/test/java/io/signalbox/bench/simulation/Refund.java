@@ -1,0 +1,104 @@
+package io.signalbox.bench.simulation;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** What outlasts the attempts at one order's refund. */
+final class Refund {
+  final String order;
+  final List<Write> writes = new ArrayList<>();
+  final List<Edit> allEdits = new ArrayList<>();
+  Optional<Edit> edit = Optional.empty();
+
+  /** The amounts that approval tasks have granted, by the amounts that they showed. */
+  final Map<Integer, Integer> reviews = new HashMap<>();
+
+  /** Whether a rejection or an edit has not been followed by a complete approval. */
+  boolean needsPerson;
+
+  boolean wasOverruled;
+
+  Refund(String order) {
+    this.order = order;
+  }
+
+  /** What the run has learnt about a write. A task that is told of a doubt may send it again. */
+  enum Knowledge {
+    OPEN,
+    TOLD,
+    MADE,
+    FAILED
+  }
+
+  record Edit(int from, int to) {}
+
+  /** The requests under one key. */
+  static final class Write {
+    final List<JsonNode> versions = new ArrayList<>();
+    final int address;
+    boolean isDoubted;
+
+    /** Whether a person or the policy {@code fail} has allowed another write in its place. */
+    boolean mayBeRepeated;
+
+    boolean wasChecked;
+
+    TaskAttempt by;
+    Knowledge knowledge = Knowledge.OPEN;
+    boolean awaitsPerson;
+    boolean wasReferred;
+
+    Write(JsonNode arguments, int address, TaskAttempt by) {
+      this.address = address;
+      this.versions.add(arguments);
+
+      this.by = by;
+    }
+
+    int amount() {
+      return versions.getLast().path("amount").asInt();
+    }
+  }
+
+  /** One execution of the paying task or of its review, or one call of the agent. */
+  static final class TaskAttempt {
+    final Refund refund;
+    final int computed;
+    final boolean followsObjection;
+    final int repairs;
+    final Map<String, Ballot> approvals = new HashMap<>();
+    final Set<Integer> otherStarts = new HashSet<>();
+    int amount;
+    Optional<Integer> approvedAddress = Optional.empty();
+    Optional<TaskAttempt> agentTask = Optional.empty();
+    boolean usedGrant;
+    boolean mayRepeat;
+    boolean keepsEarlier;
+    boolean isDenied;
+    boolean mayFail;
+
+    TaskAttempt(Refund refund, int computed, int repairs) {
+      this.refund = refund;
+      this.computed = computed;
+      this.followsObjection = refund.needsPerson;
+      this.amount = computed;
+      this.repairs = repairs;
+    }
+
+    boolean overridesEdit() {
+      return refund.edit.filter(it -> it.to() != amount).isPresent();
+    }
+
+    @Override
+    public String toString() {
+      return "The refund of order %s, computed as %d and due as %d"
+          .formatted(refund.order, computed, amount);
+    }
+  }
+}
