@@ -12,7 +12,6 @@ import io.signalbox.protocol.run.CallTimeline;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunStatus;
-import io.signalbox.protocol.tool.ToolDefinition;
 import java.math.BigDecimal;
 import java.time.Instant;
 import java.util.List;
@@ -213,19 +212,7 @@ public record ActionRow(Call call, Progress progress, Delivery delivery) {
       RunEvent.CallDispatched sent,
       Optional<Content> inherited,
       Instant at) {
-    Content source = inherited.orElse(Content.NONE);
-    // A person may have edited the source's call after the point of the fork.
-    var declared = inherited.flatMap(_ -> sent.tool()).flatMap(ToolDefinition::action);
-    var amount = declared.flatMap(it -> it.amountOf(sent.arguments()));
-    Content content =
-        amount.isEmpty()
-            ? source
-            : new Content(
-                source.arguments(),
-                source.identity(),
-                amount,
-                declared.map(it -> it.unitOf(sent.arguments())),
-                source.aliases());
+    Content content = inherited.orElse(Content.NONE);
     var call =
         new Call(
             run, sent.id(), sent.target(), "", owner, run, Optional.empty(), List.of(), content);

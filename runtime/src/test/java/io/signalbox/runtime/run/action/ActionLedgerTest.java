@@ -10,9 +10,7 @@ import io.signalbox.protocol.run.ActionScope;
 import io.signalbox.protocol.run.CallState;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunStatus;
-import io.signalbox.protocol.tool.ActionDeclaration;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
-import io.signalbox.runtime.policy.LocalTarget;
 import io.signalbox.runtime.policy.condition.ActionHistory.Window;
 import io.signalbox.runtime.run.action.ActionRow.Report;
 import java.time.Duration;
@@ -161,35 +159,5 @@ class ActionLedgerTest {
     assertThat(hour.matches(held)).isTrue();
     assertThat(hour.matches(held.after(List.of(release), now))).isTrue();
     assertThat(hour.matches(sent)).isFalse();
-  }
-
-  @Test
-  void aForkRecordsTheAmountThatItSentAndNotItsSourcesEdit() {
-    var tool =
-        LocalTarget.definition("pay")
-            .withAction(
-                Optional.of(
-                    new ActionDeclaration(
-                        List.of(), Optional.of("/amount"), Optional.empty(), Optional.empty())));
-    var edited = ActionLedger.Facts.NONE.content(tool, Json.object().put("amount", 50), true);
-    var sent =
-        new RunEvent.CallDispatched(
-            2,
-            "/do/0",
-            "source-2",
-            2,
-            CallKind.TOOL,
-            "pay",
-            Json.object().put("amount", 500),
-            Optional.of(tool),
-            OnUnknownOutcome.ASK,
-            Instant.EPOCH,
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty());
-    ActionRow row =
-        ActionRow.unclaimed("fork", Owner.of("user:ann"), sent, Optional.of(edited), Instant.EPOCH);
-    assertThat(row.call().content().amount().orElseThrow()).isEqualByComparingTo("500");
   }
 }

@@ -15,7 +15,6 @@ import io.signalbox.runtime.policy.ChangedEffectCheck;
 import io.signalbox.runtime.policy.PolicyCheckResult.RequireApproval;
 import io.signalbox.runtime.policy.PolicyDecision;
 import io.signalbox.runtime.policy.SteeredCallConfirmation;
-import io.signalbox.runtime.run.action.ActionRow;
 import io.signalbox.runtime.run.interpreter.authorization.CurrentConditions;
 import io.signalbox.runtime.run.interpreter.authorization.HeldArgumentCheck;
 import io.signalbox.runtime.run.interpreter.authorization.StandingGrantMatcher;
@@ -296,10 +295,7 @@ public record CallGate(
             call.kind(),
             call.target(),
             call.arguments(),
-            // A fork's action takes its amount from this event.
-            ActionRow.runOf(call.key()).equals(context.run().id())
-                ? recorder.unlessRecorded(call.tool())
-                : call.tool(),
+            recorder.unlessRecorded(call.tool()),
             call.onUnknownOutcome(),
             call.leaseUntil(),
             past.map(Continuation::reason),
