@@ -12,11 +12,7 @@ import typescript_package
 from commands import TIME_FACTOR, TIMEOUT
 from gateway import Gateway, running
 from model_clients.network import LoopbackNetwork
-<<<<<<< HEAD
-from packages import EXAMPLES, HOME, MADE, python
-=======
 from packages import EXAMPLES, HOME, MADE, python, uv
->>>>>>> cd85cb04d (Log the errors of an action that a framework would hide)
 from runner import AgentRunner
 
 from .bank import FINISHED, Bank, Order
