@@ -20,8 +20,10 @@ import io.signalbox.bench.promise.Violation;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.account.ActingAccount;
+import io.signalbox.protocol.agent.ClientTool;
 import io.signalbox.protocol.conversation.ConversationStore;
 import io.signalbox.protocol.definition.CallKind;
+import io.signalbox.protocol.local.LocalToolCall;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Perform;
 import io.signalbox.protocol.run.RunCommand;
@@ -170,6 +172,11 @@ final class SimulatedExecutor {
     ToolDefinition tool = tool(call);
     if (InternalTools.isInternal(tool)) {
       return new Outcome.Succeeded(ConversationToolAccess.execute(conversations, call), Usage.NONE);
+    }
+    if (call.hasToolOfKind(LocalToolCall.KIND)) {
+      return call.carriesReport()
+          ? Json.fromTree(call.arguments(), Outcome.class)
+          : ClientTool.handOver(call.arguments());
     }
     Optional<ActingAccount> account = ActingAccount.of(tool);
     if (account.filter(it -> !isConnected(it)).isPresent()) {

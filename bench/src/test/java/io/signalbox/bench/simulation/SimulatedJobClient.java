@@ -15,7 +15,6 @@ import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunReply;
 import io.signalbox.protocol.run.RunStatus;
 import io.signalbox.runtime.run.entity.SimulatedRun;
-import io.signalbox.runtime.run.interpreter.decision.RunInput;
 import io.signalbox.runtime.run.state.JobEventApplier;
 import java.time.Duration;
 import java.time.Instant;
@@ -36,6 +35,7 @@ final class SimulatedJobClient {
   private final Step.Ask ask;
   private final Principal caller;
   private final SimulatedRun job;
+  private final JobClientKind kind;
   private final SimulatedActions actions;
   private final Consumer<Reply> replyTo;
   private final List<String> results = new ArrayList<>();
@@ -54,6 +54,12 @@ final class SimulatedJobClient {
     this.ask = ask;
     this.caller = caller;
     this.job = job;
+    // All processes of a job run the same program.
+    int choice = (resources.setup().callers() + job.id.id()).hashCode();
+    this.kind =
+        choice % 3 == 0
+            ? JobClientKind.MCP
+            : JobClientKind.SDKS.get(Math.floorMod(choice, JobClientKind.SDKS.size()));
     this.replyTo = replyTo;
   }
 
@@ -69,31 +75,15 @@ final class SimulatedJobClient {
 
   private JobRequest.Tool request() {
     String tool = resources.tool(payment().tool());
-    var client =
-        new JobRequest.ToolClient(
-            Optional.empty(), "request" + results.size(), heldUntil, Optional.empty());
-    return new JobRequest.Tool(
-        tool,
-        tool,
-        resources.arguments(payment()),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.of(client),
-        Optional.of(
-            new JobRequest.Sender(
-                Optional.of("connection" + ask.message()), false, Optional.empty())));
+    return kind.request(
+        "" + ask.message(), results.size(), tool, resources.arguments(payment()), heldUntil);
   }
 
   /** Sends the request until it is answered. A result that is being collected is never withheld. */
   private void submit(JobRequest.Tool request, Optional<RunReply.IsCall> collected) {
     var input =
-        new RunInput.JobRequested(
-            request,
-            caller.id(),
-            Optional.of("session:" + ask.message()),
-            "ticket" + ask.message() + "-" + results.size(),
-            Optional.of(caller.caller()),
-            false);
+        kind.input(
+            request, caller, "" + ask.message(), "ticket" + ask.message() + "-" + results.size());
     queue.<RunReply>ask(
         input,
         to -> job.ask(input, to),
@@ -136,7 +126,7 @@ final class SimulatedJobClient {
   }
 
   private void onResult(RunReply.IsCall call) {
-    if (call.outcome().isEmpty()) {
+    if (call.outcome().isEmpty() && kind == JobClientKind.MCP) {
       actions.markUnreported(job.id, call.call());
     }
     String result =

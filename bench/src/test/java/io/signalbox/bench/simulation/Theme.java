@@ -27,6 +27,7 @@ interface Theme {
                   new AftermathTheme(),
                   new AftermathTheme(),
                   new McpTheme(),
+                  new JobTheme(),
                   new EventTheme(),
                   new CausingPersonTheme(),
                   new SteeringTheme(),

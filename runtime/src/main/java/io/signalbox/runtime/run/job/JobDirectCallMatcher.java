@@ -8,6 +8,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -25,7 +26,33 @@ record JobDirectCallMatcher(JobHistory history, JobToolRequest request, List<Job
         .or(() -> ofEarlierProcess().map(next -> retried().orElse(next)))
         .or(this::owed)
         .or(this::delivered)
+        .map(this::withNoticeIfPassed)
         .orElseGet(this::start);
+  }
+
+  /**
+   * Only the latest delivery is known. A process that has reused its ID for a later call may have
+   * had this result already, and may want another write.
+   */
+  private JobCallMatch withNoticeIfPassed(JobCallMatch match) {
+    JobCall call =
+        switch (match) {
+          case JobCallMatch.Polled it -> it.call();
+          case JobCallMatch.Replayed it -> it.call();
+          case JobCallMatch.Started _ -> null;
+        };
+    Predicate<JobCall> hasSameId =
+        it -> wasStartedForSameId(it) && it.received().includes(request.sender().process());
+    if (call == null
+        || request.readOnly()
+        || call.isOpen()
+        || call.wasInterrupted()
+        || !hasSameId.test(call)) {
+      return match;
+    }
+    return history.toolCalls().stream().filter(it -> it.id() > call.id()).anyMatch(hasSameId)
+        ? replay(call, Optional.of(Notice.LEADING))
+        : match;
   }
 
   private boolean hasCallId() {

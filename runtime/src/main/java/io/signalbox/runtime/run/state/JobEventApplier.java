@@ -119,7 +119,8 @@ public final class JobEventApplier {
   }
 
   /**
-   * Restarts a job's idle timeout, which only runs while no call is open. Other runs are unchanged.
+   * Restarts a job's idle timeout, which only runs while the next step is up to the agent. Other
+   * runs are unchanged.
    */
   static RunState resetIdleTimer(RunState state, Instant at) {
     Optional<TaskExecution> job = openJob(state);
@@ -128,11 +129,32 @@ public final class JobEventApplier {
     }
     TaskState.Calling work = (TaskState.Calling) job.get().work();
     var index = state.index();
-    boolean open = index.busy() + index.externalWaits() + index.children() > 0;
+    boolean open =
+        index.busy() + index.children() > 0
+            || (index.externalWaits() > 0
+                && index.externalWaits() > countAwaitingCaller(state, job.get()));
     Duration timeout =
         open ? BUSY_TIMEOUT : Duration.ofMillis(work.arguments().path(IDLE_MILLIS).asLong());
     return state.withTaskState(
         job.get().id(), work.withStage(work.attempt(), work.stage(), at.plus(timeout)));
+  }
+
+  /** Counts the actions that no process has collected, and the writes that queue behind them. */
+  private static long countAwaitingCaller(RunState state, TaskExecution job) {
+    List<TaskExecution> calls = job.children().stream().map(state::get).toList();
+    long actions = calls.stream().filter(JobActions::awaitsCaller).count();
+    return actions == 0
+        ? 0
+        : actions + calls.stream().filter(it -> it.work().awaitsEarlierWrite()).count();
+  }
+
+  /** Restarts the idle timeout after the events with which a wait for the agent begins or ends. */
+  static RunState afterCallEvent(RunState state, RunEvent event, Instant at) {
+    boolean changesWait =
+        event instanceof RunEvent.CallHeld
+            || event instanceof RunEvent.CallLeased
+            || event instanceof RunEvent.ApprovalRequested;
+    return changesWait ? resetIdleTimer(state, at) : state;
   }
 
   /** Returns the status of a job's call, or of the whole run for 0. The run must have started. */
