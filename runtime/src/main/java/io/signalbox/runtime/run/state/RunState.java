@@ -78,7 +78,12 @@ public record RunState(
 
   public RunState after(RunEvent event, Instant at) {
     RunState next =
-        ReceivedEvents.apply(this, event, at, AttemptHistory.apply(this, event, JobEventApplier.afterCallEvent(apply(event, at), event, at)));
+        ReceivedEvents.apply(
+            this,
+            event,
+            at,
+            AttemptHistory.apply(
+                this, event, JobEventApplier.afterCallEvent(apply(event, at), event, at)));
     return CallApprovals.apply(this, event, next).advanceSeq(event.sequenceCount());
   }
 
