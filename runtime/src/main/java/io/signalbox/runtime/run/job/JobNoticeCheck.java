@@ -92,12 +92,13 @@ public record JobNoticeCheck(JobHistory history, JobCall call) {
     List<JobCall> path = history.find(call.tool().reply()).map(history::path).orElse(List.of());
     return history.equalCalls(call.target(), call.arguments()).stream()
         .filter(it -> it.id() < call.id() && !it.hasFailed())
-        .filter(it -> !(sender.isNamed() && it.lastRequest().isNamed()))
         .anyMatch(
             it ->
-                hasSharedSlot(it, path)
-                    || (!it.received().includes(sender.process())
-                        && (path.isEmpty() || !isAccountedFor(it, path))));
+                (sender.isNamed() && it.lastRequest().isNamed())
+                    ? isUnreplayedTwin(it, path)
+                    : (hasSharedSlot(it, path)
+                        || (!it.received().includes(sender.process())
+                            && (path.isEmpty() || !isAccountedFor(it, path)))));
   }
 
   /**
@@ -114,6 +115,18 @@ public record JobNoticeCheck(JobHistory history, JobCall call) {
             it ->
                 sender.connection().isEmpty() || !sender.connection().equals(it.to().connection()))
         .isPresent();
+  }
+
+  /**
+   * Returns whether only an earlier process has made this call for the same task. Without call IDs,
+   * parallel conversations can exchange their results, and then miss their recorded responses.
+   */
+  private boolean isUnreplayedTwin(JobCall earlier, List<JobCall> path) {
+    return !path.isEmpty()
+        && !call.tool().hasCallId()
+        && !earlier.received().includes(call.firstRequest().process())
+        && slots(earlier)
+            .anyMatch(it -> history.get(it.reply()).shares(JobModelDetails::task, path.getLast()));
   }
 
   /** Conversations with the same words share their responses, so their calls can be confused. */

@@ -56,6 +56,10 @@ public record JobToolDetails(
     return !repeats.earlier().isEmpty();
   }
 
+  boolean hasCallId() {
+    return requestId.startsWith(JobToolRequest.CALL_ID_PREFIX);
+  }
+
   boolean mayBePoll() {
     return !repeats.polled().isEmpty();
   }

@@ -11,6 +11,7 @@ import java.util.stream.Stream;
 
 /** A tool request to a job, with its sender and the time of its arrival. */
 public record JobToolRequest(JobRequest.Tool tool, Request sender, boolean readOnly, Instant now) {
+  static final String CALL_ID_PREFIX = "call:";
   private static final int MAX_EARLIER_CALLS = 5;
 
   Optional<String> callId() {
@@ -36,7 +37,7 @@ public record JobToolRequest(JobRequest.Tool tool, Request sender, boolean readO
   /** Returns the client's id for the call, or else its id for the request. */
   public String requestId() {
     return callId()
-        .map(it -> "call:" + it)
+        .map(it -> CALL_ID_PREFIX + it)
         .orElseGet(
             () -> "request:" + tool.client().map(JobRequest.ToolClient::requestId).orElse(""));
   }
