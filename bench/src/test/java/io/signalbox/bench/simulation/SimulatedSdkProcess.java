@@ -198,7 +198,8 @@ final class SimulatedSdkProcess {
         queue.nextInt(8) == 0
             ? new Outcome.Unknown("The function threw an exception.")
             : new Outcome.Succeeded(Json.object(), Usage.NONE);
-    var report = new JobRequest.Report(call, lease.attempt(), requestId(), Optional.of(outcome));
+    var report =
+        new JobRequest.Report(call, lease.attempt(), requestId(), Optional.of(Json.tree(outcome)));
     queue.after(Duration.ofSeconds(seconds), () -> report(report));
     if (queue.nextInt(8) == 0) {
       queue.count("process killed in its function");
