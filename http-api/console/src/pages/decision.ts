@@ -38,8 +38,8 @@ export function callEffects(approval: Approval): { approve: string; reject: stri
 
 interface RequestDetails { userRequest?: string; userRequestUntrusted?: boolean; argumentErrors?: string; endUser?: string; confirmed?: boolean; fixedArguments?: boolean; reasonWithheld?: boolean; earlierDecisions?: Approval['decisions']; requestedArguments?: Arguments; declaredApproval?: { details?: unknown } }
 
-/** Returns what the details of a call say about the request that led to it. A workflow writes the details of its own step. */
-export const requestDetails = ({ tool, details }: Approval): RequestDetails => (tool && (details as RequestDetails | null)) || {}
+/** Returns what the details of a call say about the request that led to it. A workflow writes the details of its own step, unless the preview has its data. */
+export const requestDetails = ({ tool, details, preview }: Approval): RequestDetails => ((Boolean(tool) || Boolean(preview?.data)) && (details as RequestDetails | null)) || {}
 
 const REQUEST_DETAILS = ['userRequest', 'userRequestIn', 'userRequestUntrusted', 'argumentErrors', 'endUser', 'confirmed', 'fixedArguments', 'reasonWithheld', 'earlierDecisions', 'requestedArguments', 'editable', 'declaredApproval']
 const LOCAL_DETAILS = ['repeatKey', 'repeatSubjects', 'local', 'callId', 'workingDirectory', 'toolNamespace']

@@ -1,13 +1,17 @@
 package io.signalbox.boot.database;
 
+import io.signalbox.protocol.encryption.ContentCipher;
+import io.signalbox.protocol.journal.EncryptedSnapshot;
 import io.signalbox.protocol.journal.UnreadableRows;
 import io.signalbox.protocol.support.cluster.FreshEntityIds;
-import io.signalbox.protocol.support.cluster.OutdatedSnapshots;
 import io.signalbox.protocol.support.cluster.RecoveryGuard;
 import io.signalbox.protocol.support.crypto.EntityKeyExchange;
 import io.signalbox.runtime.encryption.ContentKeyStore;
+import io.signalbox.runtime.run.entity.RunSnapshot;
+import io.signalbox.runtime.run.entity.RunSnapshotSerializer;
 import io.signalbox.runtime.storage.Sql;
 import io.signalbox.runtime.storage.StatementBatcher;
+import java.io.NotSerializableException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -52,12 +56,16 @@ public final class BatchingSnapshotDao extends DefaultSnapshotDao {
 
   private static final long SNAPSHOT = -1;
 
-  private final StatementBatcher<String, Long> states;
+  private static final RunSnapshotSerializer RUNS = new RunSnapshotSerializer();
+
+  /** An entity's highest sequence number or the snapshot marker, and its content key. */
+  private record StoredState(long highest, Optional<ContentCipher> key) {}
+
+  private final StatementBatcher<String, StoredState> states;
   private final EntityKeyExchange keyExchange;
   private final ContentKeyStore keys;
   private final SequenceNumberCache sequenceCache;
   private final FreshEntityIds freshIds;
-  private final OutdatedSnapshots outdated;
 
   /** The plugin calls this constructor through the setting {@code jdbc-snapshot-store.dao}. */
   public BatchingSnapshotDao(
@@ -70,7 +78,6 @@ public final class BatchingSnapshotDao extends DefaultSnapshotDao {
     super(database, profile, settings, serialization, threads, materializer);
     this.sequenceCache = SequenceNumberCache.of(serialization.system());
     this.freshIds = FreshEntityIds.of(serialization.system());
-    this.outdated = OutdatedSnapshots.of(serialization.system());
     this.keyExchange = EntityKeyExchange.of(serialization.system());
     this.keys = ContentKeyStore.of(serialization.system());
     var executor =
@@ -81,25 +88,25 @@ public final class BatchingSnapshotDao extends DefaultSnapshotDao {
             () -> database.source().createConnection(), executor, BOUNDS, this::loadStates);
   }
 
-  /**
-   * Returns each entity's highest sequence number or the snapshot marker, and passes any content
-   * keys to their entities.
-   */
-  private List<Long> loadStates(Connection connection, List<String> ids) throws SQLException {
-    List<Long> found = new ArrayList<>(ids.size());
+  /** Returns each entity's state, and passes any content keys to their entities. */
+  private List<StoredState> loadStates(Connection connection, List<String> ids)
+      throws SQLException {
+    List<StoredState> found = new ArrayList<>(ids.size());
     Sql.RowHandler collect =
         row -> {
           String master = row.getString("master");
+          Optional<Optional<ContentCipher>> key = Optional.empty();
           if (master != null) {
             // An entity whose key is not offered is set aside, and the others in the batch recover.
             String id = ids.get(found.size());
-            UnreadableRows.read(
+            key =
+                UnreadableRows.read(
                     "content_key",
                     id,
-                    () -> keys.unwrap(master, Optional.ofNullable(row.getBytes("wrapped"))))
-                .ifPresent(key -> keyExchange.offerRecoveredKey(id, key));
+                    () -> keys.unwrap(master, Optional.ofNullable(row.getBytes("wrapped"))));
+            key.ifPresent(it -> keyExchange.offerRecoveredKey(id, it));
           }
-          found.add(row.getLong("highest"));
+          found.add(new StoredState(row.getLong("highest"), key.flatMap(it -> it)));
         };
     Sql.forEach(connection, Sql.PLAN_ONCE + STATE, collect, ids);
     return found;
@@ -116,17 +123,15 @@ public final class BatchingSnapshotDao extends DefaultSnapshotDao {
             .submit(persistenceId)
             .thenCompose(
                 state -> {
-                  if (state == SNAPSHOT) {
+                  if (state.highest() == SNAPSHOT) {
                     // An abandoned recovery may have left an outdated number.
                     var _ = sequenceCache.take(persistenceId);
-                    if (outdated.take(persistenceId)) {
-                      return CompletableFuture.completedStage(Option.empty());
-                    }
                     return FutureConverters.asJava(super.latestSnapshot(persistenceId))
-                        .thenApply(snapshot -> snapshot.map(BatchingSnapshotDao::withRowNumber))
+                        .thenApply(
+                            snapshot -> snapshot.flatMap(it -> open(it._1(), it._2(), state.key())))
                         .exceptionally(failure -> withoutSnapshot(persistenceId, failure));
                   }
-                  sequenceCache.put(persistenceId, state);
+                  sequenceCache.put(persistenceId, state.highest());
                   return CompletableFuture.completedStage(Option.empty());
                 });
     return FutureConverters.asScala(found);
@@ -139,10 +144,28 @@ public final class BatchingSnapshotDao extends DefaultSnapshotDao {
         : super.save(metadata, snapshot);
   }
 
-  private static Tuple2<SnapshotMetadata, Object> withRowNumber(
-      Tuple2<SnapshotMetadata, Object> stored) {
-    return new Tuple2<>(
-        stored._1(), new RecoveryGuard.LoadedSnapshot(stored._1().sequenceNr(), stored._2()));
+  /**
+   * Drops a run's snapshot that lacks facts. Others stay encrypted, so that the entity takes its
+   * key.
+   */
+  private static Option<Tuple2<SnapshotMetadata, Object>> open(
+      SnapshotMetadata metadata, Object stored, Optional<ContentCipher> key) {
+    Object snapshot = key.map(it -> decryptRun(stored, it)).orElse(stored);
+    return snapshot instanceof RunSnapshot run && run.lacksFacts()
+        ? Option.empty()
+        : Option.apply(
+            new Tuple2<>(
+                metadata, new RecoveryGuard.LoadedSnapshot(metadata.sequenceNr(), stored)));
+  }
+
+  private static Object decryptRun(Object stored, ContentCipher key) {
+    try {
+      return stored instanceof EncryptedSnapshot it && it.manifest().equals(RUNS.manifest(it))
+          ? RUNS.fromBinary(key.decrypt(it.box()), it.manifest())
+          : stored;
+    } catch (NotSerializableException | RuntimeException _) {
+      return stored; // The entity reports that its snapshot cannot be read.
+    }
   }
 
   private static Option<Tuple2<SnapshotMetadata, Object>> withoutSnapshot(

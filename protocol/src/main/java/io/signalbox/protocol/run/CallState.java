@@ -10,8 +10,9 @@ import java.util.Optional;
 /**
  * The state of one call of a run. A call begins as {@link #REQUESTED}, and {@link #after} applies
  * each event of its task execution. The table below lists every transition. An unlisted one leaves
- * the state unchanged, so that a journal always stays readable, and fails the simulators. {@link
- * CallStateTracker} applies the table to a whole run.
+ * the state unchanged, so that a journal always stays readable, and fails the simulators. The
+ * engine neither sends nor settles a call by an unlisted one. {@link CallStateTracker} applies the
+ * table to a whole run.
  */
 public enum CallState {
   /** The call was asked for or allowed, and has not been sent. */
@@ -79,6 +80,8 @@ public enum CallState {
     add(Trigger.HOLD_RESULT, RESULT_HELD, SENT, RESENT, UNKNOWN);
     // A task that runs again continues the call of its earlier execution, so it begins in doubt.
     add(Trigger.DOUBT, UNKNOWN, REQUESTED, AWAITING_DECISION, HELD, SENT, RESENT);
+    // Refusing such a call does not show what that execution did.
+    add(Trigger.DOUBT, UNKNOWN, DENIED, REJECTED, EXPIRED);
     add(Trigger.ASK, UNKNOWN, RESENT);
     add(Trigger.HOLD, UNKNOWN, RESENT);
     add(Trigger.ABANDON, UNKNOWN, SENT, RESENT);
@@ -91,7 +94,7 @@ public enum CallState {
     add(Trigger.DENY, FAILED, SENT, RESENT, RESULT_HELD);
     // A client that has not answered in time may still have executed its tool.
     add(Trigger.TIME_OUT, FAILED, REQUESTED, HELD, SENT, RESENT, UNKNOWN);
-    keep(WITH_CLIENT, Trigger.TIME_OUT, Trigger.ABANDON);
+    keep(WITH_CLIENT, Trigger.TIME_OUT, Trigger.ABANDON, Trigger.DENY);
     // A fork asks again, also if its source had not yet acted on the decision.
     add(Trigger.ASK, AWAITING_DECISION, AWAITING_DECISION, REJECTED, EXPIRED);
     // An attempt whose lease ended before it was sent is made again.
@@ -103,9 +106,9 @@ public enum CallState {
     keep(UNKNOWN, Trigger.ASK, Trigger.ALLOW, Trigger.REJECT, Trigger.EXPIRE);
     keep(RESULT_HELD, Trigger.HOLD_RESULT, Trigger.ALLOW, Trigger.REJECT, Trigger.EXPIRE);
     // The caller is told of an end that the call has already had.
-    keep(REJECTED, Trigger.DENY, Trigger.FAIL);
+    keep(REJECTED, Trigger.DENY, Trigger.FAIL, Trigger.ABANDON);
     keep(DENIED, Trigger.DENY, Trigger.FAIL);
-    keep(EXPIRED, Trigger.DENY);
+    keep(EXPIRED, Trigger.DENY, Trigger.FAIL, Trigger.ABANDON);
     keep(SUCCEEDED, Trigger.SUCCEED);
   }
 
@@ -124,6 +127,16 @@ public enum CallState {
   /** Returns the state after an event of this call. It is pure and total. */
   public CallState after(RunEvent event) {
     return findNext(event).orElse(this);
+  }
+
+  /** Throws if a new event would send or settle this call although the table does not allow it. */
+  public void check(RunEvent event) {
+    if ((event instanceof RunEvent.CallDispatched || event instanceof RunEvent.CallSettled)
+        && findNext(event).isEmpty()) {
+      throw new IllegalStateException(
+          "CallState lists no transition from %s by %s."
+              .formatted(this, trigger(event).orElseThrow()));
+    }
   }
 
   /** Returns the state of a new call that has this outcome. */

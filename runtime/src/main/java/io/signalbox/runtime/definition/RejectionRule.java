@@ -8,8 +8,8 @@ import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.definition.WorkflowDefinition;
 import io.signalbox.protocol.definition.WorkflowStep;
 import io.signalbox.protocol.definition.WorkflowTask;
+import io.signalbox.protocol.run.WriteRule;
 import io.signalbox.protocol.tool.ToolDefinition;
-import io.signalbox.protocol.tool.ToolRisk;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -100,18 +100,17 @@ public enum RejectionRule {
   /** A call counts as a write unless the definition shows that it is none. */
   public static boolean mayWrite(
       WorkflowStep step, Function<String, Optional<ToolDefinition>> tools) {
-    if (!(step.task() instanceof WorkflowTask.Call(CallKind kind, JsonNode with))) {
+    if (!(step.task() instanceof WorkflowTask.Call call)) {
       return step.task() instanceof WorkflowTask.Emit;
     }
-    return switch (kind) {
-      case APPROVAL, MODEL -> false;
-      case HTTP -> !with.path("method").asText("get").matches("(?i)get|head|options");
-      case TOOL ->
-          tools
-              .apply(with.path("tool").asText())
-              .filter(it -> it.risk() == ToolRisk.READ)
-              .isEmpty();
-      case OPENAPI, AGENT, WORKFLOW, PROCESS, A2A, JOB -> true;
+    // The definition does not show what an agent or a child will do.
+    return switch (call.kind()) {
+      case AGENT, WORKFLOW, A2A, JOB -> true;
+      case APPROVAL, MODEL, HTTP, TOOL, OPENAPI, PROCESS ->
+          WriteRule.writes(
+              call.kind(),
+              WriteRule.httpMethod(call.with()),
+              tools.apply(call.with().path("tool").asText()).map(ToolDefinition::risk));
     };
   }
 }

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.run.SecretMarker;
+import io.signalbox.protocol.run.WriteRule;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.protocol.tool.ToolRisk;
@@ -13,7 +14,6 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -31,8 +31,7 @@ final class TaskCallView {
 
   /** Returns a definition that stands in for the tool. */
   static ToolDefinition definition(String name, JsonNode arguments) {
-    boolean reads =
-        name.equals("call:http") && Set.of("GET", "HEAD", "OPTIONS").contains(method(arguments));
+    boolean reads = name.equals("call:http") && WriteRule.isReadOnly(arguments);
     return new ToolDefinition(
         name,
         "task",
@@ -59,7 +58,7 @@ final class TaskCallView {
     ObjectNode view =
         Json.object().<ObjectNode>setAll(fields).remove(List.of("url", "host", "path", "secrets"));
     if (name.equals("call:http")) {
-      view.put("method", method(given));
+      view.put("method", WriteRule.httpMethod(given));
     }
     // A redirect or an agent's card can take the request to any address.
     boolean isDirect = !given.path("redirect").asBoolean() && !given.path("card").asBoolean();
@@ -77,10 +76,6 @@ final class TaskCallView {
       }
     }
     return view;
-  }
-
-  private static String method(JsonNode arguments) {
-    return arguments.path("method").asText("get").toUpperCase(Locale.ROOT);
   }
 
   private static String decode(String path) {

@@ -18,12 +18,12 @@ import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.Usage;
 import io.signalbox.protocol.run.WorkflowError;
+import io.signalbox.protocol.run.WriteRule;
 import io.signalbox.protocol.tool.InternalTools;
 import io.signalbox.protocol.tool.ToolRisk;
 import io.signalbox.runtime.run.interpreter.hold.ApprovalHandler;
 import io.signalbox.runtime.run.state.AgentCall;
 import io.signalbox.runtime.run.state.CallEventApplier;
-import io.signalbox.runtime.run.state.CallSideEffects;
 import io.signalbox.runtime.run.state.ChildRunCall;
 import io.signalbox.runtime.run.state.PlanningCalls;
 import java.time.Duration;
@@ -199,7 +199,7 @@ record JournalledCall(
 
   private boolean isEffect() {
     if (kind() == CallKind.HTTP) {
-      return !CallSideEffects.isReadOnly(arguments());
+      return !WriteRule.isReadOnly(arguments());
     }
     return call.last(RunEvent.CallDispatched.class)
         .flatMap(it -> it.event().risk().map(ToolRisk::text))

@@ -9,11 +9,11 @@ import io.signalbox.protocol.run.CallTimeline;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.ParentRun;
 import io.signalbox.protocol.run.RunEvent;
+import io.signalbox.protocol.run.WriteRule;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
 import io.signalbox.runtime.failover.AffectedRunTable;
 import io.signalbox.runtime.run.interpreter.RetryPlanner;
 import io.signalbox.runtime.run.interpreter.decision.PlannedRetry;
-import io.signalbox.runtime.run.state.CallSideEffects;
 import io.signalbox.runtime.run.state.RunStartInfo;
 import io.signalbox.runtime.storage.Sql;
 import java.sql.SQLException;
@@ -140,7 +140,7 @@ public record RetryPreview(
       CallTimeline.Request request = call.request().event();
       Optional<RunEvent.CallDispatched> sent = call.first(RunEvent.CallDispatched.class);
       boolean writes =
-          CallSideEffects.writes(request.kind(), request.target(), sent.flatMap(it -> it.risk()))
+          WriteRule.writes(request.kind(), request.target(), sent.flatMap(it -> it.risk()))
               && call.first(RunEvent.CallSettled.class)
                   .filter(it -> it.outcome() instanceof Outcome.Succeeded ok && ok.readOnly())
                   .isEmpty();

@@ -154,11 +154,7 @@ public final class RecoveryGuard<T extends Stored> {
   public void onRecovered(Runnable passivate) {
     long highest = rowNumber.getAsLong();
     order.complete(highest).ifPresent(this::setAside);
-    if (failure.isPresent()
-        && failure.get().cause() instanceof OutdatedSnapshotException outdated) {
-      OutdatedSnapshots.of(system).add(persistenceId);
-      throw outdated;
-    }
+
     lastRow = lastRow.filter(_ -> failure.isPresent() && lastRowNumber == highest);
     UnreadableEntityReporter.of(system).report(persistenceId, failure);
     if (failure.isPresent()) {

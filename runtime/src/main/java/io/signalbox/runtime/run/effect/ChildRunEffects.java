@@ -167,23 +167,20 @@ final class ChildRunEffects {
 
   static RunEffect cancel(RunId run, RunState state, String task, TaskState.CancellingChild child) {
     RunStartInfo startInfo = state.startInfo();
-    Optional<StartRun> unstarted = Optional.empty();
-    if (child.pinned().isPresent()) {
-      var pinned = child.pinned().get();
-      ParentRun parent =
-          parent(run, startInfo, task, child.key(), true, Optional.empty(), Optional.empty());
-      var order =
-          new StartRun(
-              pinned.workflow(),
-              pinned.digest(),
-              Json.object(),
-              Map.of(PARENT_LABEL, run.id()),
-              startInfo.startedBy(),
-              false,
-              Optional.of(parent),
-              startInfo.caller());
-      unstarted = Optional.of(state.replay().map(order::inReplay).orElse(order));
-    }
+    var pinned = child.pinned();
+    ParentRun parent =
+        parent(run, startInfo, task, child.key(), true, Optional.empty(), Optional.empty());
+    var order =
+        new StartRun(
+            pinned.workflow(),
+            pinned.digest(),
+            Json.object(),
+            Map.of(PARENT_LABEL, run.id()),
+            startInfo.startedBy(),
+            false,
+            Optional.of(parent),
+            startInfo.caller());
+    var unstarted = Optional.of(state.replay().map(order::inReplay).orElse(order));
     return new RunEffect.CancelChild(new RunId(run.tenant(), child.run()), child.key(), unstarted);
   }
 

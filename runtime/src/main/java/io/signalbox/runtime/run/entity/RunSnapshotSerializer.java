@@ -2,18 +2,11 @@ package io.signalbox.runtime.run.entity;
 
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.databind.DeserializationContext;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.JsonDeserializer;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.deser.DeserializationProblemHandler;
 import io.signalbox.protocol.blob.StorageJson;
 import io.signalbox.protocol.journal.JsonSnapshotSerializer;
-import io.signalbox.protocol.support.cluster.OutdatedSnapshotException;
 import io.signalbox.runtime.run.state.RunPhase;
 import io.signalbox.runtime.run.state.TaskState;
-import java.util.Set;
 
 /**
  * Serializes run snapshots as JSON under a logical name. The state classes need no JSON
@@ -25,27 +18,7 @@ public final class RunSnapshotSerializer extends JsonSnapshotSerializer {
       StorageJson.MAPPER
           .copy()
           .addMixIn(TaskState.class, TaskStateMixin.class)
-          .addMixIn(RunPhase.class, RunPhaseMixin.class)
-          .disable(DeserializationFeature.WRAP_EXCEPTIONS)
-          .addHandler(new OutdatedFields());
-
-  /**
-   * Until release 0.6, a snapshot held earlier calls without the decisions that the journal has.
-   */
-  private static final class OutdatedFields extends DeserializationProblemHandler {
-    @Override
-    public boolean handleUnknownProperty(
-        DeserializationContext context,
-        JsonParser parser,
-        JsonDeserializer<?> deserializer,
-        Object bean,
-        String name) {
-      if (Set.of("unsettled", "agentCalls", "calls").contains(name)) {
-        throw new OutdatedSnapshotException();
-      }
-      return false;
-    }
-  }
+          .addMixIn(RunPhase.class, RunPhaseMixin.class);
 
   @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "work")
   @JsonSubTypes({

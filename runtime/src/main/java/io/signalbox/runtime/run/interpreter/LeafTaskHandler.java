@@ -180,7 +180,12 @@ record LeafTaskHandler(
     if (context.isReplay()) {
       replays.dispatchApprovalTask(execution, with);
     } else if (!repairs().reusesAnswer(execution, CallSummary.APPROVAL)) {
-      approvalRequests.requestForTask(execution, with);
+      ObjectNode votes = repairs().describeVotes(execution);
+      JsonNode request = with.deepCopy();
+      if (!votes.isEmpty() && (!with.has("details") || with.get("details").isObject())) {
+        request.withObjectProperty("details").setAll(votes);
+      }
+      approvalRequests.requestForTask(execution, request);
     }
   }
 

@@ -152,14 +152,13 @@ public record AttemptHistory(
     TaskExecution execution = state.get(event.id());
     ApprovalView approval = ((TaskState.Approving) execution.work()).approval();
     JsonNode repeat = approval.details().path("now");
-    Optional<String> target =
+    String target =
         approval
             .tool()
             .map(CallSummary::targetOf)
-            .or(
-                () ->
-                    RepairState.ruleOf(approval.terms()).map(_ -> repeat.path("target").asText()));
-    if (target.isEmpty() || CallWait.holdsResult(execution.work()) || isInJob(state, execution)) {
+            .or(() -> RepairState.ruleOf(approval.terms()).map(_ -> repeat.path("target").asText()))
+            .orElse(CallSummary.APPROVAL);
+    if (CallWait.holdsResult(execution.work()) || isInJob(state, execution)) {
       return this;
     }
     var decision =
@@ -167,13 +166,13 @@ public record AttemptHistory(
             event.id(),
             path(state, execution),
             Optional.empty(),
-            target.get(),
+            target,
             approval.arguments().or(() -> repeat.optional("arguments")).orElseGet(Json::object),
             event.arguments(),
             event.vote(),
             approval.approvers(),
             CallState.AWAITING_DECISION.after(event));
-    return decision.objects() || decisions.stream().anyMatch(it -> it.target().equals(target.get()))
+    return decision.objects() || decisions.stream().anyMatch(it -> it.target().equals(target))
         ? new AttemptHistory(calls, Stream.concat(decisions.stream(), Stream.of(decision)).toList())
         : this;
   }

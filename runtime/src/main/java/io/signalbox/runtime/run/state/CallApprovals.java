@@ -8,6 +8,7 @@ import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.protocol.run.CallTimeline;
 import io.signalbox.protocol.run.HoldReason;
 import io.signalbox.protocol.run.RunEvent;
+import io.signalbox.protocol.tool.InternalTools;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -47,20 +48,9 @@ public record CallApprovals(
     guardrails = List.copyOf(guardrails);
   }
 
-  /**
-   * Returns the approvals of the execution's call. A snapshot of release 0.5 has only those that
-   * the current wait names, so any other one is requested again.
-   */
+  /** Returns the approvals of the execution's call. */
   public static CallApprovals of(TaskExecution execution) {
-    if (execution.approvals().isPresent()) {
-      return execution.approvals().get();
-    }
-    if (execution.work() instanceof TaskState.Approving(ApprovalView approval)) {
-      return NONE.withOnly(approval.termsOrDefault().granted()).afterVote(approval);
-    }
-    return execution.work() instanceof TaskState.Held held
-        ? NONE.withOnly(held.granted().orElse(List.of()))
-        : NONE;
+    return execution.approvals().orElse(NONE);
   }
 
   /** Returns the names of the approved rules in order. */
@@ -72,6 +62,25 @@ public record CallApprovals(
   static RunState apply(RunState before, RunEvent event, RunState after) {
     if (event instanceof RunEvent.RunForked) {
       return forked(after);
+    }
+    if (event instanceof RunEvent.ToolRequested it
+        && it.tool().equals(InternalTools.TELL)
+        && RunWaits.isOneWay(after.get(it.id()))) {
+      // A one-way message outlives the call that sends it, whose approvals cover it.
+      Optional<CallApprovals> given =
+          before.get(it.parent()).children().stream()
+              .map(before::get)
+              .filter(
+                  call ->
+                      call.asked().stream()
+                          .anyMatch(
+                              asked ->
+                                  it.callId()
+                                      .startsWith(asked.callId() + RunWaits.RECEIVER_SEPARATOR)))
+              .flatMap(call -> call.approvals().stream())
+              .findFirst();
+      return after.put(
+          after.get(it.id()).withApprovals(given.map(all -> NONE.withOnly(all.ruleNames()))));
     }
     Optional<TaskExecution> earlier = CallTimeline.callId(event).map(before.live()::get);
     Optional<TaskExecution> current = earlier.map(it -> after.live().get(it.id()));

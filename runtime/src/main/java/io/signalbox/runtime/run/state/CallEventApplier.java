@@ -6,6 +6,7 @@ import io.signalbox.protocol.Json;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.mcp.McpToolMetadata;
 import io.signalbox.protocol.run.ApprovalView;
+import io.signalbox.protocol.run.CallTimeline;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RecordedApproval;
 import io.signalbox.protocol.run.RunEvent;
@@ -169,19 +170,13 @@ public final class CallEventApplier {
         work.unansweredUntil());
   }
 
-  /**
-   * Old snapshots do not count unknown outcomes. A call that was sent more than once is assumed to
-   * have one.
-   */
-  public static TaskState upgradeSnapshot(TaskState work) {
-    if (work instanceof TaskState.Calling calling
-        && calling.sentUntil().isEmpty()
-        && calling.doubts() == 0
-        && !calling.kind().durable()
-        && (calling.attempt() > 1 || calling.stage() != Stage.SENT)) {
-      return calling.withUnknownAttempts(1);
-    }
-    return work;
+  /** Advances the state of the call that the event concerns by the table of {@link CallState}. */
+  static RunState advance(RunState state, RunEvent event) {
+    return CallTimeline.callId(event)
+        .map(state.live()::get)
+        .filter(it -> it.callState().after(event) != it.callState())
+        .map(it -> state.put(it.withCallState(it.callState().after(event))))
+        .orElse(state);
   }
 
   static RunState settled(RunState before, RunEvent.CallSettled event) {

@@ -1,12 +1,8 @@
 package io.signalbox.runtime.run.state;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.definition.CallKind;
-import io.signalbox.protocol.tool.A2aMethods;
+import io.signalbox.protocol.run.WriteRule;
 import io.signalbox.protocol.tool.ToolDefinition;
-import io.signalbox.protocol.tool.ToolRisk;
-import java.util.Locale;
-import java.util.Optional;
 import java.util.Set;
 
 /** Determines whether a call can be repeated without further effect. */
@@ -15,46 +11,17 @@ public final class CallSideEffects {
   public static final Set<String> IDEMPOTENT_METHODS =
       Set.of("GET", "HEAD", "OPTIONS", "PUT", "DELETE");
 
-  private static final Set<String> SAFE_METHODS = Set.of("GET", "HEAD", "OPTIONS");
-
   private CallSideEffects() {}
 
   /** Returns whether making the call twice has more effect than making it once. */
   public static boolean hasSideEffects(TaskState.Calling call) {
     return writes(call)
-        && !(call.kind() == CallKind.HTTP && IDEMPOTENT_METHODS.contains(method(call.target())));
+        && !(call.kind() == CallKind.HTTP
+            && IDEMPOTENT_METHODS.contains(WriteRule.method(call.target())));
   }
 
   /** Returns whether the call may change something, even if repeating it is harmless. */
   public static boolean writes(TaskState.Calling call) {
-    return writes(call.kind(), call.target(), call.tool().map(ToolDefinition::risk));
-  }
-
-  /**
-   * Decides it from what a dispatch records, which stays readable when its arguments are erased or
-   * stored as a blob. Only the result of an OpenAPI call can show that it was a read.
-   */
-  public static boolean writes(CallKind kind, String target, Optional<ToolRisk> risk) {
-    return switch (kind) {
-      case TOOL -> risk.orElse(ToolRisk.WRITE) != ToolRisk.READ;
-      case HTTP -> !SAFE_METHODS.contains(method(target));
-      case OPENAPI, PROCESS -> true;
-      case A2A -> A2aMethods.isMutating(method(target));
-      case AGENT, APPROVAL, WORKFLOW, MODEL, JOB -> false;
-    };
-  }
-
-  /** Returns whether the method of an HTTP call is safe (RFC 9110, section 9.2.1). */
-  public static boolean isReadOnly(JsonNode arguments) {
-    return SAFE_METHODS.contains(httpMethod(arguments));
-  }
-
-  private static String method(String target) {
-    return target.split(" ", 2)[0];
-  }
-
-  /** Returns the method of an HTTP call in upper case. The default is GET. */
-  public static String httpMethod(JsonNode arguments) {
-    return arguments.path("method").asText("get").toUpperCase(Locale.ROOT);
+    return WriteRule.writes(call.kind(), call.target(), call.tool().map(ToolDefinition::risk));
   }
 }

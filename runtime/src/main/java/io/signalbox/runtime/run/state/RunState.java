@@ -84,6 +84,7 @@ public record RunState(
             at,
             AttemptHistory.apply(
                 this, event, JobEventApplier.afterCallEvent(apply(event, at), event, at)));
+    next = CallEventApplier.advance(TaskEventApplier.noteAnswer(next, event), event);
     return CallApprovals.apply(this, event, next).advanceSeq(event.sequenceCount());
   }
 

@@ -3,6 +3,7 @@ package io.signalbox.runtime.run.state;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.NullNode;
 import io.signalbox.protocol.definition.FlowDirective;
+import io.signalbox.protocol.run.CallState;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunEvent;
 import java.time.Instant;
@@ -76,7 +77,9 @@ public final class TaskEventApplier {
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),
-            Optional.empty());
+            Optional.empty(),
+            CallState.REQUESTED,
+            0);
     return moveCursor(state.add(started), event.parent(), event.task());
   }
 
@@ -136,6 +139,27 @@ public final class TaskEventApplier {
     TaskState.Loop loop = (TaskState.Loop) execution.work();
     StepCursor cursor = StepCursor.start(loop.cursor().steps(), loop.cursor().value());
     return state.put(execution.with(new TaskState.Loop(loop.items(), event.index(), cursor)));
+  }
+
+  /** Tells each enclosing try that a task has received data, which its retry may not get again. */
+  static RunState noteAnswer(RunState state, RunEvent event) {
+    long id =
+        switch (event) {
+          case RunEvent.CallSettled it when it.outcome() instanceof Outcome.Succeeded -> it.id();
+          case RunEvent.ApprovalDecided it -> it.id();
+          case RunEvent.EventReceived it -> it.id();
+          case RunEvent.ErrorCaught it -> it.id();
+          default -> 0;
+        };
+    TaskExecution at = state.live().get(id);
+    if (at == null || CallWait.of(at.work()).isPresent() || at.work() instanceof TaskState.Fresh) {
+      return state; // A vote on a call gives no other task any data.
+    }
+    RunState next = state;
+    for (; at != null; at = state.live().get(at.parent())) {
+      next = at.work() instanceof TaskState.Trying ? next.put(at.withAnswered(id)) : next;
+    }
+    return next;
   }
 
   static RunState caught(RunState state, RunEvent.ErrorCaught event) {

@@ -2,6 +2,7 @@ package io.signalbox.runtime.run.state;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.SessionId;
+import io.signalbox.protocol.run.CallState;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
@@ -25,6 +26,8 @@ import org.pcollections.TreePSet;
  * @param history on the root, the run's earlier calls
  * @param approvals read it through {@link CallApprovals#of}
  * @param repair on the root, what retries and migrations have left for later tasks
+ * @param callState the state of its call, if it makes one
+ * @param lastAnswered on a try, the newest execution within it that has received data, or 0
  */
 public record TaskExecution(
     long id,
@@ -40,7 +43,9 @@ public record TaskExecution(
     Optional<List<String>> extensions,
     Optional<AttemptHistory> history,
     Optional<CallApprovals> approvals,
-    Optional<RepairState> repair) {
+    Optional<RepairState> repair,
+    CallState callState,
+    long lastAnswered) {
   public TaskExecution {
     children = persistent(children);
     extensions = extensions.map(List::copyOf);
@@ -70,7 +75,9 @@ public record TaskExecution(
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),
-        Optional.empty());
+        Optional.empty(),
+        CallState.REQUESTED,
+        0);
   }
 
   private static TreePSet<Long> persistent(SortedSet<Long> children) {
@@ -122,6 +129,14 @@ public record TaskExecution(
 
   private TaskExecution withOrigin(UnaryOperator<ToolCallOrigin> change) {
     return copy(it -> it.asked = asked.map(change));
+  }
+
+  TaskExecution withCallState(CallState next) {
+    return copy(it -> it.callState = next);
+  }
+
+  TaskExecution withAnswered(long answered) {
+    return copy(it -> it.lastAnswered = Math.max(lastAnswered, answered));
   }
 
   TaskExecution withHistory(Optional<AttemptHistory> next) {
@@ -193,7 +208,9 @@ public record TaskExecution(
         it.extensions,
         it.history,
         it.approvals,
-        it.repair);
+        it.repair,
+        it.callState,
+        it.lastAnswered);
   }
 
   /** The changeable parts of a copy. */
@@ -209,5 +226,7 @@ public record TaskExecution(
     Optional<AttemptHistory> history = history();
     Optional<CallApprovals> approvals = approvals();
     Optional<RepairState> repair = repair();
+    CallState callState = callState();
+    long lastAnswered = lastAnswered();
   }
 }

@@ -188,8 +188,7 @@ public sealed interface TaskState {
    *
    * @param doubts the number of attempts that may have taken effect; while it is positive, a failed
    *     resend does not prove that nothing happened
-   * @param sentUntil the time until which the last request may be in transit; absent in old
-   *     snapshots
+   * @param sentUntil the time until which the last request may be in transit
    * @param unansweredUntil the time until which an earlier request of an idempotent call may be in
    *     transit, if the run has stopped waiting for its answer
    */
@@ -328,9 +327,9 @@ public sealed interface TaskState {
    * A child run that still has to be cancelled.
    *
    * @param run the child's id
-   * @param pinned the child's workflow; absent in old snapshots
+   * @param pinned the child's workflow
    */
-  record CancellingChild(String key, String run, Optional<Pinned> pinned) implements Leaving {
+  record CancellingChild(String key, String run, Pinned pinned) implements Leaving {
     /** A version of a workflow. */
     public record Pinned(WorkflowRef workflow, String digest) {}
   }

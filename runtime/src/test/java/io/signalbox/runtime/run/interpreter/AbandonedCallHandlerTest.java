@@ -210,7 +210,7 @@ class AbandonedCallHandlerTest {
     var read =
         (RunSnapshot)
             serializer.fromBinary(serializer.toBinary(written), serializer.manifest(written));
-    assertThat(read.live()).contains(List.of());
+    assertThat(read.live()).isEmpty();
     assertThat(read.toPersistedRun().state()).isEqualTo(state);
   }
 }

@@ -2,7 +2,6 @@ package io.signalbox.runtime.run.interpreter;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.Refusal;
@@ -22,6 +21,7 @@ import io.signalbox.protocol.policy.Policy.Effect;
 import io.signalbox.protocol.quota.LimitExceeded;
 import io.signalbox.protocol.quota.OnLimit;
 import io.signalbox.protocol.quota.TenantLimits;
+import io.signalbox.protocol.run.CallState;
 import io.signalbox.protocol.run.ForkRun;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Perform;
@@ -45,7 +45,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -138,7 +137,7 @@ class CallGateTest {
   @EnumSource
   void anApprovalOutlastsAWaitAndASnapshot(Wait wait) {
     RunSimulator play = approve(paying("role:finance").start("{}"), "finance");
-    during(wait, play, () -> restore(play, _ -> {}));
+    during(wait, play, () -> restore(play));
     assertThat(play.sent()).hasSize(2);
   }
 
@@ -156,11 +155,21 @@ class CallGateTest {
   }
 
   @Test
-  void anApprovalThatAnOldSnapshotLacksIsRequestedAgain() {
-    RunSimulator play = approve(paying("role:finance").start("{}"), "finance");
-    during(Wait.GUARDRAIL, play, () -> restore(play, it -> it.remove("approvals")));
-    assertThat(play.sent()).hasSize(1);
-    assertThat(approve(play, "finance").sent()).hasSize(2);
+  void aResumedCallThatAReviewerRejectsStaysUnknown() {
+    RunSimulator play =
+        RunSimulator.of(
+                "- t: {try: [{pay: {call: http, with: {method: post, endpoint: 'https://bank.example/'}}}], catch: {retry: {delay: PT1S, limit: {attempt: {count: 2}}}}}")
+            .start("{}");
+    var busy = new Outcome.Failed("communication", 503, "busy", Optional.empty());
+    answer(play, new Outcome.Unknown("busy", Optional.of(busy), false));
+    play.pass(Duration.ofSeconds(1));
+    guard(play);
+    play.decide(
+        play.facts(RunEvent.ApprovalRequested.class).getLast().approvalId(),
+        "reject",
+        "user:bob",
+        "privacy");
+    assertThat(play.timeline().calls().getLast().state()).isEqualTo(CallState.UNKNOWN);
   }
 
   @Test
@@ -460,7 +469,7 @@ class CallGateTest {
             .formatted(url));
   }
 
-  private static Policy rule(Effect effect, String when, String... tools) {
+  static Policy rule(Effect effect, String when, String... tools) {
     var rule =
         new Policy.Rule(
             "r",
@@ -526,13 +535,13 @@ class CallGateTest {
             play.lastSent().key(), 1, held, Optional.of(report), Optional.empty()));
   }
 
-  private static void freeze(RunSimulator play, String scope, String target) {
+  static void freeze(RunSimulator play, String scope, String target) {
     play.limits =
         new TenantLimits(
             List.of(), List.of(new Freeze("f", scope, target, "drill", "user:ada", Instant.EPOCH)));
   }
 
-  private static void thaw(RunSimulator play) {
+  static void thaw(RunSimulator play) {
     play.limits = TenantLimits.NONE;
     play.pass(Duration.ZERO);
   }
@@ -547,16 +556,13 @@ class CallGateTest {
             "/do/0/pay", Optional.empty(), "retry", Optional.empty(), "not paid", "user:ada"));
   }
 
-  /** Takes the state through a stored snapshot, with this change to each task execution. */
-  private static void restore(RunSimulator play, Consumer<ObjectNode> change) {
+  /** Takes the state through a stored snapshot. */
+  private static void restore(RunSimulator play) {
     var serializer = new RunSnapshotSerializer();
     RunSnapshot snapshot = RunSnapshot.of(new RunEntity.PersistedRun(play.state, "", false));
     try {
-      JsonNode stored = Json.MAPPER.readTree(serializer.toBinary(snapshot));
-      stored.path("live").forEach(it -> change.accept((ObjectNode) it));
       Object read =
-          serializer.fromBinary(
-              Json.MAPPER.writeValueAsBytes(stored), serializer.manifest(snapshot));
+          serializer.fromBinary(serializer.toBinary(snapshot), serializer.manifest(snapshot));
       play.state = ((RunSnapshot) read).toPersistedRun().state();
     } catch (IOException e) {
       throw new AssertionError(e);

@@ -5,18 +5,28 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.SessionId;
+import io.signalbox.protocol.agent.AgentCapabilities;
+import io.signalbox.protocol.cluster.FormatLevel;
+import io.signalbox.protocol.freeze.Freeze;
+import io.signalbox.protocol.policy.Policy;
+import io.signalbox.protocol.run.CallState;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Perform;
 import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunStatus;
 import io.signalbox.protocol.run.Usage;
-import io.signalbox.protocol.support.cluster.OutdatedSnapshotException;
 import io.signalbox.protocol.tool.ActionDeclaration;
+import io.signalbox.protocol.tool.InternalTools;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
+import io.signalbox.runtime.run.action.ActionLedger;
 import io.signalbox.runtime.run.entity.RunEntity;
 import io.signalbox.runtime.run.entity.RunSnapshot;
 import io.signalbox.runtime.run.entity.RunSnapshotSerializer;
+import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
+import io.signalbox.runtime.run.interpreter.decision.RunBounds;
 import io.signalbox.runtime.run.interpreter.decision.RunInput;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -148,6 +158,39 @@ class RetryRulesTest {
     assertThat(amounts()).containsExactly(50, 600);
   }
 
+  @ParameterizedTest
+  @CsvSource({"false,,1", "false,DENY,0", "false,ASK,0", "true,ASK,1", "true,DENY,0"})
+  void aHeldOneWayMessageIsDecidedAgain(boolean isApproved, Policy.Effect later, int deliveries) {
+    run =
+        RunSimulator.of("- a: {call: agent, with: {agent: clerk, message: Go.}}")
+            .agent(
+                "clerk", Json.fromTree(json("{\"messages\":[\"peer\"]}"), AgentCapabilities.class))
+            .agent("peer")
+            .start("{}");
+    CallGateTest.freeze(run, Freeze.AGENT, "peer");
+    run.policies(
+        CallGateTest.rule(Policy.Effect.ASK, String.valueOf(isApproved), InternalTools.TELL));
+    run.give(
+        new RunInput.ToolRequested(
+            new SessionId("default", "clerk", "s"),
+            "r1-2",
+            "c1",
+            InternalTools.TELL,
+            json("{\"to\":\"peer\",\"message\":\"Hello.\"}"),
+            Optional.empty()));
+    if (isApproved) {
+      run.decide(request().approvalId(), "approve", "user:bob", "finance");
+    }
+    assertThat(run.facts(RunEvent.CallHeld.class)).hasSize(1);
+    run.succeed("r1-2", 1, "{}");
+    if (later != null) {
+      run.policies(CallGateTest.rule(later, "true", InternalTools.TELL));
+    }
+    CallGateTest.thaw(run);
+    assertThat(run.facts(RunEvent.CallDispatched.class)).hasSize(1 + deliveries);
+    assertThat(run.status() == RunStatus.FAULTED).isEqualTo(deliveries == 0);
+  }
+
   @Test
   void aDecisionBindsNoLaterItem() {
     start("- all: {for: {in: '[1, 2]'}, do: [" + PAY + "]}");
@@ -233,14 +276,8 @@ class RetryRulesTest {
     assertThat(run.sent()).hasSize(reads ? 2 : 1);
   }
 
-  @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "\"unsettled\":{}",
-        "\"agentCalls\":{}",
-        "\"repair\":{\"calls\":{},\"permitted\":[],\"renewals\":[],\"retriedAt\":1}"
-      })
-  void noReleaseReadsASnapshotWhoseEarlierCallsItWouldOverlook(String field) throws Exception {
+  @Test
+  void noReleaseReadsASnapshotWhoseEarlierCallsItWouldOverlook() throws Exception {
     start("- " + PAY);
     assertThat(RunSnapshot.formatOf(run.state)).isLessThan(11);
     decide("reject");
@@ -250,9 +287,78 @@ class RetryRulesTest {
     byte[] stored = serializer.toBinary(snapshot);
     String name = serializer.manifest(snapshot);
     assertThat(serializer.fromBinary(stored, name)).isEqualTo(snapshot);
+    assertThat(snapshot.lacksFacts()).isFalse();
     String old =
-        new String(stored, StandardCharsets.UTF_8).replace("\"history\":", field + ",\"history\":");
-    assertThatThrownBy(() -> serializer.fromBinary(old.getBytes(StandardCharsets.UTF_8), name))
-        .isInstanceOf(OutdatedSnapshotException.class);
+        new String(stored, StandardCharsets.UTF_8)
+            .replaceAll("\"(revision|history|callState|lastAnswered)\":", "\"old-$1\":");
+    assertThat(
+            ((RunSnapshot) serializer.fromBinary(old.getBytes(StandardCharsets.UTF_8), name))
+                .lacksFacts())
+        .isTrue();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "1767225601,1767225602",
+    "1767225600,1767225605",
+    "2026-01-01T10:00:00Z,2026-01-01T10:00:03Z"
+  })
+  void dataThatLooksLikeTheClockIsNeverIgnored(String first, String second) {
+    aTryAsksIfAnythingElseHasChanged(first, second);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"now", "(now + 60 | todate)", "$task.startedAt.iso8601"})
+  void aCallThatReadsTheClockResumesAfterALookup(String time) {
+    start(TRY.formatted(LOOK + ", " + POST.formatted("{id: ., at: " + time + "}")));
+    answer("7");
+    answer503();
+    retry();
+    answer("7");
+    assertThat(run.sent()).hasSize(4);
+    assertThat(run.lastSent().key()).isEqualTo(run.sent().get(1).key());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"- %s", TRY})
+  void aRepeatedApprovalTaskShowsItsRejection(String workflow) {
+    start(
+        workflow.formatted(
+            "{ask: {call: approval, with: {title: Pay, approvers: ['role:boss'], onReject: fail}}}"));
+    assertThat(request().details()).isEmpty();
+    decide("reject");
+    retry();
+    assertThat(request().details().at("/earlierDecisions/0/decision").asText()).isEqualTo("reject");
+  }
+
+  @Test
+  void theEngineCannotSendOrCompleteARejectedCallButReadsAJournalThatDid() {
+    start("- " + PAY);
+    decide("approve");
+    answer("{}");
+    List<RunEvent> forbidden =
+        List.of(
+            run.facts(RunEvent.CallDispatched.class).getFirst(),
+            run.facts(RunEvent.CallSettled.class).getFirst());
+    start("- " + PAY);
+    var context =
+        new DecisionContext(
+            RunSimulator.RUN,
+            run.definition,
+            run.rules(),
+            RunBounds.STANDARD,
+            _ -> true,
+            FormatLevel.NEWEST,
+            run.state,
+            run.now,
+            () -> false,
+            new ActionLedger("r1", ActionLedger.Facts.NONE));
+    decide("reject");
+    context.record(run.facts(RunEvent.ApprovalDecided.class).getFirst());
+    for (RunEvent event : forbidden) {
+      assertThatThrownBy(() -> context.record(event)).hasMessageContaining("from REJECTED");
+      assertThat(context.state().after(event, run.now).get(request().id()).callState())
+          .isEqualTo(CallState.REJECTED);
+    }
   }
 }

@@ -141,6 +141,10 @@ public final class RunSimulator {
   }
 
   RunSimulator agent(String name, String... granted) {
+    return agent(name, AgentCapabilities.NONE, granted);
+  }
+
+  RunSimulator agent(String name, AgentCapabilities abilities, String... granted) {
     agents.put(
         name,
         new AgentDefinition(
@@ -154,7 +158,7 @@ public final class RunSimulator {
             AgentDefinition.Limits.STANDARD,
             Optional.empty(),
             Optional.empty(),
-            AgentCapabilities.NONE));
+            abilities));
     return this;
   }
 

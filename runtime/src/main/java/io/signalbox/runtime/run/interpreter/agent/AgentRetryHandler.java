@@ -70,6 +70,15 @@ public record AgentRetryHandler(DecisionContext context) {
         && (call.outcome() instanceof Outcome.Succeeded || isSessionRefusal(call.outcome()));
   }
 
+  /** Returns the refusal of a one-way message that its sender believes delivered. */
+  public static Outcome forbidden(TaskExecution message) {
+    String reason =
+        "A policy, a freeze or the definition of %s now forbids it. If it needs an approval, the agent must send it again."
+            .formatted(message.asked().orElseThrow().session().agent());
+    return new Outcome.Failed("authorization", 403, reason, Optional.empty())
+        .withCode(ErrorCode.NOT_ALLOWED);
+  }
+
   /** A mailbox keeps a message whose turn fails, but has no record of one that it has refused. */
   public static boolean isSessionRefusal(Outcome outcome) {
     return outcome instanceof Outcome.Failed it

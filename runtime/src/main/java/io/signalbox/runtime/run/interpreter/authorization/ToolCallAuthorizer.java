@@ -32,6 +32,7 @@ import io.signalbox.runtime.run.job.JobRestartCheck;
 import io.signalbox.runtime.run.job.JobTaintFacts;
 import io.signalbox.runtime.run.job.JobToolDetails;
 import io.signalbox.runtime.run.state.AttemptHistory;
+import io.signalbox.runtime.run.state.CallApprovals;
 import io.signalbox.runtime.run.state.JobActions;
 import io.signalbox.runtime.run.state.JobEventApplier;
 import io.signalbox.runtime.run.state.RunStartInfo;
@@ -61,6 +62,21 @@ public record ToolCallAuthorizer(DecisionContext context) {
         .addTo(
             actions().decide(request, execution.id(), context.state().get(execution.parent())),
             request.granted());
+  }
+
+  /** Returns whether the current rules let a one-way message go without a further approval. */
+  public boolean allowsMessage(TaskExecution message) {
+    var asked = message.asked().orElseThrow();
+    Set<String> granted = CallApprovals.of(message).rules().keySet();
+    return decide(
+            policyRequest(
+                asked.session().agent(),
+                asked.tool(),
+                asked.arguments(),
+                Optional.empty(),
+                granted),
+            message)
+        instanceof PolicyDecision.Allowed;
   }
 
   /** Returns the decision on a lookup that the gateway makes with an agent's rights. */

@@ -137,7 +137,7 @@ public record CallJudge(
 
   /**
    * A message or a crew's run that has waited is decided as the tool call that requested it. A
-   * one-way message is not, because that call has returned.
+   * one-way message can no longer ask anybody, so it is checked when its hold ends.
    */
   private Optional<Judgement> decideDelegation(TaskExecution execution) {
     boolean hasWaited =

@@ -112,10 +112,12 @@ record EarlierDecisions(RepeatMatcher matcher) {
 
   /** Returns the earlier votes on these arguments, or else those on this task's call. */
   private List<CallDecision> about(JsonNode arguments) {
+    // The data of an approval task does not say what it asks.
     Predicate<CallDecision> isSame =
         it ->
-            matcher.isSame(it.arguments(), arguments)
-                || matcher.isSame(it.finalArguments(), arguments);
+            !it.target().equals(CallSummary.APPROVAL)
+                && (matcher.isSame(it.arguments(), arguments)
+                    || matcher.isSame(it.finalArguments(), arguments));
     Predicate<CallDecision> hasPosition = it -> hasPosition(it, arguments);
     return Stream.of(isSame.and(hasPosition), isSame, hasPosition)
         .map(test -> all().filter(it -> !isOwn(it) && test.test(it)).toList())

@@ -9,6 +9,7 @@ import io.signalbox.protocol.Json;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.definition.WorkflowStep;
 import io.signalbox.protocol.definition.WorkflowTask;
+import io.signalbox.protocol.run.WriteRule;
 import io.signalbox.protocol.tool.A2aMethods;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
 import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
@@ -50,7 +51,7 @@ public record HttpCallHandler(DecisionContext context, CallSender calls) {
     String method =
         task.kind() == CallKind.A2A
             ? arguments.path("method").asText()
-            : CallSideEffects.httpMethod(arguments);
+            : WriteRule.httpMethod(arguments);
     String target =
         http
             ? method + " " + recordedAddress(uri(task.with()), uri(arguments))

@@ -15,6 +15,7 @@ import io.signalbox.protocol.run.CallSummary;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Usage;
 import io.signalbox.protocol.run.WorkflowError;
+import io.signalbox.protocol.run.WriteRule;
 import io.signalbox.protocol.tool.InternalTools;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.runtime.run.interpreter.authorization.ApprovalRequester;
@@ -23,7 +24,6 @@ import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
 import io.signalbox.runtime.run.interpreter.task.TaskCompleter;
 import io.signalbox.runtime.run.state.AttemptHistory;
 import io.signalbox.runtime.run.state.CallRecord;
-import io.signalbox.runtime.run.state.CallSideEffects;
 import io.signalbox.runtime.run.state.ChildRunCall;
 import io.signalbox.runtime.run.state.RepairState;
 import io.signalbox.runtime.run.state.TaskExecution;
@@ -50,7 +50,7 @@ public record RepairHandler(DecisionContext context) {
     var matcher = new RepeatMatcher(context, execution, CallSummary.targetOf(kind, target));
     List<JsonNode> versions = new EarlierDecisions(matcher).versionsOf(computed);
     return kind.durable()
-            || CallSideEffects.writes(kind, target, matcher.tool().map(ToolDefinition::risk))
+            || WriteRule.writes(kind, target, matcher.tool().map(ToolDefinition::risk))
         ? prepareWrite(matcher, target, versions)
         : Optional.of(versions.getLast());
   }
@@ -152,6 +152,13 @@ public record RepairHandler(DecisionContext context) {
             .findFirst();
     earlier.ifPresent(it -> settle(execution, it.key(), it));
     return earlier.isPresent();
+  }
+
+  /** Returns the details that show the votes of an approval task's earlier attempts. */
+  public ObjectNode describeVotes(TaskExecution execution) {
+    return new EarlierDecisions(new RepeatMatcher(context, execution, CallSummary.APPROVAL))
+        .describe(Json.object())
+        .retain("earlierDecisions");
   }
 
   /** Reuses the earlier result or asks a person, and returns false for any other step. */

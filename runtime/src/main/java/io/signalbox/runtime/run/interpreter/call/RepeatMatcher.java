@@ -3,12 +3,17 @@ package io.signalbox.runtime.run.interpreter.call;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
+import io.signalbox.jq.ExpressionException;
+import io.signalbox.jq.Expressions;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.definition.CallKind;
+import io.signalbox.protocol.definition.WorkflowStep;
+import io.signalbox.protocol.definition.WorkflowTask;
 import io.signalbox.protocol.run.CallSummary;
 import io.signalbox.protocol.tool.InternalTools;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
+import io.signalbox.runtime.run.interpreter.decision.ExpressionVariables;
 import io.signalbox.runtime.run.state.AgentCall;
 import io.signalbox.runtime.run.state.AttemptHistory;
 import io.signalbox.runtime.run.state.CallRecord;
@@ -18,11 +23,16 @@ import io.signalbox.runtime.run.state.RepairState;
 import io.signalbox.runtime.run.state.TaskExecution;
 import io.signalbox.runtime.run.state.TaskState;
 import io.signalbox.text.credential.CredentialMasker;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -151,8 +161,44 @@ record RepeatMatcher(DecisionContext context, TaskExecution execution, String ta
                 .filter(it -> it.id() < id && it.work() instanceof TaskState.Trying)
                 .anyMatch(
                     it ->
-                        new TimestampComparator(it.startedAt(), context.now())
+                        new TimestampComparator(
+                                it.startedAt(),
+                                context.now(),
+                                hasNewData(it, id) ? clockTimes() : _ -> true)
                             .matches(essence(earlier), essence(now))));
+  }
+
+  /** Without new data, only the clock changes a value. Parallel work shares the context. */
+  private boolean hasNewData(TaskExecution attempt, long since) {
+    return attempt.lastAnswered() > since
+        || (AttemptHistory.lineage(context.state(), attempt)
+                .anyMatch(it -> it.work().stepCursor().isEmpty())
+            && context.definition().steps().values().stream()
+                .anyMatch(it -> it.source().has("export")));
+  }
+
+  /** Evaluates the task's arguments a week later: a time from the clock moves, and data stays. */
+  private LongPredicate clockTimes() {
+    long week = Duration.ofDays(7).toSeconds();
+    WorkflowStep step = context.step(execution.task());
+    Map<String, JsonNode> variables = context.variables(execution);
+    variables.put(
+        "task",
+        ExpressionVariables.task(
+            step, execution.rawInput(), execution.startedAt().plusSeconds(week)));
+    if (execution.asked().isPresent() || !(step.task() instanceof WorkflowTask.Call call)) {
+      return _ -> false;
+    }
+    try {
+      JsonNode later =
+          Expressions.withNow(
+              context.now().plusSeconds(week),
+              () -> Expressions.evaluateTemplate(call.with(), execution.input(), variables));
+      Set<Long> times = TimestampComparator.timesIn(later).collect(Collectors.toSet());
+      return time -> times.contains(time + week) && !times.contains(time);
+    } catch (ExpressionException _) {
+      return _ -> false;
+    }
   }
 
   /** Returns the arguments without the parts that differ between runs and attempts. */

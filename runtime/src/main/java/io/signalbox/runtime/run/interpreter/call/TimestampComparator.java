@@ -5,14 +5,18 @@ import com.google.common.collect.Streams;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.Arrays;
+import java.util.function.LongPredicate;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Recognizes two values that differ only because the clock has advanced. Each changed time must be
  * within a day of the present, and later by no more than the time that has passed.
+ *
+ * @param isFromClock whether a time of the later value, in seconds, cannot have come from data
  */
-record TimestampComparator(Instant since, Instant now) {
+record TimestampComparator(Instant since, Instant now, LongPredicate isFromClock) {
   /** A date with a time, or the seconds or milliseconds since 1970. */
   private static final Pattern TIME =
       Pattern.compile(
@@ -34,7 +38,17 @@ record TimestampComparator(Instant since, Instant now) {
 
   private boolean hasAdvanced(long from, long to) {
     long passed = now.getEpochSecond() - since.getEpochSecond() + 1;
-    return from <= to && to - from <= passed && Math.abs(to - now.getEpochSecond()) <= 86_400;
+    return from <= to
+        && to - from <= passed
+        && Math.abs(to - now.getEpochSecond()) <= 86_400
+        && isFromClock.test(to);
+  }
+
+  /** Returns the times within a value, in seconds. */
+  static Stream<Long> timesIn(JsonNode value) {
+    return value.isContainerNode()
+        ? value.valueStream().flatMap(TimestampComparator::timesIn)
+        : TIME.matcher(text(value)).results().map(TimestampComparator::seconds);
   }
 
   private static long seconds(MatchResult time) {

@@ -8,6 +8,7 @@ import io.signalbox.protocol.blob.JsonMemoryEstimator;
 import io.signalbox.protocol.definition.WorkflowDefinition;
 import io.signalbox.protocol.definition.WorkflowStep;
 import io.signalbox.protocol.local.LocalCallFacts;
+import io.signalbox.protocol.run.CallTimeline;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.runtime.catalog.TenantRules;
@@ -137,8 +138,13 @@ public final class DecisionContext {
     return state.nextSeq();
   }
 
-  /** Records an event, and applies it to the state. */
+  /**
+   * Records an event, and applies it to the state.
+   *
+   * @throws IllegalStateException if it sends or settles a call against the table of call states
+   */
   public void record(RunEvent event) {
+    CallTimeline.callId(event).map(state.live()::get).ifPresent(it -> it.callState().check(event));
     state = state.after(event, now);
     events.add(event);
     bytes = weight.add(event);

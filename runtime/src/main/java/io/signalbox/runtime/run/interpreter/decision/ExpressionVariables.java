@@ -139,7 +139,8 @@ public record ExpressionVariables(RunId run, WorkflowDefinition definition, RunS
     return task;
   }
 
-  static ObjectNode task(WorkflowStep step, JsonNode raw, Instant startedAt) {
+  /** Returns the value of {@code $task}. */
+  public static ObjectNode task(WorkflowStep step, JsonNode raw, Instant startedAt) {
     ObjectNode task = Json.object().put("name", step.name()).put("reference", step.pointer());
     task.set("definition", step.source());
     task.set("input", raw);

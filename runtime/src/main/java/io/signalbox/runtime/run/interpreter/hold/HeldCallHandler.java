@@ -4,12 +4,15 @@ import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.account.ActingAccount;
 import io.signalbox.protocol.agent.ClientTool;
 import io.signalbox.protocol.agent.SessionWait;
+import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.freeze.Freeze;
 import io.signalbox.protocol.run.HoldReason;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
 import io.signalbox.protocol.tool.ToolDefinition;
+import io.signalbox.runtime.run.interpreter.agent.AgentRetryHandler;
+import io.signalbox.runtime.run.interpreter.authorization.ToolCallAuthorizer;
 import io.signalbox.runtime.run.interpreter.call.CallFinder;
 import io.signalbox.runtime.run.interpreter.call.CallGate;
 import io.signalbox.runtime.run.interpreter.call.CallRecorder;
@@ -76,6 +79,14 @@ public record HeldCallHandler(
       if (held.reason() != HoldReason.Delay.FREEZE) {
         recorder.holdUntilThaw(execution, CallEventApplier.asCalling(held), freeze.get());
       }
+      return;
+    }
+    if (held.kind() == CallKind.AGENT
+        && held.attempt() == 0
+        && RunWaits.isOneWay(execution)
+        && !context.isReplay()
+        && !new ToolCallAuthorizer(context).allowsMessage(execution)) {
+      settler.settle(execution, held.key(), AgentRetryHandler.forbidden(execution), "policy");
       return;
     }
     var accounts = new AccountSelector(context, execution);

@@ -2,7 +2,6 @@ package io.signalbox.runtime.run.interpreter.tool;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.ValidationError;
 import io.signalbox.protocol.access.GlobPattern;
@@ -154,16 +153,10 @@ public record AgentMessageHandler(
       String from = earlier.asked().session().agent();
       JsonNode arguments = earlier.asked().arguments();
       List<String> allowed = AgentMessageBuilder.receivers(context.rules(), from, call);
-      PolicyDecision decision = policies.decide(message, from, InternalTools.TELL, arguments);
-      if (!(decision instanceof PolicyDecision.Allowed)
+      if (!policies.allowsMessage(message)
           || checkFreeze(InternalTools.TELL).isPresent()
           || !allowed.contains(MessageArguments.read(arguments).recipient())) {
-        String reason =
-            "A policy, a freeze or the definition of "
-                + from
-                + " now forbids it. If it needs an approval, the agent must send it again.";
-        var failure = new Outcome.Failed("authorization", 403, reason, Optional.empty());
-        context.settle(message, failure.withCode(ErrorCode.NOT_ALLOWED), "answer");
+        context.settle(message, AgentRetryHandler.forbidden(message), "answer");
       } else {
         deliver(message, call, "tell", arguments);
       }
