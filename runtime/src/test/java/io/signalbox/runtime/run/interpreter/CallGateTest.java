@@ -299,7 +299,7 @@ class CallGateTest {
       during(
           wait,
           approve(approve(play, "a"), "b"),
-          () -> restore(ApprovalConditionsTest.require(play, quorum, "role:a", "role:b"), _ -> {}));
+          () -> restore(ApprovalConditionsTest.require(play, quorum, "role:a", "role:b")));
       assertThat(play.sent()).hasSize(quorum == 2 ? 2 : 1);
     }
   }
@@ -532,7 +532,11 @@ class CallGateTest {
             GuardrailReport.Verdict.HELD, List.of(finding), List.of("role:privacy"), 1);
     play.give(
         new RunInput.Performed(
-            play.lastSent().key(), 1, held, Optional.of(report), Optional.empty()));
+            play.lastSent().key(),
+            play.lastSent().attempt(),
+            held,
+            Optional.of(report),
+            Optional.empty()));
   }
 
   static void freeze(RunSimulator play, String scope, String target) {
