@@ -6158,6 +6158,7 @@ components:
               argumentsHash: {type: string, description: The hash of the arguments that this vote applies to.}
               via: {type: string, description: "The channel through which the vote arrived, such as `slack:ops`."}
               returnedEdits: {type: array, items: {type: string}, description: The changed fields of a task's data that a child run leaves to its parent to read.}
+              roles: {type: array, items: {type: string}, description: The entries of `approvers` that named a role of the voter.}
               onBehalfOf: {type: string}
         terms:
           type: object

@@ -248,7 +248,7 @@ public record NotificationChannels(
         addTextRun(body, request.get().text());
       }
       if (notification.approval().arguments().isPresent()
-          && notification.approval().details().path("local").asBoolean()) {
+          && notification.approval().concernsLocalCall()) {
         addTextRun(body, notification.shown()).put("fontType", "Monospace");
       } else {
         addLines(body, notification.shown());

@@ -62,7 +62,7 @@ final class SlackApprovalMessage {
 
   /** Rich text needs no escapes, which would change the backticks of a local command. */
   private static void addArguments(ObjectNode block, NotificationRequest notification) {
-    if (notification.approval().details().path("local").asBoolean()) {
+    if (notification.approval().concernsLocalCall()) {
       var elements = block.put("type", "rich_text").putArray("elements");
       addRichText(elements, "rich_text_preformatted", notification.shown());
       return;

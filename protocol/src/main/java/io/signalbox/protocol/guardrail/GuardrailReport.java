@@ -30,4 +30,7 @@ public record GuardrailReport(
     @JsonProperty("held")
     HELD
   }
+
+/** Returns the names of the guardrails that ask for a review. */
+public List<String> askingGuardrails() { return findings.stream().filter(it -> it.action() == GuardrailAction.ASK).map(GuardrailFinding::guardrail).distinct().toList(); }
 }

@@ -21,6 +21,7 @@ import java.util.Optional;
  * @param denials the calls that guardrails have denied, by their index
  * @param approvers the people who may lift a denial, by its index. A run of release 0.4 ignores
  *     them, and so denies the call.
+ * @param guardrails the rules of the guardrails that named those people
  */
 public record LocalCallReport(
     List<LocalToolCall> calls,
@@ -29,7 +30,8 @@ public record LocalCallReport(
     @JsonInclude(JsonInclude.Include.NON_EMPTY) @JsonSetter(nulls = Nulls.AS_EMPTY)
         Map<Integer, LocalCallDecision> denials,
     @JsonInclude(JsonInclude.Include.NON_EMPTY) @JsonSetter(nulls = Nulls.AS_EMPTY)
-        Map<Integer, List<String>> approvers) {
+        Map<Integer, List<String>> approvers,
+@JsonInclude(JsonInclude.Include.NON_EMPTY) @JsonSetter(nulls = Nulls.AS_EMPTY) Map<Integer, List<String>> guardrails) {
 
   /** The field of a model call's result that holds the report. */
   public static final String FIELD = "localReport";
@@ -37,7 +39,7 @@ public record LocalCallReport(
   @JsonCreator
   public LocalCallReport {
     denials = Map.copyOf(denials);
-    approvers = Map.copyOf(approvers);
+    approvers = Map.copyOf(approvers); guardrails = Map.copyOf(guardrails);
     calls = List.copyOf(calls);
     results = List.copyOf(results);
   }

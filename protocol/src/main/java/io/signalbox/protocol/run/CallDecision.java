@@ -12,6 +12,7 @@ import java.util.Optional;
  * @param target as in {@link CallSummary}
  * @param arguments the arguments that the person was shown
  * @param state the state of the call after the vote
+ * @param sources the rules that named the approvers
  */
 public record CallDecision(
     long id,
@@ -21,10 +22,10 @@ public record CallDecision(
     JsonNode arguments,
     Optional<JsonNode> edited,
     ApprovalView.Vote vote,
-    List<String> approvers,
+    List<String> approvers, List<String> sources,
     CallState state) {
   public CallDecision {
-    approvers = List.copyOf(approvers);
+    approvers = List.copyOf(approvers); sources = List.copyOf(sources);
   }
 
   /** Returns the arguments that the person has left. */
@@ -59,6 +60,6 @@ public record CallDecision(
 
   private CallDecision with(long otherId, Optional<String> otherScope) {
     return new CallDecision(
-        otherId, path, otherScope, target, arguments, edited, vote, approvers, state);
+        otherId, path, otherScope, target, arguments, edited, vote, approvers, sources, state);
   }
 }

@@ -608,17 +608,25 @@ public sealed interface RunEvent {
       List<String> channels,
       Optional<ApprovalTerms> terms,
       Optional<List<String>> keptVoters)
-      implements RunEvent {
+      implements RunEvent, OfApproval {
     public ApprovalRequested {
       keptVoters = keptVoters.map(List::copyOf);
       approvers = List.copyOf(approvers);
       escalate = List.copyOf(escalate);
       channels = List.copyOf(channels);
     }
+
+/** Returns whether it is about a call that its client executes itself. */
+public boolean concernsLocalCall() { return tool.isPresent() && details.path(ApprovalView.LOCAL_FIELD).asBoolean(); }
   }
 
-  record ApprovalEscalated(long id, String task, String approvalId, int step, List<String> to)
-      implements RunEvent {
+  /** An event that opens or changes an approval. */
+sealed interface OfApproval { long id();
+
+String approvalId(); }
+
+record ApprovalEscalated(long id, String task, String approvalId, int step, List<String> to)
+      implements RunEvent, OfApproval {
     public ApprovalEscalated {
       to = List.copyOf(to);
     }
@@ -637,17 +645,17 @@ public sealed interface RunEvent {
       Vote vote,
       boolean settled,
       Optional<JsonNode> arguments)
-      implements RunEvent {
+      implements RunEvent, OfApproval {
     @JsonCreator
     public ApprovalDecided {}
   }
 
   /** An approver claimed the request. No other approver can decide until the claim expires. */
   record ApprovalClaimed(long id, String task, String approvalId, String by, Instant until)
-      implements RunEvent {}
+      implements RunEvent, OfApproval {}
 
   /** An approver released the claim on the request. */
-  record ApprovalReleased(long id, String task, String approvalId, String by) implements RunEvent {}
+  record ApprovalReleased(long id, String task, String approvalId, String by) implements RunEvent, OfApproval {}
 
   /** An approver delegated the decision. The approver and the delegate together have one vote. */
   record ApprovalDelegated(
@@ -657,7 +665,7 @@ public sealed interface RunEvent {
       String by,
       String to,
       @ErasableContent.Elements Optional<String> reason)
-      implements RunEvent {}
+      implements RunEvent, OfApproval {}
 
   /**
    * A standing grant covered a call that would otherwise have needed approval.
@@ -676,7 +684,7 @@ public sealed interface RunEvent {
       Instant until)
       implements RunEvent {}
 
-  record ApprovalExpired(long id, String task, String approvalId) implements RunEvent {}
+  record ApprovalExpired(long id, String task, String approvalId) implements RunEvent, OfApproval {}
 
   /** A map started an item as a separate branch. {@code task} is the map's task list. */
   record ItemStarted(long id, long parent, String task, int index) implements RunEvent {}

@@ -68,7 +68,7 @@ public enum RejectionRule {
         .limit(MAX_CHECKED_APPROVALS)
         .filter(
             it ->
-                !(isDeclared(it) || isQuestion(it))
+                !isDeclared(it)
                     || of(DecisionFlow.of(definition, it, Places.ROOT), true, _ -> Optional.empty())
                         == STOP)
         .map(

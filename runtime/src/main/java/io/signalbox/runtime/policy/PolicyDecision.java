@@ -1,5 +1,6 @@
 package io.signalbox.runtime.policy;
 
+import java.util.stream.Stream;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -33,7 +34,16 @@ public sealed interface PolicyDecision {
     };
   }
 
-  /** Returns the reason for each required approval, as approvers see it. */
+  /** Returns the approvals that are due, in the order in which they are requested. */
+default List<PolicyCheckResult.RequireApproval> approvals() { return List.of(); }
+
+/** Adds approvals around those that are due. A refusal stays as it is. */
+default PolicyDecision requiring(List<PolicyCheckResult.RequireApproval> before, List<PolicyCheckResult.RequireApproval> after) {
+var due = Stream.of(before, approvals(), after).flatMap(List::stream).toList();
+return due.isEmpty() || this instanceof Refused ? this : new Held(due.getFirst().rule(), permittedTool().orElseThrow(), due, notes());
+}
+
+/** Returns the reason for each required approval, as approvers see it. */
   static ArrayNode reasons(List<PolicyCheckResult.RequireApproval> approvals) {
     ArrayNode all = JsonNodeFactory.instance.arrayNode();
     for (PolicyCheckResult.RequireApproval approval : approvals) {

@@ -299,7 +299,7 @@ final class PastCallReader {
   /** Only the first approval counts, because later ones follow from its decision. */
   private void readApproval(RunEvent.ApprovalRequested it, Moment moment) {
     List<String> rules = it.terms().map(terms -> terms.rules()).orElseGet(List::of);
-    if (it.details().path(ApprovalView.LOCAL_FIELD).asBoolean()) {
+    if (it.concernsLocalCall()) {
       calls.computeIfPresent(
           it.id(),
           (_, call) ->

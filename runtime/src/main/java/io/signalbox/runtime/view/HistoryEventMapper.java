@@ -77,8 +77,7 @@ public final class HistoryEventMapper {
   private static ObjectNode data(RunEvent event) {
     ObjectNode data = LocalCallFacts.flatten((ObjectNode) Json.tree(event));
     if (event instanceof RunEvent.ApprovalRequested it
-        && it.tool().isPresent()
-        && it.details().path(ApprovalView.LOCAL_FIELD).asBoolean()) {
+        && it.concernsLocalCall()) {
       data.put(ApprovalView.LOCAL_FIELD, true);
     }
     if (event instanceof RunEvent.CallDispatched call && call.kind() == CallKind.TOOL) {

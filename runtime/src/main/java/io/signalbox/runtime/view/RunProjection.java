@@ -53,7 +53,11 @@ public record RunProjection(
       tasks.apply(event);
       if (notCopied) {
         tasks.sample(event, batch.at(), before).ifPresent(sampled::add);
-        ApprovalProjection.apply(event, run, batch.at(), updatedApprovals);
+        if (event instanceof RunEvent.ApprovalRequested it && it.keptVoters().isEmpty()) {
+updatedApprovals.put(it.approvalId(), ApprovalEventApplier.requested(it, run.id(), batch.at()));
+} else if (event instanceof RunEvent.OfApproval it) {
+updatedApprovals.computeIfPresent(it.approvalId(), (_, view) -> ApprovalEventApplier.apply(view, it));
+}
         CallSample.ofDecision(event, batch.at(), updatedApprovals).ifPresent(sampled::add);
       }
       before = before.apply(event);
@@ -106,37 +110,6 @@ public record RunProjection(
             view.status().equals("open") && !awaited.contains(id)
                 ? ApprovalEventApplier.withStatus(view, "withdrawn")
                 : view);
-  }
-
-  /** Applies an event to the approvals of its run. */
-  private static final class ApprovalProjection {
-    /** Puts the updated approval that the event concerns into {@code approvals}. */
-    static void apply(RunEvent event, RunId run, Instant at, Map<String, ApprovalView> approvals) {
-      switch (event) {
-        case RunEvent.ApprovalRequested it when it.keptVoters().isPresent() ->
-            update(approvals, it.approvalId(), v -> ApprovalEventApplier.revised(v, it));
-        case RunEvent.ApprovalRequested it ->
-            approvals.put(it.approvalId(), ApprovalEventApplier.requested(it, run.id(), at));
-        case RunEvent.ApprovalEscalated it ->
-            update(approvals, it.approvalId(), v -> ApprovalEventApplier.escalated(v, it));
-        case RunEvent.ApprovalDecided it ->
-            update(approvals, it.approvalId(), v -> ApprovalEventApplier.voted(v, it));
-        case RunEvent.ApprovalExpired it ->
-            update(approvals, it.approvalId(), v -> ApprovalEventApplier.withStatus(v, "expired"));
-        case RunEvent.ApprovalClaimed it ->
-            update(approvals, it.approvalId(), v -> ApprovalEventApplier.claimed(v, it));
-        case RunEvent.ApprovalReleased it ->
-            update(approvals, it.approvalId(), ApprovalEventApplier::released);
-        case RunEvent.ApprovalDelegated it ->
-            update(approvals, it.approvalId(), v -> ApprovalEventApplier.delegated(v, it));
-        default -> {} // Other events do not concern approvals.
-      }
-    }
-
-    private static void update(
-        Map<String, ApprovalView> approvals, String id, UnaryOperator<ApprovalView> change) {
-      approvals.computeIfPresent(id, (_, view) -> change.apply(view));
-    }
   }
 
   /** Tracks from a run's events which task executions are open and what each waits for. */
@@ -192,7 +165,7 @@ public record RunProjection(
         case RunEvent.RunFrozen _, RunEvent.RunThawed _ -> {}
         case RunEvent.ChildPinned it -> hold(it.id(), "run", it.task(), Optional.empty());
         case RunEvent.ApprovalDecided it when it.settled() -> release(it.id());
-        case RunEvent.ApprovalDecided _ -> {}
+        
         case RunEvent.ApprovalExpired it -> release(it.id());
         case RunEvent.TaskRetried it -> release(it.id());
         case RunEvent.TaskReturned it -> release(it.id());
@@ -245,11 +218,7 @@ public record RunProjection(
             RunEvent.RunLabelled _,
             RunEvent.RunCompensating _,
             RunEvent.RunMigrated _,
-            RunEvent.ApprovalClaimed _,
-            RunEvent.ApprovalReleased _,
-            RunEvent.ApprovalDelegated _,
-            RunEvent.GrantUsed _,
-            RunEvent.ApprovalEscalated _ -> {}
+            RunEvent.GrantUsed _, RunEvent.OfApproval _ -> {}
       }
     }
 

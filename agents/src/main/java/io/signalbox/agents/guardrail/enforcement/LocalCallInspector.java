@@ -42,11 +42,12 @@ public record LocalCallInspector(GuardrailEnforcer enforcer) {
    *
    * @param denials the denied calls, by their index in the reply
    * @param approvers the people who may lift a denial, by its index
+   * @param guardrails the rules of the guardrails that named those people
    * @param report the findings, whose verdict either passes or holds the reply
    */
   public record CallVerdicts(
       Map<Integer, LocalCallDecision> denials,
-      Map<Integer, List<String>> approvers,
+      Map<Integer, List<String>> approvers, Map<Integer, List<String>> guardrails,
       Optional<GuardrailReport> report) {}
 
   /**
@@ -60,7 +61,7 @@ public record LocalCallInspector(GuardrailEnforcer enforcer) {
       Map<Integer, LocalToolCall> calls,
       List<String> actions) {
     if (calls.isEmpty() || !guards.inspects(GuardrailStage.ARGUMENTS)) {
-      return new CallVerdicts(Map.of(), Map.of(), Optional.empty());
+      return new CallVerdicts(Map.of(), Map.of(), Map.of(), Optional.empty());
     }
     long startNanos = System.nanoTime();
     var pieces =
@@ -70,7 +71,7 @@ public record LocalCallInspector(GuardrailEnforcer enforcer) {
     Iterator<Evaluation> evaluations =
         enforcer.evaluator().evaluateAll(run, guards.where(), pieces).iterator();
     Map<Integer, LocalCallDecision> denials = new HashMap<>();
-    Map<Integer, List<String>> approvers = new HashMap<>();
+    Map<Integer, List<String>> approvers = new HashMap<>(); Map<Integer, List<String>> guardrails = new HashMap<>();
     List<GuardrailFinding> findings = new ArrayList<>();
     boolean isHeld = false;
     for (Map.Entry<Integer, LocalToolCall> entry : calls.entrySet()) {
@@ -96,7 +97,7 @@ public record LocalCallInspector(GuardrailEnforcer enforcer) {
         denials.put(
             entry.getKey(), LocalCallDecision.deny(call.id(), rule, judged.describeFindings()));
         if (judged.verdict() == Verdict.HELD) {
-          approvers.put(entry.getKey(), report.orElseThrow().approvers());
+          approvers.put(entry.getKey(), report.orElseThrow().approvers()); guardrails.put(entry.getKey(), report.orElseThrow().askingGuardrails().stream().map("guardrail:"::concat).toList());
         }
       }
     }
@@ -107,7 +108,7 @@ public record LocalCallInspector(GuardrailEnforcer enforcer) {
         GuardrailStage.ARGUMENTS, denials.isEmpty() ? verdict : stopped, micros);
     findings.sort(Comparator.comparing(GuardrailFinding::action).reversed());
     var merged = new Evaluation(verdict, findings, Map.of(), true);
-    return new CallVerdicts(denials, approvers, merged.toReport(guards.rules(), micros));
+    return new CallVerdicts(denials, approvers, guardrails, merged.toReport(guards.rules(), micros));
   }
 
   /** Returns a piece for the arguments, and one for the judges of commands. */

@@ -55,18 +55,19 @@ record LocalCallGuardrails(
    *
    * @param denials the calls that the run must deny, by their index in the reply
    * @param approvers the people who may lift a denial, by its index
+   * @param guardrails the rules of the guardrails that named those people
    * @param written the arguments as the model wrote them, by the restored arguments
    */
   record GuardedReply(
       ProviderResult.Answered<ObjectNode> response,
       Map<Integer, LocalCallDecision> denials,
-      Map<Integer, List<String>> approvers,
+      Map<Integer, List<String>> approvers, Map<Integer, List<String>> guardrails,
       Map<JsonNode, JsonNode> written,
       Optional<GuardrailReport> report) {
 
     static GuardedReply unchanged(
         ProviderResult.Answered<ObjectNode> response, Optional<GuardrailReport> report) {
-      return new GuardedReply(response, Map.of(), Map.of(), Map.of(), report);
+      return new GuardedReply(response, Map.of(), Map.of(), Map.of(), Map.of(), report);
     }
 
     /** Returns a call with the pseudonyms that the model's transcript has too. */
@@ -139,7 +140,7 @@ record LocalCallGuardrails(
         isHeld
             ? GuardedCallExecutor.mergeReports(verdicts.report(), output)
             : GuardedCallExecutor.mergeReports(output, verdicts.report());
-    return new GuardedReply(restored, denials, approvers, written, report);
+    return new GuardedReply(restored, denials, approvers, verdicts.guardrails(), written, report);
   }
 
   /** A tool that {@code reveal} lists gets no pseudonym, not even one that its client has sent. */

@@ -58,7 +58,7 @@ record LeafTaskHandler(
     ListenHandler listeners,
     ReplayHandler replays,
     ToolCallAuthorizer policies,
-    ApprovalRequester approvalRequests,
+    
     CallRefuser refuser,
     CallSender calls,
     HttpCallHandler httpCalls,
@@ -185,7 +185,7 @@ record LeafTaskHandler(
       if (!votes.isEmpty() && (!with.has("details") || with.get("details").isObject())) {
         request.withObjectProperty("details").setAll(votes);
       }
-      approvalRequests.requestForTask(execution, request);
+      new ApprovalRequester(context).requestForTask(execution, request);
     }
   }
 

@@ -77,13 +77,13 @@ record RunInputRouter(
     var agentRetries = new AgentRetryHandler(context);
 
     var policies = new ToolCallAuthorizer(context);
-    var approvalRequests = new ApprovalRequester(context);
-    var localCalls = new LocalCallHandler(context, policies, approvalRequests);
+    
+    var localCalls = new LocalCallHandler(context, policies);
 
     var recorder = new CallRecorder(context);
     var refuser = new CallRefuser(context, completer, recorder);
     var answerRequests = new AnswerRequester(context, refuser);
-    var judge = new CallJudge(context, policies, approvalRequests);
+    var judge = new CallJudge(context, policies);
     var gate = new CallGate(context, judge, answerRequests, refuser, recorder);
     var resumedCalls = new AbandonedCallResumer(context, agentRetries, recorder, gate);
     var calls = new CallSender(context, completer, gate, resumedCalls);
@@ -117,7 +117,7 @@ record RunInputRouter(
     var heldCalls =
         new HeldCallHandler(
             context, recorder, settler, unknownOutcomes, calls, jobToolCalls, answers);
-    var guards = new GuardrailHoldHandler(context, approvalRequests, localCalls, refuser);
+    var guards = new GuardrailHoldHandler(context, localCalls, refuser);
     var approvals = new ApprovalHandler(context, completer, localCalls, refuser, toolCalls, guards);
     var voting = new ApprovalVoteHandler(context, policies, localCalls);
 
@@ -128,7 +128,6 @@ record RunInputRouter(
             listeners,
             replays,
             policies,
-            approvalRequests,
             refuser,
             calls,
             httpCalls,

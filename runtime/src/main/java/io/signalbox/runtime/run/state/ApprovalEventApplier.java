@@ -44,7 +44,23 @@ public final class ApprovalEventApplier {
         Optional.empty());
   }
 
-  /** Gives an open approval new terms. Its claim ends, because the claimant may have left. */
+  /** Applies an event to an existing approval. Only an expiry leaves an earlier claim in place. */
+public static ApprovalView apply(ApprovalView view, RunEvent.OfApproval event) {
+Builder builder = new Builder(view);
+builder.claim = Optional.empty();
+switch (event) {
+case RunEvent.ApprovalRequested it -> { return revised(view, it); }
+case RunEvent.ApprovalExpired _ -> { return withStatus(view, "expired"); }
+case RunEvent.ApprovalEscalated it -> { builder.approvers = concat(view.approvers(), it.to()); builder.escalated = it.step(); }
+case RunEvent.ApprovalDecided it -> vote(builder, view, it);
+case RunEvent.ApprovalClaimed it -> builder.claim = Optional.of(new Claimed(it.by(), it.until()));
+case RunEvent.ApprovalReleased _ -> {}
+case RunEvent.ApprovalDelegated it -> builder.delegations = Optional.of(concat(view.delegated(), List.of(new Delegation(it.by(), it.to(), it.reason()))));
+}
+return builder.build();
+}
+
+/** Gives an open approval new terms. Its claim ends, because the claimant may have left. */
   public static ApprovalView revised(ApprovalView view, RunEvent.ApprovalRequested event) {
     List<String> kept = event.keptVoters().orElseThrow();
     Builder builder = new Builder(requested(event, view.run(), view.requestedAt()));
@@ -56,18 +72,10 @@ public final class ApprovalEventApplier {
     return builder.build();
   }
 
-  public static ApprovalView escalated(ApprovalView view, RunEvent.ApprovalEscalated event) {
-    Builder builder = new Builder(view);
-    builder.approvers = concat(view.approvers(), event.to());
-    builder.escalated = event.step();
-    // An escalation ends the current claim.
-    builder.claim = Optional.empty();
-    return builder.build();
-  }
+  
 
   /** Applies a vote. If it edits the arguments, earlier votes no longer count. */
-  public static ApprovalView voted(ApprovalView view, RunEvent.ApprovalDecided event) {
-    Builder builder = new Builder(view);
+  private static void vote(Builder builder, ApprovalView view, RunEvent.ApprovalDecided event) {
     builder.decisions = concat(view.decisions(), List.of(event.vote()));
     if (event.arguments().isPresent()) {
       builder.arguments = event.arguments();
@@ -76,35 +84,9 @@ public final class ApprovalEventApplier {
       builder.terms = view.terms().map(ApprovalTerms::withoutGranted);
     }
     if (event.settled()) {
-      builder.status = event.vote().decision().equals("approve") ? "approved" : "rejected";
-    }
-    builder.claim = Optional.empty();
-    return builder.build();
-  }
+      builder.status = event.vote().decision().equals("approve") ? "approved" : "rejected"; } }
 
-  public static ApprovalView claimed(ApprovalView view, RunEvent.ApprovalClaimed event) {
-    Builder builder = new Builder(view);
-    builder.claim = Optional.of(new Claimed(event.by(), event.until()));
-    return builder.build();
-  }
-
-  public static ApprovalView released(ApprovalView view) {
-    Builder builder = new Builder(view);
-    builder.claim = Optional.empty();
-    return builder.build();
-  }
-
-  public static ApprovalView delegated(ApprovalView view, RunEvent.ApprovalDelegated event) {
-    Builder builder = new Builder(view);
-    builder.delegations =
-        Optional.of(
-            concat(
-                view.delegated(), List.of(new Delegation(event.by(), event.to(), event.reason()))));
-    builder.claim = Optional.empty();
-    return builder.build();
-  }
-
-  /** Returns a copy with another status. */
+/** Returns a copy with another status. */
   public static ApprovalView withStatus(ApprovalView view, String status) {
     Builder builder = new Builder(view);
     builder.status = status;

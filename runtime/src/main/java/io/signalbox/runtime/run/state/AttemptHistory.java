@@ -151,12 +151,12 @@ public record AttemptHistory(
   private AttemptHistory onDecided(RunState state, RunEvent.ApprovalDecided event) {
     TaskExecution execution = state.get(event.id());
     ApprovalView approval = ((TaskState.Approving) execution.work()).approval();
-    JsonNode repeat = approval.details().path("now");
+    var repeat = CallWait.Repair.read(approval.details());
     String target =
         approval
             .tool()
             .map(CallSummary::targetOf)
-            .or(() -> RepairState.ruleOf(approval.terms()).map(_ -> repeat.path("target").asText()))
+            .or(() -> RepairState.ruleOf(approval.terms()).map(_ -> repeat.target()))
             .orElse(CallSummary.APPROVAL);
     if (CallWait.holdsResult(execution.work()) || isInJob(state, execution)) {
       return this;
@@ -167,10 +167,10 @@ public record AttemptHistory(
             path(state, execution),
             Optional.empty(),
             target,
-            approval.arguments().or(() -> repeat.optional("arguments")).orElseGet(Json::object),
+            approval.arguments().orElse(repeat.arguments()),
             event.arguments(),
             event.vote(),
-            approval.approvers(),
+            approval.approvers(), CallWait.sourcesOf(execution, approval),
             CallState.AWAITING_DECISION.after(event));
     return decision.objects() || decisions.stream().anyMatch(it -> it.target().equals(target))
         ? new AttemptHistory(calls, Stream.concat(decisions.stream(), Stream.of(decision)).toList())

@@ -1,5 +1,7 @@
 package io.signalbox.runtime.run.state;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.stream.Stream;
 import io.signalbox.protocol.guardrail.GuardrailAction;
 import io.signalbox.protocol.guardrail.GuardrailFinding;
 import io.signalbox.protocol.guardrail.GuardrailReport;
@@ -53,7 +55,9 @@ public record CallApprovals(
     return execution.approvals().orElse(NONE);
   }
 
-  /** Returns the names of the approved rules in order. */
+  
+
+/** Returns the names of the approved rules in order. */
   public List<String> ruleNames() {
     return rules.keySet().stream().sorted().toList();
   }
@@ -176,21 +180,16 @@ public record CallApprovals(
   }
 
   /**
-   * Returns the voters if the rule named them, and otherwise all whom it asked before escalating.
+   * Returns the voters or their roles if the rule named them, and otherwise all whom it asked before escalating.
    */
   private static List<String> reliedOn(ApprovalView approval) {
-    List<String> voters = approval.decisions().stream().map(ApprovalView.Vote::approver).toList();
+    List<String> voters = approval.decisions().stream().map(ApprovalView.Vote::approver).map(it -> approval.approvers().contains(it) ? it : approval.rolesVotedBy(it).findFirst().orElse(it)).toList();
     return approval.firstApprovers().containsAll(voters) ? voters : approval.firstApprovers();
   }
 
   private CallApprovals heldBy(GuardrailReport report) {
     List<List<String>> reviews = new ArrayList<>(guardrails);
-    reviews.add(
-        report.findings().stream()
-            .filter(it -> it.action() == GuardrailAction.ASK)
-            .map(GuardrailFinding::guardrail)
-            .distinct()
-            .toList());
+    reviews.add(report.askingGuardrails());
     return new CallApprovals(rules, argumentsHash, Optional.empty(), reviews, interrupted, votes);
   }
 

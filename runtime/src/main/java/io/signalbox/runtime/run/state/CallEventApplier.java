@@ -212,7 +212,7 @@ public final class CallEventApplier {
 
   /** Applies a vote. A requested call keeps edited arguments, so that its result can name them. */
   static RunState decided(RunState state, RunEvent.ApprovalDecided event) {
-    RunState voted = updateApproval(state, event.id(), it -> ApprovalEventApplier.voted(it, event));
+    RunState voted = updateApproval(state, event);
     TaskExecution execution = voted.get(event.id());
     boolean wasExecuted = CallWait.holdsResult(execution.work());
     return event
@@ -229,10 +229,9 @@ public final class CallEventApplier {
   }
 
   /** Updates the approval that the task execution waits for. */
-  static RunState updateApproval(RunState state, long id, UnaryOperator<ApprovalView> change) {
-    TaskExecution execution = state.get(id);
+  static RunState updateApproval(RunState state, RunEvent.OfApproval event) { TaskExecution execution = state.get(event.id());
     ApprovalView approval = ((TaskState.Approving) execution.work()).approval();
-    return state.put(execution.with(new TaskState.Approving(change.apply(approval))));
+    return state.put(execution.with(new TaskState.Approving(ApprovalEventApplier.apply(approval, event))));
   }
 
   /** Returns the held call if an earlier attempt of it may have taken effect. */

@@ -171,34 +171,15 @@ public record RunState(
       case RunEvent.CallGuarded _ -> this;
       case RunEvent.ReplayStarted started -> with(startInfo().inReplay(started.replay()));
       case RunEvent.CallReplayed replayed -> CallEventApplier.replayed(this, replayed);
-      case RunEvent.ApprovalRequested it when it.keptVoters().isPresent() ->
-          CallEventApplier.updateApproval(
-              this, it.id(), approval -> ApprovalEventApplier.revised(approval, it));
-      case RunEvent.ApprovalRequested requested ->
+      case RunEvent.ApprovalRequested requested when requested.keptVoters().isEmpty() ->
           JobEventApplier.approvalAsked(this, requested.id())
               .withTaskState(
                   requested.id(),
                   new TaskState.Approving(ApprovalEventApplier.requested(requested, "", at)));
-      case RunEvent.ApprovalEscalated escalated ->
-          CallEventApplier.updateApproval(
-              this,
-              escalated.id(),
-              approval -> ApprovalEventApplier.escalated(approval, escalated));
+      
       case RunEvent.ApprovalDecided decided ->
           RepairState.onDecided(CallEventApplier.decided(this, decided), decided.id());
-      case RunEvent.ApprovalExpired expired ->
-          CallEventApplier.updateApproval(
-              this, expired.id(), approval -> ApprovalEventApplier.withStatus(approval, "expired"));
-      case RunEvent.ApprovalClaimed claimed ->
-          CallEventApplier.updateApproval(
-              this, claimed.id(), approval -> ApprovalEventApplier.claimed(approval, claimed));
-      case RunEvent.ApprovalReleased released ->
-          CallEventApplier.updateApproval(this, released.id(), ApprovalEventApplier::released);
-      case RunEvent.ApprovalDelegated delegated ->
-          CallEventApplier.updateApproval(
-              this,
-              delegated.id(),
-              approval -> ApprovalEventApplier.delegated(approval, delegated));
+      case RunEvent.OfApproval it -> CallEventApplier.updateApproval(this, it);
       case RunEvent.GrantUsed _ -> this;
       case RunEvent.ItemStarted started -> MapEventApplier.start(this, started, at);
       case RunEvent.ItemCompleted completed -> MapEventApplier.complete(this, completed);

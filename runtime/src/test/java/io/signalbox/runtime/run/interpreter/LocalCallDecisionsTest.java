@@ -137,7 +137,7 @@ class LocalCallDecisionsTest {
     LocalCallScenario it =
         new LocalCallScenario(false)
             .reply(
-                new LocalCallReport(List.of(), List.of(result), true, Map.of(), Map.of()),
+                new LocalCallReport(List.of(), List.of(result), true, Map.of(), Map.of(), Map.of()),
                 Optional.empty());
     HistoryEvent event = it.localHistory().getFirst();
     assertThat(event.type()).isEqualTo("tool.reported");

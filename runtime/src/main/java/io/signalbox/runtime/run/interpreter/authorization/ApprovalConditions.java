@@ -1,5 +1,6 @@
 package io.signalbox.runtime.run.interpreter.authorization;
 
+import io.signalbox.runtime.policy.PolicyCheckResult.RequireApproval;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.approval.ApprovalPolicy;
 import io.signalbox.protocol.approval.ApprovalTerms;
@@ -42,7 +43,10 @@ public record ApprovalConditions(
         terms.neverBy());
   }
 
-  /** Reads the evaluated fields of an approval task, or of the approval of a task's call. */
+  /** Returns the conditions of a guardrail's review, which one of its reviewers decides. */
+public static ApprovalConditions ofReview(List<String> reviewers) { return new ApprovalConditions(List.of(), reviewers, ApprovalPolicy.PLAIN, List.of()); }
+
+/** Reads the evaluated fields of an approval task, or of the approval of a task's call. */
   static ApprovalConditions read(String rule, JsonNode with, DecisionContext context) {
     var steps =
         with.path("escalate")
@@ -72,7 +76,10 @@ public record ApprovalConditions(
     return object.path(field).valueStream().map(JsonNode::asText).toList();
   }
 
-  /** Adds another rule if one request can satisfy both. Otherwise that rule asks afterwards. */
+  /** Returns those of the approvals that a request with these conditions asks for. */
+public List<RequireApproval> select(List<RequireApproval> due) { return due.stream().filter(it -> rules.contains(it.rule())).toList(); }
+
+/** Adds another rule if one request can satisfy both. Otherwise that rule asks afterwards. */
   ApprovalConditions sharedWith(ApprovalConditions other) {
     ApprovalPolicy stricter = policy.tightenedBy(other.policy);
     boolean isWider = approvers.containsAll(other.approvers);

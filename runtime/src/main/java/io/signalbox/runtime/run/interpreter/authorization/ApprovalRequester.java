@@ -1,5 +1,6 @@
 package io.signalbox.runtime.run.interpreter.authorization;
 
+import io.signalbox.runtime.run.state.CallWait;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
@@ -83,10 +84,7 @@ public record ApprovalRequester(DecisionContext context) {
   }
 
   private Optional<ToolDefinition> repeatedTool(List<String> rules, JsonNode details) {
-    String prefix = CallSummary.targetOf(CallKind.TOOL, "");
-    return Optional.of(details.at("/now/target").asText())
-        .filter(it -> rules.contains(RepairState.REPEAT_RULE) && it.startsWith(prefix))
-        .flatMap(it -> context.rules().tool(it.substring(prefix.length())));
+    return CallWait.Repair.read(details).tool().filter(_ -> rules.contains(RepairState.REPEAT_RULE)).flatMap(context.rules()::tool);
   }
 
   private Question question(
@@ -109,13 +107,7 @@ public record ApprovalRequester(DecisionContext context) {
     return new ApprovalTerms(List.of(), List.copyOf(granted), false, List.of(), true, why, schema);
   }
 
-  /** Asks one of a guardrail's reviewers. */
-  public void requestReview(TaskExecution execution, Question question, List<String> reviewers) {
-    request(
-        execution,
-        question,
-        new ApprovalConditions(List.of(), reviewers, ApprovalPolicy.PLAIN, List.of()));
-  }
+  
 
   /** Opens a request without votes. */
   public void request(TaskExecution execution, Question question, ApprovalConditions conditions) {
@@ -276,9 +268,7 @@ public record ApprovalRequester(DecisionContext context) {
       ToolDefinition tool,
       JsonNode arguments,
       String agent,
-      List<PolicyCheckResult.RequireApproval> approvals,
-      Set<String> granted,
-      ObjectNode furtherDetails) {
+      List<PolicyCheckResult.RequireApproval> approvals, ApprovalConditions conditions, Set<String> granted, ObjectNode furtherDetails) {
     ApprovalPolicy policy = tool.approval().orElse(ApprovalPolicy.PLAIN);
     ObjectNode details = details(tool, agent, approvals).setAll(furtherDetails);
     new UserRequestRecorder(context).recordIn(details, execution, tool);
@@ -288,8 +278,7 @@ public record ApprovalRequester(DecisionContext context) {
     }
     String target =
         TaskCall.find(Optional.of(tool.name()), details).map(TaskCall::target).orElse(tool.name());
-    var conditions =
-        new CurrentConditions(context, execution, Optional.of(tool)).ofFirst(approvals);
+    
     String title = "Call " + target;
     if (!granted.contains(DeclaredApproval.RULE)) {
       new DeclaredApproval(context, execution)

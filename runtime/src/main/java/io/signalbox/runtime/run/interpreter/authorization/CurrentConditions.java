@@ -1,5 +1,9 @@
 package io.signalbox.runtime.run.interpreter.authorization;
 
+import io.signalbox.protocol.guardrail.Guardrail;
+import io.signalbox.runtime.run.state.CallWait;
+import com.google.common.collect.Sets;
+import java.util.TreeSet;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.access.Role;
@@ -51,24 +55,15 @@ public record CurrentConditions(
   /** Returns the present conditions of a request, unless they depend on no rule. */
   Optional<ApprovalConditions> of(ApprovalView approval) {
     List<String> rules = approval.termsOrDefault().rules();
-    if (rules.isEmpty()) {
-      List<String> reviewers =
-          CallApprovals.of(execution).guardrails().reversed().stream()
-              .limit(1)
-              .flatMap(List::stream)
-              .flatMap(it -> Stream.ofNullable(context.rules().guardrails().get(it)))
-              .flatMap(it -> it.approvers().stream())
-              .distinct()
-              .toList();
-      return Optional.of(new ApprovalConditions(rules, reviewers, ApprovalPolicy.PLAIN, List.of()))
-          .filter(_ -> !reviewers.isEmpty());
+    Optional<List<String>> followed = approversOfAny(CallWait.sourcesOf(execution, approval));
+if (rules.isEmpty()) { return followed.map(ApprovalConditions::ofReview);
     }
     // If all its rules are gone, the request passes to the rules that hold such a call now.
-    if (!approval.concernsLocalCall()
+    if (followed.isEmpty() && !approval.concernsLocalCall()
         && rules.stream()
             .allMatch(
                 it ->
-                    (it.startsWith("policy:") || it.equals("tool-approvers"))
+                    it.matches("policy:.*|tool-approvers|decided-before")
                         && approversOf(it).isEmpty())
         && PolicyEngine.decide(
                 request(approval.tool().orElseThrow(), approval.arguments().orElseThrow()))
@@ -82,10 +77,16 @@ public record CurrentConditions(
             .flatMap(it -> approversOf(it).stream())
             .findFirst()
             .orElse(approval.firstApprovers());
-    return Optional.of(share(rules.stream().map(it -> of(it, approversOf(it).orElse(others)))));
+    return Optional.of(share(rules.stream().map(it -> of(it, approversOf(it).or(() -> followed).orElse(others)))));
   }
 
-  ApprovalConditions of(String rule, List<String> approvers) {
+  /** Returns everybody whom these rules and guardrails name now, if they name anybody. */
+public Optional<List<String>> approversOfAny(List<String> rules) {
+Stream<List<String>> named = rules.stream().flatMap(it -> (it.startsWith("guardrail:") ? Optional.ofNullable(context.rules().guardrails().get(it.substring("guardrail:".length()))).map(Guardrail::approvers) : approversOf(it)).stream());
+return Optional.of(named.flatMap(List::stream).distinct().toList()).filter(it -> !it.isEmpty());
+}
+
+ApprovalConditions of(String rule, List<String> approvers) {
     if (rule.equals(DeclaredApproval.RULE)) {
       return ApprovalConditions.read(
           rule, new DeclaredApproval(context, execution).evaluate().orElseThrow(), context);
@@ -104,8 +105,13 @@ public record CurrentConditions(
         List.of(rule), approvers(context, approvers), policy, owner.stream().toList());
   }
 
-  /** Returns whether an approved rule needs no other votes. A standing grant relies on none. */
-  public boolean isMet(String rule, CallApprovals given) {
+  /** Returns those of the approved rules that need no other votes. */
+public Set<String> stillMet(Set<String> approved, CallApprovals given) {
+return new TreeSet<>(Sets.filter(approved, it -> isMet(it, given)));
+}
+
+/** A standing grant relies on no votes. */
+private boolean isMet(String rule, CallApprovals given) {
     List<String> reliedOn = given.rules().getOrDefault(rule, List.of());
     return reliedOn.isEmpty()
         || approversOf(rule).stream()
@@ -129,7 +135,8 @@ public record CurrentConditions(
               when rule.equals(ChangedEffectCheck.RULE)
                   || rule.startsWith(ActionIdentityCheck.RULE_PREFIX) ->
               tool.map(it -> ChangedEffectCheck.approvers(context.rules(), it));
-          default -> findRule(rule).map(Policy.Rule::approvers);
+          
+default -> findRule(rule).map(Policy.Rule::approvers);
         };
     return named.filter(it -> !it.isEmpty());
   }

@@ -61,31 +61,17 @@ public record DeclaredApproval(DecisionContext context, TaskExecution execution)
                                 it, execution.input(), context.variables(execution))));
   }
 
-  /**
-   * Adds the approval to the policies' decision. A declaration that is unusable refuses the call.
-   */
-  PolicyDecision addTo(PolicyDecision decision, Set<String> granted) {
-    return addTo(decision, granted, this::evaluate);
-  }
-
-  /** Adds this declaration, for a call that may not have an execution of its own yet. */
+  /** Adds a declaration to the policies' decision. One that is unusable refuses the call. */
   PolicyDecision addTo(
       PolicyDecision decision, Set<String> granted, Supplier<Optional<JsonNode>> declaration) {
     if (decision instanceof PolicyDecision.Refused || granted.contains(RULE)) {
       return decision;
     }
-    var due =
-        new ArrayList<RequireApproval>(
-            decision instanceof PolicyDecision.Held held ? held.approvals() : List.of());
-    try {
-      declaration.get().map(this::require).ifPresent(due::add);
+    try { return decision.requiring(List.of(), declaration.get().map(this::require).stream().toList());
     } catch (ExpressionException | IllegalArgumentException e) {
       return new PolicyDecision.Refused(RULE, "the call's approval is invalid: " + e.getMessage());
     }
-    return due.isEmpty()
-        ? decision
-        : new PolicyDecision.Held(
-            due.getFirst().rule(), decision.permittedTool().orElseThrow(), due, decision.notes());
+    
   }
 
   private RequireApproval require(JsonNode declared) {

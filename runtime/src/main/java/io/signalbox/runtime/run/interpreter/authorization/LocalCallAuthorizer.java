@@ -1,5 +1,7 @@
 package io.signalbox.runtime.run.interpreter.authorization;
 
+import io.signalbox.runtime.run.state.CallWait;
+import java.util.Map;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
@@ -53,20 +55,20 @@ final class LocalCallAuthorizer {
   private final TaskExecution modelCall;
   private final LocalCallRecorder recorder;
   private final ToolCallAuthorizer policies;
-  private final ApprovalRequester approvalRequests;
+  
   private final Optional<String> thread;
 
   LocalCallAuthorizer(
       LocalCallRecorder recorder,
       ToolCallAuthorizer policies,
-      ApprovalRequester approvalRequests,
+      
       Optional<String> thread) {
     this.thread = thread;
     this.context = recorder.context();
     this.modelCall = recorder.modelCall();
     this.recorder = recorder;
     this.policies = policies;
-    this.approvalRequests = approvalRequests;
+    
   }
 
   /**
@@ -104,9 +106,9 @@ final class LocalCallAuthorizer {
    * Holds a call for a guardrail, unless it is denied anyway. Its approval comes first, and the
    * policies decide again after it.
    */
-  LocalReply.Entry hold(Candidate candidate, LocalCallDecision finding, List<String> approvers) {
+  LocalReply.Entry hold(Candidate candidate, LocalCallDecision finding, List<String> approvers, List<String> guardrails) {
     LocalToolCall call = candidate.call();
-    PolicyDecision decision = evaluate(call, candidate.granted());
+    PolicyDecision decision = evaluateForReply(candidate);
     Optional<Freeze> freeze = findFreeze(call);
     if (decision instanceof PolicyDecision.Refused refusal) {
       return refuse(candidate, context.nextSeq(), refusal);
@@ -114,17 +116,8 @@ final class LocalCallAuthorizer {
       // The finding is not stored with the call, so the end of the freeze must not release it.
       return refuse(candidate, context.nextSeq(), refusal(freeze.get(), decision));
     }
-    List<PolicyCheckResult.RequireApproval> approvals = new ArrayList<>();
-    approvals.add(
-        new PolicyCheckResult.RequireApproval(finding.rule(), approvers, finding.reason()));
-    if (decision instanceof PolicyDecision.Held held && !isAction(call)) {
-      approvals.addAll(held.approvals());
-    }
-    ToolDefinition tool = LocalTarget.definition(LocalCallRecorder.printable(call.name()));
-    return apply(
-        candidate,
-        Optional.empty(),
-        new PolicyDecision.Held(finding.rule(), tool, approvals, decision.notes()));
+    var review = CallWait.following(guardrails, finding.rule(), approvers, finding.reason());
+return apply(candidate, Optional.empty(), decision.requiring(List.of(review), List.of()));
   }
 
   private LocalReply.Entry apply(
@@ -162,19 +155,20 @@ final class LocalCallAuthorizer {
         if (covered.isPresent()) {
           yield decide(covered.get(), hold);
         }
-        Optional<String> invalid =
+        ApprovalConditions conditions = conditionsOf(call).ofFirst(held.approvals());
+Optional<String> invalid =
             call.schema()
                 .flatMap(
                     it ->
                         HeldArgumentCheck.findRefusal(
-                            it, Optional.of(terms(held.approvals().getFirst())), call.arguments()));
+                            it, Optional.of(conditions.policy()), call.arguments()));
         if (invalid.isPresent() && hold.isEmpty()) {
           yield refuse.apply(HeldArgumentCheck.RULE, invalid.get());
         }
         if (hold.isEmpty()) {
           recorder.held(id, candidate.index(), call, held);
         }
-        yield requestApproval(context.state().get(id), candidate, held);
+        yield requestApproval(context.state().get(id), candidate, held, conditions);
       }
     };
   }
@@ -210,8 +204,18 @@ final class LocalCallAuthorizer {
     return isFrozen
         || ((version != context.rules().version()
                 || entry.decision().rule().equals(LocalCallDecision.GATEWAY_RULE))
-            && !(evaluate(call, entry.granted()) instanceof PolicyDecision.Allowed));
-  }
+            && !(evaluate(call, stillGranted(entry)) instanceof PolicyDecision.Allowed)); }
+
+/** Release 0.6 stored no votes with a reply, so its approvals stand. */
+Set<String> stillGranted(LocalReply.Entry entry) {
+return entry.votes().map(it -> conditionsOf(entry.call().orElseThrow()).stillMet(entry.granted(), it)).orElse(entry.granted());
+}
+
+CurrentConditions conditionsOf(LocalToolCall call) {
+return new CurrentConditions(context, modelCall, Optional.of(toolOf(call)));
+}
+
+private static ToolDefinition toolOf(LocalToolCall call) { return LocalTarget.definition(LocalCallRecorder.printable(call.name())); }
 
   /** Denies a call for good. */
   LocalReply.Entry refuse(Candidate candidate, long id, PolicyDecision.Refused refusal) {
@@ -310,22 +314,19 @@ final class LocalCallAuthorizer {
         .orElse(List.of());
   }
 
-  /** Rules with the same approvers and terms share one approval, and the others follow it. */
+  
   private LocalReply.Entry requestApproval(
-      TaskExecution hold, Candidate candidate, PolicyDecision.Held held) {
+      TaskExecution hold, Candidate candidate, PolicyDecision.Held held, ApprovalConditions conditions) {
     LocalToolCall call = candidate.call();
     PolicyCheckResult.RequireApproval first = held.approvals().getFirst();
-    ApprovalPolicy terms = terms(first);
+    ApprovalPolicy terms = conditions.policy().expiringByDefault(EXPIRY);
     ObjectNode details =
         Json.object()
             .put(ApprovalView.LOCAL_FIELD, true)
             .put("callId", LocalCallRecorder.printable(call.id()));
     call.workingDirectory().ifPresent(it -> details.put("workingDirectory", it));
     call.namespace().ifPresent(it -> details.put("toolNamespace", LocalCallRecorder.printable(it)));
-    List<PolicyCheckResult.RequireApproval> approvals =
-        held.approvals().stream()
-            .filter(it -> it.approvers().equals(first.approvers()) && terms(it).equals(terms))
-            .collect(Collectors.toCollection(ArrayList::new));
+    var approvals = new ArrayList<>(conditions.select(held.approvals()));
     if (terms.quorum() == 1 && approvals.stream().allMatch(it -> RepeatGrants.answers(it.rule()))) {
       repeatKey(call).ifPresent(it -> details.put(RepeatGrants.KEY_FIELD, it));
       if (approvals.stream().anyMatch(it -> it.rule().equals(RepeatGrants.STEERED_RULE))) {
@@ -340,10 +341,7 @@ final class LocalCallAuthorizer {
           new PolicyCheckResult.RequireApproval(
               first.rule(), first.approvers(), reason, first.detail()));
     }
-    String name = LocalCallRecorder.printable(call.name());
-    ToolDefinition tool = LocalTarget.definition(name).withApproval(Optional.of(terms));
-    approvalRequests.requestForCall(
-        hold, tool, call.arguments(), "", approvals, candidate.granted(), details);
+    new ApprovalRequester(context).requestForCall(hold, toolOf(call), call.arguments(), "", approvals, new ApprovalConditions(conditions.rules(), conditions.approvers(), terms, conditions.neverBy()), candidate.granted(), details);
     return new LocalReply.Entry(
         LocalCallDecision.deny(call.id(), PENDING_RULE, "the call has not been approved"),
         Optional.of(call),
@@ -359,9 +357,5 @@ final class LocalCallAuthorizer {
             .anyMatch(it -> LocalReply.hasApproved(it, call));
   }
 
-  private ApprovalPolicy terms(PolicyCheckResult.RequireApproval ask) {
-    var rule = context.rules().accessRules().policies().findRule(ask.rule());
-    ApprovalPolicy policy = rule.flatMap(Policy.Rule::approval).orElse(ApprovalPolicy.PLAIN);
-    return policy.expiringByDefault(EXPIRY);
-  }
+  
 }

@@ -1,5 +1,6 @@
 package io.signalbox.runtime.run.interpreter.authorization;
 
+import io.signalbox.runtime.run.state.CallApprovals;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.JsonDigest;
@@ -37,7 +38,7 @@ import java.util.function.Predicate;
  * withholds the result while any of them waits for a person (decision 34).
  */
 public record LocalCallHandler(
-    DecisionContext context, ToolCallAuthorizer policies, ApprovalRequester approvalRequests) {
+    DecisionContext context, ToolCallAuthorizer policies) {
   /** The number of calls in one reply, and of results in one request, that get events. */
   static final int MAX_CALLS = 128;
 
@@ -94,7 +95,7 @@ public record LocalCallHandler(
   private List<LocalReply.Entry> decideAll(
       LocalCallRecorder recorder, LocalCallReport report, String thread) {
     LocalCallAuthorizer authorizer =
-        new LocalCallAuthorizer(recorder, policies, approvalRequests, Optional.of(thread));
+        new LocalCallAuthorizer(recorder, policies, Optional.of(thread));
     List<LocalReply.Entry> entries = new ArrayList<>();
     for (LocalToolCall call : report.calls()) {
       Candidate candidate = new Candidate(entries.size(), call, Set.of(), false);
@@ -106,7 +107,7 @@ public record LocalCallHandler(
                 ? authorizer.decide(candidate, Optional.empty())
                 : authorizer.decideSurplus(call, MAX_CALLS));
       } else if (isListed && report.approvers().containsKey(entries.size())) {
-        entries.add(authorizer.hold(candidate, denial, report.approvers().get(entries.size())));
+        entries.add(authorizer.hold(candidate, denial, report.approvers().get(entries.size()), report.guardrails().getOrDefault(entries.size(), List.of())));
       } else {
         var refusal = new PolicyDecision.Refused(denial.rule(), denial.reason());
         entries.add(
@@ -129,7 +130,7 @@ public record LocalCallHandler(
     LocalCallAuthorizer authorizer = reviewer(modelCall);
     LocalReply.Entry entry =
         approval.status().equals("approved")
-            ? authorizer.decide(candidate, Optional.of(hold.id())).withApproved(true)
+            ? authorizer.decide(candidate, Optional.of(hold.id())).withApproved(true, Optional.of(CallApprovals.of(hold)))
             : authorizer
                 .refuse(
                     candidate,
@@ -142,7 +143,7 @@ public record LocalCallHandler(
     store(modelCall, isWithheld(modelCall) ? decided : review(modelCall, decided));
   }
 
-  private static Candidate candidate(TaskExecution hold, LocalReply reply, ApprovalView approval) {
+  private Candidate candidate(TaskExecution hold, LocalReply reply, ApprovalView approval) {
     int index = LocalCallHolds.index(hold);
     LocalReply.Entry entry = reply.entries().get(index);
     LocalToolCall call = entry.call().orElseThrow();
@@ -151,7 +152,7 @@ public record LocalCallHandler(
     Set<String> granted = new TreeSet<>(approval.termsOrDefault().rules());
     granted.addAll(approval.termsOrDefault().granted());
     return new Candidate(
-        index, changed ? edited(call, approved) : call, granted, changed || entry.edited());
+        index, changed ? edited(call, approved) : call, reviewer(context.state().get(hold.parent())).conditionsOf(call).stillMet(granted, CallApprovals.of(hold)), changed || entry.edited());
   }
 
   /** The evidence describes the arguments that the model wrote, so an edit drops it. */
@@ -162,39 +163,21 @@ public record LocalCallHandler(
         .withSchema(call.schema());
   }
 
-  /** Returns why an approver may not give a held call these arguments, if there is a reason. */
-  public Optional<Refusal> checkEdit(TaskExecution hold, JsonNode arguments) {
-    TaskExecution modelCall = context.state().get(hold.parent());
-    LocalToolCall call = heldCall(hold);
-    LocalToolCall edited = edited(call, arguments);
-    Optional<String> defect =
-        isTextOnly(call.arguments()) && !isTextOnly(arguments)
-            ? Optional.of("its only argument must be the text " + LocalToolCall.INPUT)
-            : edited.defect();
-    List<ValidationError> errors =
-        defect
-            .map(it -> List.of(new ValidationError("/arguments", it)))
-            .orElseGet(() -> schemaErrors(call, arguments));
-    if (!errors.isEmpty()) {
-      return Optional.of(
-          new Refusal.Invalid(
-                  "The changed arguments do not fit the tool " + call.name() + ".", errors)
-              .withCode(ErrorCode.ARGUMENTS_INVALID));
-    }
-    return reviewer(modelCall).evaluate(edited, Set.of()) instanceof PolicyDecision.Refused refusal
-        ? Optional.of(new Refusal.NotAllowed(refusal.reason(), refusal.rule()))
-        : Optional.empty();
-  }
+  /**
+ * Returns how an edit breaks the form of a held call. The model's own arguments are no edit, so it is left to the client to check them.
+ */
+public List<ValidationError> validateEdit(TaskExecution hold, JsonNode arguments) {
+LocalToolCall call = heldCall(hold);
+Optional<String> defect = isTextOnly(call.arguments()) && !isTextOnly(arguments) ? Optional.of("its only argument must be the text " + LocalToolCall.INPUT) : edited(call, arguments).defect();
+return defect.map(it -> List.of(new ValidationError("/arguments", it))).or(() -> call.schema().filter(_ -> !arguments.equals(call.arguments())).map(it -> ArgumentSchemaValidator.validate(it, arguments, "/arguments"))).orElse(List.of());
+}
 
-  /** The model's own arguments are no edit, so it is left to the client to check them. */
-  private static List<ValidationError> schemaErrors(LocalToolCall call, JsonNode arguments) {
-    return call.schema()
-        .filter(_ -> !arguments.equals(call.arguments()))
-        .map(it -> ArgumentSchemaValidator.validate(it, arguments, "/arguments"))
-        .orElse(List.of());
-  }
+/** Returns what the policies would decide on a held call with these arguments. */
+public PolicyDecision decideEdit(TaskExecution hold, JsonNode arguments) {
+return reviewer(context.state().get(hold.parent())).evaluate(edited(heldCall(hold), arguments), Set.of());
+}
 
-  private static boolean isTextOnly(JsonNode arguments) {
+private static boolean isTextOnly(JsonNode arguments) {
     return arguments.size() == 1 && arguments.path(LocalToolCall.INPUT).isTextual();
   }
 
@@ -227,11 +210,11 @@ public record LocalCallHandler(
         entries.add(authorizer.decideSurplus(entry.call().get(), MAX_CALLS));
       } else {
         Candidate candidate =
-            new Candidate(index, entry.call().get(), entry.granted(), entry.edited());
+            new Candidate(index, entry.call().get(), authorizer.stillGranted(entry), entry.edited());
         entries.add(
             authorizer
                 .decide(candidate, Optional.empty())
-                .withApproved(entry.decision().approved()));
+                .withApproved(entry.decision().approved(), entry.votes()));
       }
     }
     return new LocalReply(reply.version(), entries);
@@ -249,7 +232,6 @@ public record LocalCallHandler(
     return new LocalCallAuthorizer(
         new LocalCallRecorder(context, modelCall, true, true),
         policies,
-        approvalRequests,
         LocalReply.result(modelCall)
             .flatMap(ModelCallReference.StoredResponse::find)
             .map(ModelCallReference.StoredResponse::thread));

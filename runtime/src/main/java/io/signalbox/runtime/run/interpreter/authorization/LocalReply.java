@@ -1,5 +1,6 @@
 package io.signalbox.runtime.run.interpreter.authorization;
 
+import io.signalbox.runtime.run.state.CallApprovals;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
@@ -40,20 +41,24 @@ record LocalReply(long version, List<Entry> entries) {
    * @param call the call with its current arguments; absent if its denial is final
    * @param granted the rules whose approval it has
    * @param edited whether an approver changed the arguments
+ * @param votes what the granted rules rely on, if people have approved the call
    */
   record Entry(
       LocalCallDecision decision,
       Optional<LocalToolCall> call,
       Set<String> granted,
-      boolean edited) {
+      boolean edited, Optional<CallApprovals> votes) {
+Entry(LocalCallDecision decision, Optional<LocalToolCall> call, Set<String> granted, boolean edited) { this(decision, call, granted, edited, Optional.empty()); }
+
+
 
     Entry asDeclined() {
       return new Entry(decision.asDeclined(), call, granted, edited);
     }
 
     /** Returns a copy that says whether a person has approved the call. */
-    Entry withApproved(boolean isApproved) {
-      return new Entry(decision.withApproved(isApproved), call, granted, edited);
+    Entry withApproved(boolean isApproved, Optional<CallApprovals> given) {
+      return new Entry(decision.withApproved(isApproved), call, granted, edited, given);
     }
   }
 
@@ -66,7 +71,7 @@ record LocalReply(long version, List<Entry> entries) {
       Optional<LocalToolCall> call,
       Optional<Integer> slot,
       Optional<List<String>> granted,
-      Optional<Boolean> edited) {}
+      Optional<Boolean> edited, Optional<CallApprovals> votes) {}
 
   /** The stored form of the reply, without its decisions. */
   record StoredChecks(long version, List<StoredCheck> calls) {}
@@ -112,7 +117,7 @@ record LocalReply(long version, List<Entry> entries) {
         entry.call().map(it -> slot.isPresent() ? it.withArguments(Json.object()) : it),
         slot,
         Optional.of(entry.granted().stream().sorted().toList()).filter(it -> !it.isEmpty()),
-        entry.edited() ? Optional.of(true) : Optional.empty());
+        entry.edited() ? Optional.of(true) : Optional.empty(), entry.votes());
   }
 
   /** Returns the result of a model call that has returned with a stored response. */
@@ -147,7 +152,7 @@ record LocalReply(long version, List<Entry> entries) {
       var call = check.call().map(it -> arguments.map(it::withArguments).orElse(it));
       Set<String> granted = Set.copyOf(check.granted().orElse(List.of()));
       boolean edited = check.edited().orElse(false);
-      entries.add(new Entry(decisions.get(entries.size()), call, granted, edited));
+      entries.add(new Entry(decisions.get(entries.size()), call, granted, edited, check.votes()));
     }
     return Optional.of(new LocalReply(checks.version(), entries));
   }

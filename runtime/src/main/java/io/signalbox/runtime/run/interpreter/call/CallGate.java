@@ -1,5 +1,6 @@
 package io.signalbox.runtime.run.interpreter.call;
 
+import io.signalbox.runtime.run.interpreter.authorization.ApprovalRequester;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
@@ -94,24 +95,9 @@ public record CallGate(
   /** Returns whether the call may go on. Otherwise it has been refused, or waits for a person. */
   private boolean isPermitted(
       TaskExecution execution, TaskState.Calling call, Judgement judgement) {
-    return switch (judgement.decision()) {
-      case PolicyDecision.Refused it -> {
-        refuse(execution, call, it);
-        yield false;
-      }
-      case PolicyDecision.Allowed it ->
-          isApproved(execution, call, judgement, it.tool(), List.of());
-      case PolicyDecision.Held it ->
-          isApproved(execution, call, judgement, it.tool(), it.approvals());
-    };
-  }
-
-  private boolean isApproved(
-      TaskExecution execution,
-      TaskState.Calling call,
-      Judgement judgement,
-      ToolDefinition tool,
-      List<RequireApproval> due) {
+    if (judgement.decision() instanceof PolicyDecision.Refused it) { refuse(execution, call, it); return false; }
+ToolDefinition tool = judgement.decision().permittedTool().orElseThrow();
+List<RequireApproval> due = judgement.decision().approvals();
     JsonNode arguments = judgement.arguments();
     Optional<PolicyDecision.Refused> refusal =
         call.tool().flatMap(it -> judge.checkUnchanged(execution, it));
@@ -195,9 +181,8 @@ public record CallGate(
         && recorder.holdIfUnconnected(execution, call)) {
       return;
     }
-    List<String> shared =
-        new CurrentConditions(context, execution, Optional.of(tool)).ofFirst(due).rules();
-    List<RequireApproval> first = due.stream().filter(it -> shared.contains(it.rule())).toList();
+    var conditions = new CurrentConditions(context, execution, Optional.of(tool)).ofFirst(due);
+List<RequireApproval> first = conditions.select(due);
     String agent = judge.policies().agent(execution);
     ObjectNode details =
         EarlierDecisions.of(context, execution, tool).describe(judgement.arguments());
@@ -212,10 +197,9 @@ public record CallGate(
           TaskCall.FIELD,
           Json.tree(new TaskCall(call.kind(), call.target(), call.onUnknownOutcome())));
     }
-    judge
-        .approvalRequests()
+    new ApprovalRequester(context)
         .requestForCall(
-            execution, bound, judgement.arguments(), agent, first, judgement.granted(), details);
+            execution, bound, judgement.arguments(), agent, first, conditions, judgement.granted(), details);
   }
 
   /** Returns the call as it would be sent now, with the number of its earlier dispatches. */
@@ -276,8 +260,7 @@ public record CallGate(
   private List<String> recordedApprovals(Optional<Judgement> judgement) {
     return context.isReplay()
             && judgement.isPresent()
-            && judgement.get().decision() instanceof PolicyDecision.Held held
-        ? held.approvals().stream()
+            ? judgement.get().decision().approvals().stream()
             .filter(it -> SteeredCallConfirmation.ruleOf(it).isEmpty())
             .map(RequireApproval::rule)
             .toList()

@@ -47,7 +47,7 @@ import java.util.stream.Stream;
  * approvals that are bound to those arguments. It runs before every attempt.
  */
 public record CallJudge(
-    DecisionContext context, ToolCallAuthorizer policies, ApprovalRequester approvalRequests) {
+    DecisionContext context, ToolCallAuthorizer policies) {
 
   /**
    * A decision and what it is about.
@@ -111,7 +111,7 @@ public record CallJudge(
                 || RunCallers.reaches(context, execution, context.rules().reach().idOfTool(name))
             ? policies.decideAgain(execution, name, arguments, granted)
             : new PolicyDecision.Refused("tool-known", "there is no tool named " + name);
-    return new Judgement(withLaterApprovals(kept, decision), arguments, granted);
+    return new Judgement(decision.requiring(except(kept, decision.approvals()), List.of()), arguments, granted);
   }
 
   private Optional<Judgement> decideTask(TaskExecution execution, OutgoingCall call) {
@@ -218,10 +218,7 @@ public record CallJudge(
             .isPresent()) {
       return Set.of();
     }
-    var current = new CurrentConditions(context, execution, tool);
-    Set<String> granted = new TreeSet<>(approvals.rules().keySet());
-    granted.removeIf(it -> !current.isMet(it, approvals));
-    return granted;
+    return new CurrentConditions(context, execution, tool).stillMet(approvals.rules().keySet(), approvals);
   }
 
   /** Returns those of the approvals that depend on what the requester has read or missed. */
@@ -231,27 +228,7 @@ public record CallJudge(
     if (approvals.isEmpty() || (policies.agent(execution).isEmpty() && !mayRepeat)) {
       return List.of();
     }
-    return policies.decideAgain(execution, tool, judgement.arguments(), judgement.granted())
-            instanceof PolicyDecision.Held later
-        ? except(approvals, later.approvals())
-        : approvals;
-  }
-
-  private static PolicyDecision withLaterApprovals(
-      List<RequireApproval> kept, PolicyDecision decision) {
-    if (kept.isEmpty()) {
-      return decision;
-    }
-    return switch (decision) {
-      case PolicyDecision.Refused _ -> decision;
-      case PolicyDecision.Allowed it ->
-          new PolicyDecision.Held(kept.getFirst().rule(), it.tool(), kept, it.notes());
-      case PolicyDecision.Held it -> {
-        List<RequireApproval> due =
-            Stream.concat(except(kept, it.approvals()).stream(), it.approvals().stream()).toList();
-        yield new PolicyDecision.Held(due.getFirst().rule(), it.tool(), due, it.notes());
-      }
-    };
+    return except(approvals, policies.decideAgain(execution, tool, judgement.arguments(), judgement.granted()).approvals());
   }
 
   static List<RequireApproval> except(List<RequireApproval> all, List<RequireApproval> others) {

@@ -1,5 +1,7 @@
 package io.signalbox.runtime.run.interpreter.call;
 
+import io.signalbox.runtime.run.interpreter.authorization.CurrentConditions;
+import io.signalbox.runtime.run.state.CallWait;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
@@ -59,29 +61,17 @@ record EarlierDecisions(RepeatMatcher matcher) {
     if (overruled.isEmpty()) {
       return judgement;
     }
-    List<PolicyCheckResult.RequireApproval> due =
-        new ArrayList<>(decision instanceof PolicyDecision.Held it ? it.approvals() : List.of());
+    var due = decision.approvals();
     // The call's own approval always asks a person, whereas a standing grant can answer others.
     if (due.stream().anyMatch(it -> it.rule().equals(DeclaredApproval.RULE))) {
       return judgement;
     }
     // The approvers whom the present rules ask take the place of the earlier ones.
-    List<String> approvers =
-        due.stream()
-            .filter(it -> SteeredCallConfirmation.ruleOf(it).isEmpty())
-            .findFirst()
-            .map(it -> it.approvers())
-            .orElse(overruled.get().approvers());
-    due.add(
-        new PolicyCheckResult.RequireApproval(
-            RULE,
-            approvers,
-            "a person rejected or edited this call in an earlier attempt",
-            Optional.empty()));
-    var held =
-        new PolicyDecision.Held(
-            due.getFirst().rule(), decision.permittedTool().orElseThrow(), due, decision.notes());
-    return new CallJudge.Judgement(held, judgement.arguments(), judgement.granted());
+    Optional<PolicyCheckResult.RequireApproval> present = due.stream().filter(it -> SteeredCallConfirmation.ruleOf(it).isEmpty()).findFirst();
+List<String> sources = present.map(it -> List.of(it.rule())).orElse(overruled.get().sources());
+List<String> approvers = new CurrentConditions(context, execution, decision.permittedTool()).approversOfAny(sources).or(() -> present.map(it -> it.approvers())).orElse(overruled.get().approvers());
+var ask = CallWait.following(sources, RULE, approvers, "a person rejected or edited this call in an earlier attempt");
+return new CallJudge.Judgement(decision.requiring(List.of(), List.of(ask)), judgement.arguments(), judgement.granted());
   }
 
   private Optional<CallDecision> findOverruled(JsonNode arguments) {

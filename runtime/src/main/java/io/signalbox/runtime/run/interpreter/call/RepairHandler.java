@@ -1,5 +1,6 @@
 package io.signalbox.runtime.run.interpreter.call;
 
+import io.signalbox.runtime.run.state.CallWait;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.ErrorCode;
@@ -39,7 +40,7 @@ import java.util.stream.Stream;
  */
 public record RepairHandler(DecisionContext context) {
 
-  private static final String EARLIER = "earlier";
+  
 
   /** Returns the arguments of a call that is to be made, or nothing if it is answered or waits. */
   public Optional<JsonNode> prepare(
@@ -192,7 +193,7 @@ public record RepairHandler(DecisionContext context) {
             ? "This task wrote before the run was retried, and its call has changed since."
             : "This task may have written before the run was retried. Check that in the other system.");
     details.set(
-        EARLIER, describe(earlier.target(), earlier.arguments()).put("call", earlier.key()));
+        "earlier", describe(earlier.target(), earlier.arguments()).put("call", earlier.key()));
     details.set("now", describe(target, arguments));
     var preview =
         new ApprovalPreview(
@@ -240,7 +241,7 @@ public record RepairHandler(DecisionContext context) {
     String rule = RepairState.ruleOf(approval.terms()).orElseThrow();
     if (rule.equals(RepairState.REPEAT_RULE)) {
       // The earlier call stays kept, because it may belong to another item.
-      String key = approval.details().path(EARLIER).path("call").asText();
+      String key = CallWait.Repair.read(approval.details()).earlier();
       settle(
           execution,
           context.keyOf(execution),

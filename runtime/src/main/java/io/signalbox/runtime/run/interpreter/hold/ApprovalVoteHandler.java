@@ -1,5 +1,6 @@
 package io.signalbox.runtime.run.interpreter.hold;
 
+import java.util.function.Supplier;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Refusal;
@@ -105,11 +106,7 @@ public record ApprovalVoteHandler(
     Optional<OpenApproval> found = findOpen(approvalId);
     if (found.isEmpty()) {
       if (wasRequested(approvalId)) {
-        String detail =
-            "Approval "
-                + approvalId
-                + " is no longer open. It was decided, has expired or was withdrawn.";
-        return Optional.of(new Refusal.Conflict(detail).withCode(ErrorCode.APPROVAL_CONFLICT));
+        return conflict("Approval " + approvalId + " is no longer open. It was decided, has expired or was withdrawn.");
       }
       String detail = "There is no approval " + approvalId + ".";
       return Optional.of(new Refusal.NotFound(detail).withCode(ErrorCode.APPROVAL_NOT_FOUND));
@@ -186,8 +183,7 @@ public record ApprovalVoteHandler(
     }
     String detail = "The arguments do not fit the tool's schema. Correct them, or reject the call.";
     return HeldArgumentCheck.describeErrors(schema.get(), approval.arguments().get())
-        .map(errors -> List.of(new ValidationError("/arguments", errors)))
-        .map(errors -> new Refusal.Invalid(detail, errors).withCode(ErrorCode.ARGUMENTS_INVALID));
+        .flatMap(it -> ApprovalRules.refuseArguments(detail, List.of(new ValidationError("/arguments", it))));
   }
 
   /**
@@ -214,49 +210,33 @@ public record ApprovalVoteHandler(
               "/arguments",
               "can be changed only by approving a tool call, or a task that offers data"));
     }
-    if (LocalCallHolds.isHold(open.execution())) {
-      return localCalls.checkEdit(open.execution(), vote.arguments().get());
-    }
     String name = open.approval().tool().get();
+JsonNode edited = vote.arguments().get();
+if (LocalCallHolds.isHold(open.execution())) {
+return checkEdit(name, localCalls.validateEdit(open.execution(), edited), () -> localCalls.decideEdit(open.execution(), edited));
+}
     ToolDefinition tool = policies.findTool(open.execution(), name).orElse(null);
     if (tool == null) {
       return Optional.of(
           new Refusal.Conflict("There is no tool " + name + " any more.")
               .withCode(ErrorCode.TOOL_NOT_FOUND));
     }
-    Optional<Refusal> fixed = ApprovalRules.checkEditable(open.approval(), tool, vote);
-    if (fixed.isPresent()) {
-      return fixed;
-    }
-    List<ValidationError> errors =
-        ArgumentSchemaValidator.validate(tool.parameters(), vote.arguments().get(), "/arguments");
-    if (!errors.isEmpty()) {
-      return Optional.of(
-          new Refusal.Invalid("The changed arguments do not fit the tool " + name + ".", errors)
-              .withCode(ErrorCode.ARGUMENTS_INVALID));
-    }
-    // Further approvals that the edited arguments need are requested after this one is settled.
-    return switch (policies.decideAgain(open.execution(), name, vote.arguments().get(), Set.of())) {
-      case PolicyDecision.Refused it -> {
-        String detail = "The request stays open, because the changed arguments are denied: ";
-        yield Optional.of(new Refusal.NotAllowed(detail + it.reason(), it.rule()));
-      }
-      case PolicyDecision.Held _, PolicyDecision.Allowed _ -> Optional.empty();
-    };
-  }
+    return ApprovalRules.checkEditable(open.approval(), tool, vote).or(() -> checkEdit(name, ArgumentSchemaValidator.validate(tool.parameters(), edited, "/arguments"), () -> policies.decideAgain(open.execution(), name, edited, Set.of())));
+}
 
-  /** Unchanged data is checked too, because the workflow may have left a required field empty. */
+/** Further approvals that the edited arguments need are requested after this one is settled. */
+private static Optional<Refusal> checkEdit(String tool, List<ValidationError> errors, Supplier<PolicyDecision> decision) {
+if (errors.isEmpty() && decision.get() instanceof PolicyDecision.Refused it) {
+String detail = "The request stays open, because the changed arguments are denied: ";
+return Optional.of(new Refusal.NotAllowed(detail + it.reason(), it.rule()));
+}
+return ApprovalRules.refuseArguments("The changed arguments do not fit the tool " + tool + ".", errors);
+}
+
+/** Unchanged data is checked too, because the workflow may have left a required field empty. */
   private Optional<Refusal> checkData(ApprovalView approval, JsonNode data) {
     List<ValidationError> errors = EditableData.validate(approval, data);
-    if (errors.isEmpty()) {
-      errors = new RejectionGuard(context).checkEdit(approval, data);
-    }
-    var refusal =
-        new Refusal.Invalid(
-            "The data does not fit the form. Correct it, or reject the request.", errors);
-    return errors.isEmpty()
-        ? Optional.empty()
-        : Optional.of(refusal.withCode(ErrorCode.ARGUMENTS_INVALID));
+    return ApprovalRules.refuseArguments("The data does not fit the form. Correct it, or reject the request.", errors.isEmpty() ? new RejectionGuard(context).checkEdit(approval, data) : errors);
   }
 
   private void vote(OpenApproval open, RunInput.Decided decided) {
@@ -276,7 +256,7 @@ public record ApprovalVoteHandler(
             hash,
             decided.via(),
             isApprover ? Optional.empty() : ApprovalRules.delegator(approval, voter),
-            changed.flatMap(it -> new RejectionGuard(context).findReturnedEdits(approval, it)));
+            changed.flatMap(it -> new RejectionGuard(context).findReturnedEdits(approval, it)), approval.rolesOf(voter));
     long before = changed.isPresent() ? 0 : approval.approvals();
     boolean settled = vote.decision().equals("reject") || before + 1 >= approval.quorum();
     context.record(

@@ -1,5 +1,6 @@
 package io.signalbox.runtime.run.interpreter.hold;
 
+import io.signalbox.runtime.run.interpreter.authorization.ApprovalConditions;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.approval.ApprovalTerms;
@@ -35,7 +36,7 @@ import java.util.Optional;
  */
 public record GuardrailHoldHandler(
     DecisionContext context,
-    ApprovalRequester approvalRequests,
+    
     LocalCallHandler localCalls,
     CallRefuser refuser) {
   /** Records the findings and returns whether the call now waits for approval. */
@@ -81,7 +82,7 @@ public record GuardrailHoldHandler(
     String prefix = outcome instanceof Outcome.Succeeded ? "the result of " : "";
     String title = "Let " + prefix + call.target() + " pass guardrail " + String.join(", ", rules);
     Optional<String> risk = call.tool().map(it -> it.risk().text());
-    approvalRequests.requestReview(
+    new ApprovalRequester(context).request(
         execution,
         new ApprovalRequester.Question(
             title,
@@ -91,7 +92,7 @@ public record GuardrailHoldHandler(
             risk,
             context.requester(),
             ApprovalTerms.NONE),
-        guarded.approvers());
+        ApprovalConditions.ofReview(guarded.approvers()));
   }
 
   /** Passes on or withholds a held result, and returns whether that has settled the call. */
