@@ -31,6 +31,12 @@ public record GuardrailReport(
     HELD
   }
 
-/** Returns the names of the guardrails that ask for a review. */
-public List<String> askingGuardrails() { return findings.stream().filter(it -> it.action() == GuardrailAction.ASK).map(GuardrailFinding::guardrail).distinct().toList(); }
+  /** Returns the names of the guardrails that ask for a review. */
+  public List<String> askingGuardrails() {
+    return findings.stream()
+        .filter(it -> it.action() == GuardrailAction.ASK)
+        .map(GuardrailFinding::guardrail)
+        .distinct()
+        .toList();
+  }
 }

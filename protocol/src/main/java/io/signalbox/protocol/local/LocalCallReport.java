@@ -31,7 +31,8 @@ public record LocalCallReport(
         Map<Integer, LocalCallDecision> denials,
     @JsonInclude(JsonInclude.Include.NON_EMPTY) @JsonSetter(nulls = Nulls.AS_EMPTY)
         Map<Integer, List<String>> approvers,
-@JsonInclude(JsonInclude.Include.NON_EMPTY) @JsonSetter(nulls = Nulls.AS_EMPTY) Map<Integer, List<String>> guardrails) {
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) @JsonSetter(nulls = Nulls.AS_EMPTY)
+        Map<Integer, List<String>> guardrails) {
 
   /** The field of a model call's result that holds the report. */
   public static final String FIELD = "localReport";
@@ -39,7 +40,8 @@ public record LocalCallReport(
   @JsonCreator
   public LocalCallReport {
     denials = Map.copyOf(denials);
-    approvers = Map.copyOf(approvers); guardrails = Map.copyOf(guardrails);
+    approvers = Map.copyOf(approvers);
+    guardrails = Map.copyOf(guardrails);
     calls = List.copyOf(calls);
     results = List.copyOf(results);
   }

@@ -136,17 +136,24 @@ public record ApprovalView(
     return List.copyOf(approvers.subList(0, Math.max(0, approvers.size() - added)));
   }
 
-  /** Returns the roles by which a voter decides. The approvers of a task's own approval never change, so it needs none. */
-public Optional<List<String>> rolesOf(Principal voter) {
-return Optional.of(approvers.stream().filter(it -> it.startsWith("role:") && voter.matches(it)).toList()).filter(it -> !it.isEmpty() && !termsOrDefault().rules().contains("workflow-definition"));
-}
+  /**
+   * Returns the roles by which a voter decides. The approvers of a task's own approval never
+   * change, so it needs none.
+   */
+  public Optional<List<String>> rolesOf(Principal voter) {
+    return Optional.of(
+            approvers.stream().filter(it -> it.startsWith("role:") && voter.matches(it)).toList())
+        .filter(it -> !it.isEmpty() && !termsOrDefault().rules().contains("workflow-definition"));
+  }
 
-/** Returns the roles that the votes of this approver have recorded. */
-public Stream<String> rolesVotedBy(String approver) {
-return decisions.stream().filter(it -> it.by().equals(approver)).flatMap(it -> it.roles().orElse(List.of()).stream());
-}
+  /** Returns the roles that the votes of this approver have recorded. */
+  public Stream<String> rolesVotedBy(String approver) {
+    return decisions.stream()
+        .filter(it -> it.by().equals(approver))
+        .flatMap(it -> it.roles().orElse(List.of()).stream());
+  }
 
-/** Returns the delegations made so far. */
+  /** Returns the delegations made so far. */
   public List<Delegation> delegated() {
     return delegations.orElse(List.of());
   }
@@ -194,7 +201,7 @@ return decisions.stream().filter(it -> it.by().equals(approver)).flatMap(it -> i
    * @param onBehalfOf the approver who delegated to this person
    * @param returnedEdits the changed fields of a task's data that a child run leaves to its parent
    *     to read
- * @param roles the entries of the approvers that named a role of the voter
+   * @param roles the entries of the approvers that named a role of the voter
    */
   public record Vote(
       String decision,
@@ -204,10 +211,12 @@ return decisions.stream().filter(it -> it.by().equals(approver)).flatMap(it -> i
       Optional<String> argumentsHash,
       Optional<String> via,
       Optional<String> onBehalfOf,
-      Optional<List<String>> returnedEdits, Optional<List<String>> roles) {
+      Optional<List<String>> returnedEdits,
+      Optional<List<String>> roles) {
     @JsonCreator
     public Vote {
-      returnedEdits = returnedEdits.map(List::copyOf); roles = roles.map(List::copyOf);
+      returnedEdits = returnedEdits.map(List::copyOf);
+      roles = roles.map(List::copyOf);
     }
 
     public Vote(
@@ -218,7 +227,16 @@ return decisions.stream().filter(it -> it.by().equals(approver)).flatMap(it -> i
         Optional<String> argumentsHash,
         Optional<String> via,
         Optional<String> onBehalfOf) {
-      this(decision, by, reason, at, argumentsHash, via, onBehalfOf, Optional.empty(), Optional.empty());
+      this(
+          decision,
+          by,
+          reason,
+          at,
+          argumentsHash,
+          via,
+          onBehalfOf,
+          Optional.empty(),
+          Optional.empty());
     }
 
     /** Returns the approver whose vote this is. */

@@ -22,10 +22,12 @@ public record CallDecision(
     JsonNode arguments,
     Optional<JsonNode> edited,
     ApprovalView.Vote vote,
-    List<String> approvers, List<String> sources,
+    List<String> approvers,
+    List<String> sources,
     CallState state) {
   public CallDecision {
-    approvers = List.copyOf(approvers); sources = List.copyOf(sources);
+    approvers = List.copyOf(approvers);
+    sources = List.copyOf(sources);
   }
 
   /** Returns the arguments that the person has left. */

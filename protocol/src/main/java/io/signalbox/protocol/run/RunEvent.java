@@ -616,16 +616,20 @@ public sealed interface RunEvent {
       channels = List.copyOf(channels);
     }
 
-/** Returns whether it is about a call that its client executes itself. */
-public boolean concernsLocalCall() { return tool.isPresent() && details.path(ApprovalView.LOCAL_FIELD).asBoolean(); }
+    /** Returns whether it is about a call that its client executes itself. */
+    public boolean concernsLocalCall() {
+      return tool.isPresent() && details.path(ApprovalView.LOCAL_FIELD).asBoolean();
+    }
   }
 
   /** An event that opens or changes an approval. */
-sealed interface OfApproval { long id();
+  sealed interface OfApproval {
+    long id();
 
-String approvalId(); }
+    String approvalId();
+  }
 
-record ApprovalEscalated(long id, String task, String approvalId, int step, List<String> to)
+  record ApprovalEscalated(long id, String task, String approvalId, int step, List<String> to)
       implements RunEvent, OfApproval {
     public ApprovalEscalated {
       to = List.copyOf(to);
@@ -655,7 +659,8 @@ record ApprovalEscalated(long id, String task, String approvalId, int step, List
       implements RunEvent, OfApproval {}
 
   /** An approver released the claim on the request. */
-  record ApprovalReleased(long id, String task, String approvalId, String by) implements RunEvent, OfApproval {}
+  record ApprovalReleased(long id, String task, String approvalId, String by)
+      implements RunEvent, OfApproval {}
 
   /** An approver delegated the decision. The approver and the delegate together have one vote. */
   record ApprovalDelegated(

@@ -2,6 +2,7 @@ package io.signalbox.runtime.definition;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.collect.Sets;
 import io.signalbox.jq.Expressions;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.agent.AgentCapabilities;
@@ -21,6 +22,18 @@ import java.util.stream.Stream;
  * crew.
  */
 record GatewayCallReader(DefinitionValidator validator) {
+  private static final Set<String> APPROVAL_FIELDS =
+      Set.of(
+          "approvers",
+          "details",
+          "title",
+          "quorum",
+          "expires",
+          "escalate",
+          "notify",
+          "reasonRequired",
+          "neverBy",
+          "delegable");
 
   Optional<WorkflowTask> readAgent(DefinitionNode task, VariableScope variables) {
     Set<String> fields =
@@ -67,19 +80,7 @@ record GatewayCallReader(DefinitionValidator validator) {
     checkName(with, "tool", "a call of tool");
     checkType(with.at("arguments"), JsonNode::isObject, "an object");
     DefinitionNode approval = with.at("approval");
-    Set<String> fields =
-        Set.of(
-            "approvers",
-            "editable",
-            "details",
-            "title",
-            "quorum",
-            "expires",
-            "escalate",
-            "notify",
-            "reasonRequired",
-            "neverBy",
-            "delegable");
+    Set<String> fields = Sets.union(APPROVAL_FIELDS, Set.of("editable"));
     if (approval.isPresent() && validator.requireObject(approval, "an approval", fields)) {
       validator.optionalText(approval.at("title"));
       checkType(
@@ -109,21 +110,7 @@ record GatewayCallReader(DefinitionValidator validator) {
 
   Optional<WorkflowTask> readApproval(DefinitionNode task, VariableScope variables) {
     Set<String> fields =
-        Set.of(
-            "title",
-            "details",
-            "data",
-            "schema",
-            "approvers",
-            "quorum",
-            "expires",
-            "escalate",
-            "notify",
-            "reasonRequired",
-            "neverBy",
-            "delegable",
-            "question",
-            RejectionRule.FIELD);
+        Sets.union(APPROVAL_FIELDS, Set.of("data", "schema", "question", RejectionRule.FIELD));
     return readCall(task, variables, CallKind.APPROVAL, fields, it -> checkApproval(it, variables));
   }
 

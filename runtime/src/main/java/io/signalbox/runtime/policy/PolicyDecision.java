@@ -1,12 +1,12 @@
 package io.signalbox.runtime.policy;
 
-import java.util.stream.Stream;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.tool.ToolDefinition;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** The decision on a tool call. */
 public sealed interface PolicyDecision {
@@ -35,15 +35,21 @@ public sealed interface PolicyDecision {
   }
 
   /** Returns the approvals that are due, in the order in which they are requested. */
-default List<PolicyCheckResult.RequireApproval> approvals() { return List.of(); }
+  default List<PolicyCheckResult.RequireApproval> approvals() {
+    return List.of();
+  }
 
-/** Adds approvals around those that are due. A refusal stays as it is. */
-default PolicyDecision requiring(List<PolicyCheckResult.RequireApproval> before, List<PolicyCheckResult.RequireApproval> after) {
-var due = Stream.of(before, approvals(), after).flatMap(List::stream).toList();
-return due.isEmpty() || this instanceof Refused ? this : new Held(due.getFirst().rule(), permittedTool().orElseThrow(), due, notes());
-}
+  /** Adds approvals around those that are due. A refusal stays as it is. */
+  default PolicyDecision requiring(
+      List<PolicyCheckResult.RequireApproval> before,
+      List<PolicyCheckResult.RequireApproval> after) {
+    var due = Stream.of(before, approvals(), after).flatMap(List::stream).toList();
+    return due.isEmpty() || this instanceof Refused
+        ? this
+        : new Held(due.getFirst().rule(), permittedTool().orElseThrow(), due, notes());
+  }
 
-/** Returns the reason for each required approval, as approvers see it. */
+  /** Returns the reason for each required approval, as approvers see it. */
   static ArrayNode reasons(List<PolicyCheckResult.RequireApproval> approvals) {
     ArrayNode all = JsonNodeFactory.instance.arrayNode();
     for (PolicyCheckResult.RequireApproval approval : approvals) {

@@ -6,7 +6,6 @@ import io.signalbox.protocol.access.Caller;
 import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.local.LocalCallFacts;
-import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunEventBatch;
 import io.signalbox.protocol.run.TaskCall;

@@ -76,8 +76,7 @@ public final class HistoryEventMapper {
    */
   private static ObjectNode data(RunEvent event) {
     ObjectNode data = LocalCallFacts.flatten((ObjectNode) Json.tree(event));
-    if (event instanceof RunEvent.ApprovalRequested it
-        && it.concernsLocalCall()) {
+    if (event instanceof RunEvent.ApprovalRequested it && it.concernsLocalCall()) {
       data.put(ApprovalView.LOCAL_FIELD, true);
     }
     if (event instanceof RunEvent.CallDispatched call && call.kind() == CallKind.TOOL) {

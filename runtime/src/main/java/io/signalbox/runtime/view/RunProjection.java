@@ -19,7 +19,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 /**
@@ -54,10 +53,12 @@ public record RunProjection(
       if (notCopied) {
         tasks.sample(event, batch.at(), before).ifPresent(sampled::add);
         if (event instanceof RunEvent.ApprovalRequested it && it.keptVoters().isEmpty()) {
-updatedApprovals.put(it.approvalId(), ApprovalEventApplier.requested(it, run.id(), batch.at()));
-} else if (event instanceof RunEvent.OfApproval it) {
-updatedApprovals.computeIfPresent(it.approvalId(), (_, view) -> ApprovalEventApplier.apply(view, it));
-}
+          updatedApprovals.put(
+              it.approvalId(), ApprovalEventApplier.requested(it, run.id(), batch.at()));
+        } else if (event instanceof RunEvent.OfApproval it) {
+          updatedApprovals.computeIfPresent(
+              it.approvalId(), (_, view) -> ApprovalEventApplier.apply(view, it));
+        }
         CallSample.ofDecision(event, batch.at(), updatedApprovals).ifPresent(sampled::add);
       }
       before = before.apply(event);
@@ -165,7 +166,7 @@ updatedApprovals.computeIfPresent(it.approvalId(), (_, view) -> ApprovalEventApp
         case RunEvent.RunFrozen _, RunEvent.RunThawed _ -> {}
         case RunEvent.ChildPinned it -> hold(it.id(), "run", it.task(), Optional.empty());
         case RunEvent.ApprovalDecided it when it.settled() -> release(it.id());
-        
+
         case RunEvent.ApprovalExpired it -> release(it.id());
         case RunEvent.TaskRetried it -> release(it.id());
         case RunEvent.TaskReturned it -> release(it.id());
@@ -218,7 +219,8 @@ updatedApprovals.computeIfPresent(it.approvalId(), (_, view) -> ApprovalEventApp
             RunEvent.RunLabelled _,
             RunEvent.RunCompensating _,
             RunEvent.RunMigrated _,
-            RunEvent.GrantUsed _, RunEvent.OfApproval _ -> {}
+            RunEvent.GrantUsed _,
+            RunEvent.OfApproval _ -> {}
       }
     }
 

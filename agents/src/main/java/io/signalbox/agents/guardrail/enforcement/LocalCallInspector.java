@@ -47,7 +47,8 @@ public record LocalCallInspector(GuardrailEnforcer enforcer) {
    */
   public record CallVerdicts(
       Map<Integer, LocalCallDecision> denials,
-      Map<Integer, List<String>> approvers, Map<Integer, List<String>> guardrails,
+      Map<Integer, List<String>> approvers,
+      Map<Integer, List<String>> guardrails,
       Optional<GuardrailReport> report) {}
 
   /**
@@ -71,7 +72,8 @@ public record LocalCallInspector(GuardrailEnforcer enforcer) {
     Iterator<Evaluation> evaluations =
         enforcer.evaluator().evaluateAll(run, guards.where(), pieces).iterator();
     Map<Integer, LocalCallDecision> denials = new HashMap<>();
-    Map<Integer, List<String>> approvers = new HashMap<>(); Map<Integer, List<String>> guardrails = new HashMap<>();
+    Map<Integer, List<String>> approvers = new HashMap<>();
+    Map<Integer, List<String>> guardrails = new HashMap<>();
     List<GuardrailFinding> findings = new ArrayList<>();
     boolean isHeld = false;
     for (Map.Entry<Integer, LocalToolCall> entry : calls.entrySet()) {
@@ -97,7 +99,10 @@ public record LocalCallInspector(GuardrailEnforcer enforcer) {
         denials.put(
             entry.getKey(), LocalCallDecision.deny(call.id(), rule, judged.describeFindings()));
         if (judged.verdict() == Verdict.HELD) {
-          approvers.put(entry.getKey(), report.orElseThrow().approvers()); guardrails.put(entry.getKey(), report.orElseThrow().askingGuardrails().stream().map("guardrail:"::concat).toList());
+          approvers.put(entry.getKey(), report.orElseThrow().approvers());
+          guardrails.put(
+              entry.getKey(),
+              report.orElseThrow().askingGuardrails().stream().map("guardrail:"::concat).toList());
         }
       }
     }
@@ -108,7 +113,8 @@ public record LocalCallInspector(GuardrailEnforcer enforcer) {
         GuardrailStage.ARGUMENTS, denials.isEmpty() ? verdict : stopped, micros);
     findings.sort(Comparator.comparing(GuardrailFinding::action).reversed());
     var merged = new Evaluation(verdict, findings, Map.of(), true);
-    return new CallVerdicts(denials, approvers, guardrails, merged.toReport(guards.rules(), micros));
+    return new CallVerdicts(
+        denials, approvers, guardrails, merged.toReport(guards.rules(), micros));
   }
 
   /** Returns a piece for the arguments, and one for the judges of commands. */

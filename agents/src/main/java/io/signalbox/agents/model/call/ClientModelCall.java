@@ -647,7 +647,9 @@ final class ClientModelCall implements ModelCall<ObjectNode, RunCommand.Performe
           && ok.result() instanceof ObjectNode result) {
         var calls = calls(reply.response().body(), mayBeHeld || !reply.approvers().isEmpty());
         var results = LocalCallHistory.newResults(context.request());
-        new LocalCallReport(calls, results, true, reply.denials(), reply.approvers(), reply.guardrails()).addTo(result);
+        new LocalCallReport(
+                calls, results, true, reply.denials(), reply.approvers(), reply.guardrails())
+            .addTo(result);
       }
       return outcome;
     }

@@ -61,7 +61,8 @@ record LocalCallGuardrails(
   record GuardedReply(
       ProviderResult.Answered<ObjectNode> response,
       Map<Integer, LocalCallDecision> denials,
-      Map<Integer, List<String>> approvers, Map<Integer, List<String>> guardrails,
+      Map<Integer, List<String>> approvers,
+      Map<Integer, List<String>> guardrails,
       Map<JsonNode, JsonNode> written,
       Optional<GuardrailReport> report) {
 

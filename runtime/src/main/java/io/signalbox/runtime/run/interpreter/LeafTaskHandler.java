@@ -58,7 +58,6 @@ record LeafTaskHandler(
     ListenHandler listeners,
     ReplayHandler replays,
     ToolCallAuthorizer policies,
-    
     CallRefuser refuser,
     CallSender calls,
     HttpCallHandler httpCalls,

@@ -3,7 +3,6 @@ package io.signalbox.runtime.run.interpreter;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.runtime.run.interpreter.agent.AgentRetryHandler;
-import io.signalbox.runtime.run.interpreter.authorization.ApprovalRequester;
 import io.signalbox.runtime.run.interpreter.authorization.LocalCallHandler;
 import io.signalbox.runtime.run.interpreter.authorization.ToolCallAuthorizer;
 import io.signalbox.runtime.run.interpreter.call.AbandonedCallResumer;
@@ -77,7 +76,7 @@ record RunInputRouter(
     var agentRetries = new AgentRetryHandler(context);
 
     var policies = new ToolCallAuthorizer(context);
-    
+
     var localCalls = new LocalCallHandler(context, policies);
 
     var recorder = new CallRecorder(context);

@@ -45,22 +45,33 @@ public final class ApprovalEventApplier {
   }
 
   /** Applies an event to an existing approval. Only an expiry leaves an earlier claim in place. */
-public static ApprovalView apply(ApprovalView view, RunEvent.OfApproval event) {
-Builder builder = new Builder(view);
-builder.claim = Optional.empty();
-switch (event) {
-case RunEvent.ApprovalRequested it -> { return revised(view, it); }
-case RunEvent.ApprovalExpired _ -> { return withStatus(view, "expired"); }
-case RunEvent.ApprovalEscalated it -> { builder.approvers = concat(view.approvers(), it.to()); builder.escalated = it.step(); }
-case RunEvent.ApprovalDecided it -> vote(builder, view, it);
-case RunEvent.ApprovalClaimed it -> builder.claim = Optional.of(new Claimed(it.by(), it.until()));
-case RunEvent.ApprovalReleased _ -> {}
-case RunEvent.ApprovalDelegated it -> builder.delegations = Optional.of(concat(view.delegated(), List.of(new Delegation(it.by(), it.to(), it.reason()))));
-}
-return builder.build();
-}
+  public static ApprovalView apply(ApprovalView view, RunEvent.OfApproval event) {
+    Builder builder = new Builder(view);
+    builder.claim = Optional.empty();
+    switch (event) {
+      case RunEvent.ApprovalRequested it -> {
+        return revised(view, it);
+      }
+      case RunEvent.ApprovalExpired _ -> {
+        return withStatus(view, "expired");
+      }
+      case RunEvent.ApprovalEscalated it -> {
+        builder.approvers = concat(view.approvers(), it.to());
+        builder.escalated = it.step();
+      }
+      case RunEvent.ApprovalDecided it -> vote(builder, view, it);
+      case RunEvent.ApprovalClaimed it ->
+          builder.claim = Optional.of(new Claimed(it.by(), it.until()));
+      case RunEvent.ApprovalReleased _ -> {}
+      case RunEvent.ApprovalDelegated it ->
+          builder.delegations =
+              Optional.of(
+                  concat(view.delegated(), List.of(new Delegation(it.by(), it.to(), it.reason()))));
+    }
+    return builder.build();
+  }
 
-/** Gives an open approval new terms. Its claim ends, because the claimant may have left. */
+  /** Gives an open approval new terms. Its claim ends, because the claimant may have left. */
   public static ApprovalView revised(ApprovalView view, RunEvent.ApprovalRequested event) {
     List<String> kept = event.keptVoters().orElseThrow();
     Builder builder = new Builder(requested(event, view.run(), view.requestedAt()));
@@ -72,8 +83,6 @@ return builder.build();
     return builder.build();
   }
 
-  
-
   /** Applies a vote. If it edits the arguments, earlier votes no longer count. */
   private static void vote(Builder builder, ApprovalView view, RunEvent.ApprovalDecided event) {
     builder.decisions = concat(view.decisions(), List.of(event.vote()));
@@ -84,9 +93,11 @@ return builder.build();
       builder.terms = view.terms().map(ApprovalTerms::withoutGranted);
     }
     if (event.settled()) {
-      builder.status = event.vote().decision().equals("approve") ? "approved" : "rejected"; } }
+      builder.status = event.vote().decision().equals("approve") ? "approved" : "rejected";
+    }
+  }
 
-/** Returns a copy with another status. */
+  /** Returns a copy with another status. */
   public static ApprovalView withStatus(ApprovalView view, String status) {
     Builder builder = new Builder(view);
     builder.status = status;

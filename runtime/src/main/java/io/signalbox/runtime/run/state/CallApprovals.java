@@ -1,9 +1,5 @@
 package io.signalbox.runtime.run.state;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import java.util.stream.Stream;
-import io.signalbox.protocol.guardrail.GuardrailAction;
-import io.signalbox.protocol.guardrail.GuardrailFinding;
 import io.signalbox.protocol.guardrail.GuardrailReport;
 import io.signalbox.protocol.guardrail.HeldResults;
 import io.signalbox.protocol.run.ApprovalView;
@@ -55,9 +51,7 @@ public record CallApprovals(
     return execution.approvals().orElse(NONE);
   }
 
-  
-
-/** Returns the names of the approved rules in order. */
+  /** Returns the names of the approved rules in order. */
   public List<String> ruleNames() {
     return rules.keySet().stream().sorted().toList();
   }
@@ -180,10 +174,19 @@ public record CallApprovals(
   }
 
   /**
-   * Returns the voters or their roles if the rule named them, and otherwise all whom it asked before escalating.
+   * Returns the voters or their roles if the rule named them, and otherwise all whom it asked
+   * before escalating.
    */
   private static List<String> reliedOn(ApprovalView approval) {
-    List<String> voters = approval.decisions().stream().map(ApprovalView.Vote::approver).map(it -> approval.approvers().contains(it) ? it : approval.rolesVotedBy(it).findFirst().orElse(it)).toList();
+    List<String> voters =
+        approval.decisions().stream()
+            .map(ApprovalView.Vote::approver)
+            .map(
+                it ->
+                    approval.approvers().contains(it)
+                        ? it
+                        : approval.rolesVotedBy(it).findFirst().orElse(it))
+            .toList();
     return approval.firstApprovers().containsAll(voters) ? voters : approval.firstApprovers();
   }
 

@@ -2,7 +2,6 @@ package io.signalbox.runtime.run.state;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.ErrorCode;
-import io.signalbox.protocol.Json;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.mcp.McpToolMetadata;
 import io.signalbox.protocol.run.ApprovalView;
@@ -229,9 +228,11 @@ public final class CallEventApplier {
   }
 
   /** Updates the approval that the task execution waits for. */
-  static RunState updateApproval(RunState state, RunEvent.OfApproval event) { TaskExecution execution = state.get(event.id());
+  static RunState updateApproval(RunState state, RunEvent.OfApproval event) {
+    TaskExecution execution = state.get(event.id());
     ApprovalView approval = ((TaskState.Approving) execution.work()).approval();
-    return state.put(execution.with(new TaskState.Approving(ApprovalEventApplier.apply(approval, event))));
+    return state.put(
+        execution.with(new TaskState.Approving(ApprovalEventApplier.apply(approval, event))));
   }
 
   /** Returns the held call if an earlier attempt of it may have taken effect. */
@@ -250,7 +251,7 @@ public final class CallEventApplier {
             TaskState.Stage.SENT,
             held.kind(),
             held.target(),
-            approval.arguments().orElseGet(Json::object),
+            held.arguments(),
             tool(state, held.kind(), held.target()),
             held.onUnknownOutcome(),
             approval.requestedAt(),

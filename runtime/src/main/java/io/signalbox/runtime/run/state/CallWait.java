@@ -1,13 +1,13 @@
 package io.signalbox.runtime.run.state;
 
-import com.google.common.collect.Iterables;
-import io.signalbox.protocol.run.CallSummary;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.collect.Iterables;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.guardrail.HeldResults;
 import io.signalbox.protocol.run.ApprovalView;
+import io.signalbox.protocol.run.CallSummary;
 import io.signalbox.protocol.run.HoldReason;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.TaskCall;
@@ -42,24 +42,29 @@ public record CallWait(
   public record Doubted(String key, int attempt, int doubts) {}
 
   /**
- * The write about which a repaired run asks. It has not reached the gate, so it has no tool yet.
- *
- * @param target as in {@link CallSummary}
- * @param earlier the key of the call that it may repeat, or empty
- */
-public record Repair(String target, JsonNode arguments, String earlier) {
-/** Reads the details of a request that has the rule of a repair. */
-public static Repair read(JsonNode details) {
-return new Repair(details.at("/now/target").asText(), details.path("now").optional("arguments").orElseGet(Json::object), details.at("/earlier/call").asText());
-}
+   * The write about which a repaired run asks. It has not reached the gate, so it has no tool yet.
+   *
+   * @param target as in {@link CallSummary}
+   * @param earlier the key of the call that it may repeat, or empty
+   */
+  public record Repair(String target, JsonNode arguments, String earlier) {
+    /** Reads the details of a request that has the rule of a repair. */
+    public static Repair read(JsonNode details) {
+      return new Repair(
+          details.at("/now/target").asText(),
+          details.path("now").optional("arguments").orElseGet(Json::object),
+          details.at("/earlier/call").asText());
+    }
 
-public Optional<String> tool() {
-String prefix = CallSummary.targetOf(CallKind.TOOL, "");
-return Optional.of(target).filter(it -> it.startsWith(prefix)).map(it -> it.substring(prefix.length()));
-}
-}
+    public Optional<String> tool() {
+      String prefix = CallSummary.targetOf(CallKind.TOOL, "");
+      return Optional.of(target)
+          .filter(it -> it.startsWith(prefix))
+          .map(it -> it.substring(prefix.length()));
+    }
+  }
 
-/** Returns the wait of a task execution, if it has a call that waits. */
+  /** Returns the wait of a task execution, if it has a call that waits. */
   public static Optional<CallWait> of(TaskState work) {
     if (work instanceof TaskState.Held it) {
       return Optional.of(
@@ -128,21 +133,27 @@ return Optional.of(target).filter(it -> it.startsWith(prefix)).map(it -> it.subs
   }
 
   /** Returns an approval that takes its approvers from other rules for as long as they name any. */
-public static RequireApproval following(List<String> sources, String rule, List<String> approvers, String reason) {
-return new RequireApproval(rule, approvers, reason, Optional.of(Json.object().set("approversOf", Json.tree(sources))));
-}
+  public static RequireApproval following(
+      List<String> sources, String rule, List<String> approvers, String reason) {
+    return new RequireApproval(
+        rule, approvers, reason, Optional.of(Json.object().set("approversOf", Json.tree(sources))));
+  }
 
-/** Returns the rules from which the execution's request has its approvers. */
-public static List<String> sourcesOf(TaskExecution execution, ApprovalView approval) {
-JsonNode followed = approval.details().at("/reasons/0/detail/approversOf");
-List<String> rules = approval.termsOrDefault().rules();
-if (rules.isEmpty()) {
-return Iterables.getLast(CallApprovals.of(execution).guardrails(), List.<String>of()).stream().map("guardrail:"::concat).toList();
-}
-return followed.isEmpty() ? List.of(rules.getFirst()) : followed.valueStream().map(JsonNode::asText).toList();
-}
+  /** Returns the rules from which the execution's request has its approvers. */
+  public static List<String> sourcesOf(TaskExecution execution, ApprovalView approval) {
+    JsonNode followed = approval.details().at("/reasons/0/detail/approversOf");
+    List<String> rules = approval.termsOrDefault().rules();
+    if (rules.isEmpty()) {
+      return Iterables.getLast(CallApprovals.of(execution).guardrails(), List.<String>of()).stream()
+          .map("guardrail:"::concat)
+          .toList();
+    }
+    return followed.isEmpty()
+        ? List.of(rules.getFirst())
+        : followed.valueStream().map(JsonNode::asText).toList();
+  }
 
-public static boolean holdsResult(TaskState work) {
+  public static boolean holdsResult(TaskState work) {
     return of(work).flatMap(CallWait::result).isPresent();
   }
 

@@ -176,7 +176,7 @@ public record RunState(
               .withTaskState(
                   requested.id(),
                   new TaskState.Approving(ApprovalEventApplier.requested(requested, "", at)));
-      
+
       case RunEvent.ApprovalDecided decided ->
           RepairState.onDecided(CallEventApplier.decided(this, decided), decided.id());
       case RunEvent.OfApproval it -> CallEventApplier.updateApproval(this, it);

@@ -1,12 +1,12 @@
 package io.signalbox.runtime.run.interpreter;
 
-import io.signalbox.protocol.policy.Policy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.approval.ApprovalPolicy;
+import io.signalbox.protocol.policy.Policy;
 import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunCommand;
@@ -64,28 +64,40 @@ class ApprovalConditionsTest {
   }
 
   @Test
-void aVoteOutlastsTheRemovalOfAnotherRole() {
-RunSimulator play = approve(require(paying(""), 2, "role:temp", "role:staff").start("{}"), "ann");
-assertThat(approve(require(play.crash(), 2, "role:staff"), "bob").sent()).hasSize(1);
-}
+  void aVoteOutlastsTheRemovalOfAnotherRole() {
+    RunSimulator play =
+        approve(require(paying(""), 2, "role:temp", "role:staff").start("{}"), "ann");
+    assertThat(approve(require(play.crash(), 2, "role:staff"), "bob").sent()).hasSize(1);
+  }
 
-@Test
-void aRejectedCallAsksThePresentApproversOfARuleThatNoLongerHoldsIt() {
-RunSimulator play = asking(paying(""), "true", "user:ann").start("{}");
-var retry = new RunInput.Control(RunCommand.Verb.RETRY, "user:ada", Optional.empty(), Optional.empty());
-asking(play.decide(open(play).id(), "reject", "user:ann"), "false", "user:bob").give(retry);
-assertThat(open(play).approvers()).containsExactly("user:bob");
-play.decide(open(play).id(), "reject", "user:bob").crash().give(retry);
-assertThat(vote(asking(play, "false", "user:cy"), "bob").refusal).isPresent();
-assertThat(approve(play, "cy").sent()).hasSize(1);
-}
+  @Test
+  void aRejectedCallAsksThePresentApproversOfARuleThatNoLongerHoldsIt() {
+    RunSimulator play = asking(paying(""), "true", "user:ann").start("{}");
+    var retry =
+        new RunInput.Control(RunCommand.Verb.RETRY, "user:ada", Optional.empty(), Optional.empty());
+    asking(play.decide(open(play).id(), "reject", "user:ann"), "false", "user:bob").give(retry);
+    assertThat(open(play).approvers()).containsExactly("user:bob");
+    play.decide(open(play).id(), "reject", "user:bob").crash().give(retry);
+    assertThat(vote(asking(play, "false", "user:cy"), "bob").refusal).isPresent();
+    assertThat(approve(play, "cy").sent()).hasSize(1);
+  }
 
-private static RunSimulator asking(RunSimulator play, String when, String approver) {
-var rule = new Policy.Rule("ask", Policy.Effect.ASK, List.of("pay"), Optional.of(when), List.of(approver), Optional.empty(), List.of(), Optional.empty());
-return play.policies(new Policy("p", "", "enforce", List.of(rule)));
-}
+  private static RunSimulator asking(RunSimulator play, String when, String approver) {
+    var rule =
+        new Policy.Rule(
+            "ask",
+            Policy.Effect.ASK,
+            List.of("pay"),
+            Optional.of(when),
+            List.of(approver),
+            Optional.empty(),
+            List.of(),
+            Optional.empty());
+    return play.policies(new Policy("p", "", "enforce", List.of(rule)));
+  }
 
-@ParameterizedTest @CsvSource({"user:ann, 1", "user:cy, 0"})
+  @ParameterizedTest
+  @CsvSource({"user:ann, 1", "user:cy, 0"})
   void aDelegationEndsWithItsApprover(String approver, int sent) {
     RunSimulator play = require(paying(""), 1, "user:ann").start("{}");
     play.give(

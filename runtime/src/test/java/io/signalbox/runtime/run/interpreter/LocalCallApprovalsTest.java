@@ -1,7 +1,5 @@
 package io.signalbox.runtime.run.interpreter;
 
-import io.signalbox.protocol.guardrail.GuardrailAction;
-import io.signalbox.protocol.guardrail.Guardrail;
 import static io.signalbox.protocol.policy.Policy.Effect.ASK;
 import static io.signalbox.protocol.policy.Policy.Effect.DENY;
 import static io.signalbox.runtime.run.interpreter.LocalCallScenario.APPROVER;
@@ -16,6 +14,8 @@ import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.approval.ApprovalPolicy;
 import io.signalbox.protocol.approval.StandingGrant;
 import io.signalbox.protocol.freeze.Freeze;
+import io.signalbox.protocol.guardrail.Guardrail;
+import io.signalbox.protocol.guardrail.GuardrailAction;
 import io.signalbox.protocol.guardrail.GuardrailReport;
 import io.signalbox.protocol.local.LocalCallDecision;
 import io.signalbox.protocol.local.LocalCallReport;
@@ -60,32 +60,69 @@ class LocalCallApprovalsTest {
   }
 
   @ParameterizedTest
-@ValueSource(ints = {1, 2})
-void anApprovedCallThatIsStillWithheldMustMeetTheCurrentQuorum(int quorum) {
-LocalCallScenario it = new LocalCallScenario(false).enforce(ASK_BASH).reply(bash("a"), bash("b"));
-it.decide(0, "approve").run.crash();
-var terms = new ApprovalPolicy(quorum, false, false, true, Optional.empty(), List.of(), List.of(), false);
-it.enforce(new Policy.Rule("ask", ASK, List.of(), Optional.empty(), List.of(APPROVER, "user:cy"), Optional.empty(), List.of("Bash"), Optional.of(terms)));
-it.decide(1, "reject");
-if (quorum == 2) {
-for (String voter : List.of(APPROVER, "user:cy")) {
-assertThat(it.status().outcome()).isEmpty();
-it.run.decide(it.approvals().getLast(), "approve", voter);
-}
-}
-assertThat(it.verdicts()).containsExactly("allowed", "policy:p/ask");
-}
+  @ValueSource(ints = {1, 2})
+  void anApprovedCallThatIsStillWithheldMustMeetTheCurrentQuorum(int quorum) {
+    LocalCallScenario it =
+        new LocalCallScenario(false).enforce(ASK_BASH).reply(bash("a"), bash("b"));
+    it.decide(0, "approve").run.crash();
+    var terms =
+        new ApprovalPolicy(
+            quorum, false, false, true, Optional.empty(), List.of(), List.of(), false);
+    it.enforce(
+        new Policy.Rule(
+            "ask",
+            ASK,
+            List.of(),
+            Optional.empty(),
+            List.of(APPROVER, "user:cy"),
+            Optional.empty(),
+            List.of("Bash"),
+            Optional.of(terms)));
+    it.decide(1, "reject");
+    if (quorum == 2) {
+      for (String voter : List.of(APPROVER, "user:cy")) {
+        assertThat(it.status().outcome()).isEmpty();
+        it.run.decide(it.approvals().getLast(), "approve", voter);
+      }
+    }
+    assertThat(it.verdicts()).containsExactly("allowed", "policy:p/ask");
+  }
 
-@Test
-void aReviewFollowsThePresentApproversOfAllItsGuardrails() {
-var it = new LocalCallScenario(false).reply(new LocalCallReport(List.of(bash("a")), List.of(), true, Map.of(0, LocalCallDecision.deny("id-a", "guardrail:first", "it deletes files")), Map.of(0, List.of(APPROVER)), Map.of(0, List.of("guardrail:first", "guardrail:second"))), Optional.empty());
-it.run.guardrail(new Guardrail("second", List.of(), List.of(), List.of(), List.of(), Optional.empty(), List.of("user:cy"), GuardrailAction.BLOCK, Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty()));
-assertThat(it.decide(0, "approve").run.refusal).containsInstanceOf(Refusal.NotAllowed.class);
-it.run.decide(it.approvals().getFirst(), "approve", "user:cy");
-assertThat(it.verdicts()).containsExactly("allowed");
-}
+  @Test
+  void aReviewFollowsThePresentApproversOfAllItsGuardrails() {
+    var it =
+        new LocalCallScenario(false)
+            .reply(
+                new LocalCallReport(
+                    List.of(bash("a")),
+                    List.of(),
+                    true,
+                    Map.of(
+                        0, LocalCallDecision.deny("id-a", "guardrail:first", "it deletes files")),
+                    Map.of(0, List.of(APPROVER)),
+                    Map.of(0, List.of("guardrail:first", "guardrail:second"))),
+                Optional.empty());
+    it.run.guardrail(
+        new Guardrail(
+            "second",
+            List.of(),
+            List.of(),
+            List.of(),
+            List.of(),
+            Optional.empty(),
+            List.of("user:cy"),
+            GuardrailAction.BLOCK,
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty()));
+    assertThat(it.decide(0, "approve").run.refusal).containsInstanceOf(Refusal.NotAllowed.class);
+    it.run.decide(it.approvals().getFirst(), "approve", "user:cy");
+    assertThat(it.verdicts()).containsExactly("allowed");
+  }
 
-@Test void theRequesterCannotApproveAndAnUnansweredApprovalExpires() {
+  @Test
+  void theRequesterCannotApproveAndAnUnansweredApprovalExpires() {
     LocalCallScenario it = new LocalCallScenario(false).enforce(ASK_BASH).reply(bash("a"));
     assertThat(it.run.decide(it.approvals().getFirst(), "approve", "user:ada").refusal)
         .containsInstanceOf(Refusal.NotAllowed.class);
@@ -331,7 +368,8 @@ assertThat(it.verdicts()).containsExactly("allowed");
         new LocalCallScenario(true)
             .enforce(DENY_X)
             .reply(
-                new LocalCallReport(List.of(bash("x")), List.of(), true, Map.of(), Map.of(), Map.of()),
+                new LocalCallReport(
+                    List.of(bash("x")), List.of(), true, Map.of(), Map.of(), Map.of()),
                 Optional.of(held));
     assertThat(it.decide(0, "approve").verdicts()).containsExactly("policy:p/x");
   }

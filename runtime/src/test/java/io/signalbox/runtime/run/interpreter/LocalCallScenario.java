@@ -131,7 +131,8 @@ final class LocalCallScenario {
 
   LocalCallScenario reply(LocalToolCall... calls) {
     return reply(
-        new LocalCallReport(List.of(calls), List.of(), true, Map.of(), Map.of(), Map.of()), Optional.empty());
+        new LocalCallReport(List.of(calls), List.of(), true, Map.of(), Map.of(), Map.of()),
+        Optional.empty());
   }
 
   /** Reports the model's reply as its executor does. */

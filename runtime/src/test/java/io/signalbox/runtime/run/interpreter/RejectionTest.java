@@ -116,7 +116,8 @@ class RejectionTest {
   void aWorkflowThatReadsTheDecisionChoosesWhatFollows(String tasks) {
     RunSimulator play = decide(start(tasks, ""), "reject");
     assertThat(play.sent()).hasSize(1);
-    assertThat(RejectionRule.findWarnings(play.definition)).hasSize(1); assertThat(RejectionRule.findWarnings(start(tasks, ", question: true").definition)).hasSize(1);
+    assertThat(RejectionRule.findWarnings(play.definition)).hasSize(1);
+    assertThat(RejectionRule.findWarnings(start(tasks, ", question: true").definition)).hasSize(1);
     assertThat(RejectionRule.findWarnings(start(tasks, ", onReject: continue").definition))
         .isEmpty();
   }

@@ -1,10 +1,10 @@
 package io.signalbox.runtime.run.interpreter.authorization;
 
-import io.signalbox.runtime.policy.PolicyCheckResult.RequireApproval;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.approval.ApprovalPolicy;
 import io.signalbox.protocol.approval.ApprovalTerms;
 import io.signalbox.protocol.run.ApprovalView;
+import io.signalbox.runtime.policy.PolicyCheckResult.RequireApproval;
 import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
 import java.time.Instant;
 import java.util.List;
@@ -44,9 +44,11 @@ public record ApprovalConditions(
   }
 
   /** Returns the conditions of a guardrail's review, which one of its reviewers decides. */
-public static ApprovalConditions ofReview(List<String> reviewers) { return new ApprovalConditions(List.of(), reviewers, ApprovalPolicy.PLAIN, List.of()); }
+  public static ApprovalConditions ofReview(List<String> reviewers) {
+    return new ApprovalConditions(List.of(), reviewers, ApprovalPolicy.PLAIN, List.of());
+  }
 
-/** Reads the evaluated fields of an approval task, or of the approval of a task's call. */
+  /** Reads the evaluated fields of an approval task, or of the approval of a task's call. */
   static ApprovalConditions read(String rule, JsonNode with, DecisionContext context) {
     var steps =
         with.path("escalate")
@@ -77,9 +79,11 @@ public static ApprovalConditions ofReview(List<String> reviewers) { return new A
   }
 
   /** Returns those of the approvals that a request with these conditions asks for. */
-public List<RequireApproval> select(List<RequireApproval> due) { return due.stream().filter(it -> rules.contains(it.rule())).toList(); }
+  public List<RequireApproval> select(List<RequireApproval> due) {
+    return due.stream().filter(it -> rules.contains(it.rule())).toList();
+  }
 
-/** Adds another rule if one request can satisfy both. Otherwise that rule asks afterwards. */
+  /** Adds another rule if one request can satisfy both. Otherwise that rule asks afterwards. */
   ApprovalConditions sharedWith(ApprovalConditions other) {
     ApprovalPolicy stricter = policy.tightenedBy(other.policy);
     boolean isWider = approvers.containsAll(other.approvers);

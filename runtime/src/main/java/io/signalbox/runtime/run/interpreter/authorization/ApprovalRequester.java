@@ -1,6 +1,5 @@
 package io.signalbox.runtime.run.interpreter.authorization;
 
-import io.signalbox.runtime.run.state.CallWait;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
@@ -8,10 +7,8 @@ import io.signalbox.protocol.access.Caller;
 import io.signalbox.protocol.approval.ApprovalPolicy;
 import io.signalbox.protocol.approval.ApprovalPreview;
 import io.signalbox.protocol.approval.ApprovalTerms;
-import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.protocol.run.ApprovalView.Escalation;
-import io.signalbox.protocol.run.CallSummary;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.TaskCall;
 import io.signalbox.protocol.tool.ToolDefinition;
@@ -22,6 +19,7 @@ import io.signalbox.runtime.policy.PolicyCheckResult;
 import io.signalbox.runtime.policy.PolicyDecision;
 import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
 import io.signalbox.runtime.run.state.ApprovalEventApplier;
+import io.signalbox.runtime.run.state.CallWait;
 import io.signalbox.runtime.run.state.JobCallCaller;
 import io.signalbox.runtime.run.state.LocalCallHolds;
 import io.signalbox.runtime.run.state.RepairState;
@@ -84,7 +82,10 @@ public record ApprovalRequester(DecisionContext context) {
   }
 
   private Optional<ToolDefinition> repeatedTool(List<String> rules, JsonNode details) {
-    return CallWait.Repair.read(details).tool().filter(_ -> rules.contains(RepairState.REPEAT_RULE)).flatMap(context.rules()::tool);
+    return CallWait.Repair.read(details)
+        .tool()
+        .filter(_ -> rules.contains(RepairState.REPEAT_RULE))
+        .flatMap(context.rules()::tool);
   }
 
   private Question question(
@@ -106,8 +107,6 @@ public record ApprovalRequester(DecisionContext context) {
       Set<String> granted, Optional<JsonNode> why, Optional<JsonNode> schema) {
     return new ApprovalTerms(List.of(), List.copyOf(granted), false, List.of(), true, why, schema);
   }
-
-  
 
   /** Opens a request without votes. */
   public void request(TaskExecution execution, Question question, ApprovalConditions conditions) {
@@ -268,7 +267,10 @@ public record ApprovalRequester(DecisionContext context) {
       ToolDefinition tool,
       JsonNode arguments,
       String agent,
-      List<PolicyCheckResult.RequireApproval> approvals, ApprovalConditions conditions, Set<String> granted, ObjectNode furtherDetails) {
+      List<PolicyCheckResult.RequireApproval> approvals,
+      ApprovalConditions conditions,
+      Set<String> granted,
+      ObjectNode furtherDetails) {
     ApprovalPolicy policy = tool.approval().orElse(ApprovalPolicy.PLAIN);
     ObjectNode details = details(tool, agent, approvals).setAll(furtherDetails);
     new UserRequestRecorder(context).recordIn(details, execution, tool);
@@ -278,7 +280,7 @@ public record ApprovalRequester(DecisionContext context) {
     }
     String target =
         TaskCall.find(Optional.of(tool.name()), details).map(TaskCall::target).orElse(tool.name());
-    
+
     String title = "Call " + target;
     if (!granted.contains(DeclaredApproval.RULE)) {
       new DeclaredApproval(context, execution)

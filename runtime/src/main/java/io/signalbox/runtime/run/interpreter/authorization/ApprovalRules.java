@@ -96,7 +96,8 @@ public final class ApprovalRules {
   }
 
   /**
-   * Returns the approvers whose votes and delegations still count under new terms. A delegation, and a vote of release 0.6, records no role, so it relies on all roles.
+   * Returns the approvers whose votes and delegations still count under new terms. A delegation,
+   * and a vote of release 0.6, records no role, so it relies on all roles.
    */
   static List<String> keptVoters(
       ApprovalView approval, List<String> approvers, ApprovalTerms terms) {
@@ -108,7 +109,8 @@ public final class ApprovalRules {
             approval.decisions().stream().map(ApprovalView.Vote::approver), delegators.stream())
         .filter(
             it ->
-                Owner.isAmong(it, approvers) || approval.rolesVotedBy(it).anyMatch(approvers::contains)
+                Owner.isAmong(it, approvers)
+                    || approval.rolesVotedBy(it).anyMatch(approvers::contains)
                     || (keepsRoles && !Owner.isAmong(it, approval.approvers())))
         .filter(
             it ->
@@ -148,12 +150,15 @@ public final class ApprovalRules {
             .flatMap(approval::fixedArgumentsChangedIn)
             .map(it -> new ValidationError("/arguments/" + it, "cannot be changed"))
             .toList();
-    return refuseArguments("Only the arguments that the approval lists as editable can be changed.", errors);
-}
+    return refuseArguments(
+        "Only the arguments that the approval lists as editable can be changed.", errors);
+  }
 
-/** Refuses a decision if its arguments have errors. */
-public static Optional<Refusal> refuseArguments(String detail, List<ValidationError> errors) {
-return errors.isEmpty() ? Optional.empty() : Optional.of(new Refusal.Invalid(detail, errors).withCode(ErrorCode.ARGUMENTS_INVALID));
+  /** Refuses a decision if its arguments have errors. */
+  public static Optional<Refusal> refuseArguments(String detail, List<ValidationError> errors) {
+    return errors.isEmpty()
+        ? Optional.empty()
+        : Optional.of(new Refusal.Invalid(detail, errors).withCode(ErrorCode.ARGUMENTS_INVALID));
   }
 
   static boolean hasFixedArguments(ToolDefinition tool) {

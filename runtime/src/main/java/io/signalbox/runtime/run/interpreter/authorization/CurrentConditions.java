@@ -1,15 +1,13 @@
 package io.signalbox.runtime.run.interpreter.authorization;
 
-import io.signalbox.protocol.guardrail.Guardrail;
-import io.signalbox.runtime.run.state.CallWait;
-import com.google.common.collect.Sets;
-import java.util.TreeSet;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.collect.Sets;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.access.Role;
 import io.signalbox.protocol.access.Teams;
 import io.signalbox.protocol.agent.AgentDefinition;
 import io.signalbox.protocol.approval.ApprovalPolicy;
+import io.signalbox.protocol.guardrail.Guardrail;
 import io.signalbox.protocol.local.LocalToolCall;
 import io.signalbox.protocol.policy.Policy;
 import io.signalbox.protocol.run.ApprovalView;
@@ -22,12 +20,14 @@ import io.signalbox.runtime.policy.PolicyEngine;
 import io.signalbox.runtime.policy.PolicyRequest;
 import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
 import io.signalbox.runtime.run.state.CallApprovals;
+import io.signalbox.runtime.run.state.CallWait;
 import io.signalbox.runtime.run.state.RepairState;
 import io.signalbox.runtime.run.state.TaskExecution;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
@@ -56,10 +56,12 @@ public record CurrentConditions(
   Optional<ApprovalConditions> of(ApprovalView approval) {
     List<String> rules = approval.termsOrDefault().rules();
     Optional<List<String>> followed = approversOfAny(CallWait.sourcesOf(execution, approval));
-if (rules.isEmpty()) { return followed.map(ApprovalConditions::ofReview);
+    if (rules.isEmpty()) {
+      return followed.map(ApprovalConditions::ofReview);
     }
     // If all its rules are gone, the request passes to the rules that hold such a call now.
-    if (followed.isEmpty() && !approval.concernsLocalCall()
+    if (followed.isEmpty()
+        && !approval.concernsLocalCall()
         && rules.stream()
             .allMatch(
                 it ->
@@ -77,16 +79,29 @@ if (rules.isEmpty()) { return followed.map(ApprovalConditions::ofReview);
             .flatMap(it -> approversOf(it).stream())
             .findFirst()
             .orElse(approval.firstApprovers());
-    return Optional.of(share(rules.stream().map(it -> of(it, approversOf(it).or(() -> followed).orElse(others)))));
+    return Optional.of(
+        share(rules.stream().map(it -> of(it, approversOf(it).or(() -> followed).orElse(others)))));
   }
 
   /** Returns everybody whom these rules and guardrails name now, if they name anybody. */
-public Optional<List<String>> approversOfAny(List<String> rules) {
-Stream<List<String>> named = rules.stream().flatMap(it -> (it.startsWith("guardrail:") ? Optional.ofNullable(context.rules().guardrails().get(it.substring("guardrail:".length()))).map(Guardrail::approvers) : approversOf(it)).stream());
-return Optional.of(named.flatMap(List::stream).distinct().toList()).filter(it -> !it.isEmpty());
-}
+  public Optional<List<String>> approversOfAny(List<String> rules) {
+    Stream<List<String>> named =
+        rules.stream()
+            .flatMap(
+                it ->
+                    (it.startsWith("guardrail:")
+                            ? Optional.ofNullable(
+                                    context
+                                        .rules()
+                                        .guardrails()
+                                        .get(it.substring("guardrail:".length())))
+                                .map(Guardrail::approvers)
+                            : approversOf(it))
+                        .stream());
+    return Optional.of(named.flatMap(List::stream).distinct().toList()).filter(it -> !it.isEmpty());
+  }
 
-ApprovalConditions of(String rule, List<String> approvers) {
+  ApprovalConditions of(String rule, List<String> approvers) {
     if (rule.equals(DeclaredApproval.RULE)) {
       return ApprovalConditions.read(
           rule, new DeclaredApproval(context, execution).evaluate().orElseThrow(), context);
@@ -106,12 +121,12 @@ ApprovalConditions of(String rule, List<String> approvers) {
   }
 
   /** Returns those of the approved rules that need no other votes. */
-public Set<String> stillMet(Set<String> approved, CallApprovals given) {
-return new TreeSet<>(Sets.filter(approved, it -> isMet(it, given)));
-}
+  public Set<String> stillMet(Set<String> approved, CallApprovals given) {
+    return new TreeSet<>(Sets.filter(approved, it -> isMet(it, given)));
+  }
 
-/** A standing grant relies on no votes. */
-private boolean isMet(String rule, CallApprovals given) {
+  /** A standing grant relies on no votes. */
+  private boolean isMet(String rule, CallApprovals given) {
     List<String> reliedOn = given.rules().getOrDefault(rule, List.of());
     return reliedOn.isEmpty()
         || approversOf(rule).stream()
@@ -135,8 +150,8 @@ private boolean isMet(String rule, CallApprovals given) {
               when rule.equals(ChangedEffectCheck.RULE)
                   || rule.startsWith(ActionIdentityCheck.RULE_PREFIX) ->
               tool.map(it -> ChangedEffectCheck.approvers(context.rules(), it));
-          
-default -> findRule(rule).map(Policy.Rule::approvers);
+
+          default -> findRule(rule).map(Policy.Rule::approvers);
         };
     return named.filter(it -> !it.isEmpty());
   }

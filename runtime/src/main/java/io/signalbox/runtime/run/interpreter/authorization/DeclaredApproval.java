@@ -12,7 +12,6 @@ import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
 import io.signalbox.runtime.run.state.JobActions;
 import io.signalbox.runtime.run.state.TaskExecution;
 import io.signalbox.runtime.run.state.TaskState;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -67,11 +66,11 @@ public record DeclaredApproval(DecisionContext context, TaskExecution execution)
     if (decision instanceof PolicyDecision.Refused || granted.contains(RULE)) {
       return decision;
     }
-    try { return decision.requiring(List.of(), declaration.get().map(this::require).stream().toList());
+    try {
+      return decision.requiring(List.of(), declaration.get().map(this::require).stream().toList());
     } catch (ExpressionException | IllegalArgumentException e) {
       return new PolicyDecision.Refused(RULE, "the call's approval is invalid: " + e.getMessage());
     }
-    
   }
 
   private RequireApproval require(JsonNode declared) {

@@ -1,7 +1,5 @@
 package io.signalbox.runtime.run.interpreter.authorization;
 
-import io.signalbox.runtime.run.state.CallWait;
-import java.util.Map;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
@@ -10,7 +8,6 @@ import io.signalbox.protocol.approval.StandingGrant;
 import io.signalbox.protocol.freeze.Freeze;
 import io.signalbox.protocol.local.LocalCallDecision;
 import io.signalbox.protocol.local.LocalToolCall;
-import io.signalbox.protocol.policy.Policy;
 import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.protocol.run.RepeatGrants;
 import io.signalbox.protocol.run.ReplayMode;
@@ -24,6 +21,7 @@ import io.signalbox.runtime.policy.PolicyEngine;
 import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
 import io.signalbox.runtime.run.interpreter.decision.FreezeRules;
 import io.signalbox.runtime.run.interpreter.decision.RunCallers;
+import io.signalbox.runtime.run.state.CallWait;
 import io.signalbox.runtime.run.state.JobActions;
 import io.signalbox.runtime.run.state.TaskExecution;
 import java.time.Duration;
@@ -33,7 +31,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiFunction;
-import java.util.stream.Collectors;
 
 /**
  * Decides single local calls of one model call by the policies, the freezes and the standing
@@ -55,20 +52,17 @@ final class LocalCallAuthorizer {
   private final TaskExecution modelCall;
   private final LocalCallRecorder recorder;
   private final ToolCallAuthorizer policies;
-  
+
   private final Optional<String> thread;
 
   LocalCallAuthorizer(
-      LocalCallRecorder recorder,
-      ToolCallAuthorizer policies,
-      
-      Optional<String> thread) {
+      LocalCallRecorder recorder, ToolCallAuthorizer policies, Optional<String> thread) {
+
     this.thread = thread;
     this.context = recorder.context();
     this.modelCall = recorder.modelCall();
     this.recorder = recorder;
     this.policies = policies;
-    
   }
 
   /**
@@ -106,7 +100,11 @@ final class LocalCallAuthorizer {
    * Holds a call for a guardrail, unless it is denied anyway. Its approval comes first, and the
    * policies decide again after it.
    */
-  LocalReply.Entry hold(Candidate candidate, LocalCallDecision finding, List<String> approvers, List<String> guardrails) {
+  LocalReply.Entry hold(
+      Candidate candidate,
+      LocalCallDecision finding,
+      List<String> approvers,
+      List<String> guardrails) {
     LocalToolCall call = candidate.call();
     PolicyDecision decision = evaluateForReply(candidate);
     Optional<Freeze> freeze = findFreeze(call);
@@ -117,7 +115,7 @@ final class LocalCallAuthorizer {
       return refuse(candidate, context.nextSeq(), refusal(freeze.get(), decision));
     }
     var review = CallWait.following(guardrails, finding.rule(), approvers, finding.reason());
-return apply(candidate, Optional.empty(), decision.requiring(List.of(review), List.of()));
+    return apply(candidate, Optional.empty(), decision.requiring(List.of(review), List.of()));
   }
 
   private LocalReply.Entry apply(
@@ -156,7 +154,7 @@ return apply(candidate, Optional.empty(), decision.requiring(List.of(review), Li
           yield decide(covered.get(), hold);
         }
         ApprovalConditions conditions = conditionsOf(call).ofFirst(held.approvals());
-Optional<String> invalid =
+        Optional<String> invalid =
             call.schema()
                 .flatMap(
                     it ->
@@ -204,18 +202,24 @@ Optional<String> invalid =
     return isFrozen
         || ((version != context.rules().version()
                 || entry.decision().rule().equals(LocalCallDecision.GATEWAY_RULE))
-            && !(evaluate(call, stillGranted(entry)) instanceof PolicyDecision.Allowed)); }
+            && !(evaluate(call, stillGranted(entry)) instanceof PolicyDecision.Allowed));
+  }
 
-/** Release 0.6 stored no votes with a reply, so its approvals stand. */
-Set<String> stillGranted(LocalReply.Entry entry) {
-return entry.votes().map(it -> conditionsOf(entry.call().orElseThrow()).stillMet(entry.granted(), it)).orElse(entry.granted());
-}
+  /** Release 0.6 stored no votes with a reply, so its approvals stand. */
+  Set<String> stillGranted(LocalReply.Entry entry) {
+    return entry
+        .votes()
+        .map(it -> conditionsOf(entry.call().orElseThrow()).stillMet(entry.granted(), it))
+        .orElse(entry.granted());
+  }
 
-CurrentConditions conditionsOf(LocalToolCall call) {
-return new CurrentConditions(context, modelCall, Optional.of(toolOf(call)));
-}
+  CurrentConditions conditionsOf(LocalToolCall call) {
+    return new CurrentConditions(context, modelCall, Optional.of(toolOf(call)));
+  }
 
-private static ToolDefinition toolOf(LocalToolCall call) { return LocalTarget.definition(LocalCallRecorder.printable(call.name())); }
+  private static ToolDefinition toolOf(LocalToolCall call) {
+    return LocalTarget.definition(LocalCallRecorder.printable(call.name()));
+  }
 
   /** Denies a call for good. */
   LocalReply.Entry refuse(Candidate candidate, long id, PolicyDecision.Refused refusal) {
@@ -314,9 +318,11 @@ private static ToolDefinition toolOf(LocalToolCall call) { return LocalTarget.de
         .orElse(List.of());
   }
 
-  
   private LocalReply.Entry requestApproval(
-      TaskExecution hold, Candidate candidate, PolicyDecision.Held held, ApprovalConditions conditions) {
+      TaskExecution hold,
+      Candidate candidate,
+      PolicyDecision.Held held,
+      ApprovalConditions conditions) {
     LocalToolCall call = candidate.call();
     PolicyCheckResult.RequireApproval first = held.approvals().getFirst();
     ApprovalPolicy terms = conditions.policy().expiringByDefault(EXPIRY);
@@ -341,7 +347,17 @@ private static ToolDefinition toolOf(LocalToolCall call) { return LocalTarget.de
           new PolicyCheckResult.RequireApproval(
               first.rule(), first.approvers(), reason, first.detail()));
     }
-    new ApprovalRequester(context).requestForCall(hold, toolOf(call), call.arguments(), "", approvals, new ApprovalConditions(conditions.rules(), conditions.approvers(), terms, conditions.neverBy()), candidate.granted(), details);
+    new ApprovalRequester(context)
+        .requestForCall(
+            hold,
+            toolOf(call),
+            call.arguments(),
+            "",
+            approvals,
+            new ApprovalConditions(
+                conditions.rules(), conditions.approvers(), terms, conditions.neverBy()),
+            candidate.granted(),
+            details);
     return new LocalReply.Entry(
         LocalCallDecision.deny(call.id(), PENDING_RULE, "the call has not been approved"),
         Optional.of(call),
@@ -356,6 +372,4 @@ private static ToolDefinition toolOf(LocalToolCall call) { return LocalTarget.de
             .flatMap(it -> LocalReply.result(context.state().get(it)).stream())
             .anyMatch(it -> LocalReply.hasApproved(it, call));
   }
-
-  
 }

@@ -1,10 +1,7 @@
 package io.signalbox.runtime.run.interpreter.authorization;
 
-import io.signalbox.runtime.run.state.CallApprovals;
 import com.fasterxml.jackson.databind.JsonNode;
-import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.JsonDigest;
-import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.ValidationError;
 import io.signalbox.protocol.local.LocalCallDecision;
 import io.signalbox.protocol.local.LocalCallFacts;
@@ -22,6 +19,7 @@ import io.signalbox.runtime.policy.PolicyDecision;
 import io.signalbox.runtime.run.interpreter.authorization.LocalCallAuthorizer.Candidate;
 import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
 import io.signalbox.runtime.run.interpreter.decision.RunCallers;
+import io.signalbox.runtime.run.state.CallApprovals;
 import io.signalbox.runtime.run.state.JobActions;
 import io.signalbox.runtime.run.state.JobEventApplier;
 import io.signalbox.runtime.run.state.LocalCallHolds;
@@ -37,8 +35,7 @@ import java.util.function.Predicate;
  * Decides the local tool calls of a model's reply in the batch that settles the model call, and
  * withholds the result while any of them waits for a person (decision 34).
  */
-public record LocalCallHandler(
-    DecisionContext context, ToolCallAuthorizer policies) {
+public record LocalCallHandler(DecisionContext context, ToolCallAuthorizer policies) {
   /** The number of calls in one reply, and of results in one request, that get events. */
   static final int MAX_CALLS = 128;
 
@@ -107,7 +104,12 @@ public record LocalCallHandler(
                 ? authorizer.decide(candidate, Optional.empty())
                 : authorizer.decideSurplus(call, MAX_CALLS));
       } else if (isListed && report.approvers().containsKey(entries.size())) {
-        entries.add(authorizer.hold(candidate, denial, report.approvers().get(entries.size()), report.guardrails().getOrDefault(entries.size(), List.of())));
+        entries.add(
+            authorizer.hold(
+                candidate,
+                denial,
+                report.approvers().get(entries.size()),
+                report.guardrails().getOrDefault(entries.size(), List.of())));
       } else {
         var refusal = new PolicyDecision.Refused(denial.rule(), denial.reason());
         entries.add(
@@ -130,7 +132,9 @@ public record LocalCallHandler(
     LocalCallAuthorizer authorizer = reviewer(modelCall);
     LocalReply.Entry entry =
         approval.status().equals("approved")
-            ? authorizer.decide(candidate, Optional.of(hold.id())).withApproved(true, Optional.of(CallApprovals.of(hold)))
+            ? authorizer
+                .decide(candidate, Optional.of(hold.id()))
+                .withApproved(true, Optional.of(CallApprovals.of(hold)))
             : authorizer
                 .refuse(
                     candidate,
@@ -152,7 +156,12 @@ public record LocalCallHandler(
     Set<String> granted = new TreeSet<>(approval.termsOrDefault().rules());
     granted.addAll(approval.termsOrDefault().granted());
     return new Candidate(
-        index, changed ? edited(call, approved) : call, reviewer(context.state().get(hold.parent())).conditionsOf(call).stillMet(granted, CallApprovals.of(hold)), changed || entry.edited());
+        index,
+        changed ? edited(call, approved) : call,
+        reviewer(context.state().get(hold.parent()))
+            .conditionsOf(call)
+            .stillMet(granted, CallApprovals.of(hold)),
+        changed || entry.edited());
   }
 
   /** The evidence describes the arguments that the model wrote, so an edit drops it. */
@@ -164,20 +173,32 @@ public record LocalCallHandler(
   }
 
   /**
- * Returns how an edit breaks the form of a held call. The model's own arguments are no edit, so it is left to the client to check them.
- */
-public List<ValidationError> validateEdit(TaskExecution hold, JsonNode arguments) {
-LocalToolCall call = heldCall(hold);
-Optional<String> defect = isTextOnly(call.arguments()) && !isTextOnly(arguments) ? Optional.of("its only argument must be the text " + LocalToolCall.INPUT) : edited(call, arguments).defect();
-return defect.map(it -> List.of(new ValidationError("/arguments", it))).or(() -> call.schema().filter(_ -> !arguments.equals(call.arguments())).map(it -> ArgumentSchemaValidator.validate(it, arguments, "/arguments"))).orElse(List.of());
-}
+   * Returns how an edit breaks the form of a held call. The model's own arguments are no edit, so
+   * it is left to the client to check them.
+   */
+  public List<ValidationError> validateEdit(TaskExecution hold, JsonNode arguments) {
+    LocalToolCall call = heldCall(hold);
+    Optional<String> defect =
+        isTextOnly(call.arguments()) && !isTextOnly(arguments)
+            ? Optional.of("its only argument must be the text " + LocalToolCall.INPUT)
+            : edited(call, arguments).defect();
+    return defect
+        .map(it -> List.of(new ValidationError("/arguments", it)))
+        .or(
+            () ->
+                call.schema()
+                    .filter(_ -> !arguments.equals(call.arguments()))
+                    .map(it -> ArgumentSchemaValidator.validate(it, arguments, "/arguments")))
+        .orElse(List.of());
+  }
 
-/** Returns what the policies would decide on a held call with these arguments. */
-public PolicyDecision decideEdit(TaskExecution hold, JsonNode arguments) {
-return reviewer(context.state().get(hold.parent())).evaluate(edited(heldCall(hold), arguments), Set.of());
-}
+  /** Returns what the policies would decide on a held call with these arguments. */
+  public PolicyDecision decideEdit(TaskExecution hold, JsonNode arguments) {
+    return reviewer(context.state().get(hold.parent()))
+        .evaluate(edited(heldCall(hold), arguments), Set.of());
+  }
 
-private static boolean isTextOnly(JsonNode arguments) {
+  private static boolean isTextOnly(JsonNode arguments) {
     return arguments.size() == 1 && arguments.path(LocalToolCall.INPUT).isTextual();
   }
 
@@ -210,7 +231,8 @@ private static boolean isTextOnly(JsonNode arguments) {
         entries.add(authorizer.decideSurplus(entry.call().get(), MAX_CALLS));
       } else {
         Candidate candidate =
-            new Candidate(index, entry.call().get(), authorizer.stillGranted(entry), entry.edited());
+            new Candidate(
+                index, entry.call().get(), authorizer.stillGranted(entry), entry.edited());
         entries.add(
             authorizer
                 .decide(candidate, Optional.empty())

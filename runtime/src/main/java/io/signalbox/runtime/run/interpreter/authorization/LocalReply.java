@@ -1,6 +1,5 @@
 package io.signalbox.runtime.run.interpreter.authorization;
 
-import io.signalbox.runtime.run.state.CallApprovals;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
@@ -13,6 +12,7 @@ import io.signalbox.protocol.model.ChatFormat;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.thread.ModelCallReference;
 import io.signalbox.runtime.policy.LocalToolCheck;
+import io.signalbox.runtime.run.state.CallApprovals;
 import io.signalbox.runtime.run.state.TaskExecution;
 import io.signalbox.runtime.run.state.TaskState;
 import java.util.ArrayList;
@@ -41,16 +41,21 @@ record LocalReply(long version, List<Entry> entries) {
    * @param call the call with its current arguments; absent if its denial is final
    * @param granted the rules whose approval it has
    * @param edited whether an approver changed the arguments
- * @param votes what the granted rules rely on, if people have approved the call
+   * @param votes what the granted rules rely on, if people have approved the call
    */
   record Entry(
       LocalCallDecision decision,
       Optional<LocalToolCall> call,
       Set<String> granted,
-      boolean edited, Optional<CallApprovals> votes) {
-Entry(LocalCallDecision decision, Optional<LocalToolCall> call, Set<String> granted, boolean edited) { this(decision, call, granted, edited, Optional.empty()); }
-
-
+      boolean edited,
+      Optional<CallApprovals> votes) {
+    Entry(
+        LocalCallDecision decision,
+        Optional<LocalToolCall> call,
+        Set<String> granted,
+        boolean edited) {
+      this(decision, call, granted, edited, Optional.empty());
+    }
 
     Entry asDeclined() {
       return new Entry(decision.asDeclined(), call, granted, edited);
@@ -71,7 +76,8 @@ Entry(LocalCallDecision decision, Optional<LocalToolCall> call, Set<String> gran
       Optional<LocalToolCall> call,
       Optional<Integer> slot,
       Optional<List<String>> granted,
-      Optional<Boolean> edited, Optional<CallApprovals> votes) {}
+      Optional<Boolean> edited,
+      Optional<CallApprovals> votes) {}
 
   /** The stored form of the reply, without its decisions. */
   record StoredChecks(long version, List<StoredCheck> calls) {}
@@ -117,7 +123,8 @@ Entry(LocalCallDecision decision, Optional<LocalToolCall> call, Set<String> gran
         entry.call().map(it -> slot.isPresent() ? it.withArguments(Json.object()) : it),
         slot,
         Optional.of(entry.granted().stream().sorted().toList()).filter(it -> !it.isEmpty()),
-        entry.edited() ? Optional.of(true) : Optional.empty(), entry.votes());
+        entry.edited() ? Optional.of(true) : Optional.empty(),
+        entry.votes());
   }
 
   /** Returns the result of a model call that has returned with a stored response. */

@@ -59,9 +59,10 @@ public record ToolCallAuthorizer(DecisionContext context) {
 
   private PolicyDecision decide(PolicyRequest request, TaskExecution execution) {
     var declared = new DeclaredApproval(context, execution);
-return declared.addTo(
-            actions().decide(request, execution.id(), context.state().get(execution.parent())),
-            request.granted(), declared::evaluate);
+    return declared.addTo(
+        actions().decide(request, execution.id(), context.state().get(execution.parent())),
+        request.granted(),
+        declared::evaluate);
   }
 
   /** Returns whether the current rules let a one-way message go without a further approval. */

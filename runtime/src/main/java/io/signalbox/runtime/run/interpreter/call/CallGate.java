@@ -1,6 +1,5 @@
 package io.signalbox.runtime.run.interpreter.call;
 
-import io.signalbox.runtime.run.interpreter.authorization.ApprovalRequester;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
@@ -16,6 +15,7 @@ import io.signalbox.runtime.policy.ChangedEffectCheck;
 import io.signalbox.runtime.policy.PolicyCheckResult.RequireApproval;
 import io.signalbox.runtime.policy.PolicyDecision;
 import io.signalbox.runtime.policy.SteeredCallConfirmation;
+import io.signalbox.runtime.run.interpreter.authorization.ApprovalRequester;
 import io.signalbox.runtime.run.interpreter.authorization.CurrentConditions;
 import io.signalbox.runtime.run.interpreter.authorization.HeldArgumentCheck;
 import io.signalbox.runtime.run.interpreter.authorization.StandingGrantMatcher;
@@ -95,9 +95,12 @@ public record CallGate(
   /** Returns whether the call may go on. Otherwise it has been refused, or waits for a person. */
   private boolean isPermitted(
       TaskExecution execution, TaskState.Calling call, Judgement judgement) {
-    if (judgement.decision() instanceof PolicyDecision.Refused it) { refuse(execution, call, it); return false; }
-ToolDefinition tool = judgement.decision().permittedTool().orElseThrow();
-List<RequireApproval> due = judgement.decision().approvals();
+    if (judgement.decision() instanceof PolicyDecision.Refused it) {
+      refuse(execution, call, it);
+      return false;
+    }
+    ToolDefinition tool = judgement.decision().permittedTool().orElseThrow();
+    List<RequireApproval> due = judgement.decision().approvals();
     JsonNode arguments = judgement.arguments();
     Optional<PolicyDecision.Refused> refusal =
         call.tool().flatMap(it -> judge.checkUnchanged(execution, it));
@@ -182,7 +185,7 @@ List<RequireApproval> due = judgement.decision().approvals();
       return;
     }
     var conditions = new CurrentConditions(context, execution, Optional.of(tool)).ofFirst(due);
-List<RequireApproval> first = conditions.select(due);
+    List<RequireApproval> first = conditions.select(due);
     String agent = judge.policies().agent(execution);
     ObjectNode details =
         EarlierDecisions.of(context, execution, tool).describe(judgement.arguments());
@@ -199,7 +202,14 @@ List<RequireApproval> first = conditions.select(due);
     }
     new ApprovalRequester(context)
         .requestForCall(
-            execution, bound, judgement.arguments(), agent, first, conditions, judgement.granted(), details);
+            execution,
+            bound,
+            judgement.arguments(),
+            agent,
+            first,
+            conditions,
+            judgement.granted(),
+            details);
   }
 
   /** Returns the call as it would be sent now, with the number of its earlier dispatches. */
@@ -258,9 +268,8 @@ List<RequireApproval> first = conditions.select(due);
 
   /** A replay asks no approver, and takes the decisions on these rules from its recording. */
   private List<String> recordedApprovals(Optional<Judgement> judgement) {
-    return context.isReplay()
-            && judgement.isPresent()
-            ? judgement.get().decision().approvals().stream()
+    return context.isReplay() && judgement.isPresent()
+        ? judgement.get().decision().approvals().stream()
             .filter(it -> SteeredCallConfirmation.ruleOf(it).isEmpty())
             .map(RequireApproval::rule)
             .toList()

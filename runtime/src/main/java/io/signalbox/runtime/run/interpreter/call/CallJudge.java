@@ -18,7 +18,6 @@ import io.signalbox.runtime.delegation.ModelCallPermissionCheck;
 import io.signalbox.runtime.policy.PolicyCheckResult.RequireApproval;
 import io.signalbox.runtime.policy.PolicyDecision;
 import io.signalbox.runtime.policy.SteeredCallConfirmation;
-import io.signalbox.runtime.run.interpreter.authorization.ApprovalRequester;
 import io.signalbox.runtime.run.interpreter.authorization.ApprovedTools;
 import io.signalbox.runtime.run.interpreter.authorization.CurrentConditions;
 import io.signalbox.runtime.run.interpreter.authorization.ToolCallAuthorizer;
@@ -40,14 +39,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.Stream;
 
 /**
  * Decides a call for the {@link CallGate}: with its final arguments, the current rules and the
  * approvals that are bound to those arguments. It runs before every attempt.
  */
-public record CallJudge(
-    DecisionContext context, ToolCallAuthorizer policies) {
+public record CallJudge(DecisionContext context, ToolCallAuthorizer policies) {
 
   /**
    * A decision and what it is about.
@@ -111,7 +108,8 @@ public record CallJudge(
                 || RunCallers.reaches(context, execution, context.rules().reach().idOfTool(name))
             ? policies.decideAgain(execution, name, arguments, granted)
             : new PolicyDecision.Refused("tool-known", "there is no tool named " + name);
-    return new Judgement(decision.requiring(except(kept, decision.approvals()), List.of()), arguments, granted);
+    return new Judgement(
+        decision.requiring(except(kept, decision.approvals()), List.of()), arguments, granted);
   }
 
   private Optional<Judgement> decideTask(TaskExecution execution, OutgoingCall call) {
@@ -218,7 +216,8 @@ public record CallJudge(
             .isPresent()) {
       return Set.of();
     }
-    return new CurrentConditions(context, execution, tool).stillMet(approvals.rules().keySet(), approvals);
+    return new CurrentConditions(context, execution, tool)
+        .stillMet(approvals.rules().keySet(), approvals);
   }
 
   /** Returns those of the approvals that depend on what the requester has read or missed. */
@@ -228,7 +227,11 @@ public record CallJudge(
     if (approvals.isEmpty() || (policies.agent(execution).isEmpty() && !mayRepeat)) {
       return List.of();
     }
-    return except(approvals, policies.decideAgain(execution, tool, judgement.arguments(), judgement.granted()).approvals());
+    return except(
+        approvals,
+        policies
+            .decideAgain(execution, tool, judgement.arguments(), judgement.granted())
+            .approvals());
   }
 
   static List<RequireApproval> except(List<RequireApproval> all, List<RequireApproval> others) {

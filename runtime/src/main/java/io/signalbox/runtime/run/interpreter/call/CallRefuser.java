@@ -35,17 +35,14 @@ public record CallRefuser(DecisionContext context, TaskCompleter completer, Call
           execution, unknownCall.get().key(), CallRecorder.EARLIER_ATTEMPT_PREFIX + reason);
       return;
     }
-    Outcome refusal = CallEventApplier.refusal(reason, execution.task(), rule);
+    Outcome.Failed refusal = CallEventApplier.refusal(reason, execution.task(), rule);
     if (execution.work() instanceof TaskState.Calling call && !call.kind().durable()) {
       // Failing the task would abandon the call, although its attempts have had no effect.
       context.settle(execution, call.key(), refusal, "policy");
     } else if (execution.asked().isPresent()) {
       context.settle(execution, refusal, "person");
     } else {
-      completer.fail(
-          execution,
-          WorkflowError.standard("authorization", 403, "Not allowed", reason, execution.task())
-              .withRule(rule));
+      completer.fail(execution, refusal.error().orElseThrow());
     }
   }
 

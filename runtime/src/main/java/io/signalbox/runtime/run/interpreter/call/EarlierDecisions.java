@@ -1,7 +1,5 @@
 package io.signalbox.runtime.run.interpreter.call;
 
-import io.signalbox.runtime.run.interpreter.authorization.CurrentConditions;
-import io.signalbox.runtime.run.state.CallWait;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
@@ -11,9 +9,11 @@ import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.runtime.policy.PolicyCheckResult;
 import io.signalbox.runtime.policy.PolicyDecision;
 import io.signalbox.runtime.policy.SteeredCallConfirmation;
+import io.signalbox.runtime.run.interpreter.authorization.CurrentConditions;
 import io.signalbox.runtime.run.interpreter.authorization.DeclaredApproval;
 import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
 import io.signalbox.runtime.run.state.AttemptHistory;
+import io.signalbox.runtime.run.state.CallWait;
 import io.signalbox.runtime.run.state.TaskExecution;
 import java.util.ArrayList;
 import java.util.List;
@@ -67,11 +67,22 @@ record EarlierDecisions(RepeatMatcher matcher) {
       return judgement;
     }
     // The approvers whom the present rules ask take the place of the earlier ones.
-    Optional<PolicyCheckResult.RequireApproval> present = due.stream().filter(it -> SteeredCallConfirmation.ruleOf(it).isEmpty()).findFirst();
-List<String> sources = present.map(it -> List.of(it.rule())).orElse(overruled.get().sources());
-List<String> approvers = new CurrentConditions(context, execution, decision.permittedTool()).approversOfAny(sources).or(() -> present.map(it -> it.approvers())).orElse(overruled.get().approvers());
-var ask = CallWait.following(sources, RULE, approvers, "a person rejected or edited this call in an earlier attempt");
-return new CallJudge.Judgement(decision.requiring(List.of(), List.of(ask)), judgement.arguments(), judgement.granted());
+    Optional<PolicyCheckResult.RequireApproval> present =
+        due.stream().filter(it -> SteeredCallConfirmation.ruleOf(it).isEmpty()).findFirst();
+    List<String> sources = present.map(it -> List.of(it.rule())).orElse(overruled.get().sources());
+    List<String> approvers =
+        new CurrentConditions(context, execution, decision.permittedTool())
+            .approversOfAny(sources)
+            .or(() -> present.map(it -> it.approvers()))
+            .orElse(overruled.get().approvers());
+    var ask =
+        CallWait.following(
+            sources,
+            RULE,
+            approvers,
+            "a person rejected or edited this call in an earlier attempt");
+    return new CallJudge.Judgement(
+        decision.requiring(List.of(), List.of(ask)), judgement.arguments(), judgement.granted());
   }
 
   private Optional<CallDecision> findOverruled(JsonNode arguments) {

@@ -1,6 +1,5 @@
 package io.signalbox.runtime.run.interpreter.hold;
 
-import java.util.function.Supplier;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Refusal;
@@ -36,6 +35,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** Handles the actions of approvers: deciding, editing arguments, claiming and delegating. */
 public record ApprovalVoteHandler(
@@ -106,7 +106,10 @@ public record ApprovalVoteHandler(
     Optional<OpenApproval> found = findOpen(approvalId);
     if (found.isEmpty()) {
       if (wasRequested(approvalId)) {
-        return conflict("Approval " + approvalId + " is no longer open. It was decided, has expired or was withdrawn.");
+        return conflict(
+            "Approval "
+                + approvalId
+                + " is no longer open. It was decided, has expired or was withdrawn.");
       }
       String detail = "There is no approval " + approvalId + ".";
       return Optional.of(new Refusal.NotFound(detail).withCode(ErrorCode.APPROVAL_NOT_FOUND));
@@ -183,7 +186,10 @@ public record ApprovalVoteHandler(
     }
     String detail = "The arguments do not fit the tool's schema. Correct them, or reject the call.";
     return HeldArgumentCheck.describeErrors(schema.get(), approval.arguments().get())
-        .flatMap(it -> ApprovalRules.refuseArguments(detail, List.of(new ValidationError("/arguments", it))));
+        .flatMap(
+            it ->
+                ApprovalRules.refuseArguments(
+                    detail, List.of(new ValidationError("/arguments", it))));
   }
 
   /**
@@ -211,32 +217,45 @@ public record ApprovalVoteHandler(
               "can be changed only by approving a tool call, or a task that offers data"));
     }
     String name = open.approval().tool().get();
-JsonNode edited = vote.arguments().get();
-if (LocalCallHolds.isHold(open.execution())) {
-return checkEdit(name, localCalls.validateEdit(open.execution(), edited), () -> localCalls.decideEdit(open.execution(), edited));
-}
+    JsonNode edited = vote.arguments().get();
+    if (LocalCallHolds.isHold(open.execution())) {
+      return checkEdit(
+          name,
+          localCalls.validateEdit(open.execution(), edited),
+          () -> localCalls.decideEdit(open.execution(), edited));
+    }
     ToolDefinition tool = policies.findTool(open.execution(), name).orElse(null);
     if (tool == null) {
       return Optional.of(
           new Refusal.Conflict("There is no tool " + name + " any more.")
               .withCode(ErrorCode.TOOL_NOT_FOUND));
     }
-    return ApprovalRules.checkEditable(open.approval(), tool, vote).or(() -> checkEdit(name, ArgumentSchemaValidator.validate(tool.parameters(), edited, "/arguments"), () -> policies.decideAgain(open.execution(), name, edited, Set.of())));
-}
+    return ApprovalRules.checkEditable(open.approval(), tool, vote)
+        .or(
+            () ->
+                checkEdit(
+                    name,
+                    ArgumentSchemaValidator.validate(tool.parameters(), edited, "/arguments"),
+                    () -> policies.decideAgain(open.execution(), name, edited, Set.of())));
+  }
 
-/** Further approvals that the edited arguments need are requested after this one is settled. */
-private static Optional<Refusal> checkEdit(String tool, List<ValidationError> errors, Supplier<PolicyDecision> decision) {
-if (errors.isEmpty() && decision.get() instanceof PolicyDecision.Refused it) {
-String detail = "The request stays open, because the changed arguments are denied: ";
-return Optional.of(new Refusal.NotAllowed(detail + it.reason(), it.rule()));
-}
-return ApprovalRules.refuseArguments("The changed arguments do not fit the tool " + tool + ".", errors);
-}
+  /** Further approvals that the edited arguments need are requested after this one is settled. */
+  private static Optional<Refusal> checkEdit(
+      String tool, List<ValidationError> errors, Supplier<PolicyDecision> decision) {
+    if (errors.isEmpty() && decision.get() instanceof PolicyDecision.Refused it) {
+      String detail = "The request stays open, because the changed arguments are denied: ";
+      return Optional.of(new Refusal.NotAllowed(detail + it.reason(), it.rule()));
+    }
+    return ApprovalRules.refuseArguments(
+        "The changed arguments do not fit the tool " + tool + ".", errors);
+  }
 
-/** Unchanged data is checked too, because the workflow may have left a required field empty. */
+  /** Unchanged data is checked too, because the workflow may have left a required field empty. */
   private Optional<Refusal> checkData(ApprovalView approval, JsonNode data) {
     List<ValidationError> errors = EditableData.validate(approval, data);
-    return ApprovalRules.refuseArguments("The data does not fit the form. Correct it, or reject the request.", errors.isEmpty() ? new RejectionGuard(context).checkEdit(approval, data) : errors);
+    return ApprovalRules.refuseArguments(
+        "The data does not fit the form. Correct it, or reject the request.",
+        errors.isEmpty() ? new RejectionGuard(context).checkEdit(approval, data) : errors);
   }
 
   private void vote(OpenApproval open, RunInput.Decided decided) {
@@ -256,7 +275,8 @@ return ApprovalRules.refuseArguments("The changed arguments do not fit the tool 
             hash,
             decided.via(),
             isApprover ? Optional.empty() : ApprovalRules.delegator(approval, voter),
-            changed.flatMap(it -> new RejectionGuard(context).findReturnedEdits(approval, it)), approval.rolesOf(voter));
+            changed.flatMap(it -> new RejectionGuard(context).findReturnedEdits(approval, it)),
+            approval.rolesOf(voter));
     long before = changed.isPresent() ? 0 : approval.approvals();
     boolean settled = vote.decision().equals("reject") || before + 1 >= approval.quorum();
     context.record(

@@ -1,6 +1,5 @@
 package io.signalbox.runtime.run.interpreter.hold;
 
-import io.signalbox.runtime.run.interpreter.authorization.ApprovalConditions;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.approval.ApprovalTerms;
@@ -13,6 +12,7 @@ import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.tool.ToolRisk;
 import io.signalbox.runtime.run.action.ActionRow;
+import io.signalbox.runtime.run.interpreter.authorization.ApprovalConditions;
 import io.signalbox.runtime.run.interpreter.authorization.ApprovalRequester;
 import io.signalbox.runtime.run.interpreter.authorization.ApprovalRules;
 import io.signalbox.runtime.run.interpreter.authorization.ApprovedTools;
@@ -35,10 +35,8 @@ import java.util.Optional;
  * was held before sending returns to the gate after approval. A held result is never fetched again.
  */
 public record GuardrailHoldHandler(
-    DecisionContext context,
-    
-    LocalCallHandler localCalls,
-    CallRefuser refuser) {
+    DecisionContext context, LocalCallHandler localCalls, CallRefuser refuser) {
+
   /** Records the findings and returns whether the call now waits for approval. */
   public boolean hold(
       TaskExecution execution, TaskState.Calling call, GuardrailReport guarded, Outcome outcome) {
@@ -82,17 +80,18 @@ public record GuardrailHoldHandler(
     String prefix = outcome instanceof Outcome.Succeeded ? "the result of " : "";
     String title = "Let " + prefix + call.target() + " pass guardrail " + String.join(", ", rules);
     Optional<String> risk = call.tool().map(it -> it.risk().text());
-    new ApprovalRequester(context).request(
-        execution,
-        new ApprovalRequester.Question(
-            title,
-            details,
-            Optional.of(call.target()),
-            Optional.of(call.arguments()),
-            risk,
-            context.requester(),
-            ApprovalTerms.NONE),
-        ApprovalConditions.ofReview(guarded.approvers()));
+    new ApprovalRequester(context)
+        .request(
+            execution,
+            new ApprovalRequester.Question(
+                title,
+                details,
+                Optional.of(call.target()),
+                Optional.of(call.arguments()),
+                risk,
+                context.requester(),
+                ApprovalTerms.NONE),
+            ApprovalConditions.ofReview(guarded.approvers()));
   }
 
   /** Passes on or withholds a held result, and returns whether that has settled the call. */
@@ -105,8 +104,7 @@ public record GuardrailHoldHandler(
     }
     Outcome outcome = held.result().get();
     if (held.kind() == CallKind.MODEL) {
-      outcome =
-          localCalls.onReply(execution, approval.arguments().orElseGet(Json::object), outcome);
+      outcome = localCalls.onReply(execution, held.arguments(), outcome);
     }
     settle(execution, held, outcome);
     return true;
