@@ -1,7 +1,5 @@
 package io.signalbox.runtime.run.state;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import io.signalbox.protocol.Json;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.protocol.run.CallDecision;
@@ -170,7 +168,8 @@ public record AttemptHistory(
             approval.arguments().orElse(repeat.arguments()),
             event.arguments(),
             event.vote(),
-            approval.approvers(), CallWait.sourcesOf(execution, approval),
+            approval.approvers(),
+            CallWait.sourcesOf(execution, approval),
             CallState.AWAITING_DECISION.after(event));
     return decision.objects() || decisions.stream().anyMatch(it -> it.target().equals(target))
         ? new AttemptHistory(calls, Stream.concat(decisions.stream(), Stream.of(decision)).toList())

@@ -56,7 +56,9 @@ class LocalCallApprovalsTest {
     assertThat(it.decisions()).map(LocalCallDecision::approved).containsExactly(true, false, false);
     assertThat(it.run.sent()).hasSize(1);
     assertThat(it.run.state.usage()).isEqualTo(new Usage(1, 10, 5, 7));
-    assertThat(it.run.pass(Duration.ofHours(2)).status()).isEqualTo(RunStatus.COMPLETED);
+    // The agent has never reported the approved call, so its job is unfinished.
+    assertThat(it.run.pass(Duration.ofHours(2)).status())
+        .isEqualTo(inJob ? RunStatus.SUSPENDED : RunStatus.COMPLETED);
   }
 
   @ParameterizedTest

@@ -1,6 +1,5 @@
 package io.signalbox.runtime.run.interpreter.call;
 
-import io.signalbox.runtime.run.state.CallWait;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.ErrorCode;
@@ -25,6 +24,7 @@ import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
 import io.signalbox.runtime.run.interpreter.task.TaskCompleter;
 import io.signalbox.runtime.run.state.AttemptHistory;
 import io.signalbox.runtime.run.state.CallRecord;
+import io.signalbox.runtime.run.state.CallWait;
 import io.signalbox.runtime.run.state.ChildRunCall;
 import io.signalbox.runtime.run.state.RepairState;
 import io.signalbox.runtime.run.state.TaskExecution;
@@ -39,8 +39,6 @@ import java.util.stream.Stream;
  * changed write approved again. It never sends a call.
  */
 public record RepairHandler(DecisionContext context) {
-
-  
 
   /** Returns the arguments of a call that is to be made, or nothing if it is answered or waits. */
   public Optional<JsonNode> prepare(
