@@ -82,6 +82,16 @@ class ApprovalConditionsTest {
     assertThat(approve(play, "cy").sent()).hasSize(1);
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {"true | bob", "history.count(\"pay\", duration(\"24h\")) > 5 | ann"})
+  void theRequestOfADeletedRulePassesOnlyToARuleThatHoldsTheCall(String when, String voter) {
+    RunSimulator play = require(paying(""), 1, "user:ann").start("{}");
+    asking(require(play, 1), when, "user:bob").pass(Duration.ZERO);
+    assertThat(open(play).approvers()).containsExactly("user:" + voter);
+  }
+
   private static RunSimulator asking(RunSimulator play, String when, String approver) {
     var rule =
         new Policy.Rule(

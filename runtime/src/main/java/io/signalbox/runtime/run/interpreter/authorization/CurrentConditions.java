@@ -15,7 +15,6 @@ import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.runtime.policy.ActionIdentityCheck;
 import io.signalbox.runtime.policy.ChangedEffectCheck;
 import io.signalbox.runtime.policy.PolicyCheckResult.RequireApproval;
-import io.signalbox.runtime.policy.PolicyDecision;
 import io.signalbox.runtime.policy.PolicyEngine;
 import io.signalbox.runtime.policy.PolicyRequest;
 import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
@@ -66,11 +65,11 @@ public record CurrentConditions(
             .allMatch(
                 it ->
                     it.matches("policy:.*|tool-approvers|decided-before")
-                        && approversOf(it).isEmpty())
-        && PolicyEngine.decide(
-                request(approval.tool().orElseThrow(), approval.arguments().orElseThrow()))
-            instanceof PolicyDecision.Held held) {
-      return Optional.of(ofFirst(held.approvals()));
+                        && approversOf(it).isEmpty())) {
+      List<RequireApproval> due = findDue(approval);
+      if (!due.isEmpty()) {
+        return Optional.of(ofFirst(due));
+      }
     }
     // A rule that names no approvers now stays with the others, so its question is not lost.
     List<String> others =
@@ -81,6 +80,22 @@ public record CurrentConditions(
             .orElse(approval.firstApprovers());
     return Optional.of(
         share(rules.stream().map(it -> of(it, approversOf(it).or(() -> followed).orElse(others)))));
+  }
+
+  /**
+   * A rule that needs the earlier actions cannot be evaluated here, so the gate applies it later.
+   */
+  private List<RequireApproval> findDue(ApprovalView approval) {
+    PolicyRequest request =
+        request(approval.tool().orElseThrow(), approval.arguments().orElseThrow());
+    List<String> undecided =
+        PolicyEngine.findings(request).stream()
+            .filter(it -> it.error().isPresent())
+            .map(it -> it.ruleName())
+            .toList();
+    return PolicyEngine.decide(request).approvals().stream()
+        .filter(it -> !undecided.contains(it.rule()))
+        .toList();
   }
 
   /** Returns everybody whom these rules and guardrails name now, if they name anybody. */
