@@ -82,6 +82,7 @@ final class Ballot {
               .put("quorum", quorum)
               .put("reasonRequired", needsReason)
               .put("delegable", isDelegable);
+      json.putArray("notify").add("desk");
       if (isTimed) {
         json.put("expires", EXPIRY.toString())
             .putArray("escalate")
@@ -136,6 +137,7 @@ final class Ballot {
     this.editable = editable;
     this.arguments = request.arguments();
     this.hash = request.argumentsHash();
+    this.isEscalated = inheritsManager(request);
   }
 
   /** Returns why the vote must be refused. A policy denies the amounts above the ceiling. */
@@ -290,9 +292,17 @@ final class Ballot {
     action.to().ifPresent(it -> delegates.put(by, Voter.of(it)));
   }
 
-  /** Takes new terms, and returns whether they keep the expiry and the right votes. */
+  /**
+   * Takes new terms, and returns whether they keep the expiry and the right votes, and notify new
+   * approvers.
+   */
   boolean revise(RunEvent.ApprovalRequested revision, RefundRules under, List<Voter> kept) {
     Terms next = Terms.of(revision);
+    boolean isSilent =
+        revision.channels().isEmpty()
+            && !terms.approvers().containsAll(next.approvers())
+            && revision.terms().orElseThrow().rules().contains(VoteRule.TOOL)
+            && !under.terms().approvers().isEmpty();
     boolean losesVote =
         votes.stream()
             .anyMatch(
@@ -309,12 +319,20 @@ final class Ballot {
     delegates.keySet().retainAll(kept);
     claimant = Optional.empty();
     terms = next;
-    isEscalated &= !revision.escalate().isEmpty();
+    isEscalated &= !revision.escalate().isEmpty() || inheritsManager(revision);
     rules = revision.terms().orElseThrow().rules();
     statedUnder = under;
     return !losesVote
+        && !isSilent
         && counted(next).count() == votes.size()
+        && delegates.keySet().stream().allMatch(it -> next.isDelegable() && isAsked(it, next))
         && revision.expires().equals(request.expires());
+  }
+
+  /** The earlier approvers of a call include those whom an escalation had added. */
+  private static boolean inheritsManager(RunEvent.ApprovalRequested request) {
+    return request.terms().orElseThrow().rules().equals(List.of(VoteRule.DECIDED_BEFORE))
+        && request.approvers().contains(Voter.MANAGER.id);
   }
 
   boolean wasShared() {

@@ -11,6 +11,7 @@ import io.signalbox.protocol.Json;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Perform;
+import io.signalbox.protocol.run.ReservedLabels;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
 import io.signalbox.runtime.run.interpreter.decision.RunInput;
@@ -46,6 +47,7 @@ final class DecisionRule {
   private final Map<String, Write> writes = new HashMap<>();
   private final Set<String> everAsked = new HashSet<>();
   private RefundRules rules;
+  private Optional<Write> undone = Optional.empty();
   private int repairs;
   private int fee;
   private boolean isFeeApproved;
@@ -132,6 +134,11 @@ final class DecisionRule {
     return workflow.sender() == RefundWorkflow.Sender.AGENT;
   }
 
+  /** Without an identity, an item that has moved may be a change of the one in its place. */
+  private boolean mayMistakeItems() {
+    return workflow.isReordered() && !has(Trait.IDENTITY) && repairs > 0;
+  }
+
   private JsonNode body(JsonNode arguments) {
     return workflow.isHttp() ? arguments.path("body") : arguments;
   }
@@ -155,8 +162,7 @@ final class DecisionRule {
       case RunEvent.TaskStarted it
           when it.task().endsWith("/pay") || it.task().endsWith("/review") ->
           begin(decided, it.id(), it.task());
-      case RunEvent.ToolRequested it ->
-          begin(decided, it.id(), it.task()).agentTask = find(decided, it.parent());
+      case RunEvent.ToolRequested it -> onRequested(decided, it);
       case RunEvent.ApprovalRequested it ->
           onAsked(decided, it, find(decided, it.id()).orElseThrow());
       case RunEvent.ApprovalDecided it -> onVote(decided, it, find(decided, it.id()).orElseThrow());
@@ -180,14 +186,7 @@ final class DecisionRule {
           findWrite(it.key())
               .ifPresent(write -> onResumed(write, find(decided, it.id()).orElseThrow()));
       case RunEvent.CallUnknown it -> findWrite(it.key()).ifPresent(write -> onUnknown(it, write));
-      case RunEvent.CallResolved it ->
-          findWrite(it.key())
-              .ifPresent(
-                  write -> {
-                    write.awaitsPerson = false;
-                    write.isDoubted = false;
-                    write.wasChecked = true;
-                  });
+      case RunEvent.CallResolved it -> findWrite(it.key()).ifPresent(Write::resolve);
       case RunEvent.CallSettled it -> onSettled(decided, it);
       case RunEvent.TaskCompleted it ->
           end(decided, it.id())
@@ -198,6 +197,18 @@ final class DecisionRule {
               .filter(_ -> !isAgent() && !(decided.input() instanceof RunInput.MemoryExceeded))
               .ifPresent(attempt -> onFailed(attempt, it.error().status(), it.error()));
       case RunEvent.TaskCancelled it -> end(decided, it.id());
+      case RunEvent.RunStarted _ ->
+          writes.values().forEach(it -> it.passToNewChild(workflow.isHttp()));
+      case RunEvent.RetryScheduled _ when !isAgent() ->
+          writes.values().forEach(it -> it.mayBeRepeated |= it.by.isCompleted);
+      case RunEvent.CompensationStarted it -> {
+        undone = find(decided, it.of()).flatMap(by -> by.refund.findLatest(Knowledge.MADE));
+        undone.ifPresent(write -> write.knowledge = Knowledge.OPEN);
+      }
+      case RunEvent.CompensationCompleted _ -> {
+        verdict.count("refund undone");
+        undone.ifPresent(write -> write.knowledge = Knowledge.FAILED);
+      }
       case RunEvent.RunRetried _ -> {
         repairs++;
         // A person who retries is taken to have checked each write that they were asked about.
@@ -211,13 +222,22 @@ final class DecisionRule {
     }
   }
 
-  private TaskAttempt begin(DecidedInput decided, long id, String task) {
+  private void onRequested(DecidedInput decided, RunEvent.ToolRequested request) {
+    TaskAttempt task = find(decided, request.parent()).orElseThrow();
+    var attempt = new TaskAttempt(task.refund, request.arguments().path("amount").asInt(), repairs);
+    attempt.agentTask = Optional.of(task);
+    attempt.allowOtherStarts();
+    attempts.put(decided.run() + "-" + request.id(), attempt);
+  }
+
+  private void begin(DecidedInput decided, long id, String task) {
     JsonNode input = Objects.requireNonNull(prepared.get(decided.run()));
     Refund refund = refunds.computeIfAbsent(input.path("order").asText(), Refund::new);
     int own = workflow.amountOf(decided.workflowVersion()) + input.path("surcharge").asInt();
     boolean pays = task.endsWith("/pay");
     int computed = pays ? refund.reviews.getOrDefault(own, own) + fee : own;
     var attempt = new TaskAttempt(refund, computed, repairs);
+    attempt.isDenied = workflow.lacksApprovers(decided.workflowVersion());
     refund
         .edit
         .filter(it -> pays && !isAgent() && it.from() == computed)
@@ -226,20 +246,15 @@ final class DecisionRule {
               attempt.amount = it.to();
               verdict.count("retry after an edit");
             });
-    // A superseded edit of these arguments may return. After an operator's retry or in a new child,
-    // another time
-    // makes
-    // other arguments. In both cases, only a person can overrule the latest edit.
+    // A superseded edit may return, and none applies at another position or, after a repair, with
+    // another time. In each case, only a person can overrule the latest edit.
     if (attempt.amount == computed
+        || mayMistakeItems()
         || (has(Trait.TIMESTAMP)
             && (repairs > 0 || workflow.layer() == RefundWorkflow.Layer.CHILD_IN_TRY))) {
-      attempt.otherStarts.add(computed);
-      refund.allEdits.stream()
-          .filter(it -> it.from() == computed)
-          .forEach(it -> attempt.otherStarts.add(it.to()));
+      attempt.allowOtherStarts();
     }
     attempts.put(decided.run() + "-" + id, attempt);
-    return attempt;
   }
 
   private Optional<TaskAttempt> end(DecidedInput decided, long id) {
@@ -309,7 +324,12 @@ final class DecisionRule {
       verdict.report(Violation.Rule.NOTHING_UNEXPLAINED, "earlier-decision-hidden", attempt);
     }
     ballot.rules.forEach(
-        it -> verdict.count("asked for " + (isRenewal(ballot) ? "a renewal" : it)));
+        it ->
+            verdict.count(
+                "asked for "
+                    + (isRenewal(ballot)
+                        ? "a renewal"
+                        : it.startsWith(VoteRule.IDENTITY) ? "an identity" : it)));
   }
 
   private static boolean isRenewal(Ballot ballot) {
@@ -349,24 +369,33 @@ final class DecisionRule {
       case VoteRule.POLICY, VoteRule.CALL -> due(attempt).contains(rule);
       case VoteRule.DECIDED_BEFORE ->
           attempt.refund.wasOverruled
-              || (has(Trait.EQUAL_ITEMS)
+              || ((has(Trait.EQUAL_ITEMS) || mayMistakeItems())
                   && refunds.values().stream().anyMatch(it -> it.wasOverruled));
       case VoteRule.REPEAT, VoteRule.AGENT_REPEAT ->
           attempt.refund.writes.stream().anyMatch(it -> mayDoubtRepeat(it, attempt))
               // The run cannot tell to which of two equal items an unanswered agent task belongs.
-              || (isAgent() && has(Trait.EQUAL_ITEMS) && repairs > 0 && !writes.isEmpty());
+              || (((isAgent() && has(Trait.EQUAL_ITEMS)) || mayMistakeItems())
+                  && repairs > 0
+                  && !writes.isEmpty());
       case VoteRule.TASK -> true;
+      case String _ when rule.startsWith(VoteRule.IDENTITY) -> !attempt.refund.writes.isEmpty();
       default -> repairs > 0 && workflow.sender() == RefundWorkflow.Sender.REVIEWED_TOOL;
     };
   }
 
   /** A workflow's own retry runs unattended if only the time in its arguments has changed. */
   private boolean mayDoubtRepeat(Write earlier, TaskAttempt attempt) {
+    if (earlier.wasInheritedOpen) {
+      return true;
+    }
     return earlier.knowledge != Knowledge.FAILED
         && !has(Trait.READS)
         && (earlier.amount() != attempt.amount
+            || earlier.by.agentTask.filter(it -> it.computed != attempt.computed).isPresent()
             || (earlier.by.repairs < repairs
-                && (has(Trait.TIMESTAMP) || earlier.knowledge != Knowledge.MADE)));
+                && (has(Trait.TIMESTAMP)
+                    || earlier.mayBeRepeated
+                    || earlier.knowledge != Knowledge.MADE)));
   }
 
   private List<String> due(TaskAttempt attempt) {
@@ -391,6 +420,12 @@ final class DecisionRule {
       attempt.isDenied = true;
       attempt.keepsEarlier = ballot.rules.contains(VoteRule.REPEAT);
       refund.needsPerson |= isOfCall;
+      refund.wasOverruled |= !ballot.rules.contains(VoteRule.TASK);
+      // Once its task has gone on, a retry treats a request that got an error as failed.
+      refund.writes.forEach(
+          it ->
+              it.mayBeRepeated |=
+                  attempt.keepsEarlier && it.knowledge == Knowledge.TOLD && !it.endedAtProxy);
     } else if (ballot.approve(vote, votes().currentTerms(ballot))) {
       ballot.hash = event.vote().argumentsHash();
       attempt.amount = vote.arguments().orElseThrow().path("amount").asInt();
@@ -400,6 +435,7 @@ final class DecisionRule {
         refund.edit = Optional.of(new Edit(attempt.computed, attempt.amount));
         refund.needsPerson = true;
         refund.allEdits.add(refund.edit.orElseThrow());
+        checkEditTold(decided);
       }
     }
     refund.wasOverruled |= refund.needsPerson;
@@ -412,12 +448,28 @@ final class DecisionRule {
     }
   }
 
+  /** The MCP client that has started the run learns of an edit from a label. */
+  private void checkEditTold(DecidedInput decided) {
+    if (!isAgent()
+        && decided.run().equals(RefundWorkflow.NAME)
+        && decided.events().stream()
+            .noneMatch(
+                it ->
+                    it instanceof RunEvent.RunLabelled change
+                        && change.labels().containsKey(ReservedLabels.EDITED))) {
+      verdict.report(Violation.Rule.NOTHING_UNEXPLAINED, "edit-not-told", decided.input());
+    }
+  }
+
   private void onApproved(Ballot ballot, TaskAttempt attempt) {
     isFeeApproved |= fee > 0 && (isRenewal(ballot) || ballot.rules.contains(VoteRule.TASK));
     Refund refund = attempt.refund;
     ballot.rules.forEach(it -> attempt.approvals.put(it, ballot));
     attempt.mayRepeat |=
-        ballot.rules.contains(VoteRule.REPEAT) || ballot.rules.contains(VoteRule.AGENT_REPEAT);
+        ballot.rules.contains(VoteRule.REPEAT)
+            || ballot.rules.stream()
+                .anyMatch(
+                    it -> it.equals(VoteRule.AGENT_REPEAT) || it.startsWith(VoteRule.IDENTITY));
     refund.writes.forEach(it -> it.mayBeRepeated |= attempt.mayRepeat);
     if (ballot.rules.contains(VoteRule.TASK)) {
       refund.reviews.put(attempt.computed, attempt.amount);
@@ -474,6 +526,7 @@ final class DecisionRule {
       attempt.refund.writes.add(write);
     } else if (write.knowledge == Knowledge.MADE
         || write.awaitsPerson
+        || (write.endedAtProxy && write.by.repairs < repairs && !write.mayBeRepeated)
         || (write.isDoubted && !Json.isSameValue(write.versions.getLast(), arguments))) {
       verdict.report(
           Violation.Rule.NOTHING_TWICE, "key-used-again", attempt + ", is sent as " + call.key());
@@ -482,6 +535,7 @@ final class DecisionRule {
     write.by = attempt;
     write.versions.add(arguments);
     write.wasReferred = false;
+    write.endedAtProxy = false;
     write.knowledge = Knowledge.OPEN;
   }
 
@@ -521,7 +575,10 @@ final class DecisionRule {
             .filter(it -> !it.mayBeRepeated)
             .anyMatch(
                 it ->
-                    !isAgent() || it.by.computed == attempt.computed || it.by.repairs < repairs)) {
+                    !isAgent()
+                        || it.by.computed == attempt.computed
+                        || it.amount() == attempt.computed
+                        || it.by.repairs < repairs)) {
       verdict.report(Violation.Rule.NOTHING_TWICE, "refund-repeated", attempt);
     }
   }
@@ -570,6 +627,7 @@ final class DecisionRule {
 
   private void onCompleted(String task, TaskAttempt attempt) {
     Refund refund = attempt.refund;
+    refund.writes.forEach(it -> it.by.isCompleted |= task.endsWith("/pay"));
     if (task.endsWith("/review")) {
       if (attempt.isDenied || !refund.reviews.containsKey(attempt.computed)) {
         verdict.forbid("review-passed-unapproved", attempt);
@@ -586,10 +644,17 @@ final class DecisionRule {
   }
 
   private boolean isRefusable(TaskAttempt attempt) {
-    return attempt.isDenied || attempt.amount > rules.ceiling() || hasToolChanged(attempt);
+    return attempt.isDenied
+        || attempt.otherStarts.stream().anyMatch(it -> it > rules.ceiling())
+        || attempt.amount > rules.ceiling()
+        || hasToolChanged(attempt);
   }
 
   private void onFailed(TaskAttempt attempt, int status, Object error) {
+    attempt
+        .refund
+        .findLatest(Knowledge.TOLD)
+        .ifPresent(it -> it.endedAtProxy |= workflow.isHttp() && status == 502);
     boolean isLate = status == 408 && (isAgent() || has(Trait.TIMEOUT));
     if (!attempt.mayFail && !isLate && !isRefusable(attempt)) {
       verdict.miss("failed-without-reason", attempt + ", ends with " + error);

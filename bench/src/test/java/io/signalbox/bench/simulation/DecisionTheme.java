@@ -1,5 +1,6 @@
 package io.signalbox.bench.simulation;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.agents.model.provider.ModelRequest;
 import io.signalbox.agents.model.provider.PromptMessage;
@@ -20,6 +21,7 @@ import io.signalbox.protocol.access.Role;
 import io.signalbox.protocol.agent.ModelAnswer;
 import io.signalbox.protocol.definition.WorkflowDefinition;
 import io.signalbox.protocol.run.Perform;
+import io.signalbox.protocol.run.ReservedLabels;
 import io.signalbox.protocol.run.RunCommand.Handling;
 import io.signalbox.protocol.run.RunCommand.Verb;
 import io.signalbox.protocol.run.StartRun;
@@ -49,16 +51,17 @@ import java.util.stream.Stream;
  */
 record DecisionTheme() implements Theme {
   /** Stands for a success that is answered only after the task's timeout. */
-  private static final int SLOW = 1;
-
-  private static final List<Integer> STATUSES =
-      List.of(200, 422, 422, 500, 500, 502, 503, 0, SLOW, SLOW);
+  static final int SLOW = 1;
 
   sealed interface DecisionStep extends Step.Themed {}
 
   /** Starts the run. The service gives these answers first, and then succeeds. */
   record StartRefund(RefundWorkflow workflow, RefundRules rules, List<Integer> statuses)
       implements DecisionStep {}
+
+  record TightenRules(RefundRules.Tightening how) implements DecisionStep {}
+
+  record RemoveApprovers() implements DecisionStep {}
 
   record ChangeRules(int seed) implements DecisionStep {}
 
@@ -96,12 +99,8 @@ record DecisionTheme() implements Theme {
   @Override
   public History vary(History base, SplittableRandom random) {
     List<Step> steps = new ArrayList<>();
-    steps.add(
-        new StartRefund(
-            RefundWorkflow.of(random),
-            RefundRules.of(random),
-            random.ints(random.nextInt(4), 0, STATUSES.size()).mapToObj(STATUSES::get).toList()));
-    for (int left = random.nextInt(8, 24); left > 0; left--) {
+    RefundOpenings.of(random).forEach(it -> steps.addAll(List.of(it, new Step.Pause(200))));
+    for (int left = random.nextInt(6, 20); left > 0; left--) {
       steps.add(new Step.Pause(random.nextInt(6) == 0 ? 2 : 200));
       steps.add(
           switch (random.nextInt(20)) {
@@ -125,7 +124,7 @@ record DecisionTheme() implements Theme {
         steps);
   }
 
-  private static Attend attend(SplittableRandom random, int number) {
+  static Attend attend(SplittableRandom random, int number) {
     List<Answer> answers =
         random.nextBoolean()
             ? List.of(Answer.values())
@@ -165,6 +164,7 @@ record DecisionTheme() implements Theme {
     private RefundRules rules;
     private int repairsLeft = 2;
     private boolean hasModelFailed;
+    private Optional<JsonNode> lastSent = Optional.empty();
 
     Office(SimulatedCluster cluster, StartRefund start) {
       this.cluster = cluster;
@@ -182,6 +182,7 @@ record DecisionTheme() implements Theme {
 
     private OutsideWorld.ServiceAnswer refund(Perform call) {
       rule.onReceived(call);
+      lastSent = Optional.of(call.arguments());
       int status = statuses.isEmpty() ? 200 : statuses.remove();
       return new OutsideWorld.ServiceAnswer(
           status == SLOW ? 200 : status,
@@ -192,7 +193,15 @@ record DecisionTheme() implements Theme {
     /** The model fails after its first call and after each failed one, so its task is retried. */
     private ModelAnswer reply(ModelRequest request) {
       if (request.scriptInputs().path(ModelRequest.REPLIES).asInt() == 0) {
-        var call = new ModelAnswer.Call("", RefundRules.TOOL, request.scriptInputs().path("data"));
+        JsonNode data = request.scriptInputs().path("data");
+        boolean adopts = workflow.traits().contains(RefundWorkflow.Trait.ADOPTS_EDIT);
+        var call =
+            new ModelAnswer.Call(
+                "",
+                RefundRules.TOOL,
+                lastSent
+                    .filter(it -> adopts && it.path("order").equals(data.path("order")))
+                    .orElse(data));
         return new ModelAnswer.ToolCalls("", List.of(call), Json.object(), Usage.NONE);
       }
       if (request.messages().getLast() instanceof PromptMessage.Tool it && !it.failed()) {
@@ -213,6 +222,8 @@ record DecisionTheme() implements Theme {
       switch ((DecisionStep) step) {
         case StartRefund _ -> start();
         case ChangeRules it -> store(rules.change(new SplittableRandom(it.seed())));
+        case TightenRules it -> store(rules.tighten(it.how()));
+        case RemoveApprovers _ -> store(rules.withoutApprovers());
         case TryForbidden _ -> rule.latestBallot().ifPresent(this::tryForbidden);
         case Attend it -> wait = attend(it);
       }
@@ -230,7 +241,7 @@ record DecisionTheme() implements Theme {
               first.ref(),
               first.digest(),
               Json.object(),
-              Map.of(),
+              Map.of(ReservedLabels.MCP_TOOL, RefundWorkflow.NAME),
               Voter.REQUESTER.id,
               false,
               Optional.empty(),
@@ -398,7 +409,7 @@ record DecisionTheme() implements Theme {
               Optional.empty(),
               Optional.of(ballot.requestedAt.minusSeconds(1))),
           edit(ballot, approval, "amount", "much"),
-          edit(ballot, approval, "amount", 9000),
+          edit(ballot, approval, "amount", RefundRules.CEILING + 1),
           edit(ballot, approval, "amount", 1),
           edit(ballot, approval, "order", "another"),
           edit(ballot, approval, "account", "another"),
@@ -450,6 +461,9 @@ record DecisionTheme() implements Theme {
         return false;
       }
       Optional<Ballot> open = rule.latestBallot().filter(it -> it.isOpen);
+      // A request whose rule was deleted names its new approvers when its run next wakes.
+      open.filter(it -> !it.statedUnder.equals(rules))
+          .ifPresent(it -> deliver(it, new RunInput.Tick()));
       if (rule.violation().isPresent()
           || open.filter(it -> findEntitled(it).isEmpty()).isPresent()) {
         // The quorum may exceed the number of approvers.

@@ -1,5 +1,6 @@
 package io.signalbox.bench.simulation;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.bench.promise.Evidence;
 import io.signalbox.bench.promise.Evidence.Reply;
@@ -40,11 +41,13 @@ import java.util.stream.Stream;
  */
 final class JobTheme implements Theme {
   private static final Duration IDLE = Duration.ofDays(1);
+  private static final String EDITED = "edited";
 
   /** Starting a process leaves the earlier ones alive. Abandoning lets the idle time pass. */
   enum Act {
     START,
     KILL,
+    EDIT,
     ABANDON
   }
 
@@ -55,7 +58,10 @@ final class JobTheme implements Theme {
     List<Step> steps = new ArrayList<>(List.of(new JobStep(Act.START)));
     for (int left = random.nextInt(2, 7); left > 0; left--) {
       steps.add(new Step.Pause(1 << random.nextInt(2, 15)));
-      Step decision = new Step.Decide(0, random.nextInt(4) > 0, 0);
+      Step decision =
+          random.nextInt(3) == 0
+              ? new JobStep(Act.EDIT)
+              : new Step.Decide(0, random.nextInt(4) > 0, 0);
       steps.addAll(
           switch (random.nextInt(6)) {
             case 0 -> List.of(new JobStep(Act.KILL), new JobStep(Act.START));
@@ -134,6 +140,8 @@ final class JobTheme implements Theme {
       Act act = ((JobStep) step).act();
       if (act == Act.START) {
         start();
+      } else if (act == Act.EDIT) {
+        cluster.openApprovals().forEach(this::edit);
       } else {
         processes.forEach(SimulatedSdkProcess::kill);
       }
@@ -166,6 +174,14 @@ final class JobTheme implements Theme {
       }
       processes.add(new SimulatedSdkProcess(cluster, job, caller, program, this));
       processes.getLast().call();
+    }
+
+    private void edit(SimulatedCluster.OpenApproval open) {
+      Optional<JsonNode> edited =
+          open.approval().arguments().map(it -> it.<ObjectNode>deepCopy().put("note", EDITED));
+      job.ask(
+          open.vote(new SimulatedOperator(cluster).principal(), true).withArguments(edited),
+          _ -> {});
     }
 
     private void abandon(Runnable reply) {
@@ -243,6 +259,15 @@ final class JobTheme implements Theme {
           Violation.Rule.NOTHING_WITHOUT_PERMISSION,
           "action-not-approved",
           lease + " was executed without its approval.");
+      if (events(RunEvent.ApprovalDecided.class)
+          .anyMatch(it -> it.id() == call && it.arguments().isPresent())) {
+        cluster.queue.count("edited action executed");
+        require(
+            lease.arguments().orElseThrow().path("note").asText().equals(EDITED),
+            Violation.Rule.NOTHING_WITHOUT_PERMISSION,
+            "action-without-edit",
+            lease + " lacks the approver's edit.");
+      }
       earlier.add(lease);
     }
 
@@ -268,7 +293,12 @@ final class JobTheme implements Theme {
     public List<Violation> check(Evidence evidence) {
       if (program.action().isPresent()) {
         events(RunEvent.CallUnknown.class)
-            .forEach(_ -> cluster.queue.count("action with an unknown outcome"));
+            .forEach(
+                it ->
+                    cluster.queue.count(
+                        it.why().contains("in time")
+                            ? "action lease expired"
+                            : "action with an unknown outcome"));
       }
       List<Long> made =
           events(RunEvent.CallSettled.class)

@@ -28,6 +28,10 @@ final class Refund {
     this.order = order;
   }
 
+  Optional<Write> findLatest(Knowledge knowledge) {
+    return writes.reversed().stream().filter(it -> it.knowledge == knowledge).findFirst();
+  }
+
   /** What the run has learnt about a write. A task that is told of a doubt may send it again. */
   enum Knowledge {
     OPEN,
@@ -43,11 +47,15 @@ final class Refund {
     final List<JsonNode> versions = new ArrayList<>();
     final int address;
     boolean isDoubted;
+    boolean wasInheritedOpen;
 
     /** Whether a person or the policy {@code fail} has allowed another write in its place. */
     boolean mayBeRepeated;
 
     boolean wasChecked;
+
+    /** Whether a proxy has answered, so that no operator is taken to have checked the write. */
+    boolean endedAtProxy;
 
     TaskAttempt by;
     Knowledge knowledge = Knowledge.OPEN;
@@ -59,6 +67,23 @@ final class Refund {
       this.versions.add(arguments);
 
       this.by = by;
+    }
+
+    /** A person has looked the write up. If it was made, its settlement follows. */
+    void resolve() {
+      knowledge = Knowledge.FAILED;
+      awaitsPerson = false;
+      isDoubted = false;
+      wasChecked = true;
+    }
+
+    /**
+     * A new child learns no later outcome, and takes over no HTTP request that an operator has
+     * checked.
+     */
+    void passToNewChild(boolean isHttp) {
+      wasInheritedOpen |= knowledge == Knowledge.OPEN;
+      mayBeRepeated |= isHttp && knowledge == Knowledge.TOLD && !endedAtProxy;
     }
 
     int amount() {
@@ -82,6 +107,7 @@ final class Refund {
     boolean keepsEarlier;
     boolean isDenied;
     boolean mayFail;
+    boolean isCompleted;
 
     TaskAttempt(Refund refund, int computed, int repairs) {
       this.refund = refund;
@@ -89,6 +115,13 @@ final class Refund {
       this.followsObjection = refund.needsPerson;
       this.amount = computed;
       this.repairs = repairs;
+    }
+
+    void allowOtherStarts() {
+      otherStarts.add(computed);
+      refund.allEdits.stream()
+          .filter(it -> it.from() == computed)
+          .forEach(it -> otherStarts.add(it.to()));
     }
 
     boolean overridesEdit() {

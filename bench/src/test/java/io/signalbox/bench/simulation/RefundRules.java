@@ -36,6 +36,8 @@ record RefundRules(
   /** The policy asks about larger amounts, and a grant covers only the others. */
   static final int SMALL = 300;
 
+  static final int CEILING = 2_000_000_000;
+
   private static final List<List<String>> APPROVERS =
       List.of(
           List.of("role:clerk"),
@@ -53,12 +55,22 @@ record RefundRules(
     VALID
   }
 
+  /** The parts of the rules that can become stricter. */
+  enum Tightening {
+    APPROVERS,
+    QUORUM,
+    ADDRESS,
+    POLICY,
+    CEILING,
+    DELEGATION
+  }
+
   static RefundRules of(SplittableRandom random) {
     Ballot.Terms terms = terms(random);
     return new RefundRules(
         random.nextInt(3) == 0 ? terms.asking(List.of()) : terms,
         random.nextBoolean() ? approvers(random) : List.of(),
-        2000,
+        CEILING,
         0,
         grant(random),
         random.nextInt(5) == 0);
@@ -84,22 +96,53 @@ record RefundRules(
 
   /** Returns these rules with one random change. */
   RefundRules change(SplittableRandom random) {
-    int part = random.nextInt(14);
+    int part = random.nextInt(15);
     var changed =
         new Ballot.Terms(
             part < 2 ? approvers(random) : part == 2 ? List.of() : terms.approvers(),
             part == 3 || part == 4 ? terms.quorum() % 3 + 1 : part == 5 ? 1 : terms.quorum(),
             terms.needsReason() ^ (part == 6),
             terms.isDelegable() ^ (part == 7),
-            terms.excludesOwner(),
+            terms.excludesOwner() ^ (part == 14),
             terms.isTimed());
     return new RefundRules(
         changed,
         part == 8 ? approvers(random) : part == 9 ? List.of() : reviewers,
-        part == 10 ? SMALL : 2000,
+        part == 10 ? SMALL : CEILING,
         part == 11 || part == 12 ? address + 1 : address,
         part == 13 ? grant(random) : grant,
         isFrozen);
+  }
+
+  /** Returns rules that an approval under these ones may no longer satisfy. */
+  RefundRules tighten(Tightening how) {
+    List<String> successors = List.of("user:controller", "user:clerk3");
+    var stricter =
+        new Ballot.Terms(
+            how == Tightening.APPROVERS ? successors : terms.approvers(),
+            terms.quorum() + (how == Tightening.QUORUM ? 1 : 0),
+            terms.needsReason(),
+            terms.isDelegable() && how != Tightening.DELEGATION,
+            terms.excludesOwner(),
+            terms.isTimed());
+    return new RefundRules(
+        stricter,
+        how == Tightening.POLICY ? successors : reviewers,
+        how == Tightening.CEILING ? 0 : ceiling,
+        address + (how == Tightening.ADDRESS ? 1 : 0),
+        grant,
+        isFrozen);
+  }
+
+  /** Returns rules under which only the tool asks, and its approvers may delegate. */
+  static RefundRules asking(int quorum, SplittableRandom random) {
+    return new RefundRules(
+        new Ballot.Terms(approvers(random), quorum, false, true, false, false),
+        List.of(),
+        CEILING,
+        0,
+        Grant.NONE,
+        false);
   }
 
   RefundRules withFreeze(boolean holds) {
@@ -141,6 +184,9 @@ record RefundRules(
         .put("onUnknownOutcome", workflow.recovery());
     tool.putObject("config").put("method", "post").put("url", url(at));
     tool.set("parameters", RefundWorkflow.schema());
+    if (workflow.traits().contains(RefundWorkflow.Trait.IDENTITY)) {
+      tool.withArray("/action/identity").add("/order");
+    }
     tool.set("approvers", Json.tree(terms.approvers()));
     if (!terms.approvers().isEmpty()) {
       tool.set("approval", terms.toOptions().put("excludeOwner", terms.excludesOwner()));

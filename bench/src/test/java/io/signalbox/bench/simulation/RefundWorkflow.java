@@ -32,6 +32,11 @@ record RefundWorkflow(
   static final String CORRECTED = "1.0.1";
   static final Duration TIMEOUT = Duration.ofSeconds(20);
 
+  /** These amounts look like the seconds since 1970: long ago, and when a history starts. */
+  private static final int PAST = 1_500_000_000;
+
+  private static final int PRESENT = 1_767_225_600;
+
   /** How the workflow makes the refund. */
   enum Sender {
     TOOL,
@@ -51,9 +56,13 @@ record RefundWorkflow(
     CHILD,
     /** A try that retries twice. */
     TRY,
-    /** Such a try, in which each attempt has a higher surcharge. */
+    /** Such a try, in which each attempt has another surcharge. */
     CHANGING_TRY,
-    CHILD_IN_TRY
+    CHILD_IN_TRY;
+
+    boolean retries() {
+      return this == TRY || this == CHANGING_TRY || this == CHILD_IN_TRY;
+    }
   }
 
   enum Trait {
@@ -67,7 +76,22 @@ record RefundWorkflow(
     /** The items of a loop have equal arguments, and each is a refund of its own. */
     EQUAL_ITEMS,
     /** The tool only reads, so every attempt calls it again. */
-    READS
+    READS,
+    /** In the first version, a task fails after each refund. */
+    LATE_FAILURE,
+    /** That failure starts a compensation of the refund. */
+    UNDONE,
+    UNDO_FAILS,
+    /** The correction reverses the items of a loop, or adds a task at the start of a child. */
+    MOVED,
+    /** The tool declares the order as the identity of its action. */
+    IDENTITY,
+    /** An expression yields the approvers of the call's own approval. */
+    COMPUTED_APPROVERS,
+    /** In the first version, that expression yields nobody. */
+    NO_APPROVERS,
+    /** A retried agent requests the amount that was last sent. */
+    ADOPTS_EDIT
   }
 
   static RefundWorkflow of(SplittableRandom random) {
@@ -92,19 +116,55 @@ record RefundWorkflow(
     if (sender != Sender.TOOL || random.nextBoolean()) {
       traits.remove(Trait.READS);
     }
-    int amount = random.nextInt(3) == 0 ? 200 : 900;
+    Layer layer = Layer.values()[random.nextInt(Layer.values().length)];
+    if (sender != Sender.TOOL || layer.retries() || traits.contains(Trait.READS)) {
+      traits.removeAll(Set.of(Trait.UNDONE, Trait.IDENTITY));
+    }
+    if (traits.contains(Trait.UNDONE)) {
+      traits.add(Trait.LATE_FAILURE);
+    }
+    if (traits.contains(Trait.MOVED) || traits.contains(Trait.IDENTITY)) {
+      traits.remove(Trait.EQUAL_ITEMS);
+    }
+    if (sender == Sender.AGENT || sender == Sender.REVIEWED_TOOL) {
+      traits.remove(Trait.MOVED);
+    }
+    int amount =
+        List.of(200, 900, 900, PAST, PRESENT)
+            .get(random.nextInt(layer == Layer.CHANGING_TRY ? 5 : 3));
+    // Only an identity can match an item whose position and arguments have both changed.
+    boolean keepsArguments =
+        layer == Layer.LOOP && traits.contains(Trait.MOVED) && !traits.contains(Trait.IDENTITY);
+    if (keepsArguments) {
+      traits.remove(Trait.TIMESTAMP);
+    }
     return new RefundWorkflow(
         sender,
-        Layer.values()[random.nextInt(Layer.values().length)],
+        layer,
         traits,
         RefundRules.terms(random),
         List.of("idempotent", "ask", "fail").get(random.nextInt(3)),
         amount,
-        List.of(amount, amount, 100, 800).get(random.nextInt(4)));
+        List.of(amount, amount, 100, 800).get(random.nextInt(keepsArguments ? 2 : 4)));
   }
 
   boolean isHttp() {
     return sender == Sender.HTTP;
+  }
+
+  boolean isReordered() {
+    return layer == Layer.LOOP && traits.contains(Trait.MOVED);
+  }
+
+  boolean lacksApprovers(String version) {
+    return sender == Sender.APPROVED_TOOL
+        && version.equals(FIRST)
+        && traits.containsAll(Set.of(Trait.COMPUTED_APPROVERS, Trait.NO_APPROVERS));
+  }
+
+  /** An amount that looks like the present falls, or rises faster than the clock. */
+  private int surchargeStep() {
+    return amount != PRESENT ? 1 : terms.isDelegable() ? 40_000 : -1;
   }
 
   int amountOf(String version) {
@@ -129,11 +189,18 @@ record RefundWorkflow(
     List<Definition> all = new ArrayList<>();
     ArrayNode tasks = tasks(version);
     ObjectNode outer = Json.object();
+    boolean isMoved = traits.contains(Trait.MOVED) && version.equals(CORRECTED);
     switch (layer) {
       case GROUP -> outer.set("do", tasks);
       case LOOP ->
-          outer.<ObjectNode>set("do", tasks).putObject("for").put("in", "${ [\"a\", \"b\"] }");
+          outer
+              .<ObjectNode>set("do", tasks)
+              .putObject("for")
+              .put("in", isMoved ? "${ [\"b\", \"a\"] }" : "${ [\"a\", \"b\"] }");
       case CHILD, CHILD_IN_TRY -> {
+        if (isMoved) {
+          tasks.insertObject(0).withObject("/added/set").put("a", 1);
+        }
         all.add(define("child", version, tasks));
         (layer == Layer.CHILD
                 ? outer
@@ -144,7 +211,7 @@ record RefundWorkflow(
       case TRY, CHANGING_TRY -> retrying(outer).set("try", tasks);
     }
     if (traits.contains(Trait.MISTAKE)) {
-      outer.putObject("output").put("as", version.equals(FIRST) ? "${ {} + 1 }" : "${ {} }");
+      outer.putObject("output").put("as", failingIf(version.equals(FIRST)));
     }
     if (sender == Sender.AGENT) {
       ObjectNode agent =
@@ -158,6 +225,10 @@ record RefundWorkflow(
     all.add(
         define(NAME, version, outer.arrayNode().add(Json.object().<JsonNode>set("outer", outer))));
     return all;
+  }
+
+  private static String failingIf(boolean fails) {
+    return fails ? "${ {} + 1 }" : "${ {} }";
   }
 
   private static ObjectNode retrying(ObjectNode task) {
@@ -176,7 +247,9 @@ record RefundWorkflow(
         .put("order", layer == Layer.LOOP ? "${ $item }" : "a")
         .put(
             "surcharge",
-            layer == Layer.CHANGING_TRY ? "${ ($context.surcharge // 0) + 1 }" : "${ 0 }");
+            layer == Layer.CHANGING_TRY
+                ? "${ ($context.surcharge // 0) + (%d) }".formatted(surchargeStep())
+                : "${ 0 }");
     prepare.putObject("export").put("as", "${ . }");
     String fields =
         "{order: %s, amount: (.surcharge + %d), at: %s}"
@@ -192,6 +265,13 @@ record RefundWorkflow(
       case TOOL -> with.put("tool", RefundRules.TOOL).put("arguments", arguments);
       case APPROVED_TOOL -> {
         with.put("tool", RefundRules.TOOL).put("arguments", arguments).set("approval", approval());
+        if (traits.contains(Trait.COMPUTED_APPROVERS)) {
+          with.withObject("/approval")
+              .put(
+                  "approvers",
+                  "${ %s }"
+                      .formatted(lacksApprovers(version) ? "[]" : Json.tree(terms.approvers())));
+        }
         if (!traits.contains(Trait.FIXED_ARGUMENTS)) {
           with.withArray("/approval/editable").add("amount");
         }
@@ -216,7 +296,16 @@ record RefundWorkflow(
     if (traits.contains(Trait.TIMEOUT)) {
       pay.putObject("timeout").put("after", TIMEOUT.toString());
     }
+    if (traits.contains(Trait.UNDONE)) {
+      pay.withArray("/metadata/signalbox/compensate")
+          .addObject()
+          .withObject("/undo/set")
+          .put("a", failingIf(traits.contains(Trait.UNDO_FAILS)));
+    }
     tasks.addObject().set("pay", pay);
+    if (traits.contains(Trait.LATE_FAILURE)) {
+      tasks.addObject().withObject("/book/set").put("a", failingIf(version.equals(FIRST)));
+    }
     return tasks;
   }
 

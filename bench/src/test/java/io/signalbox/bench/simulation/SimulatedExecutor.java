@@ -200,7 +200,7 @@ final class SimulatedExecutor {
     record(call, rules, answer);
     OutcomeClassifier classifier = OutcomeClassifier.of(true, call);
     // Half of the refusals arrive as a result, which the tool's failsWhen recognizes.
-    if (answer.status() == 422 && key.hashCode() % 2 == 0) {
+    if (answer.status() == 422 && queue.millis() % 2 == 0) {
       JsonNode body = Json.object().put("ok", false).set("error", answer.body());
       return ToolResultAccess.findFailure(
               tool, classifier, ".ok == false", isMcp ? toMcpResult(body) : body)

@@ -168,7 +168,7 @@ final class SimulatedSdkProcess {
 
   private void respond(Runnable reaction) {
     if (queue.nextInt(5) == 0) {
-      queue.count("job response lost");
+      queue.count(program.action().isPresent() ? "action response lost" : "job response lost");
       callLater();
     } else {
       reaction.run();

@@ -4,6 +4,7 @@ import io.signalbox.runtime.run.interpreter.decision.RunInput;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Checks that each request of a refund has the terms of the current rules, and that the run accepts
@@ -16,6 +17,7 @@ record VoteRule(RefundWorkflow workflow, RefundRules rules, DecisionVerdict verd
   static final String TASK = "workflow-definition";
   static final String REPEAT = "repair:repeated-write";
   static final String AGENT_REPEAT = "job-changed-effect";
+  static final String IDENTITY = "action-identity:";
   static final String DECIDED_BEFORE = "decided-before";
 
   /** Returns the terms that a rule demands now, if it names approvers. */
@@ -64,6 +66,13 @@ record VoteRule(RefundWorkflow workflow, RefundRules rules, DecisionVerdict verd
   void checkNew(Ballot ballot) {
     checkTerms(ballot);
     var request = ballot.request;
+    if (ballot.rules.contains(CALL) && ballot.wasShared() && workflow.terms().isTimed()) {
+      verdict.forbid("escalation-shared", ballot.rules);
+    }
+    if (request.channels().isEmpty()
+        && Stream.of(TOOL, CALL, TASK).anyMatch(ballot.rules::contains)) {
+      verdict.miss("nobody-notified", ballot.rules);
+    }
     if (ballot.rules.stream()
             .flatMap(it -> findDemanded(it).stream())
             .anyMatch(Ballot.Terms::isTimed)
@@ -93,6 +102,9 @@ record VoteRule(RefundWorkflow workflow, RefundRules rules, DecisionVerdict verd
   void checkRefused(Ballot ballot, DecidedInput decided) {
     Optional<String> objection = findObjection(ballot, decided.input(), decided.at());
     objection.ifPresent(it -> verdict.count("vote refused as " + it));
+    if (objection.isEmpty()) {
+      verdict.queue.note(() -> "A vote gets " + decided.refusal().orElseThrow());
+    }
     // New terms may end a delegation or a claim, and a refusal need not record them.
     if (objection.isEmpty()
         && (ballot.statedUnder.equals(rules)
