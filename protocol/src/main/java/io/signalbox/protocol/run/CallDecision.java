@@ -7,7 +7,8 @@ import java.util.Optional;
 /**
  * One person's vote on a call, which binds the later attempts of the call's task.
  *
- * @param id the task execution that made the call, or 0 if it belongs to a replaced child
+ * @param id the task execution that made the call, or the root (1) if it belongs to a replaced
+ *     child
  * @param scope the path of the restarted work in which it binds; absent until there is a retry
  * @param target as in {@link CallSummary}
  * @param arguments the arguments that the person was shown
@@ -57,7 +58,7 @@ public record CallDecision(
 
   /** Returns a copy that binds all tasks of the child which replaces its run. */
   public CallDecision forSuccessor() {
-    return with(0, Optional.of(""));
+    return with(1, Optional.of(""));
   }
 
   private CallDecision with(long otherId, Optional<String> otherScope) {

@@ -2,6 +2,7 @@ package io.signalbox.protocol.run;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.SessionId;
+import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
 import io.signalbox.protocol.tool.ToolDefinition;
 import java.time.Instant;
@@ -9,8 +10,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What the agents of a child run had done when it ended. The child that replaces it in a retry
- * starts with these calls.
+ * What a child run had done when it ended. The child that replaces it in a retry starts with these
+ * calls.
  *
  * @param run the id of the replaced child
  * @param tools the tools that it called, as they were when last called
@@ -18,6 +19,7 @@ import java.util.Optional;
  * @param kept the writes of its own tasks, if an operator has retried its parent; format level 9
  * @param eventsSince the time from which the new child gets its correlated events; format level 9
  * @param decisions the votes on its calls; release 0.6 ignores them
+ * @param doubted the writes of its own tasks whose outcome is unknown; release 0.6 ignores them
  */
 public record InheritedCalls(
     String run,
@@ -25,15 +27,17 @@ public record InheritedCalls(
     List<Call> calls,
     Optional<List<CallSummary>> kept,
     Optional<Instant> eventsSince,
-    Optional<List<CallDecision>> decisions) {
+    Optional<List<CallDecision>> decisions,
+    Optional<List<TaskWrite>> doubted) {
   public InheritedCalls {
     tools = List.copyOf(tools);
     calls = List.copyOf(calls);
     decisions = decisions.filter(it -> !it.isEmpty());
+    doubted = doubted.filter(it -> !it.isEmpty());
   }
 
   public InheritedCalls keeping(List<CallSummary> writes, Optional<Instant> since) {
-    return new InheritedCalls(run, tools, calls, Optional.of(writes), since, decisions);
+    return new InheritedCalls(run, tools, calls, Optional.of(writes), since, decisions, doubted);
   }
 
   /**
@@ -56,7 +60,7 @@ public record InheritedCalls(
       Optional<OpenCall> open) {}
 
   /**
-   * What a tool call needs in order to continue under its key.
+   * What a call needs in order to continue under its key.
    *
    * @param doubts the number of its attempts whose outcome is unknown
    */
@@ -68,4 +72,12 @@ public record InheritedCalls(
       Instant leaseUntil,
       int doubts,
       Optional<Instant> sentUntil) {}
+
+  /**
+   * The write of a workflow's task that can continue under its key.
+   *
+   * @param raised whether the workflow got the service's answer as an error
+   */
+  public record TaskWrite(
+      String path, String task, CallKind kind, String target, boolean raised, OpenCall open) {}
 }

@@ -119,7 +119,11 @@ record ReplacedChildReader(RunId run, RunDependencies dependencies) {
                 || (event instanceof RunEvent.RunStarted it && it.inherited().isPresent());
         writes.apply(event, batch.at());
         state = writes.state();
-        last = state.live().containsKey(RunState.ROOT) ? state : last;
+        if (state.live().containsKey(RunState.ROOT)) {
+          last = state;
+        } else if (event instanceof RunEvent.CallSettled) {
+          last = last.after(event, batch.at()); // A late outcome leaves no doubt to pass on.
+        }
       }
       return true;
     }

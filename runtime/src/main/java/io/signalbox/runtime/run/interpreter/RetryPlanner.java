@@ -165,7 +165,7 @@ public final class RetryPlanner {
   }
 
   private static Stream<TaskExecution> lineage(RunState state, long id) {
-    return AttemptHistory.lineage(state, state.get(id));
+    return state.lineage(state.get(id));
   }
 
   /** Returns the plan after all batches were applied, or the reason why there is none. */

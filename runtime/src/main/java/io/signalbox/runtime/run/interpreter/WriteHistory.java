@@ -266,7 +266,7 @@ public final class WriteHistory {
   /** Records that the call now belongs to this task execution. */
   private void add(long id, CallSummary call, boolean isKept) {
     TaskExecution execution = state.get(id);
-    List<TaskExecution> lineage = AttemptHistory.lineage(state, execution).toList();
+    List<TaskExecution> lineage = state.lineage(execution).toList();
     if (lineage.stream().anyMatch(it -> it.work() instanceof TaskState.Undo)) {
       return;
     }

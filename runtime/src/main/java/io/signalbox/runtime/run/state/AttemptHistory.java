@@ -7,14 +7,12 @@ import io.signalbox.protocol.run.CallState;
 import io.signalbox.protocol.run.CallSummary;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunEvent;
-import io.signalbox.protocol.tool.OnUnknownOutcome;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
@@ -183,11 +181,7 @@ public record AttemptHistory(
    */
   private AttemptHistory onRunRetried(RunState state, RunEvent.RunRetried event) {
     Set<String> inFlight = event.plan().isPresent() ? AbandonedCalls.inFlight(state) : Set.of();
-    UnaryOperator<TaskState.Calling> check =
-        it ->
-            it.onUnknownOutcome() == OnUnknownOutcome.ASK && !inFlight.contains(it.key())
-                ? it.withUnknownAttempts(0)
-                : it;
+    UnaryOperator<TaskState.Calling> check = it -> inFlight.contains(it.key()) ? it : it.checked();
     return event
         .plan()
         .map(it -> withPlan(it.calls(), it.decisions()))
@@ -252,10 +246,13 @@ public record AttemptHistory(
                 && (it.mayHaveTakenEffect() || ReplacedChildRuns.isChild(it))
                 && hasRoomFor(it);
     Predicate<CallDecision> ends = it -> it.scope().orElse(it.path()).startsWith(path);
+    // Later votes show whether a rejection that still binds has been decided again.
+    boolean keepsVotes =
+        mayRestart || decisions.stream().anyMatch(it -> it.scope().isPresent() && !ends.test(it));
     return new AttemptHistory(
         without(path, it -> it.call().scope().startsWith(path) && !stays.test(it)).calls,
         decisions.stream()
-            .filter(it -> mayRestart || !ends.test(it))
+            .filter(it -> keepsVotes || !ends.test(it))
             .map(it -> ends.test(it) ? it.withoutScope() : it)
             .toList());
   }
@@ -276,7 +273,7 @@ public record AttemptHistory(
   /** Returns whether an enclosing try or a parent run can start the task again. */
   static boolean mayRestart(RunState state, TaskExecution execution) {
     return state.startInfo().parent().isPresent()
-        || lineage(state, execution).skip(1).anyMatch(it -> it.work() instanceof TaskState.Trying);
+        || state.lineage(execution).skip(1).anyMatch(it -> it.work() instanceof TaskState.Trying);
   }
 
   /** Forgets the open calls of the workflow's tasks within this execution. */
@@ -428,7 +425,8 @@ public record AttemptHistory(
   }
 
   private static boolean isInJob(RunState state, TaskExecution execution) {
-    return lineage(state, execution)
+    return state
+        .lineage(execution)
         .anyMatch(
             it ->
                 JobEventApplier.delivery(it).isPresent()
@@ -436,17 +434,12 @@ public record AttemptHistory(
                         && call.kind() == CallKind.JOB));
   }
 
-  /** Returns the execution and its ancestors, innermost first. */
-  public static Stream<TaskExecution> lineage(RunState state, TaskExecution execution) {
-    return Stream.iterate(execution, Objects::nonNull, it -> state.live().get(it.parent()));
-  }
-
   /** Returns the path of the workflow's task. It begins with the path of each enclosing task. */
   public static String path(RunState state, TaskExecution execution) {
     StringBuilder path = new StringBuilder();
     String iteration = "";
     for (TaskExecution at :
-        lineage(state, execution).filter(it -> it.asked().isEmpty()).toList().reversed()) {
+        state.lineage(execution).filter(it -> it.asked().isEmpty()).toList().reversed()) {
       path.append(iteration).append(at.task());
       path.append(at.work() instanceof TaskState.Item item ? "#" + item.index() + "|" : "|");
       if (at.work() instanceof TaskState.Loop loop) {

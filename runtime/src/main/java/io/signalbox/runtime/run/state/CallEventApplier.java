@@ -71,7 +71,7 @@ public final class CallEventApplier {
     return withTool.withTaskState(event.id(), work);
   }
 
-  private static Optional<ToolDefinition> tool(RunState state, CallKind kind, String target) {
+  static Optional<ToolDefinition> tool(RunState state, CallKind kind, String target) {
     return kind == CallKind.TOOL
         ? Optional.ofNullable(state.tools().get(target))
         : Optional.empty();

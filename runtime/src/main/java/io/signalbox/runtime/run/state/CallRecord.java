@@ -16,7 +16,8 @@ import java.util.Optional;
 /**
  * A call of an earlier attempt, whether a workflow's task or an agent made it.
  *
- * @param id the task execution that made it; 0 if a plan has kept it, and negative if inherited
+ * @param id the task execution that made it; 0 if a plan has kept it; if inherited, the root for a
+ *     task's call and negative for an agent's
  * @param parent the execution that enclosed it
  * @param origin present if an agent requested it
  * @param writes whether making the call again would repeat an effect

@@ -47,7 +47,7 @@ public record RepairState(List<Long> permitted, List<ApprovalRenewal> renewals, 
   public static JsonNode dataOf(RunState state, TaskExecution execution, String target) {
     ObjectNode data = Json.object().set("input", execution.input());
     ArrayNode items = data.putArray("items");
-    for (TaskExecution at : AttemptHistory.lineage(state, execution).toList()) {
+    for (TaskExecution at : state.lineage(execution).toList()) {
       if (at.work() instanceof TaskState.Loop loop) {
         items.add(itemOf(loop.items(), loop.index()));
       } else if (at.work() instanceof TaskState.Item item

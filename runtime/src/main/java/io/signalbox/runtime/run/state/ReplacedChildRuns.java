@@ -11,6 +11,7 @@ import io.signalbox.protocol.run.InheritedCalls;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.tool.ToolDefinition;
+import io.signalbox.runtime.run.state.TaskState.Stage;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -18,10 +19,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Passes the calls of agents and people's decisions from a child run to the child that replaces it
- * in a retry. The parent keeps only the ids of a task's children, as an entry of its {@link
- * AttemptHistory}. A new child inherits those entries too, so children are replaced at every depth.
- * All methods are pure.
+ * Passes the calls of agents, the writes in doubt and people's decisions from a child run to the
+ * child that replaces it in a retry. The parent keeps only the ids of a task's children, as an
+ * entry of its {@link AttemptHistory}. A new child inherits those entries too, so children are
+ * replaced at every depth. All methods are pure.
  */
 public final class ReplacedChildRuns {
   /** No tool can have this name, so no request of an agent matches such an entry. */
@@ -102,22 +103,62 @@ public final class ReplacedChildRuns {
 
   /** Returns the calls that a run held in its last state that had a root execution. */
   public static InheritedCalls export(String run, RunState last) {
+    AttemptHistory history = AttemptHistory.of(last);
     List<InheritedCalls.Call> calls =
-        AttemptHistory.of(last)
+        history
             .all()
             .filter(it -> it.origin().isPresent())
             .sorted(Comparator.comparingLong(CallRecord::id))
-            .map(ReplacedChildRuns::export)
+            .map(ReplacedChildRuns::exportCall)
             .toList();
-    var called = calls.stream().map(InheritedCalls.Call::tool).collect(Collectors.toSet());
+    var doubted =
+        history
+            .all()
+            .filter(it -> it.isTaskCall() && it.outcome() instanceof Outcome.Unknown)
+            .map(ReplacedChildRuns::exportWrite)
+            .toList();
+    var called =
+        Stream.concat(
+                calls.stream().map(InheritedCalls.Call::tool),
+                doubted.stream().map(InheritedCalls.TaskWrite::target))
+            .collect(Collectors.toSet());
     var tools = last.tools().values().stream().filter(it -> called.contains(it.name())).toList();
-    var decisions =
-        AttemptHistory.of(last).decisions().stream().map(CallDecision::forSuccessor).toList();
+    var decisions = history.decisions().stream().map(CallDecision::forSuccessor).toList();
+    // A try must not bypass a question about a write that an operator's retry has kept.
+    var kept = history.planned().filter(it -> !it.onlyReceived()).toList();
     return new InheritedCalls(
-        run, tools, calls, Optional.empty(), Optional.empty(), Optional.of(decisions));
+        run,
+        tools,
+        calls,
+        Optional.of(kept).filter(it -> !it.isEmpty()),
+        Optional.empty(),
+        Optional.of(decisions),
+        Optional.of(doubted));
   }
 
-  private static InheritedCalls.Call export(CallRecord call) {
+  private static InheritedCalls.TaskWrite exportWrite(CallRecord write) {
+    TaskState.Calling call = write.open().orElseThrow();
+    return new InheritedCalls.TaskWrite(
+        write.call().path(),
+        write.call().task(),
+        call.kind(),
+        call.target(),
+        call.stage() == Stage.TOLD,
+        exportOpen(call));
+  }
+
+  private static InheritedCalls.OpenCall exportOpen(TaskState.Calling call) {
+    return new InheritedCalls.OpenCall(
+        call.key(),
+        call.attempt(),
+        call.arguments(),
+        call.onUnknownOutcome(),
+        call.leaseUntil(),
+        call.doubts(),
+        call.sentUntil());
+  }
+
+  private static InheritedCalls.Call exportCall(CallRecord call) {
     // Only its own parent can continue a crew that failed.
     boolean failedCrew = call.open().filter(it -> it.kind() != CallKind.TOOL).isPresent();
     return new InheritedCalls.Call(
@@ -132,18 +173,7 @@ public final class ReplacedChildRuns {
             ? new Outcome.Unknown("the crew failed, and its agents may have made calls")
             : call.outcome(),
         call.writes(),
-        call.open()
-            .filter(_ -> !failedCrew)
-            .map(
-                it ->
-                    new InheritedCalls.OpenCall(
-                        it.key(),
-                        it.attempt(),
-                        it.arguments(),
-                        it.onUnknownOutcome(),
-                        it.leaseUntil(),
-                        it.doubts(),
-                        it.sentUntil())));
+        call.open().filter(_ -> !failedCrew).map(ReplacedChildRuns::exportOpen));
   }
 
   // In the new child
@@ -171,7 +201,7 @@ public final class ReplacedChildRuns {
               call.arguments(),
               Optional.empty(),
               call.edited());
-      var open = call.open().map(it -> asCalling(it, call.tool(), tool));
+      var open = call.open().map(it -> asCalling(it, Stage.SENT, CallKind.TOOL, call.tool(), tool));
       CallSummary summary = CallRecord.summarize(call.path(), call.task(), open);
       history =
           history.plus(
@@ -185,17 +215,40 @@ public final class ReplacedChildRuns {
                   open,
                   true));
     }
+    for (InheritedCalls.TaskWrite write : inherited.doubted().orElse(List.of())) {
+      Stage stage = write.raised() ? Stage.TOLD : Stage.SENT;
+      var tool = CallEventApplier.tool(state, write.kind(), write.target());
+      var call = asCalling(write.open(), stage, write.kind(), write.target(), tool);
+      var open =
+          Optional.of(write.raised() && inherited.kept().isPresent() ? call.checked() : call);
+      CallSummary summary = CallRecord.summarize(write.path(), write.task(), open);
+      history =
+          history.plus(
+              new CallRecord(
+                  RunState.ROOT,
+                  0,
+                  summary,
+                  Optional.empty(),
+                  true,
+                  CallRecord.IN_DOUBT,
+                  open,
+                  true));
+    }
     return history.storeIn(state);
   }
 
   private static TaskState.Calling asCalling(
-      InheritedCalls.OpenCall open, String name, Optional<ToolDefinition> tool) {
+      InheritedCalls.OpenCall open,
+      Stage stage,
+      CallKind kind,
+      String target,
+      Optional<ToolDefinition> tool) {
     return new TaskState.Calling(
         open.key(),
         open.attempt(),
-        TaskState.Stage.SENT,
-        CallKind.TOOL,
-        name,
+        stage,
+        kind,
+        target,
         open.arguments(),
         tool,
         open.onUnknownOutcome(),

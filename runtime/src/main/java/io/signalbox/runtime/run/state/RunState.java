@@ -13,8 +13,10 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
 
@@ -349,6 +351,11 @@ public record RunState(
 
   private RunState withoutOne(long id) {
     return withExecutions(live.minus(id), index.updated(live.get(id), null));
+  }
+
+  /** Returns the execution and its ancestors, innermost first. */
+  public Stream<TaskExecution> lineage(TaskExecution execution) {
+    return Stream.iterate(execution, Objects::nonNull, it -> live.get(it.parent()));
   }
 
   /** Returns the descendants of an execution, each before its own children. */

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunView.FailedCompensation;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.pcollections.HashTreePMap;
@@ -27,12 +26,7 @@ public final class SagaEventApplier {
   /** Registers a completed task for compensation. */
   static RunState register(
       RunState state, TaskExecution execution, JsonNode output, JsonNode variables) {
-    List<Long> within = new ArrayList<>();
-    for (TaskExecution at = state.live().get(execution.parent());
-        at != null;
-        at = state.live().get(at.parent())) {
-      within.add(at.id());
-    }
+    List<Long> within = state.lineage(execution).skip(1).map(TaskExecution::id).toList();
     var task =
         new CompensableTask(
             execution.id(), execution.task(), execution.input(), output, variables, within);

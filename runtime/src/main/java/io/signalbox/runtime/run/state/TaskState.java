@@ -225,6 +225,11 @@ public sealed interface TaskState {
           sentUntil);
     }
 
+    /** Returns the call after an operator's retry, which takes the place of a resolution. */
+    Calling checked() {
+      return onUnknownOutcome == OnUnknownOutcome.ASK ? withUnknownAttempts(0) : this;
+    }
+
     Calling withUnknownAttempts(int unknownAttempts) {
       return copy(attempt, stage, arguments, tool, leaseUntil, unknownAttempts);
     }

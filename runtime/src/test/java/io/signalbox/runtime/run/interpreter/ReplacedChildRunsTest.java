@@ -6,20 +6,26 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.WorkflowRef;
+import io.signalbox.protocol.run.CallSummary;
 import io.signalbox.protocol.run.ForkRun;
 import io.signalbox.protocol.run.InheritedCalls;
+import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.protocol.run.RunEvent;
+import io.signalbox.protocol.run.RunStatus;
 import io.signalbox.protocol.run.StartRun;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
 import io.signalbox.runtime.run.interpreter.decision.FreezeRules;
 import io.signalbox.runtime.run.interpreter.decision.RunInput;
 import io.signalbox.runtime.run.state.ReplacedChildRuns;
 import io.signalbox.runtime.run.state.RunEffect;
+import io.signalbox.runtime.run.state.RunState;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A child that a retry starts again knows the calls of the child that it replaces. */
 class ReplacedChildRunsTest {
@@ -193,5 +199,105 @@ class ReplacedChildRunsTest {
     assertThat(child.state.startInfo().parent()).isEmpty();
     assertThat(FreezeRules.namespaces(child.state.startInfo()))
         .containsExactly("default", "default");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "5,5,false,true",
+    "5,5,true,true",
+    "5,6,false,false",
+    "5,6,true,false",
+    "now,now,false,true",
+    "now,now,true,false",
+    "1767225600,1767225605,false,false"
+  })
+  void aNewChildResumesAWriteInDoubtOrAsks(
+      String first, String second, boolean byOperator, boolean resumes) {
+    String pay =
+        "- pay: {call: http, with: {method: post, endpoint: 'https://a.example/', body: '${ {a: %s} }'}}";
+    StartRun order = order(parent(TIMED, false));
+    RunSimulator old = RunSimulator.of(pay.formatted(first)).give(new RunInput.Start(order, ""));
+    var error = new Outcome.Failed("communication", 500, "broken", Optional.empty());
+    old.give(
+        new RunInput.Performed(
+            "r1-2", 1, new Outcome.Unknown("broken", Optional.of(error), false)));
+    InheritedCalls calls = ReplacedChildRuns.export("r0", old.state);
+    var inherited = Optional.of(byOperator ? calls.keeping(List.of(), Optional.empty()) : calls);
+    RunSimulator next = RunSimulator.of(pay.formatted(second));
+    next.now = next.now.plusSeconds(5);
+    next.give(new RunInput.Start(order, "", Optional.empty(), inherited));
+    if (!resumes) {
+      assertThat(next.sent()).isEmpty();
+      next.decide(
+          next.facts(RunEvent.ApprovalRequested.class).getLast().approvalId(),
+          "approve",
+          "user:bob",
+          "approver");
+    }
+    assertThat(next.lastSent().attempt()).isEqualTo(resumes ? 2 : 1);
+    assertThat(next.lastSent().arguments().equals(old.lastSent().arguments())).isEqualTo(resumes);
+  }
+
+  @Test
+  void anInheritedKeyIsNotTakenForTheTaskWithItsNumber() {
+    String tasks = "- all: {do: [{pay: {call: tool, with: {tool: pay}, timeout: {after: PT1S}}}]}";
+    RunSimulator old = RunSimulator.of(tasks).tool("pay", OnUnknownOutcome.IDEMPOTENT).start("{}");
+    String key = old.lastSent().key();
+    String calls =
+        Json.tree(ReplacedChildRuns.export("r0", old.pass(Duration.ofSeconds(2)).state)).toString();
+    var inherited =
+        Json.fromTree(RunSimulator.json(calls.replace(key, "r0-2")), InheritedCalls.class);
+    RunSimulator next =
+        RunSimulator.of(tasks)
+            .tool("pay", OnUnknownOutcome.IDEMPOTENT)
+            .give(
+                new RunInput.Start(
+                    order(parent(TIMED, false)), "", Optional.empty(), Optional.of(inherited)));
+    assertThat(next.lastSent().key()).isEqualTo("r0-2");
+    assertThat(next.succeed("r0-2", 2, "{}").status()).isEqualTo(RunStatus.COMPLETED);
+  }
+
+  @Test
+  void aTryDoesNotBypassTheQuestionAboutAKeptWrite() {
+    var paid =
+        new CallSummary(
+            "r0-2",
+            "",
+            "|/do/0/pay|",
+            "/do/0/pay",
+            "tool pay",
+            Json.object().put("a", 1),
+            Optional.of(Json.object()),
+            List.of());
+    InheritedCalls calls =
+        ReplacedChildRuns.export("r0", RunState.UNSTARTED).keeping(List.of(paid), Optional.empty());
+    for (int attempt = 0; attempt < 2; attempt++) {
+      RunSimulator child =
+          RunSimulator.of("- pay: {call: tool, with: {tool: pay}, timeout: {after: PT1M}}")
+              .tool("pay", OnUnknownOutcome.ASK)
+              .give(
+                  new RunInput.Start(
+                      order(parent(TIMED, false)), "", Optional.empty(), Optional.of(calls)));
+      assertThat(child.facts(RunEvent.ApprovalRequested.class)).hasSize(1);
+      calls = ReplacedChildRuns.export("r1", child.pass(TIMEOUT).state);
+    }
+  }
+
+  @Test
+  void aNewChildStartsFromAnEditAlthoughTheClockHasAdvanced() {
+    String pay = "- pay: {call: tool, with: {tool: pay, arguments: {a: 9, at: '${ now }'}}}";
+    StartRun order = order(parent(TIMED, false));
+    RunSimulator old =
+        RunSimulator.of(pay)
+            .tool("pay", OnUnknownOutcome.ASK, "role:boss")
+            .give(new RunInput.Start(order, ""))
+            .edit("r1-2", Optional.of("{\"a\":2}"), Optional.empty(), "user:bob", "boss")
+            .fail("r1-2", 1, "validation", 422);
+    RunSimulator next = RunSimulator.of(pay).tool("pay", OnUnknownOutcome.ASK);
+    next.now = next.now.plusSeconds(5);
+    next.give(
+        new RunInput.Start(
+            order, "", Optional.empty(), Optional.of(ReplacedChildRuns.export("r0", old.state))));
+    assertThat(next.lastSent().arguments()).isEqualTo(old.lastSent().arguments());
   }
 }

@@ -361,4 +361,23 @@ class RetryRulesTest {
           .isEqualTo(CallState.REJECTED);
     }
   }
+
+  @ParameterizedTest
+  @CsvSource({"'[2, 11]',2", "'[1, 2]',1"})
+  void aRejectedCallThatMayHaveMovedAndChangedAsks(String items, int questions) {
+    start(
+        TRY.formatted(
+            LOOK
+                + ", {all: {for: {in: '${ . }'}, do: ["
+                + PAY.replace("500", "'${ $item }'")
+                + "]}}"));
+    answer("[1, 2]");
+    decide("reject");
+    retryWithoutRule();
+    answer(items);
+    decide("approve");
+    answer("{}");
+    assertThat(run.facts(RunEvent.ApprovalRequested.class)).hasSize(1 + questions);
+    assertThat(amounts()).hasSize(3 - questions);
+  }
 }

@@ -257,9 +257,7 @@ public final class TaintSources {
     Optional.ofNullable(context.definition().steps().get(caller.task()))
         .ifPresent(step -> collectTexts(step.source(), trustedTexts));
     // The arguments that the author passes to enclosing functions are trusted too.
-    for (TaskExecution ancestor = context.state().live().get(caller.parent());
-        ancestor != null;
-        ancestor = context.state().live().get(ancestor.parent())) {
+    for (TaskExecution ancestor : context.state().lineage(caller).skip(1).toList()) {
       Optional.ofNullable(context.definition().steps().get(ancestor.task()))
           .filter(step -> step.task() instanceof WorkflowTask.Do)
           .ifPresent(step -> collectTexts(step.source().path("with"), trustedTexts));

@@ -31,7 +31,6 @@ import io.signalbox.runtime.run.job.JobHistory;
 import io.signalbox.runtime.run.job.JobRestartCheck;
 import io.signalbox.runtime.run.job.JobTaintFacts;
 import io.signalbox.runtime.run.job.JobToolDetails;
-import io.signalbox.runtime.run.state.AttemptHistory;
 import io.signalbox.runtime.run.state.CallApprovals;
 import io.signalbox.runtime.run.state.JobActions;
 import io.signalbox.runtime.run.state.JobEventApplier;
@@ -128,7 +127,7 @@ public record ToolCallAuthorizer(DecisionContext context) {
     RunStartInfo run = context.state().startInfo();
     return SenderTools.canAskSender(run)
         && !run.labels().containsKey(MessageOrigin.UNTRUSTED_INPUT_LABEL)
-        && AttemptHistory.lineage(context.state(), caller).noneMatch(RunWaits::isOneWay);
+        && context.state().lineage(caller).noneMatch(RunWaits::isOneWay);
   }
 
   /** Returns whether the sender's confirmation of a call still answers this taint rule. */

@@ -1,6 +1,5 @@
 package io.signalbox.runtime.run.interpreter.call;
 
-import io.signalbox.protocol.run.Outcome;
 import io.signalbox.runtime.run.state.RunState;
 import io.signalbox.runtime.run.state.TaskExecution;
 import io.signalbox.runtime.run.state.TaskState;
@@ -18,15 +17,11 @@ public final class CallFinder {
     int dash = key.lastIndexOf('-');
     try {
       TaskExecution execution = state.live().get(Long.parseLong(key, dash + 1, key.length(), 10));
-      if (execution != null
-          && execution.work() instanceof TaskState.Returned(Outcome.Failed failed)
-          && failed.continuable()) {
-        // An agent may have called the failed crew again, which continues under this key.
-        return findAdopted(state, key).or(() -> Optional.of(execution));
-      }
-      return execution == null || key(execution).filter(it -> !it.equals(key)).isPresent()
-          ? findAdopted(state, key)
-          : Optional.of(execution);
+      Optional<TaskExecution> numbered = Optional.ofNullable(execution);
+      return numbered
+          .filter(it -> key(it).equals(Optional.of(key)))
+          .or(() -> findAdopted(state, key))
+          .or(() -> numbered.filter(it -> key(it).isEmpty()));
     } catch (NumberFormatException e) {
       return Optional.empty();
     }

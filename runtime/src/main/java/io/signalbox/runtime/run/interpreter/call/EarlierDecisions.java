@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.run.CallDecision;
+import io.signalbox.protocol.run.CallState;
 import io.signalbox.protocol.run.CallSummary;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.runtime.policy.PolicyCheckResult;
@@ -120,11 +121,25 @@ record EarlierDecisions(RepeatMatcher matcher) {
                 && (matcher.isSame(it.arguments(), arguments)
                     || matcher.isSame(it.finalArguments(), arguments));
     Predicate<CallDecision> hasPosition = it -> hasPosition(it, arguments);
-    return Stream.of(isSame.and(hasPosition), isSame, hasPosition)
+    return Stream.of(
+            isSame.and(hasPosition), isSame, hasPosition.or(it -> mayHaveMoved(it, arguments)))
         .map(test -> all().filter(it -> !isOwn(it) && test.test(it)).toList())
         .filter(it -> !it.isEmpty())
         .findFirst()
         .orElse(List.of());
+  }
+
+  /** Until a rejected call is decided again, any unknown call of its task may be that one. */
+  private boolean mayHaveMoved(CallDecision rejection, JsonNode arguments) {
+    return rejection.state() == CallState.REJECTED
+        && matcher.hasTask(rejection.path())
+        && matcher.sharesIdentity(rejection.arguments(), arguments).isEmpty()
+        && AttemptHistory.of(matcher.context().state()).decisions().reversed().stream()
+            .takeWhile(it -> !it.equals(rejection))
+            .noneMatch(
+                it ->
+                    it.target().equals(rejection.target())
+                        && matcher.isSame(rejection.arguments(), it.arguments()));
   }
 
   private boolean hasPosition(CallDecision decision, JsonNode arguments) {

@@ -20,10 +20,12 @@ import io.signalbox.runtime.run.state.CallRecord;
 import io.signalbox.runtime.run.state.ChildRunCall;
 import io.signalbox.runtime.run.state.ReceivedEvents;
 import io.signalbox.runtime.run.state.RepairState;
+import io.signalbox.runtime.run.state.RunState;
 import io.signalbox.runtime.run.state.TaskExecution;
 import io.signalbox.runtime.run.state.TaskState;
 import io.signalbox.text.credential.CredentialMasker;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -42,6 +44,7 @@ import java.util.stream.Stream;
  * @param target the request's target, as in {@link CallSummary}
  */
 record RepeatMatcher(DecisionContext context, TaskExecution execution, String target) {
+  private static final String ITERATION = "#\\d+";
   private static final Pattern LIST_INDEX = Pattern.compile("/\\d+/");
 
   /** The fields that the run adds to the arguments of agents and built-in tools. */
@@ -126,6 +129,13 @@ record RepeatMatcher(DecisionContext context, TaskExecution execution, String ta
     return withoutIndexes(path).equals(withoutIndexes(path()));
   }
 
+  /** Returns whether the path is that of this task, in any iteration. */
+  boolean hasTask(String path) {
+    return withoutIndexes(path)
+        .replaceAll(ITERATION, "")
+        .equals(withoutIndexes(path()).replaceAll(ITERATION, ""));
+  }
+
   private static String withoutIndexes(String pointer) {
     return LIST_INDEX.matcher(pointer).replaceAll("/");
   }
@@ -157,22 +167,28 @@ record RepeatMatcher(DecisionContext context, TaskExecution execution, String ta
   boolean isSameSince(long id, JsonNode earlier, JsonNode now) {
     return isSame(earlier, now)
         || (id > RepairState.of(context.state()).retriedAt()
-            && AttemptHistory.lineage(context.state(), execution)
-                .filter(it -> it.id() < id && it.work() instanceof TaskState.Trying)
-                .anyMatch(
-                    it ->
-                        new TimestampComparator(
-                                it.startedAt(),
-                                context.now(),
-                                hasNewData(it, id) ? clockTimes() : _ -> true)
-                            .matches(essence(earlier), essence(now))));
+            && comparatorsSince(id).anyMatch(it -> it.matches(essence(earlier), essence(now))));
+  }
+
+  /** The input of a new child is new data, so an inherited call may differ only by the clock. */
+  private Stream<TimestampComparator> comparatorsSince(long id) {
+    if (id == RunState.ROOT) {
+      return Stream.of(new TimestampComparator(Instant.EPOCH, context.now(), clockTimes()));
+    }
+    return context
+        .state()
+        .lineage(execution)
+        .filter(it -> it.id() < id && it.work() instanceof TaskState.Trying)
+        .map(
+            it ->
+                new TimestampComparator(
+                    it.startedAt(), context.now(), hasNewData(it, id) ? clockTimes() : _ -> true));
   }
 
   /** Without new data, only the clock changes a value. Parallel work shares the context. */
   private boolean hasNewData(TaskExecution attempt, long since) {
     return attempt.lastAnswered() > since
-        || (AttemptHistory.lineage(context.state(), attempt)
-                .anyMatch(it -> it.work().stepCursor().isEmpty())
+        || (context.state().lineage(attempt).anyMatch(it -> it.work().stepCursor().isEmpty())
             && context.definition().steps().values().stream()
                 .anyMatch(it -> it.source().has("export")));
   }

@@ -109,14 +109,12 @@ public record CompensationHandler(DecisionContext context, TaskCanceller cancell
 
   /** Returns the compensation that is or encloses the task execution. */
   @Nullable TaskExecution enclosingCompensation(TaskExecution execution) {
-    for (TaskExecution current = execution;
-        current != null;
-        current = context.state().live().get(current.parent())) {
-      if (current.work() instanceof TaskState.Undo) {
-        return current;
-      }
-    }
-    return null;
+    return context
+        .state()
+        .lineage(execution)
+        .filter(it -> it.work() instanceof TaskState.Undo)
+        .findFirst()
+        .orElse(null);
   }
 
   /** Completes a compensation after its last task. */

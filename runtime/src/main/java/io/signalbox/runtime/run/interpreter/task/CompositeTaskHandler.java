@@ -241,14 +241,12 @@ public record CompositeTaskHandler(
 
   /** A compensate task in the handler of a try covers the body of that try. */
   private CompensationScope scopeOf(TaskExecution execution) {
-    for (TaskExecution current = execution;
-        current != null;
-        current = context.state().live().get(current.parent())) {
-      if (current.work() instanceof TaskState.Trying trying && trying.handling().isPresent()) {
-        return new CompensationScope(Optional.of(current));
-      }
-    }
-    return new CompensationScope(Optional.empty());
+    return new CompensationScope(
+        context
+            .state()
+            .lineage(execution)
+            .filter(it -> it.work() instanceof TaskState.Trying work && work.handling().isPresent())
+            .findFirst());
   }
 
   /** Ends the run as originally intended, once nothing is left to compensate. */

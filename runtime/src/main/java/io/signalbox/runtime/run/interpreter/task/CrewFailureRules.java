@@ -38,7 +38,7 @@ public final class CrewFailureRules {
     }
     WorkflowError error = WorkflowErrors.of(failed, failure);
     try {
-      for (TaskExecution at = failed; at != null; at = context.state().live().get(at.parent())) {
+      for (TaskExecution at : context.state().lineage(failed).toList()) {
         if (at.work() instanceof TaskState.Trying
             && context.step(at.task()).task() instanceof WorkflowTask.Try task
             && new CatchClauseEvaluator(context).catches(task.caught(), error, at)) {
