@@ -67,7 +67,15 @@ def test_a_parameter_without_json_must_be_omitted() -> None:
 
 
 @pytest.mark.parametrize(
-    "options", [{"aprovers": ["role:admin"]}, {"approvers": "role:admin"}, {"omit": ["acount"]}, {"key": lambda day: day}, {"name": "a b"}]
+    "options",
+    [
+        {"aprovers": ["role:admin"]},
+        {"approvers": "role:admin"},
+        {"omit": ["acount"]},
+        {"key": lambda day: day},
+        {"name": "a b"},
+        {"name": "_run"},
+    ],
 )
 def test_a_slip_in_the_options_is_refused(options: dict[str, Any]) -> None:
     with pytest.raises(TypeError):

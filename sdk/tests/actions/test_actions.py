@@ -10,7 +10,7 @@ from contextlib import contextmanager, suppress
 from dataclasses import dataclass
 from datetime import date
 from decimal import Decimal
-from typing import Any
+from typing import Any, cast
 
 import pytest
 import signalbox
@@ -125,6 +125,37 @@ def test_types_survive_an_edit_and_a_restart(name: str, admin: Client, pool: Thr
         assert [Till().pay_out(Decimal(40))] == paid == [Receipt(Decimal("30.10"), date(2030, 1, 2))]
 
 
+def test_a_change_during_the_wait_never_reaches_the_function(name: str, admin: Client, pool: ThreadPoolExecutor) -> None:
+    cart, guest, orders = ["tea"], {"room": 1}, []
+
+    @action(approvers=["role:admin"], omit=["context"], show=lambda context: context)
+    def order(context: dict[str, int], items: list[str]) -> None:
+        orders.append((context["room"], list(items)))
+
+    with job(name):
+        for room in (1, 2):
+            call = pool.submit(signalbox.bind(order), guest, cart)
+            approval = question(admin, name)["id"]
+            cart.append("caviar")
+            guest["room"] = room
+            decide(admin, approval, {"decision": "approve"})
+            assert isinstance(call.exception(TIMEOUT), signalbox.ActionFailed) == (room == 2)
+    assert orders == [(1, ["tea"])]
+
+
+def test_a_result_that_contradicts_its_annotation_survives_a_restart(name: str) -> None:
+    results: list[Any] = [{"id": 7}]
+
+    @action
+    def file_ticket() -> str:
+        return cast(str, results.pop())
+
+    with crashing(name):
+        first = file_ticket()
+    with job(name):
+        assert file_ticket() == first
+
+
 def test_a_repeated_identity_asks_and_a_rejection_is_typed(name: str, admin: Client, pool: ThreadPoolExecutor) -> None:
     shipped = []
 
@@ -201,6 +232,17 @@ def test_a_retry_of_a_cancelled_function_does_not_run_it_again(name: str, admin:
 
     assert asyncio.run(work()) == "wired"
     assert entered.empty()
+
+
+def test_a_block_that_abandons_a_running_function_leaves_its_job_open(name: str, admin: Client) -> None:
+    @action
+    def transfer() -> None:
+        raise Crash
+
+    with job(name), suppress(Crash):
+        transfer()
+    assert admin.get_run(name + ".job")["status"] != "completed"
+    admin.cancel_run(name + ".job")
 
 
 def test_a_shared_model_client_follows_each_tasks_job(name: str, admin: Client) -> None:

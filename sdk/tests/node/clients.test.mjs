@@ -194,6 +194,8 @@ test('equal actions are separate effects, and only an idempotent one runs again 
     assert.deepEqual((await Promise.all([count({}), count({})])).toSorted(), [1, 2])
     await flaky({})
     await assert.rejects(declined({}), { kind: 'failed', message: 'No funds.' })
+    const flights = ['X9', 'Y1']
+    await assert.rejects(action('moved', assert.fail, { show: () => ({ flight: flights.shift() }) })({}), /have changed/)
     await assert.rejects(action('typo', assert.fail, { aprovers: ['role:admin'] })({}), /aprovers/)
   })
   assert.deepEqual([keys.length, new Set(keys).size], [4, 3])

@@ -101,7 +101,13 @@ export function action<Input extends object, Rest extends unknown[], Output>(
     const stepKey = step?.(input, ...rest) ?? (outer ? `${outer.key}/${outer.calls++}` : null)
     const params = { name, arguments: sent, _meta: { 'io.signalbox/key': stepKey, 'io.signalbox/stableId': true, 'io.signalbox/action': description } }
 
+    let hasRun = false
     const execute = async ({ lease, arguments: final, idempotencyKey: key }: Execution): Promise<Report> => {
+      // An attempt may change its own context.
+      if (!hasRun && JSON.stringify(show?.(input, ...rest) ?? {}) !== JSON.stringify(shown)) {
+        return { lease, error: 'The function did not run, because its read-only arguments have changed since the call was requested.' }
+      }
+      hasRun = true
       // An unchanged argument keeps its class, such as Date.
       const own = new Map<string, unknown>(Object.entries(input))
       const entries = Object.entries(final).filter(([it]) => !Object.hasOwn(shown, it))

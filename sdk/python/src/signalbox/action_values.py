@@ -4,7 +4,7 @@ import inspect
 import json
 from collections.abc import Callable, Collection, Iterator
 from contextlib import suppress
-from types import SimpleNamespace, UnionType
+from types import NoneType, SimpleNamespace, UnionType
 from typing import Annotated, Any, Union, get_args, get_origin, get_type_hints
 
 from pydantic import ConfigDict, PydanticUserError, TypeAdapter
@@ -18,6 +18,8 @@ _CONTEXTS = (
     ("langgraph.prebuilt", "ToolRuntime"),
     ("langgraph.prebuilt", "InjectedState"),
     ("langgraph.prebuilt", "InjectedStore"),
+    ("langgraph.store.base", "BaseStore"),
+    ("langchain_core.callbacks", "BaseRunManager"),
     ("langchain_core.runnables", "RunnableConfig"),
     ("langchain_core.tools", "InjectedToolCallId"),
 )
@@ -28,6 +30,8 @@ class Codec:
     """Converts the values of one type."""
 
     def __init__(self, annotation: Any) -> None:
+        #: Whether the type's values are JSON already.
+        self.is_plain = annotation in (str, int, float, bool, dict, list, NoneType)
         config = ConfigDict(ser_json_bytes="base64", val_json_bytes="base64", ser_json_inf_nan="constants")
         try:
             self.adapter: TypeAdapter[Any] = TypeAdapter(annotation, config=config)
@@ -145,7 +149,6 @@ class Arguments:
                 raise TypeError(f'The argument "{name}" cannot be recorded as JSON. Change it, or list it in omit. {error}') from error
             if not codec.restores(self.recorded[name], place[name]):
                 self.read_only.append(name)
-        self._applied = dict(self.recorded)
 
     def pass_to(self, callback: Callable[..., Any]) -> Any:
         """Calls a callback with the arguments that its parameters name."""
@@ -157,13 +160,17 @@ class Arguments:
         self.recorded.update(_UNTYPED.encode(values))
         self.read_only += values
 
+    def check_shown(self, values: dict[str, Any]) -> None:
+        """Raises if the context no longer has the values with which the call was permitted."""
+        if changed := [name for name, value in _UNTYPED.encode(values).items() if value != self.recorded.get(name)]:
+            raise ValueError(f"The value of {', '.join(changed)} has changed since the call was requested.")
+
     def apply(self, final: dict[str, Any]) -> None:
-        """Takes over the arguments that were edited. The others remain the caller's own objects."""
+        """Takes over the permitted arguments. The caller's own object is kept unless it was edited, or has changed during the wait."""
         if different := sorted(final.keys() ^ self.recorded.keys()):
             raise ValueError(f"The argument {', '.join(different)} was added or removed.")
         for name, (codec, place) in self._places.items():
-            if final[name] != self._applied[name]:
+            if final[name] != codec.encode(place[name]):
                 if name in self.read_only:
                     raise ValueError(f"The argument {name} cannot be restored from JSON.")
                 place[name] = codec.decode(final[name])
-        self._applied = final

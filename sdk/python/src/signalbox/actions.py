@@ -127,6 +127,10 @@ class _Action:
             raise TypeError(f"@signalbox.action has no option {', '.join(unknown)}. It has {', '.join(ActionOptions.__annotations__)}.")
         if not re.fullmatch(r"[A-Za-z_][A-Za-z0-9_.-]{0,127}", self.name):
             raise TypeError(f"{self.name!r} is not a tool's name. Set `name` to at most 128 ASCII letters, digits and underscores.")
+        if self.name in ("_run", "_arun", "__call__"):
+            raise TypeError(
+                f"Rules could not tell {self.function.__qualname__} from other tools. Set `name` to the name that the model uses."
+            )
         for option in ("approvers", "omit", "identity", "clean_failures"):
             if not isinstance(options.get(option, []), list | tuple):
                 raise TypeError(f"The option {option} of {self.name} must be a list, not {options[option]!r}.")
@@ -198,6 +202,7 @@ class _Execution:
         self.call = call
         self.arguments = arguments
         self.channel: Channel = job._async if protected.is_async else job._blocking
+        self.has_run = False
         self.raised: Exception | None = None
         #: The JSON of what the function returned here, and the value itself.
         self.returned: tuple[Any, Any] | None = None
@@ -231,9 +236,12 @@ class _Execution:
 
     async def _invoke(self, final: dict[str, Any]) -> dict[str, Any]:
         try:
+            if "show" in self.action.options and not self.has_run:  # An attempt may change its own context.
+                self.arguments.check_shown(self.arguments.pass_to(self.action.options["show"]))
             self.arguments.apply(final)
-        except (TypeError, ValueError) as error:
-            return {"error": _text(f"The changed arguments do not fit the function. {error}")}
+        except Exception as error:
+            return {"error": _text(f"The function did not run, because it cannot get the permitted arguments. {error}")}
+        self.has_run = True
         clean = tuple(self.action.options.get("clean_failures", []))
         try:
             try:
@@ -304,6 +312,8 @@ class _Execution:
         try:
             return codec.decode(data)
         except ValueError as error:
+            if codec.is_plain and data != {}:  # The annotation is wrong, unless a person has resolved the call without a result.
+                return data
             raise tool_error(ResultUnavailable, f"{name} has taken effect, but its result is not available.", str(error)) from error
 
 

@@ -151,9 +151,8 @@ public final class JobHandle {
       Class<R> type,
       ActionOptions options,
       ActionFunction<A, R> function) {
-    JsonNode sent = ClientJson.parse(ClientJson.write(arguments), ObjectNode.class);
     ObjectNode params =
-        ClientJson.convert(Map.of("name", name, "arguments", sent), ObjectNode.class);
+        ClientJson.convert(Map.of("name", name, "arguments", toJson(arguments)), ObjectNode.class);
     ActionInvocation outer = ActionInvocation.RUNNING.get();
     String key = options.key == null && outer != null ? outer.nextInnerKey() : options.key;
     params
@@ -164,15 +163,22 @@ public final class JobHandle {
     ActionInvocation call = continueOrBegin(params);
     JsonNode answer;
     try {
+      // An approver may have edited the arguments, or another thread may have changed the object.
       answer =
           call.complete(
               options,
-              it -> function.apply(it.equals(sent) ? arguments : convertLike(arguments, it)));
+              it ->
+                  function.apply(
+                      it.equals(toJson(arguments)) ? arguments : convertLike(arguments, it)));
     } catch (RuntimeException | Error e) {
       unfinished.add(call);
       throw e;
     }
     return ClientJson.convert(ActionInvocation.resultOf(answer), type);
+  }
+
+  private static JsonNode toJson(Object arguments) {
+    return ClientJson.parse(ClientJson.write(arguments), ObjectNode.class);
   }
 
   private ActionInvocation continueOrBegin(JsonNode params) {
@@ -186,7 +192,10 @@ public final class JobHandle {
 
   @SuppressWarnings("unchecked") // The value has the class of the original, or both are maps.
   private static <A> A convertLike(A original, JsonNode edited) {
-    Class<?> type = original instanceof Map ? Map.class : original.getClass();
+    // The class of an unmodifiable map cannot be instantiated.
+    boolean isFixedMap =
+        original instanceof Map && original.getClass().getConstructors().length == 0;
+    Class<?> type = isFixedMap ? Map.class : original.getClass();
     return (A) ClientJson.convert(edited, type);
   }
 

@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
@@ -178,6 +179,20 @@ class JavaClientJourney {
     restarted.end();
     assertThatThrownBy(() -> client.job("action"))
         .isInstanceOf(SignalboxException.JobEndedException.class);
+  }
+
+  @Test
+  void anActionGetsTheApprovedArgumentsAlthoughTheirObjectHasChanged() {
+    JobHandle job = client.job("changing");
+    var cart = new ConcurrentHashMap<>(Map.of("item", "tea"));
+    var options = ActionOptions.DEFAULT.approvers("role:admin");
+    var bought =
+        CompletableFuture.supplyAsync(
+            () -> job.action("buy", cart, String.class, options, it -> it.get("item")));
+    Approval approval = job.run().awaitApproval(TIMEOUT);
+    cart.put("item", "caviar");
+    client.decide(approval, Decision.approve("Tea is cheap."));
+    assertThat(bought.join()).isEqualTo("tea");
   }
 
   @Test
