@@ -91,6 +91,15 @@ class JobHistoriesTest {
   }
 
   @Test
+  void nothingIsSilentInRareAmbiguousHistories() {
+    int[] seeds = {1_457, 2_610, 4_500, 7_817, 7_820};
+    for (int seed : seeds) {
+      assertThat(JobAmbiguity.of(GeneratedHistory.scenarioOf(seed))).isNotEmpty();
+    }
+    check(seeds, JobHistoryOracle::judge);
+  }
+
+  @Test
   @Tag("long")
   void anAmbiguousScenarioHasNoWrongResultWithoutANotice() {
     int[] seeds = seeds(0, true).takeWhile(it -> it < FIRST_LONG_SEED).toArray();

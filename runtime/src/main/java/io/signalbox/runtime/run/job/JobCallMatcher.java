@@ -262,6 +262,20 @@ public final class JobCallMatcher {
         || (sender.hasSession() && !later.lastRequest().isNamed());
   }
 
+  /**
+   * Returns whether the sender's code has called the tool with other arguments since it got this
+   * result. A new call is then wanted, and is not a framework's retry of the model's call.
+   */
+  private boolean mayBeUndone(JobCall call) {
+    return request.isDistinctFrom(call)
+        && !call.isOwed()
+        && history.toolCalls().stream()
+            .filter(it -> it.target().equals(call.target()) && !equalCalls.contains(it))
+            .filter(it -> it.claims().isEmpty() && !it.isOpen() && !it.hasFailed())
+            .anyMatch(
+                it -> it.lastSeq() > call.lastSeq() && it.lastRequest().isFromSameProcess(sender));
+  }
+
   /** Matches a request that repeats one for a slot whose result the model has not received. */
   private Optional<JobCallMatch> poll(List<Slot> slots) {
     var bindings = slots.stream().flatMap(it -> history.latestBinding(it).stream()).toList();
@@ -270,6 +284,7 @@ public final class JobCallMatcher {
     List<JobCall> calls =
         prefer(prefer(bindings, it -> !request.isDistinctFrom(it.call())), isOwn).stream()
             .map(JobHistory.Binding::call)
+            .filter(it -> !mayBeUndone(it))
             .sorted(Comparator.comparingLong(JobCall::id))
             .toList();
     if (calls.isEmpty()) {

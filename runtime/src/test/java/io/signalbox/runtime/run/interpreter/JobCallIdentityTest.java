@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.job.JobRequest;
+import io.signalbox.protocol.local.LocalToolCall;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
 import io.signalbox.runtime.run.interpreter.decision.RunInput;
@@ -20,8 +21,8 @@ class JobCallIdentityTest {
   /** The SDKs of release 0.6 send this ID with every call. */
   private static final String REUSED = "1";
 
-  private final RunSimulator job =
-      new LocalCallScenario(true).run.tool("door", OnUnknownOutcome.ASK).start("{}");
+  private final LocalCallScenario model = new LocalCallScenario(true);
+  private final RunSimulator job = model.run.tool("door", OnUnknownOutcome.ASK).start("{}");
   private String process = "first";
 
   private RunInput.JobRequested request(
@@ -77,6 +78,21 @@ class JobCallIdentityTest {
       process = start;
       List.of("a", "a", "b", "a").forEach(it -> call(it, "locked"));
       assertThat(job.sent()).hasSize(2);
+    }
+  }
+
+  @Test
+  void theModelsCallIsMadeAgainOnlyAfterCodeMayHaveUndoneIt() {
+    model.ask().reply(LocalToolCall.of("m", "door", Json.object().put("state", "locked")));
+    int modelCalls = job.sent().size();
+    for (String start : List.of("first", "second")) {
+      process = start;
+      call("a", "locked");
+      call("retry", "locked");
+      call("b", "open");
+      call("c", "locked");
+      assertThat(job.sent()).hasSize(modelCalls + 3);
+      model.ask();
     }
   }
 
