@@ -82,21 +82,17 @@ class JobHistoriesTest {
     checkStrictly(seeds(FIRST_LONG_SEED, false).limit(10_000).toArray());
   }
 
-  /** Each of these once repeated a payment or asked a person without a restart. */
+  /** Each of these once repeated a payment, got a wrong result or asked a person without a restart. */
   @Test
   void theStrictRuleHoldsInRareHistories() {
     check(
-        new int[] {4_132, 4_325, 4_338, 19_710, 22_700, 24_653, 29_693},
+        new int[] {2_610, 4_132, 4_325, 4_338, 4_500, 7_820, 19_710, 22_700, 24_653, 29_693},
         JobHistoryOracle::judgeStrictly);
   }
 
   @Test
   void nothingIsSilentInRareAmbiguousHistories() {
-    int[] seeds = {1_457, 2_610, 4_500, 7_817, 7_820};
-    for (int seed : seeds) {
-      assertThat(JobAmbiguity.of(GeneratedHistory.scenarioOf(seed))).isNotEmpty();
-    }
-    check(seeds, JobHistoryOracle::judge);
+    check(new int[] {1_457, 7_817}, JobHistoryOracle::judge);
   }
 
   @Test

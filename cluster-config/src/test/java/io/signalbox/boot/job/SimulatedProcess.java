@@ -11,9 +11,11 @@ import io.signalbox.protocol.job.ModelToolCall;
 import io.signalbox.protocol.model.ChatFormat;
 import io.signalbox.protocol.run.RunReply;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /**
@@ -36,7 +38,13 @@ final class SimulatedProcess {
     }
   }
 
+  private record Pending(int conversation, long call, JsonNode arguments) {}
+
   final List<Received> received = new ArrayList<>();
+
+  /** The pending calls for which another conversation's equal request could have been a poll. */
+  final Set<Long> seeminglyPolled = new HashSet<>();
+
   int finished;
   int refusals;
   private final SimulatedJob job;
@@ -44,6 +52,7 @@ final class SimulatedProcess {
   private final AgentScenario.Client client;
   private final Random random;
   private final int start;
+  private final Set<Pending> pending = new HashSet<>();
   private boolean killed;
   private int requestId;
 
@@ -282,6 +291,11 @@ final class SimulatedProcess {
     }
 
     private void call(ModelToolCall wanted, Consumer<String> onText) {
+      pending.stream()
+          .filter(_ -> scenario.isAnonymous() && !client.callIds())
+          .filter(it -> it.conversation() != number && it.arguments().equals(wanted.arguments()))
+          .filter(it -> !job.askedAbout.contains(it.call()))
+          .forEach(it -> seeminglyPolled.add(it.call()));
       long call =
           new HeldRequest(
                   wanted,
@@ -291,6 +305,7 @@ final class SimulatedProcess {
                       return;
                     }
                     job.pendingAnswers++;
+pending.add(new Pending(number, answer.call(), wanted.arguments()));
                     switch (client.waiting()) {
                       case CLIENT_POLLS -> call(wanted, onText);
                       case MODEL_ASKS_AGAIN -> onText.accept(JobRequest.NOT_YET);

@@ -222,7 +222,7 @@ public final class JobCallMatcher {
   private Optional<JobCall> findOwedLike(JobCall delivered) {
     return equalCalls.stream()
         .filter(it -> it.isOwed() && !it.lastRequest().isFromOtherProcess(sender))
-        .filter(it -> it.claims().isEmpty() == delivered.claims().isEmpty())
+        .filter(it -> it.claims().isEmpty() == delivered.claims().isEmpty() && !isOutdated(it))
         .findFirst();
   }
 
@@ -276,6 +276,15 @@ public final class JobCallMatcher {
                 it -> it.lastSeq() > call.lastSeq() && it.lastRequest().isFromSameProcess(sender));
   }
 
+  /** Polls without IDs are interchangeable, so none gets a read that was repeated after a write. */
+  private boolean isOutdated(JobCall read) {
+    return request.readOnly()
+        && request.callId().isEmpty()
+        && equalCalls.contains(read)
+        && history.toolCalls().stream()
+            .anyMatch(it -> !it.tool().reads() && it.id() > read.id() && it.id() < equalCalls.getLast().id());
+  }
+
   /** Matches a request that repeats one for a slot whose result the model has not received. */
   private Optional<JobCallMatch> poll(List<Slot> slots) {
     var bindings = slots.stream().flatMap(it -> history.latestBinding(it).stream()).toList();
@@ -284,7 +293,7 @@ public final class JobCallMatcher {
     List<JobCall> calls =
         prefer(prefer(bindings, it -> !request.isDistinctFrom(it.call())), isOwn).stream()
             .map(JobHistory.Binding::call)
-            .filter(it -> !mayBeUndone(it))
+            .filter(it -> !mayBeUndone(it) && !isOutdated(it))
             .sorted(Comparator.comparingLong(JobCall::id))
             .toList();
     if (calls.isEmpty()) {

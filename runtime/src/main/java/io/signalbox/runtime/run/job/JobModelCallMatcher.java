@@ -61,8 +61,14 @@ public record JobModelCallMatcher(JobHistory history, JobRequest.Model request, 
       }
     }
     return usable.stream()
-        .filter(it -> !it.received().includes(sender.process()))
+        .filter(it -> !it.received().includes(sender.process()) && !isOfEarlierTwin(it))
         .min(Comparator.comparingLong(JobCall::id));
+  }
+
+  /** Returns whether the sender has replayed the response's conversation, and has begun a new one. */
+  private boolean isOfEarlierTwin(JobCall reply) {
+    return history.path(reply).getFirst().received().includes(sender.process())
+        && findParent().filter(it -> history.path(it).getFirst().id() > reply.id()).isPresent();
   }
 
   private boolean isUsed(JobCall reply) {
