@@ -65,6 +65,8 @@ class Generation(BuildHookInterface):
         package = Path(self.root, "src/signalbox")
         if not source.exists() and (package / "operations.py").exists():
             return  # A source distribution already contains the generated files.
+        if not source.exists():
+            raise FileNotFoundError(f"The build needs {source}. Install the SDK from a whole clone, or from an archive.")
         options = "--input-file-type openapi --output-model-type typing.TypedDict --target-python-version 3.11 --disable-timestamp --formatters builtin --no-use-closed-typed-dict"
         subprocess.run(
             [sys.executable, "-m", "datamodel_code_generator", *options.split(), "--input", source, "--output", package / "models.py"],

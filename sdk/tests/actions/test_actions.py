@@ -245,6 +245,26 @@ def test_a_block_that_abandons_a_running_function_leaves_its_job_open(name: str,
     admin.cancel_run(name + ".job")
 
 
+def test_a_step_that_resumes_in_a_new_block_repeats_nothing(name: str, caplog: pytest.LogCaptureFixture) -> None:
+    sent = []
+
+    @action
+    def send(number: int) -> None:
+        sent.append(number)
+
+    for reached in (1, 2):
+        with job(name) as it:
+            for number in range(reached):
+                send(number)
+            it.keep_open()
+    with job(name):
+        send(0)
+        assert sent == [0, 1] and "ran again" not in caplog.text
+        for number in (1, 2, 2):
+            send(number)
+    assert sent == [0, 1, 2, 2] and "ran again" in caplog.text
+
+
 def test_a_shared_model_client_follows_each_tasks_job(name: str, admin: Client) -> None:
     shared = signalbox.model_client(AsyncOpenAI)
     all_open = asyncio.Barrier(2)

@@ -177,6 +177,7 @@ test('an action runs once with its edit, and not after a restart, in a replay or
     await Promise.all([work(), decide(it, { decision: 'approve', arguments: { amount: 30, due, flight: 'X9' } })])
     throw new RangeError('The process has died.')
   }), RangeError)
+  await job('node-pay', async (it) => it.keepOpen())
   assert.equal(await job('node-pay', work), 1)
   await assert.rejects(job('node-pay', work), JobEndedError)
   assert.equal((await replay('node-pay', work)).verdict, 'same')
@@ -194,6 +195,7 @@ test('equal actions are separate effects, and only an idempotent one runs again 
     assert.deepEqual((await Promise.all([count({}), count({})])).toSorted(), [1, 2])
     await flaky({})
     await assert.rejects(declined({}), { kind: 'failed', message: 'No funds.' })
+    await assert.rejects(action('two', (order, cents) => assert.fail(cents))({}, 500), /Only the first argument/)
     const flights = ['X9', 'Y1']
     await assert.rejects(action('moved', assert.fail, { show: () => ({ flight: flights.shift() }) })({}), /have changed/)
     await assert.rejects(action('typo', assert.fail, { aprovers: ['role:admin'] })({}), /aprovers/)

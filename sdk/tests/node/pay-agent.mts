@@ -11,9 +11,10 @@ async function post(order: string, amount: number): Promise<string> {
 }
 
 const model = createOpenAI(sharedModel).chat('gpt-4o')
+const inputSchema = z.object({ order: z.string(), amount: z.number() })
 const pay = tool({
-  inputSchema: z.object({ order: z.string(), amount: z.number() }),
-  execute: action('pay', ({ order, amount }) => post(order, amount), { approvers: ['role:admin'], lease: Number(LEASE) }),
+  inputSchema,
+  execute: action('pay', ({ order, amount }) => post(order, amount), { approvers: ['role:admin'], parameters: z.toJSONSchema(inputSchema), lease: Number(LEASE) }),
 })
 
 const { text } = await job(JOB, () => generateText({ model, tools: { pay }, stopWhen: stepCountIs(9), prompt: TASK }))

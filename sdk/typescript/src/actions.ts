@@ -50,7 +50,7 @@ interface Execution {
 }
 
 interface Answer {
-  'io.signalbox/pending'?: object
+  'io.signalbox/pending'?: { kind?: string; id?: string }
   'io.signalbox/execute'?: Execution
   'io.signalbox/result'?: unknown
   'io.signalbox/withheld'?: boolean
@@ -85,6 +85,9 @@ export function action<Input extends object, Rest extends unknown[], Output>(
     const job = currentJob()
     await job.declare()
     if (typeof input !== 'object' || input === null || Array.isArray(input)) throw new TypeError(`The first argument of the action ${name} must be an object.`)
+    if (!show && rest.some((it, index) => index + 1 < run.length && ['string', 'number', 'bigint', 'boolean'].includes(typeof it))) {
+      throw new TypeError(`Only the first argument of the action ${name} is recorded and approved. Move the other values into it, or set show.`)
+    }
     const shown = JSON.parse(JSON.stringify(show?.(input, ...rest) ?? {})) as object
     const hidden = Object.keys(shown).find((it) => Object.hasOwn(input, it))
     if (hidden) throw new TypeError(`The read-only argument ${hidden} of the action ${name} would hide one of its own.`)
@@ -130,18 +133,26 @@ export function action<Input extends object, Rest extends unknown[], Output>(
 /** The last report of each unfinished call. A call that is resumed after an outage sends it again, and does not run twice. */
 const reports = new WeakMap<object, Report>()
 
-function complete(job: Job, params: object, execute: (execution: Execution) => Promise<Report>): Promise<Answer> {
+function complete(job: Job, params: { name: string }, execute: (execution: Execution) => Promise<Report>): Promise<Answer> {
   return job.identified(params, async (call) => {
+    let announced: string | undefined
     for (;;) {
       const report = reports.get(call)
       if (report) await send(job, call.id, report)
       reports.delete(call)
       const { _meta: answer = {} } = await job.rpc<{ _meta?: Answer }>('tools/call', params, call.id)
+      const advice = adviceFor(job, answer)
+      if (advice && advice !== announced) console.warn(`${params.name} ${announced = advice}`)
       const execution = answer['io.signalbox/execute']
       if (execution) reports.set(call, await whileLeased(job, call.id, execution, execute))
       else if (!answer['io.signalbox/pending']) return answer
     }
   })
+}
+
+function adviceFor(job: Job, { 'io.signalbox/pending': pending }: Answer): string | undefined {
+  if (pending?.kind === 'approval') return `waits for approval: signalbox approvals approve ${pending.id}`
+  return pending?.kind === 'outcome' ? `may have taken effect, so it waits for a person: signalbox runs why ${job.run}` : undefined
 }
 
 async function whileLeased(job: Job, id: string, execution: Execution, execute: (execution: Execution) => Promise<Report>): Promise<Report> {

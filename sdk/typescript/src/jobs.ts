@@ -100,6 +100,8 @@ export class Job {
   /** The calls that ended without a result, by their parameters. The next equal call continues one. */
   readonly #unfinished: { params: string; id: string }[] = []
   #declared = 0
+  /** @internal */
+  staysOpen = false
   readonly #path: string
   readonly name: string
 
@@ -141,6 +143,11 @@ export class Job {
         }
       }
     })
+  }
+
+  /** Keeps the job open after its work returns. Call it when the task only pauses. */
+  keepOpen(): void {
+    this.staysOpen = true
   }
 
   /** Runs the work with this job as the current one. */
@@ -198,6 +205,7 @@ export async function job<T>(name: string, work: (job: Job) => Promise<T>, { cli
   const path = { job: name }
   const opened = new Job(client, name, data(await client.api.PUT('/jobs/{job}', { params: { path, query: { idle: idle?.toString() } }, body: { ...body, ...(actions.size > 0 && { actions: [...actions] }) } })).id)
   const result = await opened.enter(() => work(opened))
+  if (opened.staysOpen) return result
   const run = data(await client.api.GET('/jobs/{job}', { params: { path } }))
   if (opened.interrupted.size === 0 && run.status === 'waiting' && run.waitingFor.length === 0) data(await client.api.DELETE('/jobs/{job}', { params: { path } }))
   return result

@@ -225,11 +225,28 @@ class _Execution:
                 await self._report()
             else:
                 self.call.is_finished = True
+                if self.returned and params["_meta"]["io.signalbox/key"] is None:
+                    self._note_effect()
                 return self._result(meta)
+
+    def _note_effect(self) -> None:
+        """Only the developer knows whether an equal call is wanted, or comes from code that a framework runs again."""
+        effect = self.action.name, hash(json.dumps(self.arguments.recorded, sort_keys=True))
+        if effect in self.job._executed:
+            _LOG.warning(
+                "%s ran again with equal arguments. If this is a retry or a resumed step, give it a new `with` block or set `key`.",
+                self.action.name,
+            )
+        self.job._executed.add(effect)
 
     def _advice(self, pending: dict[str, Any]) -> str | None:
         if pending.get("kind") == "approval":
-            return f"{self.action.name} waits for approval: signalbox approvals approve {pending['id']}"
+            by = f" by {', '.join(names)}" if (names := self.action.options.get("approvers")) else ""
+            advice = f"{self.action.name} waits for approval{by}: signalbox approvals approve {pending['id']}"
+            if self.arguments.bound.arguments and not self.arguments.recorded:
+                hidden = ", ".join(self.arguments.bound.arguments)
+                advice += f"\nThe approver sees no arguments, so the approval holds for any {hidden}. Name its object with `show`."
+            return advice
         if pending.get("kind") == "outcome":
             return f"{self.action.name} may have taken effect, so it waits for a person: signalbox runs why {shlex.quote(self.job.run)}"
         return None
@@ -256,7 +273,7 @@ class _Execution:
             return {"result": self.returned[0]}
         except Exception as error:
             self.raised = error
-            _LOG.exception("%s has no result that can be recorded, so its outcome is unknown.", self.action.name)
+            _LOG.exception("%s raised an exception or returned no JSON, so its outcome is unknown.", self.action.name)
             return {"unknown": _text(f"{type(error).__name__}: {error}")}
 
     @contextmanager

@@ -1,6 +1,7 @@
 """Durable jobs. When a job is restarted, its completed calls are replayed from the journal."""
 
 import json
+import logging
 import os
 import threading
 import uuid
@@ -113,6 +114,9 @@ class Job:
         #: The calls that were interrupted for approval and have not been repeated yet, by approval ID.
         self.interrupted: dict[str, tuple[str, dict[str, Any]]] = {}
         self._unfinished: dict[str, list[Call]] = {}
+        #: The name and a hash of the arguments of each action that has run here without a key.
+        self._executed: set[tuple[str, int]] = set()
+        self._stays_open = False
         self._declared: list[str] = []
         self._lock = threading.Lock()
         self._blocking = Channel(client, self._address, self.headers)
@@ -140,6 +144,10 @@ class Job:
     async def acall(self, tool: str, arguments: Mapping[str, Any], *, interrupt: bool = False, key: str | None = None) -> Result:
         """Calls a tool like `call`, and waits without a thread."""
         return await self._call(self._async, tool, dict(arguments), interrupt, key)
+
+    def keep_open(self) -> None:
+        """Keeps the job open after its block. Call it when the task only pauses, as at an interrupt of LangGraph."""
+        self._stays_open = True
 
     def events(self) -> Iterator[HistoryEvent]:
         """Yields the events of the job's history until the job ends."""
@@ -180,7 +188,11 @@ class Job:
             self._declared = names
 
     def _is_done(self, run: Run) -> bool:
-        return not self.interrupted and run["status"] == "waiting" and not run["waitingFor"]
+        if self._stays_open or self.interrupted:
+            return False
+        if run["status"] == "running" or run["waitingFor"]:
+            logging.getLogger("signalbox").warning("The job stays open, because a call is unfinished: signalbox runs why %s", self.run)
+        return run["status"] == "waiting" and not run["waitingFor"]
 
 
 def current_job() -> Job | None:
@@ -271,7 +283,7 @@ def job(
 ) -> JobBlock:
     """Opens or resumes a job, which is the current one in the `with` or `async with` block. Raises JobEnded if it has already ended.
 
-    The job ends when the block exits. If the block raises or leaves a call pending, the job stays open
+    The job ends when the block exits. If the block raises, calls `keep_open` or leaves a call pending, the job stays open
     until it has received no requests for `idle` seconds.
 
     `task` is the user's request. Taint tracking then trusts it and nothing else in the job's prompts.

@@ -36,7 +36,10 @@ class JobEnded(SignalboxError):
 def refusal(status: int, problem: dict[str, Any]) -> SignalboxError:
     """Returns the exception for an error response."""
     error = SignalboxError(status, problem)
-    return JobEnded(status, problem) if error.code == "job_ended" else error
+    if error.code == "job_ended":
+        error = JobEnded(status, problem)
+        error.add_note("If a task only pauses, call keep_open() on its job before the block ends.")
+    return error
 
 
 def complete(steps: Coroutine[Any, Any, T]) -> T:

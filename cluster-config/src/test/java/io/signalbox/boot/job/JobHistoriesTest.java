@@ -82,7 +82,9 @@ class JobHistoriesTest {
     checkStrictly(seeds(FIRST_LONG_SEED, false).limit(10_000).toArray());
   }
 
-  /** Each of these once repeated a payment, got a wrong result or asked a person without a restart. */
+  /**
+   * Each of these once repeated a payment, got a wrong result or asked a person without a restart.
+   */
   @Test
   void theStrictRuleHoldsInRareHistories() {
     check(

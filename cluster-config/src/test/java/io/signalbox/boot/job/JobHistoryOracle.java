@@ -50,11 +50,15 @@ final class JobHistoryOracle {
     return it.answer().replayed().isPresent() || it.answer().mayRepeat();
   }
 
-  /** Applies the strict rule. No notice excuses anything, and a question needs a restart or requests that a restarted, polling client would also send. */
+  /**
+   * Applies the strict rule. No notice excuses anything, and a question needs a restart or requests
+   * that a restarted, polling client would also send.
+   */
   static Set<Violation> judgeStrictly(GeneratedHistory history) {
     Set<Violation> found = judge(history);
     found.addAll(judgeResults(history, false));
-    if (!history.scenario().hasRestart() && !history.starts().getLast().seeminglyPolled.containsAll(history.job().askedAbout)) {
+    if (!history.scenario().hasRestart()
+        && !history.starts().getLast().seeminglyPolled.containsAll(history.job().askedAbout)) {
       found.add(Violation.NEEDLESS_QUESTION);
     }
     return found;

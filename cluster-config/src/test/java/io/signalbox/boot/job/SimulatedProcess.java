@@ -305,7 +305,7 @@ final class SimulatedProcess {
                       return;
                     }
                     job.pendingAnswers++;
-pending.add(new Pending(number, answer.call(), wanted.arguments()));
+                    pending.add(new Pending(number, answer.call(), wanted.arguments()));
                     switch (client.waiting()) {
                       case CLIENT_POLLS -> call(wanted, onText);
                       case MODEL_ASKS_AGAIN -> onText.accept(JobRequest.NOT_YET);

@@ -198,7 +198,8 @@ public record JobService(
 
   /** Returns the problem for a request to a job that has ended. */
   public static ProblemException ended() {
-    return ProblemException.conflict("This job has ended. Use a new name to start another job.")
+    return ProblemException.conflict(
+            "This job has ended. Use a new name only for new work, because another job makes its calls again.")
         .withCode(ErrorCode.JOB_ENDED);
   }
 

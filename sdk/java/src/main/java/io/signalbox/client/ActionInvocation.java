@@ -30,6 +30,7 @@ final class ActionInvocation {
   private final String id = UUID.randomUUID().toString();
   private @Nullable ObjectNode report;
   private String idempotencyKey = "";
+  private String announced = "";
   private int innerCalls;
 
   ActionInvocation(JobHandle job, JsonNode params) {
@@ -62,7 +63,20 @@ final class ActionInvocation {
         execute(answer.path("io.signalbox/execute"), options, function);
       } else if (!answer.has("io.signalbox/pending")) {
         return answer;
+      } else {
+        announce(answer.path("io.signalbox/pending").path("kind").asText());
       }
+    }
+  }
+
+  private void announce(String wait) {
+    if (Set.of("approval", "outcome").contains(wait) && !wait.equals(announced)) {
+      announced = wait;
+      LOG.log(
+          Level.INFO,
+          params.path("name").asText()
+              + " waits for a person: signalbox runs why "
+              + job.run().id());
     }
   }
 

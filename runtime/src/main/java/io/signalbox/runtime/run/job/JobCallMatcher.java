@@ -282,7 +282,11 @@ public final class JobCallMatcher {
         && request.callId().isEmpty()
         && equalCalls.contains(read)
         && history.toolCalls().stream()
-            .anyMatch(it -> !it.tool().reads() && it.id() > read.id() && it.id() < equalCalls.getLast().id());
+            .anyMatch(
+                it ->
+                    !it.tool().reads()
+                        && it.id() > read.id()
+                        && it.id() < equalCalls.getLast().id());
   }
 
   /** Matches a request that repeats one for a slot whose result the model has not received. */

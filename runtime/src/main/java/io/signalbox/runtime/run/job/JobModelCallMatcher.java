@@ -65,7 +65,9 @@ public record JobModelCallMatcher(JobHistory history, JobRequest.Model request, 
         .min(Comparator.comparingLong(JobCall::id));
   }
 
-  /** Returns whether the sender has replayed the response's conversation, and has begun a new one. */
+  /**
+   * Returns whether the sender has replayed the response's conversation, and has begun a new one.
+   */
   private boolean isOfEarlierTwin(JobCall reply) {
     return history.path(reply).getFirst().received().includes(sender.process())
         && findParent().filter(it -> history.path(it).getFirst().id() > reply.id()).isPresent();
