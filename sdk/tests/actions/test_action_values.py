@@ -5,6 +5,7 @@ import threading
 from dataclasses import dataclass
 from datetime import date
 from decimal import Decimal
+from functools import wraps
 from typing import Any
 
 import pytest
@@ -80,6 +81,13 @@ def test_a_parameter_without_json_must_be_omitted() -> None:
 def test_a_slip_in_the_options_is_refused(options: dict[str, Any]) -> None:
     with pytest.raises(TypeError):
         signalbox.action(send, **options)
+
+
+def test_an_async_function_behind_a_plain_decorator_is_refused() -> None:
+    async def pay() -> None: ...
+
+    with pytest.raises(TypeError, match="is async"):
+        signalbox.action(wraps(pay)(lambda: pay()))
 
 
 def test_an_error_is_the_frameworks_too_and_can_cross_a_task_queue() -> None:

@@ -4,18 +4,28 @@ import { Input, Label, TextField } from 'react-aria-components'
 import { gateway, unwrap, type Schemas } from '../api/gateway'
 import { StatusBadge } from '../ui/StatusBadge'
 import { Button } from '../ui/Button'
+import { isJob } from '../ui/runs'
 import css from './RunPage.module.css'
 import { stepHeading, type Run } from './describe'
 
 type Outcome = Schemas['Resolution']['outcome']
 
+function parseResult(text: string): unknown {
+  try {
+    return JSON.parse(text)
+  } catch {
+    return text
+  }
+}
+
 /** Lets a user resolve a call with an unknown outcome after checking the target system. */
 export function ResolveOutcome({ run, hold }: { run: Run; hold: Schemas['WaitingFor'] }) {
   const cache = useQueryClient()
   const [reason, setReason] = useState('')
+  const [result, setResult] = useState('')
   const [asked, ask] = useState(false)
   const settle = useMutation({
-    mutationFn: (outcome: Outcome) => unwrap(gateway.POST('/v1/runs/{id}/resolve', { params: { path: { id: run.id } }, body: { task: hold.task, ...(hold.id && { call: hold.id }), outcome, reason: reason.trim() } })),
+    mutationFn: (outcome: Outcome) => unwrap(gateway.POST('/v1/runs/{id}/resolve', { params: { path: { id: run.id } }, body: { task: hold.task, ...(hold.id && { call: hold.id }), outcome, reason: reason.trim(), ...(outcome === 'succeeded' && result.trim() !== '' && { result: parseResult(result) }) } })),
     onSettled: () => cache.invalidateQueries(),
   })
   const say = (outcome: Outcome) => (reason.trim() === '' ? ask(true) : settle.mutate(outcome))
@@ -23,9 +33,10 @@ export function ResolveOutcome({ run, hold }: { run: Run; hold: Schemas['Waiting
     <section className={css.lost}>
       <StatusBadge state="unknown" word={false} />
       <div>
-        <h2>Did “{stepHeading(hold.task)}” take effect?</h2>
+        <h2>Did “{isJob(run) ? hold.what : stepHeading(hold.task)}” take effect?</h2>
         <p>Check the target system first{hold.id && <>. The idempotency key of the call is <code>{hold.id}</code></>}.</p>
         <TextField value={reason} onChange={setReason}><Label>Reason {asked && reason.trim() === '' && <span>describe how you verified the outcome</span>}</Label><Input /></TextField>
+        {isJob(run) && <TextField value={result} onChange={setResult}><Label>Result for the agent, as text or JSON, if the call succeeded</Label><Input /></TextField>}
         <div className={css.acts}>
           <Button onPress={() => say('succeeded')}>Mark as succeeded</Button>
           <Button onPress={() => say('failed')}>Mark as failed</Button>

@@ -122,7 +122,7 @@ function RunView({ run, text, history }: { run: Run; text: string; history: Retu
       {lost.map((hold) => <ResolveOutcome key={hold.id ?? hold.task} run={run} hold={hold} />)}
       {isJob && !replay && run.labels.job && (
         <div className={css.command}>
-          <p><b>Test a changed agent against this job.</b> No gateway tool is executed, but the agent’s own tools are.</p>
+          <p><b>Test a changed agent against this job.</b> No gateway tool or action is executed, but the agent’s other tools are.</p>
           <CommandLine words={['signalbox', 'suites', 'replay', run.labels.job, '--', 'YOUR_COMMAND']} />
         </div>
       )}

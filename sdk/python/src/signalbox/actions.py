@@ -119,6 +119,8 @@ class _Action:
         self.options = options
         self.name = options.get("name", function.__name__)
         self.is_async = inspect.iscoroutinefunction(function)
+        if not self.is_async and inspect.iscoroutinefunction(inspect.unwrap(function)):
+            raise TypeError(f"Another decorator hides that {self.name} is async. Put @signalbox.action directly above `async def`.")
         self._validate()
 
     def _validate(self) -> None:
