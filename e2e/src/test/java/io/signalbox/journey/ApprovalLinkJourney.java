@@ -129,6 +129,24 @@ class ApprovalLinkJourney {
   }
 
   @Test
+  void anEditSendsNewLinksToThoseWhoMustStillVote() throws Exception {
+    channel("pairs");
+    String run = asks("twice", "quorum: 2, data: {text: first-draft}, notify: [pairs]");
+    String editor = link("otto@example.com", "Sign twice");
+    form(link("olga@example.com", "Sign twice"), "decision=approve").expect(200);
+    anybody
+        .send(
+            "POST",
+            editor,
+            "{\"decision\":\"approve\",\"arguments\":{\"text\":\"second-draft\"}}",
+            "Content-Type",
+            "application/json")
+        .expect(200);
+    form(link("olga@example.com", "second-draft"), "decision=approve").expect(200);
+    admin.completed(run);
+  }
+
+  @Test
   void aLinkShowsTheArgumentsOfTheRequestersEarlierCalls() throws Exception {
     channel("returns");
     admin

@@ -21,6 +21,7 @@ import java.util.Optional;
 final class NotificationProjection {
   private final BulkRows due = new BulkRows(6);
   private final BulkRows closed = new BulkRows(2);
+  private final BulkRows edited = new BulkRows(4);
   private final BulkRows consents = new BulkRows(5);
 
   /**
@@ -38,6 +39,15 @@ final class NotificationProjection {
           int step = before.approvals().containsKey(it.approvalId()) ? (int) batch.firstSeq() : 0;
           add(run, it.approvalId(), it.channels(), "asked", step);
         }
+        case RunEvent.ApprovalDecided it when it.arguments().isPresent() && !it.settled() ->
+            Optional.ofNullable(after.approvals().get(it.approvalId()))
+                .ifPresent(
+                    view ->
+                        edited.add(
+                            run.tenant(),
+                            view.id(),
+                            view.requestedAt().toString(),
+                            Long.toString(batch.firstSeq())));
         case RunEvent.ApprovalEscalated it -> {
           var channels =
               Optional.ofNullable(after.approvals().get(it.approvalId()))
@@ -90,6 +100,17 @@ final class NotificationProjection {
         insert into notification (tenant, run, approval, channel, what, step)
         select tenant, run, approval, channel, what, cast(step as integer)
         from %s as row (tenant, run, approval, channel, what, step)
+        on conflict do nothing
+        """);
+    // An edit voids the links of its request. An earlier request of the call had other readers.
+    edited.execute(
+        connection,
+        """
+        insert into notification (tenant, run, approval, channel, what, step)
+        select distinct n.tenant, n.run, n.approval, n.channel, 'asked', cast(row.step as integer)
+        from %s as row (tenant, approval, since, step)
+        join notification n on n.tenant = row.tenant and n.approval = row.approval
+          and n.what <> 'settled' and n.made_at > cast(row.since as timestamptz) - interval '1 second'
         on conflict do nothing
         """);
     // However many runs wait for one consent, each channel that lists the person says so once a

@@ -14,6 +14,7 @@ import io.signalbox.runtime.run.interpreter.call.CallRefuser;
 import io.signalbox.runtime.run.interpreter.call.CallSender;
 import io.signalbox.runtime.run.interpreter.call.CallSettler;
 import io.signalbox.runtime.run.interpreter.call.ChildRunHandler;
+import io.signalbox.runtime.run.interpreter.call.EarlierDecisions;
 import io.signalbox.runtime.run.interpreter.call.HttpCallHandler;
 import io.signalbox.runtime.run.interpreter.call.ModelCallHandler;
 import io.signalbox.runtime.run.interpreter.call.PlanningCallHandler;
@@ -68,7 +69,13 @@ record RunInputRouter(
     var canceller = new TaskCanceller(context, true);
     var compensations = new CompensationHandler(context, canceller);
     var faults = new TaskErrorHandler(context, catchClauses, canceller, compensations);
-    var completer = new TaskCompleter(context, canceller, compensations, faults);
+    var completer =
+        new TaskCompleter(
+            context,
+            canceller,
+            compensations,
+            faults,
+            it -> EarlierDecisions.findEdit(context, it));
     var starter = new TaskStarter(context, compensations, completer);
     var composites = new CompositeTaskHandler(context, controlFlow, canceller, completer, starter);
     var listeners = new ListenHandler(context, completer, composites);

@@ -1,11 +1,14 @@
 package io.signalbox.runtime.run.state;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.protocol.Json;
 import io.signalbox.protocol.approval.ApprovalTerms;
 import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.protocol.run.ApprovalView.Claimed;
 import io.signalbox.protocol.run.ApprovalView.Delegation;
 import io.signalbox.protocol.run.ApprovalView.Vote;
+import io.signalbox.protocol.run.HoldReason;
 import io.signalbox.protocol.run.RunEvent;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -87,6 +90,14 @@ public final class ApprovalEventApplier {
   private static void vote(Builder builder, ApprovalView view, RunEvent.ApprovalDecided event) {
     builder.decisions = concat(view.decisions(), List.of(event.vote()));
     if (event.arguments().isPresent()) {
+      if (HoldReason.of(view) == HoldReason.Review.POLICY
+          && view.details() instanceof ObjectNode details) {
+        JsonNode edit =
+            Json.object()
+                .put("by", event.vote().by())
+                .set("before", view.arguments().orElseGet(Json::object));
+        builder.details = Json.object().<ObjectNode>setAll(details).set("lastEdit", edit);
+      }
       builder.arguments = event.arguments();
       builder.argumentsHash = event.vote().argumentsHash();
       // Earlier approvals by others were for different arguments.
@@ -122,6 +133,7 @@ public final class ApprovalEventApplier {
     private final ApprovalView view;
     private String run;
     private String status;
+    private JsonNode details;
     private Optional<JsonNode> arguments;
     private Optional<String> argumentsHash;
     private List<String> approvers;
@@ -135,6 +147,7 @@ public final class ApprovalEventApplier {
       this.view = view;
       this.run = view.run();
       this.status = view.status();
+      this.details = view.details();
       this.arguments = view.arguments();
       this.argumentsHash = view.argumentsHash();
       this.approvers = view.approvers();
@@ -152,7 +165,7 @@ public final class ApprovalEventApplier {
           view.task(),
           status,
           view.title(),
-          view.details(),
+          details,
           view.tool(),
           arguments,
           argumentsHash,

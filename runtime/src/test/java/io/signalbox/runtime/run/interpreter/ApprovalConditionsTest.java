@@ -188,6 +188,31 @@ class ApprovalConditionsTest {
     assertThat(play.sent()).isEmpty();
   }
 
+  @ParameterizedTest
+  @CsvSource({"200, false, 200", "200, true, 200", "900, false, null"})
+  void theWorkflowLearnsOfAnEditAlsoAfterARetry(int amount, boolean retries, String output) {
+    RunSimulator play =
+        RunSimulator.of(
+                "- pay: {call: tool, with: {tool: pay, arguments: {amount: 900}, approval: {approvers: ['user:ann'], editable: [amount]}}, output: {as: $task.editedArguments.amount}}")
+            .tool("pay", OnUnknownOutcome.ASK)
+            .start("{}");
+    edit(play, "{'amount':%d}".formatted(amount));
+    if (retries) {
+      play.give(
+          new RunInput.Performed(
+              play.lastSent().key(),
+              1,
+              new Outcome.Failed("communication", 400, "No.", Optional.empty())));
+      approve(
+          play.give(
+              new RunInput.Control(
+                  RunCommand.Verb.RETRY, "user:ada", Optional.empty(), Optional.empty())),
+          "ann");
+    }
+    assertThat(play.succeed(play.lastSent().key(), 1, "{}").output()).hasToString(output);
+    assertThat(play.view().labels().containsKey("signalbox.edited")).isEqualTo(amount != 900);
+  }
+
   @Test
   void computedApproversDoNotFollowTheContext() {
     RunSimulator play =

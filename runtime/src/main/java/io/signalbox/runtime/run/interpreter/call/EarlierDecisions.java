@@ -2,7 +2,11 @@ package io.signalbox.runtime.run.interpreter.call;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.jq.ExpressionException;
+import io.signalbox.jq.Expressions;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.definition.CallKind;
+import io.signalbox.protocol.definition.WorkflowTask;
 import io.signalbox.protocol.run.CallDecision;
 import io.signalbox.protocol.run.CallState;
 import io.signalbox.protocol.run.CallSummary;
@@ -26,7 +30,7 @@ import java.util.stream.Stream;
  * Applies what people decided in earlier attempts to a call. An edit replaces the arguments that it
  * was made for, and only a new approval overrules a rejection or an edit.
  */
-record EarlierDecisions(RepeatMatcher matcher) {
+public record EarlierDecisions(RepeatMatcher matcher) {
   private static final String RULE = "decided-before";
   private static final int MAX_SHOWN = 20;
 
@@ -159,5 +163,36 @@ record EarlierDecisions(RepeatMatcher matcher) {
 
   private boolean isOwn(CallDecision decision) {
     return decision.id() == matcher.execution().id();
+  }
+
+  /** Returns the arguments of a task's tool call if a person edited them, in any attempt. */
+  public static Optional<JsonNode> findEdit(DecisionContext context, TaskExecution execution) {
+    List<CallDecision> edits =
+        AttemptHistory.of(context.state()).decisions().stream()
+            .filter(it -> it.edited().isPresent())
+            .toList();
+    if (edits.isEmpty()
+        || !(context.step(execution.task()).task() instanceof WorkflowTask.Call call)
+        || call.kind() != CallKind.TOOL) {
+      return Optional.empty();
+    }
+    for (CallDecision it : edits.reversed()) {
+      if (it.id() == execution.id()) {
+        return it.edited();
+      }
+    }
+    try {
+      JsonNode with =
+          Expressions.evaluateTemplate(
+              call.with(), execution.input(), context.variables(execution));
+      var matcher =
+          new RepeatMatcher(
+              context, execution, CallSummary.targetOf(CallKind.TOOL, with.path("tool").asText()));
+      JsonNode computed = with.optional("arguments").orElseGet(Json::object);
+      return Optional.of(new EarlierDecisions(matcher).versionsOf(computed).getLast())
+          .filter(it -> !it.equals(computed));
+    } catch (ExpressionException _) {
+      return Optional.empty(); // Another branch has changed the context since the call began.
+    }
   }
 }

@@ -287,7 +287,9 @@ public record ApprovalVoteHandler(
         && approval.tool().isPresent()
         && open.execution().asked().isEmpty()
         && !CallWait.holdsResult(open.execution().work())
-        && (ActionScopes.isDirectCall(run) || run.labels().containsKey(ReservedLabels.MCP_TOOL))) {
+        && (approval.editable().isPresent()
+            || ActionScopes.isDirectCall(run)
+            || run.labels().containsKey(ReservedLabels.MCP_TOOL))) {
       // Such a requester has only the run, whereas an agent or a job gets the edit with its result.
       context.record(
           new RunEvent.RunLabelled("", Map.of(ReservedLabels.EDITED, approval.id()), List.of()));

@@ -1,6 +1,7 @@
 package io.signalbox.runtime.run.interpreter.task;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.jq.ExpressionException;
 import io.signalbox.jq.Expressions;
 import io.signalbox.protocol.definition.FlowDirective;
@@ -19,16 +20,20 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * Ends a task with an output or an error, and continues its parent. The two belong together,
  * because a task fails if its output is invalid, and a try completes if it ignores an error.
+ *
+ * @param edits finds the arguments that an approver gave to a task's call
  */
 public record TaskCompleter(
     DecisionContext context,
     TaskCanceller canceller,
     CompensationHandler compensations,
-    TaskErrorHandler faults) {
+    TaskErrorHandler faults,
+    Function<TaskExecution, Optional<JsonNode>> edits) {
   /** Completes the task with a raw output that is not in the journal yet. */
   public void complete(TaskExecution execution, JsonNode raw) {
     complete(execution, raw, false, Optional.empty());
@@ -65,6 +70,9 @@ public record TaskCompleter(
       TaskExecution execution, JsonNode raw, boolean alreadyStored, Optional<FlowDirective> then) {
     WorkflowStep step = context.step(execution.task());
     Map<String, JsonNode> variables = context.variables().withOutput(execution, raw);
+    if (variables.get("task") instanceof ObjectNode task) {
+      edits.apply(execution).ifPresent(it -> task.set("editedArguments", it));
+    }
     JsonNode output = raw;
     try {
       Optional<JsonNode> shaped =
