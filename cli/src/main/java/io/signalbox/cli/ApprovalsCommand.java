@@ -138,6 +138,19 @@ final class ApprovalsCommand extends PageCommand {
     for (JsonNode decision : approval.path("decisions")) {
       printField(decision.path("decision").asText(), decision.path("by").asText());
     }
+    describeEdit(approval).ifPresent(it -> printField("edit", it));
+  }
+
+  static Optional<String> describeEdit(JsonNode approval) {
+    return approval
+        .path("details")
+        .optional("lastEdit")
+        .filter(_ -> approval.hasNonNull("tool"))
+        .map(
+            it ->
+                "%s changed the arguments from %s to %s."
+                    .formatted(
+                        it.path("by").asText(), it.get("before"), approval.get("arguments")));
   }
 
   /** A workflow writes the details of its own step, so only those of a call are read. */

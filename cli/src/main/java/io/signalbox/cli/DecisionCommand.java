@@ -1,6 +1,7 @@
 package io.signalbox.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -52,7 +53,11 @@ abstract class DecisionCommand extends ServerCommand {
       body.putIfAbsent("arguments", approval.get("arguments"));
       ObjectNode data = body.withObjectProperty("arguments");
       for (var it : changes.entrySet()) {
-        JsonNode type = approval.at("/schema/properties").path(it.getKey()).path("type");
+        JsonNode field = approval.at("/schema/properties").path(it.getKey());
+        if (approval.hasNonNull("tool") && !data.has(it.getKey())) {
+          field = findParameter(client, approval, it.getKey());
+        }
+        JsonNode type = field.path("type");
         boolean isText =
             type.isMissingNode()
                 ? !data.hasNonNull(it.getKey()) || data.get(it.getKey()).isTextual()
@@ -61,6 +66,29 @@ abstract class DecisionCommand extends ServerCommand {
             it.getKey(),
             isText ? data.textNode(it.getValue()) : InputReader.readJson(it.getValue()));
       }
+    }
+
+    /** A misspelt name would add an argument, and approve the value that was to be changed. */
+    private static JsonNode findParameter(GatewayClient client, JsonNode approval, String name)
+        throws CliException {
+      JsonNode parameter;
+      try {
+        parameter =
+            client
+                .get("/v1/tools/" + CliPathEncoder.encode(approval.path("tool").asText()))
+                .at("/parameters/properties")
+                .path(name);
+      } catch (CliException _) {
+        parameter =
+            MissingNode.getInstance(); // The tool is local, or the approver may not read it.
+      }
+      if (parameter.isMissingNode()
+          && approval.path("editable").valueStream().noneMatch(it -> it.asText().equals(name))) {
+        throw CliException.local(
+            "The call has no argument " + name + ", so it was not approved.",
+            "Check the name. To add an argument, pass all of them with --arguments.");
+      }
+      return parameter;
     }
 
     @Override
@@ -116,6 +144,11 @@ abstract class DecisionCommand extends ServerCommand {
     JsonNode approval = client.post(path + "/decisions", body);
     StyledText status = AnsiStyle.ofStatus(approval.path("status").asText());
     String prefix = JsonText.fill(approval, "{id} is ");
-    return showLine(approval, prefix, status, JsonText.fill(approval, ": {title}"));
+    return show(
+        approval,
+        () -> {
+          out.println(prefix, status, JsonText.fill(approval, ": {title}"));
+          ApprovalsCommand.describeEdit(approval).ifPresent(out::println);
+        });
   }
 }

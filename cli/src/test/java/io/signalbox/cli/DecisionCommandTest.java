@@ -45,4 +45,28 @@ class DecisionCommandTest {
     assertThat(ApprovalsCommand.requester(approval.put("tool", "refund")))
         .isEqualTo("service:shop for \"ann\" (confirmed)");
   }
+
+  @Test
+  void onlyAKnownArgumentCanBeSetAndAnEditIsPrinted() throws Exception {
+    String approval =
+        """
+        {"id": "r-4", "tool": "pay", "arguments": {"amount": 900},
+         "details": {"lastEdit": {"by": "user:cat", "before": {"amount": 100}}}}
+        """;
+    String tool =
+        """
+        {"parameters": {"properties": {"fee": {"type": "number"}}}}
+        """;
+    try (CliHarness cli =
+        new CliHarness()
+            .at("/v1/approvals", 200, "{\"items\": [" + approval + "]}")
+            .at("/v1/approvals/r-4", 200, approval)
+            .at("/v1/tools/pay", 200, tool)) {
+      assertThat(cli.run("approve", "r-4", "--set", "amout=5").err()).contains("no argument amout");
+      assertThat(cli.bodies).noneMatch(it -> it.contains("decision"));
+      assertThat(cli.run("approve", "r-4", "--set", "fee=5").out())
+          .contains("user:cat changed", "100", "900");
+      assertThat(cli.bodies).anyMatch(it -> it.contains("\"fee\":5"));
+    }
+  }
 }
