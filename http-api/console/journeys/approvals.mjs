@@ -87,15 +87,28 @@ export const approvalJourneys = {
   async 'an approval of arguments that have just changed is refused, and the change is shown'({ env, user, open, name }) {
     const id = await payment(env, name)
     const page = await open(`/approvals/${id}`, env.carol)
+    await user.press(page, 'button', 'Edit arguments')
+    await user.write(page, 'Amount', '41')
     assert.equal(await overtaken(page, user, () => env.request('POST', `/v1/approvals/${id}/decisions`, { decision: 'approve', arguments: { amount: 400 } })), 409)
     await page.getByText('Your decision was not recorded').waitFor()
     assert.deepEqual(await page.locator('del, ins').allInnerTexts(), ['40', '400'])
     await user.press(page, 'button', 'Review new arguments')
-    await user.press(page, 'button', 'Edit arguments')
-    await user.write(page, 'Amount', '41')
+    await page.getByText(/changed Amount from 40 to 400/).waitFor()
     await user.press(page, 'button', 'Approve')
     await page.getByText('Your approval is recorded. One more approval is required.').waitFor()
     assert.deepEqual((await env.request('GET', `/v1/approvals/${id}`)).arguments, { amount: 41 })
+  },
+
+  async 'the form warns that a corrected retry has dropped an earlier edit'({ env, open, name }) {
+    const id = await payment(env, name)
+    const approval = await env.request('GET', `/v1/approvals/${id}`)
+    const earlierDecisions = [{ by: 'user:bob', decision: 'approve', at: approval.requestedAt, arguments: { amount: 5 } }]
+    const page = await open(`/approvals/${id}`, env.carol)
+    await page.route(`**/v1/approvals/${id}`, (route) => route.fulfill({ json: { ...approval, details: { earlierDecisions, requestedArguments: { amount: 40 } } } }))
+    await page.reload()
+    await page.getByText('bob changed Amount from 40 to 5.').waitFor()
+    await page.getByText('Amount is now 40, but the earlier approval was for 5.').waitFor()
+    await env.request('POST', `/v1/runs/${approval.run}/cancel`, {})
   },
 
   async 'an approval is delegated, and a standing grant is created for its agent only'({ env, user, open, name }) {

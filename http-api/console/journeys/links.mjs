@@ -56,6 +56,7 @@ async function lowerRefund({ env, user, open, name }, steps, rejectsFirst) {
       await env.request('POST', `/v1/runs/${run.id}/retry`, {})
       await page.goto(env.url + (await until('a new link arrives', () => links.find((it) => it !== links[0]), 30_000)))
       await page.getByRole('blockquote').getByText('Only *one* board is split.').waitFor()
+      await page.getByLabel('Note').waitFor()
     }
     await page.getByText(/^Planned call/).waitFor()
     assert.ok((await page.getByRole('article').innerText()).includes(EMAIL))
@@ -70,6 +71,7 @@ async function lowerRefund({ env, user, open, name }, steps, rejectsFirst) {
     await page.getByRole('status').getByText('Approved.').waitFor()
     await env.ended(run.id)
     assert.equal(paid.length, 1)
+    assert.ok(!('note' in JSON.parse(paid[0])))
     assert.match(paid[0], new RegExp(`"account":${OTHER_ACCOUNT}[,}]`))
     assert.match(paid[0], /"amount":200\.000000000000000001[,}]/)
     assert.equal(JSON.parse(paid[0]).email, EMAIL)
@@ -88,7 +90,7 @@ export const linkJourneys = {
     lowerRefund(
       context,
       [
-        `pay: { call: tool, with: { tool: ${context.name}, arguments: ${VALUES}, approval: { title: Refund the boards, approvers: ['user:carol'], editable: [account, amount], notify: [${context.name}] } } }`,
+        `pay: { call: tool, with: { tool: ${context.name}, arguments: ${VALUES}, approval: { title: Refund the boards, approvers: ['user:carol'], editable: [account, amount, note], notify: [${context.name}] } } }`,
       ],
       true,
     ),

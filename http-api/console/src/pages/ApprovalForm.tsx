@@ -81,12 +81,19 @@ export function ApprovalForm({ approval, submit, session }: Props) {
   const given = (seen.arguments ?? {}) as Arguments
   // A repair can add an argument or change its type, so it edits all arguments as one JSON object.
   const repairs = requestDetails(approval).argumentErrors !== undefined
-  const editable: Arguments = repairs ? { arguments: given } : given
+  const omitted = (approval.editable ?? []).filter((key) => !Object.hasOwn(given, key))
+  const editable: Arguments = repairs
+    ? { arguments: given }
+    : { ...given, ...Object.fromEntries(omitted.map((key) => [key, undefined])) }
   const parsed: Arguments = Object.fromEntries(
-    Object.entries(editable).map(([key, value]) => [
-      key,
-      draft?.[key] === undefined ? value : parseArgument(value, draft[key]),
-    ]),
+    Object.entries(editable)
+      .map(([key, value]) => [
+        key,
+        draft?.[key] === undefined || (value === undefined && draft[key] === '')
+          ? value
+          : parseArgument(value, draft[key]),
+      ])
+      .filter(([key, value]) => value !== undefined || !omitted.includes(key as string)),
   )
   const faulty = Object.keys(parsed).filter((key) => parsed[key] === undefined && editable[key] !== undefined)
   const values = repairs ? ((parsed.arguments ?? given) as Arguments) : (data ?? parsed)
@@ -229,9 +236,14 @@ export function ApprovalForm({ approval, submit, session }: Props) {
           </dl>
           <Button
             onPress={() => {
+              // The user's own edits stay on top of the new values.
               look(approval)
-              write(null)
-              setData(null)
+              setData(
+                data && {
+                  ...(approval.arguments as Arguments),
+                  ...Object.fromEntries(edited.map((it) => [it.name, it.is])),
+                },
+              )
               decide.reset()
             }}
           >
@@ -328,7 +340,9 @@ export function ApprovalForm({ approval, submit, session }: Props) {
                     stops: [
                       ...(edited.length > 0 && votes(approval).length > 0
                         ? ['The other approvers are asked again']
-                        : []),
+                        : votes(approval).length + 1 < approval.quorum
+                          ? ['Further approvers must agree']
+                          : []),
                       ...(approval.tool
                         ? [callEffects(approval).approve]
                         : approval.preview

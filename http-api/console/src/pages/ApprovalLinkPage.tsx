@@ -19,6 +19,7 @@ export default function ApprovalLinkPage() {
     })
     // The link is no longer valid, and its page says why.
     if ([404, 410].includes(answer.response.status)) location.reload()
+    if (answer.response.status === 409 && (await fetch(location.href)).status === 410) location.reload()
     const after = {
       ...approval,
       arguments: edited ?? approval.arguments,

@@ -7,9 +7,18 @@ import { changes, name, requestDetails, votes, type Approval, type Arguments } f
 
 /** Lists the votes on this request and on earlier attempts of its call, and what an approver has changed. */
 export function EarlierDecisions({ approval }: { approval: Approval }) {
-  const { earlierDecisions = [], requestedArguments } = requestDetails(approval)
+  const { earlierDecisions = [], requestedArguments, lastEdit } = requestDetails(approval)
   const all = [...earlierDecisions, ...approval.decisions]
-  const edits = requestedArguments ? changes(requestedArguments, approval.arguments as Arguments) : []
+  const current = (approval.arguments ?? {}) as Arguments
+  const edits: (ReturnType<typeof changes>[number] & { by: string })[] = []
+  let left = requestedArguments ?? {}
+  for (const { by, arguments: edited } of earlierDecisions) {
+    if (!edited) continue
+    edits.push(...changes(left, edited).map((it) => ({ ...it, by })))
+    left = edited
+  }
+  const unapproved = requestedArguments && approval.arguments ? changes(left, current) : []
+  if (lastEdit) edits.push(...changes(lastEdit.before, current).map((it) => ({ ...it, by: lastEdit.by })))
   if (all.length + edits.length === 0) return null
   return (
     <section>
@@ -29,9 +38,14 @@ export function EarlierDecisions({ approval }: { approval: Approval }) {
             {vote.reason && <blockquote className={css.request}>{withVisibleCodes(vote.reason)}</blockquote>}
           </li>
         ))}
-        {edits.map(({ name: key, was, is }) => (
-          <li key={key}>
-            {heading(key)} was changed from <Value value={was} /> to <Value value={is} />.
+        {edits.map(({ by, name: key, was, is }, i) => (
+          <li key={`edit-${i}`}>
+            {name(by)} changed {heading(key)} from <Value value={was} /> to <Value value={is} />.
+          </li>
+        ))}
+        {unapproved.map(({ name: key, was, is }) => (
+          <li key={`new-${key}`} className={css.changed}>
+            {heading(key)} is now <Value value={is} />, but the earlier approval was for <Value value={was} />.
           </li>
         ))}
       </ul>

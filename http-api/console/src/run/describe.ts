@@ -142,7 +142,7 @@ export function describeEvent({ type, task, data }: HistoryEvent): { who: string
     case 'approval.expired': return say('marked the request as expired')
     case 'approval.decided': {
       const vote = data.vote as { by: string; decision: string; reason?: string; via?: string }
-      return say(`${vote.decision === 'approve' ? 'approved' : 'rejected'}${vote.via ? ` via ${vote.via.split(':')[0]}` : ''}${vote.reason ? `: “${vote.reason}”` : ''}`, name(vote.by))
+      return say(`${vote.decision === 'approve' ? 'approved' : 'rejected'}${data.arguments ? ' with edited values' : ''}${vote.via ? ` via ${vote.via.split(':')[0]}` : ''}${vote.reason ? `: “${vote.reason}”` : ''}`, name(vote.by))
     }
     default: return null
   }

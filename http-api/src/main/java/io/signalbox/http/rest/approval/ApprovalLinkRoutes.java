@@ -64,7 +64,7 @@ public record ApprovalLinkRoutes(
     }
     if (link.argumentsHash().isPresent() && !link.argumentsHash().equals(view.argumentsHash())) {
       String advice =
-          "The arguments were changed after this link was sent, so the link is no longer valid.";
+          "The arguments were changed after this link was sent, so the link is no longer valid. Use the link in the newest message.";
       return errorPage(410, "This request has changed", advice);
     }
     Principal reader = join(decisions.withTeamRoles(recipientOf(link), true));
