@@ -49,6 +49,7 @@ export function describeStatus(run: Run, approval: Approval | undefined, now: nu
     }
     case 'confirmation': return { title: 'Waiting for the end user’s confirmation', lead: `Only the sender of the message can answer. The call waits${until}.` }
     case 'client': return { title: 'Waiting for a tool in the end user’s page', lead: `The page has not reported the result yet. The call waits${until}.` }
+    case 'caller': return { title: 'Waiting for the agent’s process', lead: 'The call is permitted. The agent executes it when it asks for it again.' }
     case 'freeze': return { title: 'Frozen', lead: sentence(hold.what) }
   }
 }
