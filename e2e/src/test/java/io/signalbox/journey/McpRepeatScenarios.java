@@ -186,6 +186,29 @@ final class McpRepeatScenarios {
     assertThat(effects()).isEqualTo(6);
   }
 
+  void showEarlierRejection() throws Exception {
+    define("write");
+    admin
+        .put(
+            "/v1/policies/" + tool,
+            "rules: [{id: r, effect: ask, tools: [%s], approvers: ['user:rex']}]".formatted(tool))
+        .expect(201);
+    Client rex = admin.keyFor("user:rex", "approver");
+    String first = approvalId(text(client, tool, "a"));
+    rex.post("/v1/approvals/" + first + "/decisions", "{decision: reject, reason: Fraud.}")
+        .expect(200);
+    awaitActions("state", "rejected", 1);
+    assertThat(text(client, tool, "a")).contains("Fraud.");
+    String again = text(client, tool, "a");
+    String votes = "/details/earlierDecisions";
+    Eventually.get(
+        "the rejection is shown",
+        () -> approval(rex, again).at(votes).findValuesAsText("reason"),
+        List.of("Fraud.")::equals);
+    assertThat(approval(rex, text(client, tool, "b")).at(votes)).isEmpty();
+    assertThat(approval(admin.keyFor("user:rob", "admin"), again).at(votes)).isEmpty();
+  }
+
   void showEarlierArguments() throws Exception {
     define("write");
     admin.put("/v1/roles/checker", "permissions: ['approval:*', 'tool:other:call']").expect(201);

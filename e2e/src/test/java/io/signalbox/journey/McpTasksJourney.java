@@ -180,6 +180,11 @@ class McpTasksJourney {
   }
 
   @Test
+  void anApproverSeesTheRejectionOfAnEqualCall() throws Exception {
+    new McpRepeatScenarios(admin, outside, "rejected").showEarlierRejection();
+  }
+
+  @Test
   void aRewordedRetryThatNoPersonReviewsGetsANoticeAndLeavesTheResult() throws Exception {
     new McpRepeatScenarios(admin, outside, "granted").grantAfterFirstCall();
   }

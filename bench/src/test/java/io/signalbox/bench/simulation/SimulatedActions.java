@@ -405,6 +405,11 @@ public final class SimulatedActions implements ActionLog {
   }
 
   @Override
+  public List<Action> findRejected(String tenant, String id, int limit) {
+    throw new UnsupportedOperationException("Views are not simulated.");
+  }
+
+  @Override
   public Optional<Action> find(String tenant, String id) {
     return current().filter(it -> it.call().id().equals(id)).map(ActionRow::toAction).findFirst();
   }

@@ -201,6 +201,15 @@ public final class Teams {
     return leavers.containsEntry(team, Owner.normalize(principal));
   }
 
+  /** Returns whether the role is that of a team which the principal has left or no longer leads. */
+  public boolean hasLost(String principal, String role) {
+    Team team = byName.get(role.substring(role.indexOf(':') + 1));
+    return team != null
+        && (role.equals(leadRoleOf(team.name()))
+            ? !Owner.isAmong(principal, team.leads())
+            : role.equals(roleOf(team.name())) && hasLeft(principal, team.name()));
+  }
+
   /** Completes what a credential says with the principal's current teams. */
   public Membership resolve(String principal, Membership claimed) {
     Set<String> teams = of(principal, claimed.groups());

@@ -53,6 +53,12 @@ public interface ActionLog {
    */
   List<Action> findRelated(String tenant, String id, Visibility visibility, int limit);
 
+  /**
+   * Returns the earlier rejected calls with this call's identity or, among its relatives, its
+   * arguments.
+   */
+  List<Action> findRejected(String tenant, String id, int limit);
+
   /** Returns the action with this id, as of its run's journal. */
   Optional<Action> find(String tenant, String id);
 

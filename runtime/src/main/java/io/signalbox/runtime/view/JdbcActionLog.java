@@ -148,6 +148,36 @@ public record JdbcActionLog(Database database, ContentKeyStore keys, McpRequestL
   }
 
   @Override
+  public List<Action> findRejected(String tenant, String id, int limit) {
+    return database.callOrRefuse(
+        connection -> {
+          ActionTable table = table(connection);
+          List<Stored> rejected = new ArrayList<>();
+          for (Stored own :
+              table.select(
+                  "where tenant = ? and run = ? and id = ?", tenant, ActionRow.runOf(id), id)) {
+            ActionRow.Content content = own.row().call().content();
+            for (VisibilitySql.Condition relation : relations(own.row())) {
+              List<Object> values =
+                  new ArrayList<>(
+                      List.of(
+                          tenant,
+                          own.row().progress().at(),
+                          content.arguments(),
+                          content.aliases()));
+              values.addAll(relation.parameters());
+              rejected.addAll(
+                  table.select(
+                      "where tenant = ? and state = 'rejected' and at < ? and (arguments = ? or identity = any (?)) and %s order by at desc limit %d"
+                          .formatted(relation.sql(), limit),
+                      values.toArray()));
+            }
+          }
+          return rejected.stream().map(it -> it.row().toAction()).distinct().limit(limit).toList();
+        });
+  }
+
+  @Override
   public Optional<Action> find(String tenant, String id) {
     return select(
             "where tenant = ? and run = ? and id = ? and call > 0", tenant, ActionRow.runOf(id), id)

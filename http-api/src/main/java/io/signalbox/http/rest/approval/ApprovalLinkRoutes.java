@@ -88,6 +88,7 @@ public record ApprovalLinkRoutes(
   }
 
   private static void addRelated(ObjectNode approval, RelatedActionReader.Related related) {
+    related.addRejections(approval);
     for (RelatedActionReader.Item item : related.items()) {
       ObjectNode action = ActionRoutes.toJson(item.action()).retain("tool", "state", "at");
       item.arguments().ifPresent(it -> action.set("arguments", CredentialMasker.mask(it)));

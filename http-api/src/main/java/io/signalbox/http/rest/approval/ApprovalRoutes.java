@@ -134,6 +134,7 @@ public record ApprovalRoutes(
     if (related.isEmpty()) {
       return ApiResponse.ok(json.put("relatedActionsUnavailable", true));
     }
+    related.get().addRejections(json);
     ArrayNode items = json.putArray("relatedActions");
     for (RelatedActionReader.Item item : related.get().items()) {
       ObjectNode action = ActionRoutes.toJson(item.action());

@@ -3,11 +3,13 @@ package io.signalbox.http.rest.approval;
 import static io.signalbox.protocol.support.concurrent.Blocking.join;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.http.runs.NamespaceScopeGuard;
 import io.signalbox.http.runs.RunCredentialMask;
+import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.access.AccessLevel;
@@ -44,8 +46,21 @@ record RelatedActionReader(ModuleClients modules, ActionLog actions) {
    * The actions that the reader sees, newest first.
    *
    * @param hidden for an approver, the number of the others in each state
+   * @param rejections the votes that rejected the same call, of approvals that asked the reader
    */
-  record Related(List<Item> items, Optional<Map<String, Integer>> hidden) {}
+  record Related(
+      List<Item> items, Optional<Map<String, Integer>> hidden, List<ApprovalView.Vote> rejections) {
+    /** Shows the rejections with an approval, unless its run has recorded the earlier votes. */
+    void addRejections(ObjectNode approval) {
+      if (!rejections.isEmpty() && approval.path("details") instanceof ObjectNode details) {
+        // The details may be the very node that the run holds.
+        approval
+            .putObject("details")
+            .<ObjectNode>setAll(details)
+            .putIfAbsent("earlierDecisions", Json.tree(rejections));
+      }
+    }
+  }
 
   /** Returns what the caller of the API sees, or nothing if the record cannot be read. */
   Optional<Related> read(ApiCall call, ApprovalView approval) {
@@ -60,7 +75,9 @@ record RelatedActionReader(ModuleClients modules, ActionLog actions) {
               it -> join(NamespaceScopeGuard.filterByRun(modules, call, it, Action::run)));
       return Optional.of(
           new Related(
-              related.items().stream().map(it -> disclose(call, it)).toList(), related.hidden()));
+              related.items().stream().map(it -> disclose(call, it)).toList(),
+              related.hidden(),
+              related.rejections()));
     } catch (RefusalException | ProblemException unavailable) {
       return Optional.empty();
     }
@@ -135,7 +152,25 @@ record RelatedActionReader(ModuleClients modules, ActionLog actions) {
     Comparator<Item> byTime = Comparator.comparing(it -> it.action().at());
     return new Related(
         items.values().stream().sorted(byTime.reversed()).toList(),
-        Optional.of(hidden).filter(_ -> isApprover));
+        Optional.of(hidden).filter(_ -> isApprover),
+        isApprover
+            ? findRejections(
+                reader,
+                inNamespaces.apply(
+                    actions.findRejected(tenant, approval.id(), MAX_SHOWN).stream()
+                        .filter(isOfRequester)
+                        .toList()))
+            : List.of());
+  }
+
+  private List<ApprovalView.Vote> findRejections(Principal reader, List<Action> rejected) {
+    return rejected.stream()
+        .flatMap(it -> join(modules.views().findApproval(reader.tenant(), it.id())).stream())
+        .filter(it -> it.asks(reader))
+        .flatMap(it -> it.decisions().stream())
+        .filter(it -> it.decision().equals("reject"))
+        .sorted(Comparator.comparing(ApprovalView.Vote::at))
+        .toList();
   }
 
   private Optional<JsonNode> findAskedArguments(Principal reader, Action action) {

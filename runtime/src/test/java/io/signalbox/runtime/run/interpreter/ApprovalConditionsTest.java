@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.access.Principal;
+import io.signalbox.protocol.access.Team;
+import io.signalbox.protocol.access.Teams;
 import io.signalbox.protocol.approval.ApprovalPolicy;
 import io.signalbox.protocol.policy.Policy;
 import io.signalbox.protocol.run.ApprovalView;
@@ -21,6 +23,7 @@ import io.signalbox.runtime.run.state.TaskState;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -61,6 +64,52 @@ class ApprovalConditionsTest {
     assertThat(vote(play, "ann").refusal).isPresent();
     assertThat(approve(play, "bob").sent()).isEmpty();
     assertThat(approve(play, "cy").sent()).hasSize(1);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "team,ann,true",
+    "team,dan,true",
+    "lead,ann,true",
+    "lead,dan,true",
+    "team,ann,false",
+    "team,dan,false"
+  })
+  void aVoteEndsWhenItsVoterLeavesTheTeam(String kind, String remaining, boolean isOfCall) {
+    String terms = "{title: Pay, approvers: ['role:%s:rev'], quorum: 2}".formatted(kind);
+    RunSimulator play =
+        isOfCall
+            ? paying("approval: " + terms)
+            : RunSimulator.of("- ask: {call: approval, with: %s}".formatted(terms));
+    play.teams(new Teams(List.of(team("ann")), false)).start("{}");
+    String id = open(play).id();
+    play.decide(id, "approve", "user:ann", kind + ":rev");
+    play.teams(new Teams(List.of(team("ann"), team(remaining)), false));
+    play.decide(id, "approve", "user:bob", kind + ":rev");
+    assertThat(play.facts(RunEvent.ApprovalDecided.class))
+        .map(it -> it.settled())
+        .containsExactly(false, remaining.equals("ann"));
+    play.decide(id, "approve", "user:dan", kind + ":rev");
+    assertThat(play.facts(RunEvent.ApprovalDecided.class).getLast().settled()).isTrue();
+  }
+
+  private static Teams.Version team(String besideBob) {
+    List<String> people = List.of("user:bob", "user:" + besideBob);
+    return new Teams.Version(
+        new Team(
+            "rev",
+            "",
+            people,
+            people,
+            List.of(),
+            List.of(),
+            List.of(),
+            Optional.empty(),
+            Optional.empty(),
+            Map.of(),
+            List.of(),
+            Optional.empty()),
+        false);
   }
 
   @Test

@@ -7,6 +7,7 @@ import io.signalbox.protocol.Json;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.access.Principal;
+import io.signalbox.protocol.access.Teams;
 import io.signalbox.protocol.access.TenantRoles;
 import io.signalbox.protocol.account.ConnectedAccounts;
 import io.signalbox.protocol.agent.AgentCapabilities;
@@ -229,6 +230,14 @@ public final class RunSimulator {
     return this;
   }
 
+  RunSimulator teams(Teams teams) {
+    rulesVersion++;
+    authority =
+        new AccessRules(
+            new TenantRoles(Map.of(), Set.of(), Set.of(), true, teams), authority.policies());
+    return this;
+  }
+
   RunSimulator bounds(RunBounds bounds) {
     interpreter = new RunInterpreter(bounds, _ -> true);
     return this;
@@ -276,7 +285,11 @@ public final class RunSimulator {
             TAG));
   }
 
-  TenantRules rules() {
+  public WorkflowDefinition definition() {
+    return definition;
+  }
+
+  public TenantRules rules() {
     return new TenantRules(
         rulesVersion,
         tools,

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.access.Caller;
+import io.signalbox.protocol.access.Teams;
 import io.signalbox.protocol.approval.ApprovalPolicy;
 import io.signalbox.protocol.approval.ApprovalPreview;
 import io.signalbox.protocol.approval.ApprovalTerms;
@@ -146,7 +147,12 @@ public record ApprovalRequester(DecisionContext context) {
         tool.isEmpty() && approval.tool().isEmpty()
             ? Optional.empty()
             : new CurrentConditions(context, execution, tool).of(approval);
-    if (current.isEmpty()) {
+    boolean hasLeaver =
+        approval.decisions().stream()
+            .filter(it -> it.decision().equals("approve"))
+            .anyMatch(
+                it -> ApprovalRules.hasLeft(it.by(), approval, approval.approvers(), teams()));
+    if (current.isEmpty() && !hasLeaver) {
       return false;
     }
     var question =
@@ -158,19 +164,23 @@ public record ApprovalRequester(DecisionContext context) {
             approval.risk(),
             approval.requestedBy(),
             approval.termsOrDefault());
-    var event =
-        toEvent(execution, question, current.get(), approval.expires(), Optional.of(approval));
+    ApprovalConditions conditions = current.orElseGet(() -> ApprovalConditions.of(approval));
+    var event = toEvent(execution, question, conditions, approval.expires(), Optional.of(approval));
     ApprovalView revised = ApprovalEventApplier.revised(approval, event);
-    if (essence(revised).equals(essence(approval))) {
+    if (essence(revised).equals(essence(approval)) && revised.approvals() == approval.approvals()) {
       return false;
     }
     boolean isVoid = approval.status().equals("approved") && revised.approvals() < revised.quorum();
     if (isVoid) {
-      request(execution, question, current.get());
+      request(execution, question, conditions);
     } else if (approval.status().equals("open")) {
       record(event);
     }
     return isVoid;
+  }
+
+  private Teams teams() {
+    return context.rules().accessRules().roles().teams();
   }
 
   private static List<?> essence(ApprovalView it) {
@@ -243,7 +253,7 @@ public record ApprovalRequester(DecisionContext context) {
         context.isReplay() ? List.of() : steps,
         isSilent ? List.of() : policy.channels(),
         Optional.of(terms).filter(_ -> hasTerms),
-        open.map(it -> ApprovalRules.keptVoters(it, asked, terms)));
+        open.map(it -> ApprovalRules.keptVoters(it, asked, terms, teams())));
   }
 
   /** The people behind a run never decide for it, except on a question. No revision lifts a bar. */

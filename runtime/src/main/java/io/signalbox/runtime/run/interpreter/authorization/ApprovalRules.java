@@ -5,6 +5,7 @@ import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.ValidationError;
 import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.access.Principal;
+import io.signalbox.protocol.access.Teams;
 import io.signalbox.protocol.agent.ClientTool;
 import io.signalbox.protocol.approval.ApprovalTerms;
 import io.signalbox.protocol.run.ApprovalView;
@@ -100,7 +101,7 @@ public final class ApprovalRules {
    * and a vote of release 0.6, records no role, so it relies on all roles.
    */
   static List<String> keptVoters(
-      ApprovalView approval, List<String> approvers, ApprovalTerms terms) {
+      ApprovalView approval, List<String> approvers, ApprovalTerms terms, Teams teams) {
     boolean keepsRoles =
         approval.approvers().stream()
             .allMatch(it -> !it.startsWith("role:") || approvers.contains(it));
@@ -116,8 +117,21 @@ public final class ApprovalRules {
             it ->
                 !Owner.isAmong(it, terms.neverBy())
                     && (terms.delegable() || !delegators.contains(it)))
+        .filter(it -> !hasLeft(it, approval, approvers, teams))
         .distinct()
         .toList();
+  }
+
+  /** Returns whether a voter has left every team for which the vote can count. */
+  static boolean hasLeft(String voter, ApprovalView approval, List<String> approvers, Teams teams) {
+    List<String> recorded = approval.rolesVotedBy(voter).toList();
+    List<String> roles =
+        approvers.stream()
+            .filter(it -> recorded.isEmpty() ? it.startsWith("role:") : recorded.contains(it))
+            .toList();
+    return !Owner.isAmong(voter, approvers)
+        && !roles.isEmpty()
+        && roles.stream().allMatch(it -> teams.hasLost(voter, it.substring("role:".length())));
   }
 
   /** An approval only applies to the arguments that the approver saw. */
