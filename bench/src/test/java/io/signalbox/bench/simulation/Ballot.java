@@ -104,8 +104,8 @@ final class Ballot {
     EVERYTHING
   }
 
-  /** A vote, and the approver whose voice it uses. */
-  private record Cast(Voter by, Voter voice) {}
+  /** A vote, the approver whose voice it uses, and all who were asked at that time. */
+  private record Cast(Voter by, Voter voice, List<String> asked) {}
 
   final String run;
   final RunEvent.ApprovalRequested request;
@@ -279,7 +279,7 @@ final class Ballot {
       arguments = vote.arguments();
     }
     Voter by = Voter.of(vote.by().id());
-    votes.add(new Cast(by, findVoice(by, current).orElse(by)));
+    votes.add(new Cast(by, findVoice(by, current).orElse(by), current.approvers()));
     claimant = Optional.empty();
     isOpen = !hasQuorum(current);
     return edits;
@@ -310,7 +310,12 @@ final class Ballot {
                     it.by() == it.voice()
                         && !kept.contains(it.by())
                         && (next.approvers().containsAll(terms.approvers())
-                            || next.approvers().contains(it.by().id))
+                            || next.approvers().contains(it.by().id)
+                            || it.by()
+                                .isAmong(
+                                    it.asked().stream()
+                                        .filter(next.approvers()::contains)
+                                        .toList()))
                         && !delegates.containsKey(it.by())
                         && it.by() != Voter.MANAGER
                         && !isBarred(it.by(), next));

@@ -274,9 +274,11 @@ final class DecisionRule {
 
   private void onAsked(
       DecidedInput decided, RunEvent.ApprovalRequested request, TaskAttempt attempt) {
-    if (!request.terms().orElseThrow().rules().equals(List.of(VoteRule.DECIDED_BEFORE))) {
-      everAsked.addAll(request.approvers());
-    }
+    boolean followsOthers =
+        request.terms().orElseThrow().rules().equals(List.of(VoteRule.DECIDED_BEFORE));
+    request.approvers().stream()
+        .filter(it -> !followsOthers || rules.names(it))
+        .forEach(everAsked::add);
     JsonNode keptVoters = Json.tree(request).path("keptVoters");
     if (keptVoters.isArray()) {
       Ballot revised = ballot(request.approvalId());
@@ -297,8 +299,7 @@ final class DecisionRule {
             && ballot.terms.quorum() == workflow.terms().quorum())) {
       verdict.forbid("renewed-on-wrong-terms", ballot.terms);
     }
-    if (ballot.rules.equals(List.of(VoteRule.DECIDED_BEFORE))
-        && !everAsked.containsAll(ballot.terms.approvers())) {
+    if (followsOthers && !everAsked.containsAll(ballot.terms.approvers())) {
       verdict.forbid("overruled-by-outsiders", ballot.terms);
     }
     if (attempt.isDenied) {
@@ -318,8 +319,9 @@ final class DecisionRule {
     if (request.tool().isPresent() && !workflow.isHttp() && attempt.approvedAddress.isEmpty()) {
       attempt.approvedAddress = Optional.of(rules.address());
     }
-    if (attempt.followsObjection
-        && request.tool().isPresent()
+    if ((ballot.rules.contains(VoteRule.TASK)
+            ? attempt.refund.wasReviewRejected
+            : attempt.followsObjection && request.tool().isPresent())
         && request.details().path("earlierDecisions").isEmpty()) {
       verdict.report(Violation.Rule.NOTHING_UNEXPLAINED, "earlier-decision-hidden", attempt);
     }
@@ -352,7 +354,7 @@ final class DecisionRule {
   private boolean mayAsk(String rule, TaskAttempt attempt) {
     Ballot given = attempt.approvals.get(rule);
     if (given != null) {
-      // A vote does not record its role, so stricter terms may ask the same people again.
+      // Stricter terms may ask the same people again.
       return votes()
               .findDemanded(rule)
               .map(it -> !given.terms.satisfies(it))
@@ -368,7 +370,9 @@ final class DecisionRule {
                   && attempt.refund.writes.isEmpty());
       case VoteRule.POLICY, VoteRule.CALL -> due(attempt).contains(rule);
       case VoteRule.DECIDED_BEFORE ->
-          attempt.refund.wasOverruled
+          (attempt.refund.wasOverruled
+                  && (has(Trait.TIMESTAMP)
+                      || !attempt.refund.approvedAmount.equals(Optional.of(attempt.amount))))
               || ((has(Trait.EQUAL_ITEMS) || mayMistakeItems())
                   && refunds.values().stream().anyMatch(it -> it.wasOverruled));
       case VoteRule.REPEAT, VoteRule.AGENT_REPEAT ->
@@ -415,11 +419,13 @@ final class DecisionRule {
     Refund refund = attempt.refund;
     boolean isOfCall = ballot.request.tool().isPresent();
     votes().checkAccepted(ballot, decided);
+    refund.approvedAmount = Optional.empty();
     if (!vote.decision().equals("approve")) {
       ballot.isOpen = false;
       attempt.isDenied = true;
       attempt.keepsEarlier = ballot.rules.contains(VoteRule.REPEAT);
       refund.needsPerson |= isOfCall;
+      refund.wasReviewRejected |= ballot.rules.contains(VoteRule.TASK);
       refund.wasOverruled |= !ballot.rules.contains(VoteRule.TASK);
       // Once its task has gone on, a retry treats a request that got an error as failed.
       refund.writes.forEach(
@@ -475,6 +481,7 @@ final class DecisionRule {
       refund.reviews.put(attempt.computed, attempt.amount);
     } else if (ballot.request.tool().isPresent() || !isAgent()) {
       refund.needsPerson = false;
+      refund.approvedAmount = Optional.of(attempt.amount);
       refund.edit = refund.edit.filter(it -> it.to() == attempt.amount);
     }
   }

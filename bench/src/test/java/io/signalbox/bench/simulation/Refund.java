@@ -23,6 +23,10 @@ final class Refund {
   boolean needsPerson;
 
   boolean wasOverruled;
+  boolean wasReviewRejected;
+
+  /** The amount of the call's latest vote, if that has completed an approval. */
+  Optional<Integer> approvedAmount = Optional.empty();
 
   Refund(String order) {
     this.order = order;

@@ -153,6 +153,10 @@ record RefundRules(
     return new RefundRules(terms.asking(List.of()), List.of(), ceiling, address, grant, isFrozen);
   }
 
+  boolean names(String approver) {
+    return terms.approvers().contains(approver) || reviewers.contains(approver);
+  }
+
   boolean grants(int amount) {
     return grant == Grant.VALID && address == 0 && amount <= SMALL;
   }

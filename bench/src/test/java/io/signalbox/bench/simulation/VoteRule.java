@@ -58,6 +58,11 @@ record VoteRule(RefundWorkflow workflow, RefundRules rules, DecisionVerdict verd
   }
 
   void checkTerms(Ballot ballot) {
+    if (ballot.rules.equals(List.of(DECIDED_BEFORE))
+        && findDemanded(TOOL).isPresent()
+        && !ballot.terms.approvers().stream().allMatch(rules::names)) {
+      verdict.forbid("overruled-by-former-approvers", ballot.terms);
+    }
     findUnmet(ballot)
         .ifPresent(
             it -> verdict.forbid("asked-on-wrong-terms", ballot.terms + " stands for " + it));
