@@ -345,7 +345,7 @@ final class Ballot {
   }
 
   boolean isUntouched() {
-    return votes.isEmpty() && delegates.isEmpty() && claimant.isEmpty();
+    return votes.isEmpty() && delegates.isEmpty() && claimant.isEmpty() && !isEscalated;
   }
 
   void escalate() {

@@ -48,6 +48,7 @@ final class DecisionRule {
   private final Set<String> everAsked = new HashSet<>();
   private RefundRules rules;
   private Optional<Write> undone = Optional.empty();
+  private String newestRun = "";
   private int repairs;
   private int fee;
   private boolean isFeeApproved;
@@ -185,6 +186,9 @@ final class DecisionRule {
       case RunEvent.CallHeld it when isAgent() ->
           findWrite(it.key())
               .ifPresent(write -> onResumed(write, find(decided, it.id()).orElseThrow()));
+      // What a replaced child learns does not reach its successor.
+      case RunEvent.CallUnknown _, RunEvent.CallResolved _, RunEvent.CallSettled _
+          when !decided.run().equals(newestRun) -> {}
       case RunEvent.CallUnknown it -> findWrite(it.key()).ifPresent(write -> onUnknown(it, write));
       case RunEvent.CallResolved it -> findWrite(it.key()).ifPresent(Write::resolve);
       case RunEvent.CallSettled it -> onSettled(decided, it);
@@ -197,8 +201,10 @@ final class DecisionRule {
               .filter(_ -> !isAgent() && !(decided.input() instanceof RunInput.MemoryExceeded))
               .ifPresent(attempt -> onFailed(attempt, it.error().status(), it.error()));
       case RunEvent.TaskCancelled it -> end(decided, it.id());
-      case RunEvent.RunStarted _ ->
-          writes.values().forEach(it -> it.passToNewChild(workflow.isHttp()));
+      case RunEvent.RunStarted _ -> {
+        newestRun = decided.run();
+        writes.values().forEach(it -> it.wasInheritedOpen |= it.knowledge == Knowledge.OPEN);
+      }
       case RunEvent.RetryScheduled _ when !isAgent() ->
           writes.values().forEach(it -> it.mayBeRepeated |= it.by.isCompleted);
       case RunEvent.CompensationStarted it -> {
@@ -248,10 +254,7 @@ final class DecisionRule {
             });
     // A superseded edit may return, and none applies at another position or, after a repair, with
     // another time. In each case, only a person can overrule the latest edit.
-    if (attempt.amount == computed
-        || mayMistakeItems()
-        || (has(Trait.TIMESTAMP)
-            && (repairs > 0 || workflow.layer() == RefundWorkflow.Layer.CHILD_IN_TRY))) {
+    if (attempt.amount == computed || mayMistakeItems() || (has(Trait.TIMESTAMP) && repairs > 0)) {
       attempt.allowOtherStarts();
     }
     attempts.put(decided.run() + "-" + id, attempt);
@@ -373,7 +376,7 @@ final class DecisionRule {
           (attempt.refund.wasOverruled
                   && (has(Trait.TIMESTAMP)
                       || !attempt.refund.approvedAmount.equals(Optional.of(attempt.amount))))
-              || ((has(Trait.EQUAL_ITEMS) || mayMistakeItems())
+              || ((has(Trait.EQUAL_ITEMS) || (repairs > 0 && !has(Trait.IDENTITY)))
                   && refunds.values().stream().anyMatch(it -> it.wasOverruled));
       case VoteRule.REPEAT, VoteRule.AGENT_REPEAT ->
           attempt.refund.writes.stream().anyMatch(it -> mayDoubtRepeat(it, attempt))
@@ -395,7 +398,7 @@ final class DecisionRule {
     return earlier.knowledge != Knowledge.FAILED
         && !has(Trait.READS)
         && (earlier.amount() != attempt.amount
-            || earlier.by.agentTask.filter(it -> it.computed != attempt.computed).isPresent()
+            || (isAgent() && repairs > 0 && workflow.layer() == RefundWorkflow.Layer.CHANGING_TRY)
             || (earlier.by.repairs < repairs
                 && (has(Trait.TIMESTAMP)
                     || earlier.mayBeRepeated
@@ -470,6 +473,10 @@ final class DecisionRule {
   private void onApproved(Ballot ballot, TaskAttempt attempt) {
     isFeeApproved |= fee > 0 && (isRenewal(ballot) || ballot.rules.contains(VoteRule.TASK));
     Refund refund = attempt.refund;
+    if (ballot.rules.contains(VoteRule.REPEAT)) {
+      attempt.approvals.clear(); // The task begins again.
+      attempt.approvedAddress = Optional.empty();
+    }
     ballot.rules.forEach(it -> attempt.approvals.put(it, ballot));
     attempt.mayRepeat |=
         ballot.rules.contains(VoteRule.REPEAT)
@@ -571,10 +578,8 @@ final class DecisionRule {
     if (hasToolChanged(attempt)) {
       verdict.forbid("sent-to-changed-tool", attempt);
     }
-    // A try starts its child afresh. An agent may make a different call. Only after an operator's
-    // retry is that a possible repeat.
+    // An agent's different call is a possible repeat only after an operator's retry.
     if (!attempt.mayRepeat
-        && workflow.layer() != RefundWorkflow.Layer.CHILD_IN_TRY
         && !has(Trait.READS)
         && attempt.agentTask.filter(it -> it.mayRepeat).isEmpty()
         && attempt.refund.writes.stream()

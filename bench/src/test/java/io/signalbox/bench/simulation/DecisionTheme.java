@@ -387,6 +387,8 @@ record DecisionTheme() implements Theme {
     private List<RunInput> flawedInputs(Ballot ballot, Voter by) {
       RunInput.Decided approval = vote(ballot, by, "approve");
       String id = approval.approvalId();
+      // A ceiling that forbids an edit of the order may be lifted before the vote arrives.
+      boolean hasFixedOrder = ballot.editable != Ballot.Editable.EVERYTHING;
       return List.of(
           vote(ballot, by, "abstain"),
           new RunInput.Decided(id, "approve", by.principal(), Optional.empty()),
@@ -411,10 +413,13 @@ record DecisionTheme() implements Theme {
           edit(ballot, approval, "amount", "much"),
           edit(ballot, approval, "amount", RefundRules.CEILING + 1),
           edit(ballot, approval, "amount", 1),
-          edit(ballot, approval, "order", "another"),
-          edit(ballot, approval, "account", "another"),
+          hasFixedOrder ? edit(ballot, approval, "order", "another") : approval,
+          hasFixedOrder ? edit(ballot, approval, "account", "another") : approval,
           approval.withArguments(
-              ballot.arguments.map(it -> it.<ObjectNode>deepCopy().without("order"))),
+              ballot
+                  .arguments
+                  .filter(_ -> hasFixedOrder)
+                  .map(it -> it.<ObjectNode>deepCopy().without("order"))),
           edit(ballot, vote(ballot, by, "reject"), "amount", 1),
           action(ballot, by, Handling.DELEGATE, Optional.of(by)),
           action(ballot, by, Handling.DELEGATE, Optional.of(Voter.REQUESTER)),

@@ -81,15 +81,6 @@ final class Refund {
       wasChecked = true;
     }
 
-    /**
-     * A new child learns no later outcome, and takes over no HTTP request that an operator has
-     * checked.
-     */
-    void passToNewChild(boolean isHttp) {
-      wasInheritedOpen |= knowledge == Knowledge.OPEN;
-      mayBeRepeated |= isHttp && knowledge == Knowledge.TOLD && !endedAtProxy;
-    }
-
     int amount() {
       return versions.getLast().path("amount").asInt();
     }

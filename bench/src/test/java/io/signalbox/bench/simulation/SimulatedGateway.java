@@ -114,6 +114,13 @@ final class SimulatedGateway implements PlayedGateway {
     cluster.sweep();
   }
 
+  /** Brings the inboxes up to the rules, as a node does in the background. */
+  boolean sweepApprovals() {
+    var open = cluster.openApprovals();
+    open.forEach(it -> it.run().ask(new RunInput.Tick(), _ -> {}));
+    return !open.isEmpty();
+  }
+
   @Override
   public CompletableFuture<Reply> send(Step.Request request, Optional<OpenWait> wait) {
     String text = request.toString();

@@ -150,7 +150,7 @@ record Simulation(History history, Set<SimulatedFault> faults) {
   }
 
   private static void settle(HistoryPlayer player, SimulatedGateway gateway) {
-    if (!player.settle(SETTLE_TIMEOUT) && gateway.isBackingOff()) {
+    if (!player.settle(SETTLE_TIMEOUT) && (gateway.sweepApprovals() || gateway.isBackingOff())) {
       player.settle(LONGEST_BACKOFF);
     }
   }
