@@ -146,6 +146,23 @@ class RetryRulesTest {
   }
 
   @Test
+  void aWriteThatStartedFromAnEditIsRecognizedAfterItsItemHasMoved() {
+    String loop = "{all: {for: {in: '${ . }'}, do: [" + PAY.replace("500", "'${ $item }'") + "]}}";
+    start("- outer: {do: [%s, %s], %s}".formatted(LOOK, loop, BAD));
+    answer("[500, 2]");
+    edit(50);
+    refuse();
+    retryWithoutRule();
+    answer("{}");
+    answer("{}");
+    retry();
+    answer("[2, 500]");
+    assertThat(request().title()).startsWith("Repeat");
+    decide("reject");
+    assertThat(amounts()).containsExactly(50, 50, 2);
+  }
+
+  @Test
   void anEditOfOtherArgumentsIsNeitherSentNorForgotten() {
     start(TRY.formatted(LOOK + ", " + PAY_INPUT));
     answer("{\"amount\":500}");

@@ -42,12 +42,18 @@ public record EarlierDecisions(RepeatMatcher matcher) {
 
   /** Returns the computed arguments, followed by what each vote on them has left. */
   List<JsonNode> versionsOf(JsonNode computed) {
+    return versionsOf(computed, false);
+  }
+
+  /** With {@code mayHaveMoved}, the votes on equal arguments count at every position. */
+  List<JsonNode> versionsOf(JsonNode computed, boolean mayHaveMoved) {
     List<JsonNode> versions = new ArrayList<>(List.of(computed));
     for (CallDecision it : all().toList()) {
       versions.stream()
           .filter(
               version ->
-                  hasPosition(it, version) && matcher.isSameSince(it.id(), it.arguments(), version))
+                  (mayHaveMoved || hasPosition(it, version))
+                      && matcher.isSameSince(it.id(), it.arguments(), version))
           .findFirst()
           .map(it.edited()::orElse)
           .ifPresent(versions::add);

@@ -67,7 +67,15 @@ public record RepairHandler(DecisionContext context) {
     boolean isNew =
         AttemptHistory.of(context.state()).calls().isEmpty()
             || repair().permitted().contains(execution.id());
-    Optional<CallRecord> earlier = isNew ? Optional.empty() : matcher.find(versions);
+    Optional<CallRecord> earlier =
+        isNew
+            ? Optional.empty()
+            : matcher
+                .find(versions)
+                .or(
+                    () ->
+                        matcher.find(
+                            new EarlierDecisions(matcher).versionsOf(versions.getFirst(), true)));
     return earlier
         .filter(it -> it.open().stream().allMatch(open -> open.target().equals(address)))
         .map(it -> repeat(matcher, it, versions))
