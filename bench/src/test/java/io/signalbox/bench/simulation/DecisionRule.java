@@ -140,6 +140,12 @@ final class DecisionRule {
     return workflow.isReordered() && !has(Trait.IDENTITY) && repairs > 0;
   }
 
+  /** If such an item has changed too, only its rejection still binds it. */
+  private boolean canMatchItems() {
+    return !mayMistakeItems()
+        || (!has(Trait.TIMESTAMP) && workflow.amount() == workflow.correctedAmount());
+  }
+
   private JsonNode body(JsonNode arguments) {
     return workflow.isHttp() ? arguments.path("body") : arguments;
   }
@@ -203,7 +209,7 @@ final class DecisionRule {
       case RunEvent.TaskCancelled it -> end(decided, it.id());
       case RunEvent.RunStarted _ -> {
         newestRun = decided.run();
-        writes.values().forEach(it -> it.wasInheritedOpen |= it.knowledge == Knowledge.OPEN);
+        writes.values().forEach(it -> it.passToNewChild(has(Trait.MOVED) && repairs > 0));
       }
       case RunEvent.RetryScheduled _ when !isAgent() ->
           writes.values().forEach(it -> it.mayBeRepeated |= it.by.isCompleted);
@@ -324,7 +330,7 @@ final class DecisionRule {
     }
     if ((ballot.rules.contains(VoteRule.TASK)
             ? attempt.refund.wasReviewRejected
-            : attempt.followsObjection && request.tool().isPresent())
+            : attempt.followsObjection && canMatchItems() && request.tool().isPresent())
         && request.details().path("earlierDecisions").isEmpty()) {
       verdict.report(Violation.Rule.NOTHING_UNEXPLAINED, "earlier-decision-hidden", attempt);
     }
@@ -428,6 +434,7 @@ final class DecisionRule {
       attempt.isDenied = true;
       attempt.keepsEarlier = ballot.rules.contains(VoteRule.REPEAT);
       refund.needsPerson |= isOfCall;
+      refund.isRejected |= isOfCall;
       refund.wasReviewRejected |= ballot.rules.contains(VoteRule.TASK);
       refund.wasOverruled |= !ballot.rules.contains(VoteRule.TASK);
       // Once its task has gone on, a retry treats a request that got an error as failed.
@@ -488,6 +495,7 @@ final class DecisionRule {
       refund.reviews.put(attempt.computed, attempt.amount);
     } else if (ballot.request.tool().isPresent() || !isAgent()) {
       refund.needsPerson = false;
+      refund.isRejected = false;
       refund.approvedAmount = Optional.of(attempt.amount);
       refund.edit = refund.edit.filter(it -> it.to() == attempt.amount);
     }
@@ -554,7 +562,9 @@ final class DecisionRule {
   }
 
   private void checkPermission(TaskAttempt attempt) {
-    if (attempt.isDenied || attempt.refund.needsPerson || attempt.overridesEdit()) {
+    if (attempt.isDenied
+        || attempt.refund.isRejected
+        || (canMatchItems() && (attempt.refund.needsPerson || attempt.overridesEdit()))) {
       verdict.forbid(
           attempt.refund.edit.isPresent() ? "decision-overruled" : "rejection-forgotten", attempt);
     }
@@ -580,6 +590,7 @@ final class DecisionRule {
     }
     // An agent's different call is a possible repeat only after an operator's retry.
     if (!attempt.mayRepeat
+        && canMatchItems()
         && !has(Trait.READS)
         && attempt.agentTask.filter(it -> it.mayRepeat).isEmpty()
         && attempt.refund.writes.stream()
@@ -666,7 +677,7 @@ final class DecisionRule {
     attempt
         .refund
         .findLatest(Knowledge.TOLD)
-        .ifPresent(it -> it.endedAtProxy |= workflow.isHttp() && status == 502);
+        .ifPresent(it -> it.endedAtProxy |= workflow.isHttp() && (status == 502 || status == 504));
     boolean isLate = status == 408 && (isAgent() || has(Trait.TIMEOUT));
     if (!attempt.mayFail && !isLate && !isRefusable(attempt)) {
       verdict.miss("failed-without-reason", attempt + ", ends with " + error);

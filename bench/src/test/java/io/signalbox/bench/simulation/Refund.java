@@ -22,6 +22,7 @@ final class Refund {
   /** Whether a rejection or an edit has not been followed by a complete approval. */
   boolean needsPerson;
 
+  boolean isRejected;
   boolean wasOverruled;
   boolean wasReviewRejected;
 
@@ -79,6 +80,12 @@ final class Refund {
       awaitsPerson = false;
       isDoubted = false;
       wasChecked = true;
+    }
+
+    /** A request that an operator has checked is matched only at its own position. */
+    void passToNewChild(boolean mayHaveMoved) {
+      wasInheritedOpen |= knowledge == Knowledge.OPEN;
+      mayBeRepeated |= mayHaveMoved && knowledge == Knowledge.TOLD && !endedAtProxy;
     }
 
     int amount() {

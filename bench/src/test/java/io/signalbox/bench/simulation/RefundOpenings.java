@@ -18,17 +18,20 @@ import java.util.stream.Stream;
 /** Draws the first steps of a refund. Most lead to a state that unguided steps seldom reach. */
 record RefundOpenings(SplittableRandom random) {
   private static final List<Integer> STATUSES =
-      List.of(200, 422, 422, 500, 500, 502, 503, 0, DecisionTheme.SLOW, DecisionTheme.SLOW);
+      List.of(200, 422, 422, 500, 500, 502, 503, 504, 0, DecisionTheme.SLOW, DecisionTheme.SLOW);
 
   static List<Step> of(SplittableRandom random) {
     var openings = new RefundOpenings(random);
-    return switch (random.nextInt(12)) {
+    return switch (random.nextInt(16)) {
       case 0 -> openings.halfApproved();
       case 1 -> openings.approvedAndFrozen();
       case 2 -> openings.resent();
       case 3, 4 -> openings.abandoned();
       case 5 -> openings.objectedTo();
       case 6, 7 -> openings.paidAndFailed();
+      case 8 -> openings.rejectedAndUnguarded();
+      case 9 -> openings.unansweredRequest();
+      case 10 -> openings.askedTwice();
       default ->
           List.of(
               new StartRefund(
@@ -117,6 +120,40 @@ record RefundOpenings(SplittableRandom random) {
             oneVoteOrNone(),
             List.of()),
         answer(pick(List.of(Answer.EDIT, Answer.APPROVE))));
+  }
+
+  /** A rejected HTTP call or item is corrected when no rule asks any more. */
+  private List<Step> rejectedAndUnguarded() {
+    Predicate<RefundWorkflow> kind =
+        pick(List.of(RefundWorkflow::isHttp, it -> it.isReordered() && asksOnlyByTool(it)));
+    return List.of(
+        new StartRefund(
+            workflow(kind), RefundRules.asking(1, random).tighten(Tightening.POLICY), List.of()),
+        answer(Answer.REJECT),
+        new DecisionTheme.RemoveApprovers(),
+        new Attend(Answer.REJECT, Repair.CORRECT, 0, 46),
+        answer(Answer.REJECT),
+        new Attend(Answer.APPROVE, Repair.RETRY_OUTER_TASK, 0, 47),
+        answer(Answer.APPROVE));
+  }
+
+  /** An HTTP call faults its run with an answer that leaves the outcome open. */
+  private List<Step> unansweredRequest() {
+    return List.of(
+        new StartRefund(
+            workflow(it -> it.isHttp() && !it.layer().retries()),
+            oneVoteOrNone(),
+            List.of(pick(List.of(500, 502, 504)))));
+  }
+
+  /** The call has its own approval, and a grant may answer that of its tool. */
+  private List<Step> askedTwice() {
+    RefundRules rules = RefundRules.asking(1, random);
+    return List.of(
+        new StartRefund(
+            workflow(it -> it.sender() == Sender.APPROVED_TOOL),
+            random.nextBoolean() ? rules : rules.withValidGrant(),
+            statuses()));
   }
 
   private static boolean asksOnlyByTool(RefundWorkflow workflow) {

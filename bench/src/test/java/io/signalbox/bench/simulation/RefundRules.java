@@ -145,6 +145,10 @@ record RefundRules(
         false);
   }
 
+  RefundRules withValidGrant() {
+    return new RefundRules(terms, reviewers, ceiling, address, Grant.VALID, isFrozen);
+  }
+
   RefundRules withFreeze(boolean holds) {
     return new RefundRules(terms, reviewers, ceiling, address, grant, holds);
   }
@@ -175,6 +179,9 @@ record RefundRules(
       addRule(policy, workflow, "ask", SMALL).set("approvers", Json.tree(reviewers));
     }
     catalog.put(new Definition("policy", TOOL, policy));
+    if (workflow.isHttp() && reviewers.isEmpty() && ceiling == CEILING) {
+      catalog.remove(TOOL); // No HTTP call can be edited to exceed that ceiling.
+    }
     catalog.setFreezes(
         isFrozen
             ? List.of(

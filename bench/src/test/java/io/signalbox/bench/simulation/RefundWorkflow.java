@@ -132,12 +132,7 @@ record RefundWorkflow(
     int amount =
         List.of(200, 900, 900, PAST, PRESENT)
             .get(random.nextInt(layer == Layer.CHANGING_TRY ? 5 : 3));
-    // Only an identity can match an item whose position and arguments have both changed.
-    boolean keepsArguments =
-        layer == Layer.LOOP && traits.contains(Trait.MOVED) && !traits.contains(Trait.IDENTITY);
-    if (keepsArguments) {
-      traits.remove(Trait.TIMESTAMP);
-    }
+
     return new RefundWorkflow(
         sender,
         layer,
@@ -145,7 +140,7 @@ record RefundWorkflow(
         RefundRules.terms(random),
         List.of("idempotent", "ask", "fail").get(random.nextInt(3)),
         amount,
-        List.of(amount, amount, 100, 800).get(random.nextInt(keepsArguments ? 2 : 4)));
+        List.of(amount, amount, 100, 800).get(random.nextInt(4)));
   }
 
   boolean isHttp() {
