@@ -189,7 +189,7 @@ final class DecisionRule {
       case RunEvent.GrantUsed it -> onGrantUsed(find(decided, it.id()).orElseThrow());
       case RunEvent.CallDispatched it when it.kind() != CallKind.AGENT ->
           find(decided, it.id()).ifPresent(attempt -> onSent(it, attempt));
-      case RunEvent.CallHeld it when isAgent() ->
+      case RunEvent.CallHeld it ->
           findWrite(it.key())
               .ifPresent(write -> onResumed(write, find(decided, it.id()).orElseThrow()));
       // What a replaced child learns does not reach its successor.
@@ -529,8 +529,10 @@ final class DecisionRule {
   }
 
   /** An agent's equal request continues its open call as an approver has edited that. */
-  private static void onResumed(Write write, TaskAttempt attempt) {
-    if (write.by.computed == attempt.amount && write.amount() != attempt.amount) {
+  private void onResumed(
+      Write write, TaskAttempt attempt) { // The key belongs to the tool as it was.
+    attempt.mayFail |= !write.by.equals(attempt) && write.address != rules.address();
+    if (isAgent() && write.by.computed == attempt.amount && write.amount() != attempt.amount) {
       attempt.amount = write.amount();
       attempt.approvals.clear();
     }

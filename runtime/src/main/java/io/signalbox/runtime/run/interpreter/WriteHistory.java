@@ -115,7 +115,14 @@ public final class WriteHistory {
           AttemptHistory.findOpen(state, state.get(it.id()))
               .map(open -> byKey.get(open.call().key()))
               .ifPresent(earlier -> add(it.id(), earlier.call, earlier.isKept));
-      case RunEvent.CallHeld it -> requestedArguments.putIfAbsent(it.id(), it.arguments());
+      case RunEvent.CallHeld it -> {
+        requestedArguments.putIfAbsent(it.id(), it.arguments());
+        // An inherited write can be settled without a dispatch in this run.
+        Optional.ofNullable(before.live().get(it.id()))
+            .flatMap(task -> AttemptHistory.findOpen(before, task))
+            .filter(open -> open.call().key().equals(it.key()) && find(it.key()).isEmpty())
+            .ifPresent(open -> add(it.id(), open.call(), true));
+      }
       case RunEvent.ApprovalRequested it -> onApprovalRequested(it);
       case RunEvent.ApprovalDecided it
           when state.get(it.id()).work() instanceof TaskState.Approving(ApprovalView approval)

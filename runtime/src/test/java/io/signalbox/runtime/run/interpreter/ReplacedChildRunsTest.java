@@ -257,6 +257,48 @@ class ReplacedChildRunsTest {
     assertThat(next.succeed("r0-2", 2, "{}").status()).isEqualTo(RunStatus.COMPLETED);
   }
 
+  /** Returns a child that asks for approval to resume its predecessor's write in doubt. */
+  private RunSimulator heirOfWriteInDoubt() {
+    String pay =
+        "- pay: {call: tool, with: {tool: pay, arguments: {a: 9, at: '${ now }'}}, timeout: {after: PT1M}}";
+    RunSimulator old =
+        RunSimulator.of(pay)
+            .tool("pay", OnUnknownOutcome.ASK)
+            .start("{}")
+            .pass(Duration.ofMinutes(2));
+    RunSimulator next = RunSimulator.of(pay).tool("pay", OnUnknownOutcome.ASK, "role:boss");
+    next.now = old.now;
+    return next.give(
+        new RunInput.Start(
+            order(parent(TIMED, false)),
+            "",
+            Optional.empty(),
+            Optional.of(ReplacedChildRuns.export("r0", old.state))));
+  }
+
+  @Test
+  void anInheritedWriteThatAPersonHasResolvedPassesToTheNextChild() {
+    RunSimulator child = heirOfWriteInDoubt().decide("r1-2", "approve", "user:bob", "boss");
+    child.give(
+        new RunInput.Resolved(
+            "/do/0/pay", Optional.empty(), "succeeded", Optional.empty(), "checked", "user:bob"));
+    assertThat(child.sent()).isEmpty();
+    var writes = new WriteHistory();
+    child.facts(RunEvent.class).forEach(it -> writes.apply(it, child.now));
+    assertThat(writes.forSuccessor("r1", ""))
+        .singleElement()
+        .matches(it -> it.result().isPresent());
+  }
+
+  @Test
+  void anEditOutlastsTheApprovalOfItsRepeatAlthoughTheClockHasAdvanced() {
+    RunSimulator child =
+        heirOfWriteInDoubt()
+            .edit("r1-2", Optional.of("{\"a\":2}"), Optional.empty(), "user:bob", "boss");
+    child.tool("pay", OnUnknownOutcome.ASK).decide("r1-2", "approve", "user:bob", "boss");
+    assertThat(child.lastSent().arguments().path("a").asInt()).isEqualTo(2);
+  }
+
   @Test
   void aTryDoesNotBypassTheQuestionAboutAKeptWrite() {
     var paid =

@@ -170,19 +170,24 @@ record RepeatMatcher(DecisionContext context, TaskExecution execution, String ta
             && comparatorsSince(id).anyMatch(it -> it.matches(essence(earlier), essence(now))));
   }
 
-  /** The input of a new child is new data, so an inherited call may differ only by the clock. */
+  /** An inherited call, or that of a task that begins again, may differ only by the clock. */
   private Stream<TimestampComparator> comparatorsSince(long id) {
-    if (id == RunState.ROOT) {
-      return Stream.of(new TimestampComparator(Instant.EPOCH, context.now(), clockTimes()));
-    }
-    return context
-        .state()
-        .lineage(execution)
-        .filter(it -> it.id() < id && it.work() instanceof TaskState.Trying)
-        .map(
-            it ->
-                new TimestampComparator(
-                    it.startedAt(), context.now(), hasNewData(it, id) ? clockTimes() : _ -> true));
+    var byClock =
+        Stream.of(RunState.ROOT, execution.id())
+            .filter(it -> it == id)
+            .map(_ -> new TimestampComparator(Instant.EPOCH, context.now(), clockTimes()));
+    var byTry =
+        context
+            .state()
+            .lineage(execution)
+            .filter(it -> it.id() < id && it.work() instanceof TaskState.Trying)
+            .map(
+                it ->
+                    new TimestampComparator(
+                        it.startedAt(),
+                        context.now(),
+                        hasNewData(it, id) ? clockTimes() : _ -> true));
+    return Stream.concat(byTry, byClock);
   }
 
   /** Without new data, only the clock changes a value. Parallel work shares the context. */
