@@ -113,16 +113,8 @@ public final class WriteHistory {
     switch (event) {
       case RunEvent.TaskStarted it ->
           AttemptHistory.findOpen(state, state.get(it.id()))
-              .map(open -> byKey.get(open.call().key()))
-              .ifPresent(earlier -> add(it.id(), earlier.call, earlier.isKept));
-      case RunEvent.CallHeld it -> {
-        requestedArguments.putIfAbsent(it.id(), it.arguments());
-        // An inherited write can be settled without a dispatch in this run.
-        Optional.ofNullable(before.live().get(it.id()))
-            .flatMap(task -> AttemptHistory.findOpen(before, task))
-            .filter(open -> open.call().key().equals(it.key()) && find(it.key()).isEmpty())
-            .ifPresent(open -> add(it.id(), open.call(), true));
-      }
+              .ifPresent(open -> onContinued(it.id(), open));
+      case RunEvent.CallHeld it -> requestedArguments.putIfAbsent(it.id(), it.arguments());
       case RunEvent.ApprovalRequested it -> onApprovalRequested(it);
       case RunEvent.ApprovalDecided it
           when state.get(it.id()).work() instanceof TaskState.Approving(ApprovalView approval)
@@ -189,6 +181,20 @@ public final class WriteHistory {
           when before.get(it.id()).work() instanceof TaskState.Undo undo ->
           within(undo.entry().id()).forEach(this::remove);
       default -> {} // No other event makes, settles or undoes a call.
+    }
+  }
+
+  /** An inherited write has no entry yet, and may be settled without a dispatch in this run. */
+  private void onContinued(long id, CallRecord open) {
+    Entry earlier = byKey.get(open.call().key());
+    if (earlier != null) {
+      add(id, earlier.call, earlier.isKept);
+    } else if (open.id() == RunState.ROOT) {
+      add(
+          id,
+          open.call(),
+          open.open().orElseThrow().stage() != TaskState.Stage.TOLD
+              || unused.planned().anyMatch(it -> it.key().equals(open.call().key())));
     }
   }
 

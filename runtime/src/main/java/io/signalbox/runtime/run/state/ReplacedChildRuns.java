@@ -44,12 +44,11 @@ public final class ReplacedChildRuns {
         execution.work() instanceof TaskState.Calling it
             ? ChildRunCall.repairedRuns(it.arguments())
             : List.of();
-    return !repaired.isEmpty()
-        ? repaired
-        : AttemptHistory.at(state, execution)
+    var earlier =
+        AttemptHistory.at(state, execution)
             .filter(it -> hasKey(it, key))
-            .flatMap(it -> runs(it).skip(1))
-            .toList();
+            .flatMap(it -> runs(it).skip(1));
+    return Stream.concat(repaired.stream(), earlier).distinct().toList();
   }
 
   /** Records a task's new child in place of the child of the task's earlier attempt. */

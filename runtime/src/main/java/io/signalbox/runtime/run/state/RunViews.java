@@ -210,11 +210,28 @@ public final class RunViews {
     boolean expectsInput =
         status(state) == RunStatus.RUNNING
             || state.phase() instanceof RunPhase.Frozen
-            || state.index().children() > 0;
+            || state.index().children() > 0
+            || hasWriteInTurn(state);
     Instant later = now.plus(recheckInterval);
     return expectsInput
         ? nextTimer.filter(at -> at.isBefore(later)).or(() -> Optional.of(later))
         : nextTimer;
+  }
+
+  /** A batch can end between the outcome of an agent's write and the release of its next one. */
+  private static boolean hasWriteInTurn(RunState state) {
+    return state.phase() instanceof RunPhase.Running
+        && state.index().agents() > 0
+        && state.index().runnable().stream()
+            .map(state::get)
+            .filter(it -> it.work().awaitsEarlierWrite())
+            .anyMatch(
+                it ->
+                    state.get(it.parent()).children().stream()
+                        .allMatch(
+                            id ->
+                                id >= it.id()
+                                    || state.get(id).work() instanceof TaskState.Returned));
   }
 
   /** Returns whether the run would continue if an account were connected. */

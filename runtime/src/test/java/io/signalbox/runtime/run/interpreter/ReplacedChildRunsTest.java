@@ -268,12 +268,12 @@ class ReplacedChildRunsTest {
             .pass(Duration.ofMinutes(2));
     RunSimulator next = RunSimulator.of(pay).tool("pay", OnUnknownOutcome.ASK, "role:boss");
     next.now = old.now;
+    String calls = Json.tree(ReplacedChildRuns.export("r0", old.state)).toString();
+    var inherited =
+        Json.fromTree(RunSimulator.json(calls.replace("r1-2", "r0-2")), InheritedCalls.class);
     return next.give(
         new RunInput.Start(
-            order(parent(TIMED, false)),
-            "",
-            Optional.empty(),
-            Optional.of(ReplacedChildRuns.export("r0", old.state))));
+            order(parent(TIMED, false)), "", Optional.empty(), Optional.of(inherited)));
   }
 
   @Test
