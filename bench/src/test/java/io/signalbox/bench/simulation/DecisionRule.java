@@ -194,7 +194,8 @@ final class DecisionRule {
               .ifPresent(write -> onResumed(write, find(decided, it.id()).orElseThrow()));
       // What a replaced child learns does not reach its successor.
       case RunEvent.CallUnknown _, RunEvent.CallResolved _, RunEvent.CallSettled _
-          when !decided.run().equals(newestRun) -> {}
+          when !decided.run().equals(newestRun) ->
+          findWrite(Json.tree(event).path("key").asText()).ifPresent(it -> it.wasReferred = true);
       case RunEvent.CallUnknown it -> findWrite(it.key()).ifPresent(write -> onUnknown(it, write));
       case RunEvent.CallResolved it -> findWrite(it.key()).ifPresent(Write::resolve);
       case RunEvent.CallSettled it -> onSettled(decided, it);
@@ -209,7 +210,12 @@ final class DecisionRule {
       case RunEvent.TaskCancelled it -> end(decided, it.id());
       case RunEvent.RunStarted _ -> {
         newestRun = decided.run();
-        writes.values().forEach(it -> it.passToNewChild(has(Trait.MOVED) && repairs > 0));
+        writes
+            .values()
+            .forEach(
+                it ->
+                    it.passToNewChild(
+                        has(Trait.MOVED) && repairs > 0, !isAgent() && it.by.repairs == repairs));
       }
       case RunEvent.RetryScheduled _ when !isAgent() ->
           writes.values().forEach(it -> it.mayBeRepeated |= it.by.isCompleted);
@@ -238,6 +244,9 @@ final class DecisionRule {
     TaskAttempt task = find(decided, request.parent()).orElseThrow();
     var attempt = new TaskAttempt(task.refund, request.arguments().path("amount").asInt(), repairs);
     attempt.agentTask = Optional.of(task);
+    task.refund.writes.stream()
+        .filter(it -> it.by.computed == attempt.computed || it.amount() == attempt.computed)
+        .forEach(it -> it.requestedAfter = repairs);
     attempt.allowOtherStarts();
     attempts.put(decided.run() + "-" + request.id(), attempt);
   }
@@ -288,6 +297,10 @@ final class DecisionRule {
     request.approvers().stream()
         .filter(it -> !followsOthers || rules.names(it))
         .forEach(everAsked::add);
+    if (request.terms().orElseThrow().rules().stream()
+        .anyMatch(it -> it.equals(VoteRule.AGENT_REPEAT) || it.startsWith(VoteRule.IDENTITY))) {
+      everAsked.addAll(List.of("role:approver", "role:admin")); // They stand in for the tool's.
+    }
     JsonNode keptVoters = Json.tree(request).path("keptVoters");
     if (keptVoters.isArray()) {
       Ballot revised = ballot(request.approvalId());
@@ -386,8 +399,11 @@ final class DecisionRule {
                   && refunds.values().stream().anyMatch(it -> it.wasOverruled));
       case VoteRule.REPEAT, VoteRule.AGENT_REPEAT ->
           attempt.refund.writes.stream().anyMatch(it -> mayDoubtRepeat(it, attempt))
-              // The run cannot tell to which of two equal items an unanswered agent task belongs.
-              || (((isAgent() && has(Trait.EQUAL_ITEMS)) || mayMistakeItems())
+              // The run cannot tell to which of two equal items an unanswered call belongs.
+              || (((has(Trait.EQUAL_ITEMS)
+                          && (isAgent()
+                              || attempts.values().stream().anyMatch(it -> it.keepsEarlier)))
+                      || mayMistakeItems())
                   && repairs > 0
                   && !writes.isEmpty());
       case VoteRule.TASK -> true;
@@ -603,7 +619,7 @@ final class DecisionRule {
                     !isAgent()
                         || it.by.computed == attempt.computed
                         || it.amount() == attempt.computed
-                        || it.by.repairs < repairs)) {
+                        || Math.max(it.by.repairs, it.requestedAfter) < repairs)) {
       verdict.report(Violation.Rule.NOTHING_TWICE, "refund-repeated", attempt);
     }
   }

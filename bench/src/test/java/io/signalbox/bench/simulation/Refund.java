@@ -59,6 +59,9 @@ final class Refund {
 
     boolean wasChecked;
 
+    /** The number of repairs at the latest request that repeated it. */
+    int requestedAfter;
+
     /** Whether a proxy has answered, so that no operator is taken to have checked the write. */
     boolean endedAtProxy;
 
@@ -83,7 +86,8 @@ final class Refund {
     }
 
     /** A request that an operator has checked is matched only at its own position. */
-    void passToNewChild(boolean mayHaveMoved) {
+    void passToNewChild(boolean mayHaveMoved, boolean startsAfresh) {
+      mayBeRepeated |= startsAfresh && knowledge == Knowledge.MADE;
       wasInheritedOpen |= knowledge == Knowledge.OPEN;
       mayBeRepeated |= mayHaveMoved && knowledge == Knowledge.TOLD && !endedAtProxy;
     }

@@ -198,8 +198,9 @@ record RepairTheme() implements Theme {
               0,
               Optional.of(fault),
               Optional.empty());
-      run.ask(retry, replyTo);
-      cluster.queue.after(delay, () -> run.ask(retry, _ -> {}));
+      // A fault is known by its millisecond, and no repair learns of it within that.
+      cluster.queue.after(Duration.ofMillis(1), () -> run.ask(retry, replyTo));
+      cluster.queue.after(delay.plusMillis(1), () -> run.ask(retry, _ -> {}));
     }
 
     private void checkOneRetryPerFault() {
