@@ -33,3 +33,7 @@ def test_an_approval_is_the_frameworks_own_interrupt(framework, wheel, succeeds,
     succeeds(python(EXAMPLES / framework, wheel), Path(__file__).parent / f"wrapped/with_{name}.py", name)
     assert shop.done(name) == {"note": 1, "collect": 1, "refund": 1}
     assert admin.get_run(name + ".job")["status"] == "completed"
+
+
+def test_a_node_that_langgraph_runs_again_repeats_no_action(wheel, succeeds):
+    succeeds(python(EXAMPLES / "langgraph", wheel), Path(__file__).parent / "wrapped/rerun_langgraph.py", "rerun")

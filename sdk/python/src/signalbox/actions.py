@@ -26,7 +26,7 @@ from .action_errors import (
     ResultUnavailable,
     tool_error,
 )
-from .calls import Call, Channel
+from .calls import Call, Channel, current_node
 from .jobs import Job, current_job, declare
 from .wire import SignalboxError, complete
 
@@ -168,7 +168,7 @@ class _Action:
         arguments = self.types.bind(args, kwargs)
         if "show" in self.options:
             arguments.show(arguments.pass_to(self.options["show"]))
-        with job._begin(self.name, arguments.recorded, self._step(arguments)) as (call, params):
+        with job._begin(self.name, arguments.recorded, self._step(arguments), current_node()) as (call, params):
             params["_meta"]["io.signalbox/action"] = self._declaration(arguments)
             return await _Execution(self, job, call, arguments).run(params)
 
@@ -227,6 +227,7 @@ class _Execution:
                 await self._report()
             else:
                 self.call.is_finished = True
+                self.call.has_failed = meta.get("io.signalbox/failure", {}).get("kind") in ("failed", "denied")
                 if self.returned and params["_meta"]["io.signalbox/key"] is None:
                     self._note_effect()
                 return self._result(meta)

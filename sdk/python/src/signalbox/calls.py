@@ -1,10 +1,11 @@
 """Sends the requests of a job's tool calls, from a thread or from an event loop."""
 
 import asyncio
+import sys
 import time
 import uuid
 from dataclasses import dataclass, field
-from typing import Any
+from typing import Any, NamedTuple
 from weakref import WeakValueDictionary
 
 from .client import AsyncClient, Client
@@ -19,6 +20,21 @@ def lane(kind: str) -> asyncio.Semaphore:
     return _lanes.setdefault((asyncio.get_running_loop(), kind), asyncio.Semaphore(_LANE_WIDTH))
 
 
+class NodeRun(NamedTuple):
+    """One run of a LangGraph node. After an interrupt or an error, the same task runs again from its first line."""
+
+    task: str
+    attempt: tuple[float | None, int]
+
+
+def current_node() -> NodeRun | None:
+    try:
+        info = sys.modules["langgraph.runtime"].get_runtime().execution_info
+        return NodeRun(info.task_id, (info.node_first_attempt_time, info.node_attempt))
+    except (KeyError, AttributeError, RuntimeError):  # No graph is running, or its version does not tell.
+        return None
+
+
 @dataclass
 class Call:
     """One wanted call. All its requests have the same ID, by which the gateway tells a retry from a second, equal call."""
@@ -26,6 +42,7 @@ class Call:
     id: str = field(default_factory=lambda: str(uuid.uuid4()))
     is_waiting: bool = False
     is_finished: bool = False
+    has_failed: bool = False
     #: The lease under which an action's function last ran, and its outcome.
     report: dict[str, Any] | None = None
 

@@ -14,7 +14,7 @@ from functools import wraps
 from typing import Any, ParamSpec, Self, TypeVar
 from urllib.parse import unquote
 
-from .calls import AsyncChannel, Call, Channel, lane
+from .calls import AsyncChannel, Call, Channel, NodeRun, lane
 from .client import AsyncClient, Client
 from .models import HistoryEvent, Run
 from .wire import AsyncWire, active_replay, complete, segment
@@ -114,6 +114,8 @@ class Job:
         #: The calls that were interrupted for approval and have not been repeated yet, by approval ID.
         self.interrupted: dict[str, tuple[str, dict[str, Any]]] = {}
         self._unfinished: dict[str, list[Call]] = {}
+        #: The finished calls by their node's task and their parameters, each with the last run that got its result.
+        self._of_nodes: dict[tuple[str, str], list[tuple[NodeRun, Call]]] = {}
         #: The name and a hash of the arguments of each action that has run here without a key.
         self._executed: set[tuple[str, int]] = set()
         self._stays_open = False
@@ -169,18 +171,27 @@ class Job:
                     return _read_result({**result, "isError": False}, pending["id"])
 
     @contextmanager
-    def _begin(self, tool: str, arguments: dict[str, Any], key: str | None) -> Iterator[tuple[Call, dict[str, Any]]]:
-        """Begins a call, or continues an equal one whose caller left without its result. A retry is then no second effect."""
+    def _begin(
+        self, tool: str, arguments: dict[str, Any], key: str | None, node: NodeRun | None = None
+    ) -> Iterator[tuple[Call, dict[str, Any]]]:
+        """Begins a call, or continues one that its caller left or an earlier run of the node made. A retry is no second effect."""
         params = {"name": tool, "arguments": arguments, "_meta": {"io.signalbox/key": key, "io.signalbox/stableId": True}}
         signature = json.dumps(json.loads(json.dumps(params)), sort_keys=True)  # Only text keys can be sorted.
         with self._lock:
-            call = self._unfinished[signature].pop(0) if self._unfinished.get(signature) else Call()
+            made = self._of_nodes.setdefault((node.task, signature), []) if node else []
+            if earlier := next((it for it in made if it[0] != node), None):
+                made.remove(earlier)
+                call = Call(earlier[1].id)
+            else:
+                call = self._unfinished[signature].pop(0) if self._unfinished.get(signature) else Call()
         try:
             yield call, params
         finally:
-            if not call.is_finished:
-                with self._lock:
+            with self._lock:
+                if not call.is_finished:
                     self._unfinished.setdefault(signature, []).append(call)
+                elif node and not call.has_failed:
+                    made.insert(sum(it[0] == node for it in made), (node, call))
 
     async def _declare(self, channel: Channel) -> None:
         while (names := sorted(_actions)) != self._declared:
