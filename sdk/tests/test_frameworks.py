@@ -4,6 +4,7 @@ import random
 from pathlib import Path
 
 import pytest
+from actions.bank import Order
 from packages import EXAMPLES, FRAMEWORKS, HOME, python, uv
 from runner import AgentRunner
 from trial import Trial, passed
@@ -37,3 +38,9 @@ def test_an_approval_is_the_frameworks_own_interrupt(framework, wheel, succeeds,
 
 def test_a_node_that_langgraph_runs_again_repeats_no_action(wheel, succeeds):
     succeeds(python(EXAMPLES / "langgraph", wheel), Path(__file__).parent / "wrapped/rerun_langgraph.py", "rerun")
+
+
+@pytest.mark.long
+def test_a_task_that_crewai_runs_again_repeats_no_action(wheel, succeeds, shop):
+    shop.orders["retried"] = Order()
+    succeeds(python(EXAMPLES / "crewai", wheel), Path(__file__).parent / "wrapped/rerun_crewai.py", "retried")

@@ -168,7 +168,7 @@ class _Action:
         arguments = self.types.bind(args, kwargs)
         if "show" in self.options:
             arguments.show(arguments.pass_to(self.options["show"]))
-        with job._begin(self.name, arguments.recorded, self._step(arguments), current_node()) as (call, params):
+        with job._begin(self.name, arguments.recorded, self._step(arguments), current_node(job._crew_tasks)) as (call, params):
             params["_meta"]["io.signalbox/action"] = self._declaration(arguments)
             return await _Execution(self, job, call, arguments).run(params)
 

@@ -21,18 +21,18 @@ def lane(kind: str) -> asyncio.Semaphore:
 
 
 class NodeRun(NamedTuple):
-    """One run of a LangGraph node. After an interrupt or an error, the same task runs again from its first line."""
+    """One run of a LangGraph node or a CrewAI task. After an interrupt or an error, the same task runs again from its start."""
 
     task: str
     attempt: tuple[float | None, int]
 
 
-def current_node() -> NodeRun | None:
+def current_node(crew_tasks: dict[str, NodeRun]) -> NodeRun | None:
     try:
         info = sys.modules["langgraph.runtime"].get_runtime().execution_info
         return NodeRun(info.task_id, (info.node_first_attempt_time, info.node_attempt))
     except (KeyError, AttributeError, RuntimeError):  # No graph is running, or its version does not tell.
-        return None
+        return crew_tasks.get(sys.modules["crewai.context"].get_current_task_id()) if crew_tasks else None
 
 
 @dataclass

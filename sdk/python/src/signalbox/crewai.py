@@ -5,17 +5,31 @@ from contextlib import contextmanager
 from typing import Any
 
 from crewai.flow import Flow, HumanFeedbackPending, PendingFeedbackContext
+from crewai.hooks import get_before_llm_call_hooks, register_before_llm_call_hook
 from crewai.llms.hooks.base import BaseInterceptor
 from crewai.tools import BaseTool
 from crewai.utilities.pydantic_schema_utils import create_model_from_schema
 
-from .jobs import Job, Tool
+from .calls import NodeRun
+from .jobs import Job, Tool, current_job
 from .model_clients import follow_job, model_options
 
 
 def model() -> dict[str, Any]:
     """Returns keyword arguments for an `LLM` in OpenAI's format, with which each request goes to the current job."""
+    if _note_attempt not in get_before_llm_call_hooks():
+        register_before_llm_call_hook(_note_attempt)
     return {**model_options(), "interceptor": _JobInterceptor()}
+
+
+def _note_attempt(context: Any) -> None:
+    """CrewAI starts a task again after an error or a failed guardrail, so the task's actions must know which attempt calls them."""
+    if (job := current_job()) and (task := context.task) and context.iterations == 0:
+        attempt = (
+            task.retry_count + sum(getattr(task, "_guardrail_retry_counts", {}).values()),
+            getattr(context.agent, "_times_executed", 0),
+        )
+        job._crew_tasks[str(task.id)] = NodeRun(f"{task.id}/{task.start_time}", attempt)
 
 
 class _JobInterceptor(BaseInterceptor):

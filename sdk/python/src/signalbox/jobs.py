@@ -116,6 +116,7 @@ class Job:
         self._unfinished: dict[str, list[Call]] = {}
         #: The finished calls by their node's task and their parameters, each with the last run that got its result.
         self._of_nodes: dict[tuple[str, str], list[tuple[NodeRun, Call]]] = {}
+        self._crew_tasks: dict[str, NodeRun] = {}
         #: The name and a hash of the arguments of each action that has run here without a key.
         self._executed: set[tuple[str, int]] = set()
         self._stays_open = False
