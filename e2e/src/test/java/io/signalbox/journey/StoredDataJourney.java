@@ -52,7 +52,8 @@ class StoredDataJourney {
     "format-6, 6",
     "release-0.4, 7",
     "format-8, 8",
-    "format-9, 9"
+    "format-9, 9",
+    "format-10, 10"
   })
   void aDatabaseOfAnEarlierReleaseOpensAndItsWorkContinues(
       String dump, int format, @TempDir Path data) throws Exception {
@@ -125,6 +126,10 @@ class StoredDataJourney {
       }
       if (format >= 10) {
         theStoredAddressReachesOnlyTheTool(client);
+      }
+      if (format >= 11) {
+        aRetryShowsBothRejectionsAndSendsTheEdit(client);
+        assertThat(client.history("acted.job").toString()).contains("parcel 7");
       }
       assertThat(client.get("/v1/cluster/upgrade").expect(200).json().path("level").asInt())
           .isEqualTo(Math.max(format, FormatLevel.PREVIOUS));
@@ -218,6 +223,21 @@ class StoredDataJourney {
     assertThat(MODEL.outside().received("/shop").getLast().body()).contains("ada@shop.example");
   }
 
+  private static void aRetryShowsBothRejectionsAndSendsTheEdit(Client client) throws Exception {
+    client.post("/v1/runs/rejected/retry", "{}").expect(202);
+    String approval =
+        "/v1/approvals/" + client.waiting("rejected", "approval").at("/waitingFor/0/id").asText();
+    JsonNode earlier = client.get(approval).expect(200).json().at("/details/earlierDecisions");
+    assertThat(earlier.findValuesAsText("reason")).containsExactly("first", "second");
+    client
+        .keyFor("user:editor", "approver")
+        .post(approval + "/decisions", "{decision: approve, arguments: {order: R-1, amount: 200}}")
+        .expect(200);
+    client.completed("rejected");
+    assertThat(Client.yaml(MODEL.outside().received("/shop").getLast().body()))
+        .isEqualTo(Client.yaml("{order: R-1, amount: 200}"));
+  }
+
   private static void theStartersScopesStillApply(Client client) throws Exception {
     client
         .post(
@@ -238,7 +258,7 @@ class StoredDataJourney {
       statement.execute("drop schema public cascade; create schema public");
       statement.execute(new String(sql.readAllBytes(), StandardCharsets.UTF_8));
       statement.execute("set search_path = public");
-      if (List.of("format-9", "format-10").contains(name)) {
+      if (List.of("format-9", "format-10", "format-11").contains(name)) {
         // The kept event would otherwise expire as the dump ages.
         statement.execute("update inbox set received_at = now()");
       }
@@ -251,7 +271,7 @@ class StoredDataJourney {
       statement.execute(
           "update resource set body = regexp_replace(body::text, 'http://[0-9.:]+', '%s')::json"
                   .formatted(MODEL.outside().url())
-              + " where name in ('pay', 'tip', 'priced')");
+              + " where name in ('pay', 'tip', 'priced', 'charge')");
     }
   }
 
