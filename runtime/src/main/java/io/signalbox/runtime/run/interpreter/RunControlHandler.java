@@ -146,6 +146,7 @@ record RunControlHandler(
       return Optional.of(new Refusal.Conflict(it.reason()).withCode(ErrorCode.RUN_STATE_CONFLICT));
     }
     if (!(planned instanceof PlannedRetry.Ready ready)
+        || !context.state().live().keySet().containsAll(ready.restarted())
         || !ready.faultedAt().equals(RunViews.endTime(context.state().phase()))) {
       return Optional.of(
           new Refusal.TooBusy(
