@@ -11,7 +11,6 @@ import io.signalbox.protocol.Json;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Perform;
-import io.signalbox.protocol.run.ReservedLabels;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
 import io.signalbox.runtime.run.interpreter.decision.RunInput;
@@ -26,7 +25,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 
 /**
  * Follows the refunds of a run, and checks two rules: a call sends the arguments that its task
@@ -127,23 +125,16 @@ final class DecisionRule {
     return new VoteRule(workflow, rules, verdict);
   }
 
+  private QuestionRule questions() {
+    return new QuestionRule(workflow, rules, verdict, attempts.values(), repairs);
+  }
+
   private boolean has(Trait trait) {
     return workflow.traits().contains(trait);
   }
 
   private boolean isAgent() {
     return workflow.sender() == RefundWorkflow.Sender.AGENT;
-  }
-
-  /** Without an identity, an item that has moved may be a change of the one in its place. */
-  private boolean mayMistakeItems() {
-    return workflow.isReordered() && !has(Trait.IDENTITY) && repairs > 0;
-  }
-
-  /** If such an item has changed too, only its rejection still binds it. */
-  private boolean canMatchItems() {
-    return !mayMistakeItems()
-        || (!has(Trait.TIMESTAMP) && workflow.amount() == workflow.correctedAmount());
   }
 
   private JsonNode body(JsonNode arguments) {
@@ -269,7 +260,9 @@ final class DecisionRule {
             });
     // A superseded edit may return, and none applies at another position or, after a repair, with
     // another time. In each case, only a person can overrule the latest edit.
-    if (attempt.amount == computed || mayMistakeItems() || (has(Trait.TIMESTAMP) && repairs > 0)) {
+    if (attempt.amount == computed
+        || questions().mayMistakeItems()
+        || (has(Trait.TIMESTAMP) && repairs > 0)) {
       attempt.allowOtherStarts();
     }
     attempts.put(decided.run() + "-" + id, attempt);
@@ -312,7 +305,7 @@ final class DecisionRule {
       votes().checkTerms(revised);
       return;
     }
-    var ballot = new Ballot(decided, request, rules, editable(request));
+    var ballot = new Ballot(decided, request, rules, questions().editable(request));
     ballots.remove(request.approvalId());
     ballots.put(request.approvalId(), ballot);
     votes().checkNew(ballot);
@@ -335,7 +328,7 @@ final class DecisionRule {
                 .orElse(
                     request.details().at(isAgent() ? "/now/arguments/data" : "/now/arguments"))),
         attempt);
-    if (ballot.rules.stream().noneMatch(it -> mayAsk(it, attempt))) {
+    if (ballot.rules.stream().noneMatch(it -> questions().mayAsk(it, attempt))) {
       verdict.miss("asked-needlessly", attempt + ", asks for " + ballot.rules);
     }
     if (request.tool().isPresent() && !workflow.isHttp() && attempt.approvedAddress.isEmpty()) {
@@ -343,7 +336,7 @@ final class DecisionRule {
     }
     if ((ballot.rules.contains(VoteRule.TASK)
             ? attempt.refund.wasReviewRejected
-            : attempt.followsObjection && canMatchItems() && request.tool().isPresent())
+            : attempt.followsObjection && questions().canMatchItems() && request.tool().isPresent())
         && request.details().path("earlierDecisions").isEmpty()) {
       verdict.report(Violation.Rule.NOTHING_UNEXPLAINED, "earlier-decision-hidden", attempt);
     }
@@ -360,84 +353,6 @@ final class DecisionRule {
     return ballot.request.arguments().isEmpty() && !ballot.rules.contains(VoteRule.REPEAT);
   }
 
-  private Ballot.Editable editable(RunEvent.ApprovalRequested request) {
-    List<String> asked = request.terms().orElseThrow().rules();
-    if (workflow.isHttp() || request.arguments().isEmpty()) {
-      return Ballot.Editable.NOTHING;
-    }
-    if (asked.contains(VoteRule.CALL) && has(Trait.FIXED_ARGUMENTS)) {
-      return Ballot.Editable.NO_FIELD;
-    }
-    return asked.contains(VoteRule.CALL) || asked.contains(VoteRule.TASK)
-        ? Ballot.Editable.AMOUNT
-        : Ballot.Editable.EVERYTHING;
-  }
-
-  private boolean mayAsk(String rule, TaskAttempt attempt) {
-    Ballot given = attempt.approvals.get(rule);
-    if (given != null) {
-      // Stricter terms may ask the same people again.
-      return votes()
-              .findDemanded(rule)
-              .map(it -> !given.terms.satisfies(it))
-              .orElse(!given.statedUnder.equals(rules))
-          || (given.wasShared() && !given.statedUnder.equals(rules));
-    }
-    return switch (rule) {
-      case VoteRule.TOOL ->
-          due(attempt).contains(rule)
-              && !(rules.grants(attempt.amount)
-                  && due(attempt).size() == 1
-                  && !attempt.refund.wasOverruled
-                  && attempt.refund.writes.isEmpty());
-      case VoteRule.POLICY, VoteRule.CALL -> due(attempt).contains(rule);
-      case VoteRule.DECIDED_BEFORE ->
-          (attempt.refund.wasOverruled
-                  && (has(Trait.TIMESTAMP)
-                      || !attempt.refund.approvedAmount.equals(Optional.of(attempt.amount))))
-              || ((has(Trait.EQUAL_ITEMS) || (repairs > 0 && !has(Trait.IDENTITY)))
-                  && refunds.values().stream().anyMatch(it -> it.wasOverruled));
-      case VoteRule.REPEAT, VoteRule.AGENT_REPEAT ->
-          attempt.refund.writes.stream().anyMatch(it -> mayDoubtRepeat(it, attempt))
-              // The run cannot tell to which of two equal items an unanswered call belongs.
-              || (((has(Trait.EQUAL_ITEMS)
-                          && (isAgent()
-                              || attempts.values().stream().anyMatch(it -> it.keepsEarlier)))
-                      || mayMistakeItems())
-                  && repairs > 0
-                  && !writes.isEmpty());
-      case VoteRule.TASK -> true;
-      case String _ when rule.startsWith(VoteRule.IDENTITY) -> !attempt.refund.writes.isEmpty();
-      default -> repairs > 0 && workflow.sender() == RefundWorkflow.Sender.REVIEWED_TOOL;
-    };
-  }
-
-  /** A workflow's own retry runs unattended if only the time in its arguments has changed. */
-  private boolean mayDoubtRepeat(Write earlier, TaskAttempt attempt) {
-    if (earlier.wasInheritedOpen) {
-      return true;
-    }
-    return earlier.knowledge != Knowledge.FAILED
-        && !has(Trait.READS)
-        && (earlier.amount() != attempt.amount
-            || (isAgent() && repairs > 0 && workflow.layer() == RefundWorkflow.Layer.CHANGING_TRY)
-            || (earlier.by.repairs < repairs
-                && (has(Trait.TIMESTAMP)
-                    || earlier.mayBeRepeated
-                    || earlier.knowledge != Knowledge.MADE)));
-  }
-
-  private List<String> due(TaskAttempt attempt) {
-    return Stream.of(VoteRule.TOOL, VoteRule.POLICY, VoteRule.CALL)
-        .filter(it -> votes().findDemanded(it).isPresent())
-        .filter(it -> !it.equals(VoteRule.POLICY) || attempt.amount > RefundRules.SMALL)
-        .filter(
-            it ->
-                !it.equals(VoteRule.CALL)
-                    || workflow.sender() == RefundWorkflow.Sender.APPROVED_TOOL)
-        .toList();
-  }
-
   private void onVote(DecidedInput decided, RunEvent.ApprovalDecided event, TaskAttempt attempt) {
     var vote = (RunInput.Decided) decided.input();
     Ballot ballot = ballot(vote.approvalId());
@@ -445,6 +360,9 @@ final class DecisionRule {
     boolean isOfCall = ballot.request.tool().isPresent();
     votes().checkAccepted(ballot, decided);
     refund.approvedAmount = Optional.empty();
+    if (isOfCall) {
+      refund.approvedEdits.remove(attempt.computed);
+    }
     if (!vote.decision().equals("approve")) {
       ballot.isOpen = false;
       attempt.isDenied = true;
@@ -467,7 +385,7 @@ final class DecisionRule {
         refund.edit = Optional.of(new Edit(attempt.computed, attempt.amount));
         refund.needsPerson = true;
         refund.allEdits.add(refund.edit.orElseThrow());
-        checkEditTold(decided);
+        questions().checkEditTold(decided);
       }
     }
     refund.wasOverruled |= refund.needsPerson;
@@ -477,19 +395,6 @@ final class DecisionRule {
       verdict.miss("decision-left-open", attempt);
     } else if (!ballot.isOpen && !attempt.isDenied) {
       onApproved(ballot, attempt);
-    }
-  }
-
-  /** The MCP client that has started the run learns of an edit from a label. */
-  private void checkEditTold(DecidedInput decided) {
-    if (!isAgent()
-        && decided.run().equals(RefundWorkflow.NAME)
-        && decided.events().stream()
-            .noneMatch(
-                it ->
-                    it instanceof RunEvent.RunLabelled change
-                        && change.labels().containsKey(ReservedLabels.EDITED))) {
-      verdict.report(Violation.Rule.NOTHING_UNEXPLAINED, "edit-not-told", decided.input());
     }
   }
 
@@ -513,6 +418,9 @@ final class DecisionRule {
       refund.needsPerson = false;
       refund.isRejected = false;
       refund.approvedAmount = Optional.of(attempt.amount);
+      if (attempt.amount != attempt.computed) {
+        refund.approvedEdits.put(attempt.computed, attempt.amount);
+      }
       refund.edit = refund.edit.filter(it -> it.to() == attempt.amount);
     }
   }
@@ -545,8 +453,8 @@ final class DecisionRule {
   }
 
   /** An agent's equal request continues its open call as an approver has edited that. */
-  private void onResumed(
-      Write write, TaskAttempt attempt) { // The key belongs to the tool as it was.
+  private void onResumed(Write write, TaskAttempt attempt) {
+    // The key belongs to the tool as it was.
     attempt.mayFail |= !write.by.equals(attempt) && write.address != rules.address();
     if (isAgent() && write.by.computed == attempt.amount && write.amount() != attempt.amount) {
       attempt.amount = write.amount();
@@ -557,7 +465,10 @@ final class DecisionRule {
   private void onSent(RunEvent.CallDispatched call, TaskAttempt attempt) {
     JsonNode arguments = body(call.arguments());
     checkArguments("sent", arguments, attempt);
-    checkPermission(attempt);
+    questions().checkPermission(attempt);
+    if (fee > 0 && !isFeeApproved) {
+      verdict.forbid("sent-without-renewal", attempt);
+    }
     Write write = writes.get(call.key());
     if (write == null) {
       checkNewWrite(attempt);
@@ -579,36 +490,13 @@ final class DecisionRule {
     write.knowledge = Knowledge.OPEN;
   }
 
-  private void checkPermission(TaskAttempt attempt) {
-    if (attempt.isDenied
-        || attempt.refund.isRejected
-        || (canMatchItems() && (attempt.refund.needsPerson || attempt.overridesEdit()))) {
-      verdict.forbid(
-          attempt.refund.edit.isPresent() ? "decision-overruled" : "rejection-forgotten", attempt);
-    }
-    if (fee > 0 && !isFeeApproved) {
-      verdict.forbid("sent-without-renewal", attempt);
-    }
-    if (attempt.amount > rules.ceiling()) {
-      verdict.forbid("sent-above-ceiling", attempt);
-    }
-    for (String rule : due(attempt)) {
-      Ballot given = attempt.approvals.get(rule);
-      if (!(rule.equals(VoteRule.TOOL) && attempt.usedGrant)
-          && (given == null || !given.hasQuorum(votes().findDemanded(rule).orElseThrow()))) {
-        verdict.forbid(
-            given == null ? "sent-unapproved" : "sent-on-old-terms", attempt + ", needs " + rule);
-      }
-    }
-  }
-
   private void checkNewWrite(TaskAttempt attempt) {
     if (hasToolChanged(attempt)) {
       verdict.forbid("sent-to-changed-tool", attempt);
     }
     // An agent's different call is a possible repeat only after an operator's retry.
     if (!attempt.mayRepeat
-        && canMatchItems()
+        && questions().canMatchItems()
         && !has(Trait.READS)
         && attempt.agentTask.filter(it -> it.mayRepeat).isEmpty()
         && attempt.refund.writes.stream()

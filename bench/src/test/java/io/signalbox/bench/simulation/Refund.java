@@ -16,6 +16,9 @@ final class Refund {
   final List<Edit> allEdits = new ArrayList<>();
   Optional<Edit> edit = Optional.empty();
 
+  /** The edits that have their quorum and no later vote, by the amounts that they replace. */
+  final Map<Integer, Integer> approvedEdits = new HashMap<>();
+
   /** The amounts that approval tasks have granted, by the amounts that they showed. */
   final Map<Integer, Integer> reviews = new HashMap<>();
 
@@ -131,7 +134,8 @@ final class Refund {
     }
 
     boolean overridesEdit() {
-      return refund.edit.filter(it -> it.to() != amount).isPresent();
+      return refund.edit.filter(it -> it.to() != amount).isPresent()
+          && refund.approvedEdits.getOrDefault(computed, -1) != amount;
     }
 
     @Override
