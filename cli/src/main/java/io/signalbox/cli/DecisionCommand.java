@@ -45,6 +45,9 @@ abstract class DecisionCommand extends ServerCommand {
 
     @Override
     void addChanges(ObjectNode body, GatewayClient client, String path) throws CliException {
+      if (Boolean.getBoolean("signalbox.asks") && argumentsHash.isEmpty() && arguments.isEmpty()) {
+        refuseUnseenEdit(client.get(path));
+      }
       if (changes.isEmpty()) {
         return;
       }
@@ -65,6 +68,16 @@ abstract class DecisionCommand extends ServerCommand {
         data.set(
             it.getKey(),
             isText ? data.textNode(it.getValue()) : InputReader.readJson(it.getValue()));
+      }
+    }
+
+    /** A person at a terminal may have read the request before another approver edited it. */
+    private static void refuseUnseenEdit(JsonNode approval) throws CliException {
+      Optional<String> edit = ApprovalsCommand.describeEdit(approval);
+      if (edit.isPresent() && approval.path("status").asText().equals("pending")) {
+        throw CliException.local(
+            "The call was not approved, because " + edit.get(),
+            JsonText.fill(approval, "If you agree, add --arguments-hash {argumentsHash}"));
       }
     }
 

@@ -69,4 +69,25 @@ class DecisionCommandTest {
       assertThat(cli.bodies).anyMatch(it -> it.contains("\"fee\":5"));
     }
   }
+
+  @Test
+  void aPersonAtATerminalSeesAnEditBeforeApprovingIt() throws Exception {
+    String approval =
+        """
+        {"id": "r-4", "tool": "pay", "status": "pending", "arguments": {"amount": 900}, "argumentsHash": "h9",
+         "details": {"lastEdit": {"by": "user:cat", "before": {"amount": 100}}}}
+        """;
+    System.setProperty("signalbox.asks", "true");
+    try (CliHarness cli =
+        new CliHarness()
+            .at("/v1/approvals", 200, "{\"items\": [" + approval + "]}")
+            .at("/v1/approvals/r-4", 200, approval)) {
+      assertThat(cli.run("approve", "r-4").err()).contains("900", "--arguments-hash h9");
+      assertThat(cli.bodies).noneMatch(it -> it.contains("decision"));
+      cli.run("approve", "r-4", "--arguments-hash", "h9");
+      assertThat(cli.bodies).anyMatch(it -> it.contains("decision") && it.contains("h9"));
+    } finally {
+      System.clearProperty("signalbox.asks");
+    }
+  }
 }
