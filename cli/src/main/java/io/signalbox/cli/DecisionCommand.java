@@ -74,7 +74,7 @@ abstract class DecisionCommand extends ServerCommand {
     /** A person at a terminal may have read the request before another approver edited it. */
     private static void refuseUnseenEdit(JsonNode approval) throws CliException {
       Optional<String> edit = ApprovalsCommand.describeEdit(approval);
-      if (edit.isPresent() && approval.path("status").asText().equals("pending")) {
+      if (edit.isPresent() && approval.path("status").asText().equals("open")) {
         throw CliException.local(
             "The call was not approved, because " + edit.get(),
             JsonText.fill(approval, "If you agree, add --arguments-hash {argumentsHash}"));

@@ -74,7 +74,7 @@ class DecisionCommandTest {
   void aPersonAtATerminalSeesAnEditBeforeApprovingIt() throws Exception {
     String approval =
         """
-        {"id": "r-4", "tool": "pay", "status": "pending", "arguments": {"amount": 900}, "argumentsHash": "h9",
+        {"id": "r-4", "tool": "pay", "status": "open", "arguments": {"amount": 900}, "argumentsHash": "h9",
          "details": {"lastEdit": {"by": "user:cat", "before": {"amount": 100}}}}
         """;
     System.setProperty("signalbox.asks", "true");
