@@ -41,6 +41,7 @@ class FunctionsJourney {
   private final String name = "f" + UUID.randomUUID().toString().substring(0, 8);
   private final String run = name + ".job";
   private String job = "/jobs/" + name;
+  private Client caller = admin;
 
   @BeforeAll
   static void open() throws Exception {
@@ -85,7 +86,7 @@ class FunctionsJourney {
     JsonNode rpc(String method, String body) throws Exception {
       String request =
           "{jsonrpc: '2.0', id: '%s', method: %s, params: %s}".formatted(id, method, body);
-      return admin.post(address, request, "Signalbox-Process", process).expect(200).json();
+      return caller.post(address, request, "Signalbox-Process", process).expect(200).json();
     }
 
     JsonNode request() throws Exception {
@@ -124,9 +125,10 @@ class FunctionsJourney {
 
     Client.Reply decide(String decision) throws Exception {
       JsonNode waits =
-          admin.get(address.substring(0, address.lastIndexOf('/'))).json().path("waitingFor");
+          caller.get(address.substring(0, address.lastIndexOf('/'))).json().path("waitingFor");
       String approval = (waits.isEmpty() ? await("pending") : waits.get(0)).path("id").asText();
-      return admin.post("/v1/approvals/" + approval + "/decisions", "{decision: " + decision + "}");
+      return caller.post(
+          "/v1/approvals/" + approval + "/decisions", "{decision: " + decision + "}");
     }
   }
 
@@ -233,6 +235,23 @@ class FunctionsJourney {
     Crews.is(
         call.await("failure"),
         "{kind: failed, message: declined, detail: declined, code: tool_error}");
+  }
+
+  @Test
+  void anAgentCannotRepeatItsOwnInterruptedAction() throws Exception {
+    caller = admin.keyFor("service:" + name, "admin");
+    job += "-own";
+    caller.put(job, "actions: [%s]".formatted(name)).expect(200);
+    String own = name + "-own.job";
+    var call = new Invocation("a", ORDER, "");
+    call.await("execute");
+    call.report("unknown: timeout");
+    String task = admin.waiting(own, "outcome").at("/waitingFor/0/task").asText();
+    String retry = "{task: %s, outcome: retry, reason: unpaid}".formatted(task);
+    assertThat(caller.post("/v1/runs/" + own + "/resolve", retry).expect(403).json().toString())
+        .contains("own interrupted action");
+    admin.post("/v1/runs/" + own + "/resolve", retry).expect(202);
+    call.complete("paid");
   }
 
   @Test

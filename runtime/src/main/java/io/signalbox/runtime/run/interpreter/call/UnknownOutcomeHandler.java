@@ -4,6 +4,7 @@ import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.ValidationError;
+import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.job.ActionLease;
 import io.signalbox.protocol.run.Outcome;
@@ -245,6 +246,12 @@ public record UnknownOutcomeHandler(
               "The outcome is not one of succeeded, failed, retry.",
               List.of(new ValidationError("/outcome", "must be succeeded, failed or retry"))));
     }
+    if (outcome.isEmpty() && JobActions.isAction(execution) && isOwnProgram(resolution.by())) {
+      return Optional.of(
+          new Refusal.NotAllowed(
+              "An agent cannot repeat its own interrupted action. Let a person resolve it, or declare the action idempotent.",
+              "own-action"));
+    }
     context.record(
         new RunEvent.CallResolved(
             execution.work() instanceof TaskState.Abandoned it ? it.id() : execution.id(),
@@ -261,6 +268,11 @@ public record UnknownOutcomeHandler(
         result -> settler.settle(execution, call, result, "person"),
         () -> gate.resend(execution, call, "a person resolved it with a retry"));
     return Optional.empty();
+  }
+
+  private boolean isOwnProgram(String principal) {
+    return !principal.startsWith(Owner.PERSON_PREFIX)
+        && principal.equals(context.state().startInfo().owner().principal());
   }
 
   /** Returns a task's calls that wait for a person, by key. Parallel items share a task. */
