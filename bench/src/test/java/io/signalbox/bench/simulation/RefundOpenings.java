@@ -31,6 +31,7 @@ record RefundOpenings(SplittableRandom random) {
       case 6, 7 -> openings.paidAndFailed();
       case 8 -> openings.rejectedAndUnguarded();
       case 9 -> openings.unansweredRequest();
+      case 11 -> openings.sharedRequest();
       case 10 -> openings.askedTwice();
       default ->
           List.of(
@@ -154,6 +155,20 @@ record RefundOpenings(SplittableRandom random) {
             workflow(it -> it.sender() == Sender.APPROVED_TOOL),
             random.nextBoolean() ? rules : rules.withValidGrant(),
             statuses()));
+  }
+
+  /** The call's own approval names the approvers of its tool, on other terms. */
+  private List<Step> sharedRequest() {
+    RefundRules rules = RefundRules.asking(1 + random.nextInt(2), random);
+    return List.of(
+        new StartRefund(
+            workflow(
+                it ->
+                    it.sender() == Sender.APPROVED_TOOL
+                        && it.terms().approvers().equals(rules.terms().approvers())),
+            rules,
+            statuses()),
+        new TryForbidden());
   }
 
   private static boolean asksOnlyByTool(RefundWorkflow workflow) {
