@@ -336,7 +336,10 @@ final class DecisionRule {
     }
     if ((ballot.rules.contains(VoteRule.TASK)
             ? attempt.refund.wasReviewRejected
-            : attempt.followsObjection && questions().canMatchItems() && request.tool().isPresent())
+            : attempt.followsObjection
+                && (!questions().mayMistakeItems() || attempt.amount == attempt.computed)
+                && questions().canMatchItems()
+                && request.tool().isPresent())
         && request.details().path("earlierDecisions").isEmpty()) {
       verdict.report(Violation.Rule.NOTHING_UNEXPLAINED, "earlier-decision-hidden", attempt);
     }
