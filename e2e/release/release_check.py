@@ -27,6 +27,7 @@ STAGE_HOURS = 4
 REPORT_FOLDERS = ("target/test-reports/*", "target/client-reports", "*/target/surefire-reports", "*/*/target/surefire-reports")
 #: These variables would change what a stage tests, or point it at the user's own gateway.
 WITHHELD = re.compile(
+    r"MATRIX_AGENTS|"
     r"SIGNALBOX_(?!(MVN|CHROMIUM|DOWNLOADS|START_TIMEOUT|TEST_TIME_FACTOR)$).*|JQ_TESTS|PYTEST_ADDOPTS|HISTORIES|SEED|PATCHED_CLASSES"
 )
 
@@ -111,7 +112,7 @@ def resume(root: Path, commit: Commit, records: list[StageRecord], seconds: floa
             say(f"[{number}/{len(remaining)}] {record.stage.name} started at {time.strftime('%H:%M')}.")
             attempt = run_stage(root, commit, record, deadline)
             if attempt is None:
-                say("The time limit interrupted this stage. The same command starts it again and goes on.")
+                say("The time limit interrupted this stage. The same command starts it again, so the limit must outlast it.")
                 return
             record.add(attempt)
             say(f"  Its state is {record.state()} after {attempt.seconds} s. {attempt.detail}".rstrip())
@@ -119,7 +120,7 @@ def resume(root: Path, commit: Commit, records: list[StageRecord], seconds: floa
 
 def select(stages: list[Stage], names: list[str]) -> list[Stage]:
     selected: set[Stage] = set()
-    for name in names or ["*"]:
+    for name in ",".join(names or ["*"]).split(","):
         if not (found := {it for it in stages if fnmatchcase(it.name, name) or it.name.startswith(name.rstrip("/") + "/")}):
             raise CheckError(f'There is no stage named {name!r}. Run "signalbox test --release --list" to list them.')
         selected |= found

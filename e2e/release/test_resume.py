@@ -80,8 +80,9 @@ def test_a_guide_repeats_only_its_readers_and_code_repeats_everything(project: P
 def test_a_stage_sees_only_its_inputs(project: Project, monkeypatch: pytest.MonkeyPatch) -> None:
     (project.home / "code").write_text("uncommitted")
     monkeypatch.setenv("HISTORIES", "1")
+    monkeypatch.setenv("MATRIX_AGENTS", "crewai")
     untidy = stage("archive", "echo 2 | tee code stray docs/guide.md")
-    strict = stage("rollback", 'grep -x 1 code && [ ! -e stray ] && [ ! -e docs/guide.md ] && [ -z "$HISTORIES" ]')
+    strict = stage("rollback", 'grep -x 1 code && [ ! -e stray ] && [ ! -e docs/guide.md ] && [ -z "$HISTORIES$MATRIX_AGENTS" ]')
     assert project.check(untidy, strict) == ["passed", "passed"]
 
 
@@ -174,7 +175,7 @@ def test_only_a_stage_whose_tests_all_ran_passes(tmp_path: Path, code: int | Non
 def test_stages_are_selected_by_name_group_or_pattern() -> None:
     stages = [stage("seeds/1"), stage("seeds/10"), stage("archive")]
     assert select(stages, ["seeds/1"]) == stages[:1]
-    assert select(stages, ["a*", "seeds"]) == select(stages, []) == stages
+    assert select(stages, ["a*", "seeds"]) == select(stages, ["archive,seeds"]) == select(stages, []) == stages
     with pytest.raises(CheckError, match="no stage named 'seed'"):
         select(stages, ["archive", "seed"])
 
