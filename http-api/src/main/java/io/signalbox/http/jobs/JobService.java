@@ -63,6 +63,7 @@ public record JobService(
 
   private static final Duration DEFAULT_IDLE_TIMEOUT = Duration.ofHours(24);
   private static final Duration MAX_IDLE_TIMEOUT = Duration.ofDays(90);
+  private static final Duration END_WAIT = Duration.ofSeconds(5);
   private static final int MAX_ACTIONS = 200;
 
   /** On a busy node, a job may need a second event batch before it accepts requests. */
@@ -246,7 +247,10 @@ public record JobService(
   public ApiResponse end(ApiCall call) {
     if (!requireOwned(call).status().ended()) {
       var end = drive(call, new JobRequest.End(), "", Optional.empty());
-      Blocking.await(modules.runs().ask(runId(call), end));
+      if (!Blocking.await(modules.runs().ask(runId(call), end)).status().ended()) {
+        // The end is recorded, but a slow batch leaves the run's completion to the next one.
+        modules.runs().askCall(runId(call), END_WAIT, to -> new RunCommand.Follow(0, 0, true, to));
+      }
     }
     return ApiResponse.noContent();
   }
