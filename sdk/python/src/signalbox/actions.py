@@ -244,8 +244,7 @@ class _Execution:
 
     def _advice(self, pending: dict[str, Any]) -> str | None:
         if pending.get("kind") == "approval":
-            by = f" by {', '.join(names)}" if (names := self.action.options.get("approvers")) else ""
-            advice = f"{self.action.name} waits for approval{by}: signalbox approvals approve {pending['id']}"
+            advice = f"{self.action.name} waits for approval: signalbox approvals approve {pending['id']}"
             if self.arguments.bound.arguments and not self.arguments.recorded:
                 hidden = ", ".join(self.arguments.bound.arguments)
                 advice += f"\nThe approver sees no arguments, so the approval holds for any {hidden}. Name its object with `show`."
