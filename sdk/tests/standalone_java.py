@@ -37,7 +37,7 @@ def lint(projects: list[Path], scratch: Path) -> None:
     for project in projects:
         pom = scratch / project.relative_to(HOME) / "pom.xml"
         pom.write_text(pom.read_text().replace("</project>", f"<profiles>{profile}</profiles></project>"))
-    _maven(scratch, "-Pstandalone", "test-compile")
+    _maven(scratch, "-Pstandalone", "-Dmdep.skip", "test-compile")
 
 
 def package(project: Path, scratch: Path) -> Path:
