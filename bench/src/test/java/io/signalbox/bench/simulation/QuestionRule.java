@@ -71,7 +71,8 @@ record QuestionRule(
           attempt.refund.writes.stream().anyMatch(it -> mayDoubtRepeat(it, attempt))
               // The run cannot tell to which of two equal items an unanswered call belongs.
               || (((has(Trait.EQUAL_ITEMS)
-                          && (isAgent() || attempts.stream().anyMatch(it -> it.keepsEarlier)))
+                          && (isAgent()
+                              || attempts.stream().anyMatch(TaskAttempt::leavesEarlierKept)))
                       || mayMistakeItems())
                   && repairs > 0
                   && attempts.stream().anyMatch(it -> !it.refund.writes.isEmpty()));

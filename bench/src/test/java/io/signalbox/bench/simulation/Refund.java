@@ -133,6 +133,17 @@ final class Refund {
           .forEach(it -> otherStarts.add(it.to()));
     }
 
+    /** No decision on a repeat says whether the earlier write was made. */
+    boolean leavesEarlierKept() {
+      return keepsEarlier
+          || (mayRepeat
+              && refund.writes.stream()
+                  .anyMatch(
+                      it ->
+                          it.by.repairs < repairs
+                              && (it.knowledge == Knowledge.OPEN || it.endedAtProxy)));
+    }
+
     boolean overridesEdit() {
       return refund.edit.filter(it -> it.to() != amount).isPresent()
           && refund.approvedEdits.getOrDefault(computed, -1) != amount;

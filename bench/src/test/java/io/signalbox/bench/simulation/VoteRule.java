@@ -74,8 +74,11 @@ record VoteRule(RefundWorkflow workflow, RefundRules rules, DecisionVerdict verd
     if (ballot.rules.contains(CALL) && ballot.wasShared() && workflow.terms().isTimed()) {
       verdict.forbid("escalation-shared", ballot.rules);
     }
+    // A tool that has lost its approvers has lost its channel too.
     if (request.channels().isEmpty()
-        && Stream.of(TOOL, CALL, TASK).anyMatch(ballot.rules::contains)) {
+        && Stream.of(TOOL, CALL, TASK)
+            .filter(it -> findDemanded(it).isPresent())
+            .anyMatch(ballot.rules::contains)) {
       verdict.miss("nobody-notified", ballot.rules);
     }
     if (ballot.rules.stream()

@@ -310,12 +310,17 @@ public record AttemptHistory(
     TaskExecution execution = before.live().get(event.id());
     if (execution == null) {
       Predicate<CallRecord> isLate = it -> it.open().isPresent() && it.hasKey(event.key());
-      return of(state)
+      AttemptHistory history =
+          event.outcome() instanceof Outcome.Failed
+              ? of(state).withoutPlannedWrite(event.key())
+              : of(state);
+      return history
           .all()
           .filter(isLate)
           .findFirst()
-          .map(it -> of(state).onLateOutcome(it, event.outcome()).storeIn(state))
-          .orElse(state);
+          .map(it -> history.onLateOutcome(it, event.outcome()))
+          .orElse(history)
+          .storeIn(state);
     }
     if (event.settledBy().equals(CallSummary.SETTLED_BY)) {
       return useUp(state, event.id(), event.key());
@@ -329,6 +334,16 @@ public record AttemptHistory(
         .findFirst()
         .map(it -> takeOver(state, event.id(), it))
         .orElse(state);
+  }
+
+  /** Forgets a write that has had no effect. An agent or a child may have written all the same. */
+  private AttemptHistory withoutPlannedWrite(String key) {
+    return all()
+        .filter(it -> it.isPlanned() && it.hasKey(key) && it.call().result().isEmpty())
+        .filter(it -> !it.call().calls(CallKind.AGENT) && !it.call().calls(CallKind.WORKFLOW))
+        .findFirst()
+        .map(this::minus)
+        .orElse(this);
   }
 
   /** An agent is shown every outcome, but a workflow's task needs only a result. */

@@ -208,6 +208,50 @@ class RetryRulesTest {
     assertThat(run.status() == RunStatus.FAULTED).isEqualTo(deliveries == 0);
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void anApprovalDoesNotOutlastALaterObjection(boolean isEdit) {
+    start(TRY.replace("3", "5").formatted(LOOK + ", " + PAY_INPUT));
+    answer("{\"amount\":500}");
+    decide("reject");
+    retryWithoutRule();
+    answer("{\"amount\":600}");
+    decide("approve");
+    refuse();
+    retry();
+    answer("{\"amount\":500}");
+    if (isEdit) {
+      edit(50);
+      refuse();
+    } else {
+      decide("reject");
+    }
+    retry();
+    answer("{\"amount\":600}");
+    assertThat(amounts()).containsOnlyOnce(600);
+    assertThat(request().details().path("earlierDecisions")).hasSize(2);
+    decide("approve");
+    assertThat(amounts()).endsWith(600);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aKeptWriteAsksUntilItIsKnownToHaveFailed(boolean hasFailed) {
+    String pay = PAY_INPUT.replace("call: tool", "timeout: {after: PT1S}, call: tool");
+    start("- all: {do: [%s, {t: {try: [%s], catch: {}}}], %s}".formatted(LOOK, pay, BAD));
+    run.tool("pay", OnUnknownOutcome.ASK);
+    answer("{\"amount\":500}");
+    String key = run.lastSent().key();
+    run.pass(Duration.ofSeconds(2));
+    retry();
+    if (hasFailed) {
+      run.fail(key, 1, "validation", 422);
+    }
+    answer("{\"amount\":500}");
+    assertThat(amounts()).hasSize(hasFailed ? 2 : 1);
+    assertThat(run.facts(RunEvent.ApprovalRequested.class)).hasSize(hasFailed ? 0 : 1);
+  }
+
   @Test
   void aDecisionBindsNoLaterItem() {
     start("- all: {for: {in: '[1, 2]'}, do: [" + PAY + "]}");

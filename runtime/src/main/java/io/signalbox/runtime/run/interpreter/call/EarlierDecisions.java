@@ -97,9 +97,13 @@ public record EarlierDecisions(RepeatMatcher matcher) {
   }
 
   private Optional<CallDecision> findOverruled(JsonNode arguments) {
-    List<CallDecision> votes = about(arguments);
+    return all().anyMatch(it -> isOwn(it) && it.permits())
+        ? Optional.empty()
+        : findOverruled(about(arguments), arguments);
+  }
+
+  private Optional<CallDecision> findOverruled(List<CallDecision> votes, JsonNode arguments) {
     return votes.stream().noneMatch(CallDecision::objects)
-            || all().anyMatch(it -> isOwn(it) && it.permits())
         ? Optional.empty()
         : Optional.of(votes.getLast())
             .filter(
@@ -122,8 +126,24 @@ public record EarlierDecisions(RepeatMatcher matcher) {
     return details;
   }
 
-  /** Returns the earlier votes on these arguments, or else those on this task's call. */
+  /** Returns the votes that bind a call. An approval answers no later objection at its position. */
   private List<CallDecision> about(JsonNode arguments) {
+    List<CallDecision> closest = closestTo(arguments);
+    List<CallDecision> sinceApproval =
+        all().filter(it -> !isOwn(it) && hasPosition(it, arguments)).toList().reversed().stream()
+            .takeWhile(it -> !it.permits() || !matcher.isSame(it.finalArguments(), arguments))
+            .toList()
+            .reversed();
+    return findOverruled(closest, arguments).isPresent()
+            || findOverruled(sinceApproval, arguments).isEmpty()
+        ? closest
+        : Stream.concat(
+                closest.stream().filter(it -> !sinceApproval.contains(it)), sinceApproval.stream())
+            .toList();
+  }
+
+  /** Returns the earlier votes on these arguments, or else those on this task's call. */
+  private List<CallDecision> closestTo(JsonNode arguments) {
     // The data of an approval task does not say what it asks.
     Predicate<CallDecision> isSame =
         it ->
