@@ -122,6 +122,7 @@ final class Ballot {
   Optional<JsonNode> arguments;
   Optional<String> hash;
   boolean isOpen = true;
+  boolean hasLapsed;
 
   Ballot(
       DecidedInput decided,

@@ -21,4 +21,14 @@ public record DecidedInput(
     List<RunEvent> events,
     Instant at,
     String workflowVersion,
-    long rulesVersion) {}
+    long rulesVersion) {
+  /** Returns whether a lack of memory has stopped the run and left its tasks as they were. */
+  boolean isInterruption() {
+    return input instanceof RunInput.MemoryExceeded && !endsTaskEarly();
+  }
+
+  boolean endsTaskEarly() {
+    return events.stream()
+        .anyMatch(it -> it instanceof RunEvent.TaskFaulted || it instanceof RunEvent.TaskCancelled);
+  }
+}

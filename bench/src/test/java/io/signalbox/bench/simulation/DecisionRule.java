@@ -44,6 +44,7 @@ final class DecisionRule {
   private final Map<String, JsonNode> prepared = new HashMap<>();
   private final Map<String, Write> writes = new HashMap<>();
   private final Set<String> everAsked = new HashSet<>();
+  private final Set<String> interrupted = new HashSet<>();
   private RefundRules rules;
   private Optional<Write> undone = Optional.empty();
   private String newestRun = "";
@@ -218,10 +219,11 @@ final class DecisionRule {
         verdict.count("refund undone");
         undone.ifPresent(write -> write.knowledge = Knowledge.FAILED);
       }
+      case RunEvent.RunFaulted _ when decided.isInterruption() -> interrupted.add(decided.run());
       case RunEvent.RunRetried _ -> {
         repairs++;
-        // A person who retries is taken to have checked each write that they were asked about.
-        writes.values().forEach(it -> it.awaitsPerson &= !it.wasReferred);
+        boolean restarts = !interrupted.remove(decided.run()) || decided.endsTaskEarly();
+        writes.values().forEach(it -> it.onRunRetried(restarts));
       }
       case RunEvent.RunCancelled _ ->
           ballots.values().stream()
@@ -331,6 +333,7 @@ final class DecisionRule {
     if (ballot.rules.stream().noneMatch(it -> questions().mayAsk(it, attempt))) {
       verdict.miss("asked-needlessly", attempt + ", asks for " + ballot.rules);
     }
+    questions().noteLapsedApprovals(attempt);
     if (request.tool().isPresent() && !workflow.isHttp() && attempt.approvedAddress.isEmpty()) {
       attempt.approvedAddress = Optional.of(rules.address());
     }
@@ -480,17 +483,12 @@ final class DecisionRule {
       attempt.refund.writes.add(write);
     } else if (write.knowledge == Knowledge.MADE
         || write.awaitsPerson
-        || (write.endedAtProxy && write.by.repairs < repairs && !write.mayBeRepeated)
+        || (write.endedAtProxy && write.wasRestarted && !write.mayBeRepeated)
         || (write.isDoubted && !Json.isSameValue(write.versions.getLast(), arguments))) {
       verdict.report(
           Violation.Rule.NOTHING_TWICE, "key-used-again", attempt + ", is sent as " + call.key());
     }
-    write.wasChecked |= !write.by.equals(attempt);
-    write.by = attempt;
-    write.versions.add(arguments);
-    write.wasReferred = false;
-    write.endedAtProxy = false;
-    write.knowledge = Knowledge.OPEN;
+    write.send(attempt, arguments);
   }
 
   private void checkNewWrite(TaskAttempt attempt) {

@@ -43,11 +43,20 @@ record QuestionRule(
         : Ballot.Editable.EVERYTHING;
   }
 
+  /** Votes that do not suffice when their call asks again stay void if the terms ease later. */
+  void noteLapsedApprovals(TaskAttempt attempt) {
+    attempt.approvals.forEach(
+        (rule, given) ->
+            given.hasLapsed |=
+                votes().findDemanded(rule).filter(it -> !given.hasQuorum(it)).isPresent());
+  }
+
   boolean mayAsk(String rule, TaskAttempt attempt) {
     Ballot given = attempt.approvals.get(rule);
     if (given != null) {
       // Stricter terms may ask the same people again.
-      return votes()
+      return given.hasLapsed
+          || votes()
               .findDemanded(rule)
               .map(it -> !given.terms.satisfies(it))
               .orElse(!given.statedUnder.equals(rules))

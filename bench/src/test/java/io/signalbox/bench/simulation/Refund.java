@@ -68,6 +68,10 @@ final class Refund {
     /** Whether a proxy has answered, so that no operator is taken to have checked the write. */
     boolean endedAtProxy;
 
+    /** Whether an operator has restarted a task since, and not merely let the run go on. */
+    boolean wasRestarted;
+
+    boolean wasKeptUnanswered;
     TaskAttempt by;
     Knowledge knowledge = Knowledge.OPEN;
     boolean awaitsPerson;
@@ -78,6 +82,25 @@ final class Refund {
       this.versions.add(arguments);
 
       this.by = by;
+    }
+
+    void send(TaskAttempt attempt, JsonNode arguments) {
+      wasChecked |= !by.equals(attempt);
+      by = attempt;
+      versions.add(arguments);
+      wasReferred = false;
+      wasRestarted = false;
+      wasKeptUnanswered = false;
+      endedAtProxy = false;
+      knowledge = Knowledge.OPEN;
+    }
+
+    /** A person who retries is taken to have checked each write that they were asked about. */
+    void onRunRetried(boolean restarts) {
+      awaitsPerson &= !wasReferred;
+      wasRestarted |= restarts;
+      wasKeptUnanswered =
+          knowledge == Knowledge.OPEN || endedAtProxy || (wasKeptUnanswered && !restarts);
     }
 
     /** A person has looked the write up. If it was made, its settlement follows. */
@@ -138,10 +161,7 @@ final class Refund {
       return keepsEarlier
           || (mayRepeat
               && refund.writes.stream()
-                  .anyMatch(
-                      it ->
-                          it.by.repairs < repairs
-                              && (it.knowledge == Knowledge.OPEN || it.endedAtProxy)));
+                  .anyMatch(it -> it.wasKeptUnanswered && it.knowledge != Knowledge.FAILED));
     }
 
     boolean overridesEdit() {
