@@ -435,6 +435,11 @@ final class DecisionRule {
     verdict.count("grant used");
     attempt.usedGrant = true;
     attempt.approvedAddress = Optional.of(rules.address());
+    // The event has no amount, so the call must go on with a start that the grant covers.
+    attempt.otherStarts.removeIf(it -> !rules.grants(it));
+    if (!rules.grants(attempt.amount)) {
+      attempt.amount = attempt.otherStarts.stream().findFirst().orElse(attempt.amount);
+    }
     if (!rules.grants(attempt.amount)) {
       verdict.forbid("unfit-grant-used", attempt);
     }
