@@ -14,6 +14,7 @@ import io.signalbox.bench.promise.PlayedGateway;
 import io.signalbox.bench.promise.Step;
 import io.signalbox.bench.promise.Violation;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.action.Action;
 import io.signalbox.protocol.agent.SessionCommand.Heeded;
 import io.signalbox.protocol.agent.SessionWait;
 import io.signalbox.protocol.agent.WaitAnswer;
@@ -349,7 +350,11 @@ final class SimulatedGateway implements PlayedGateway {
       shownApprovals.put(it.id(), it);
       rules =
           PermissionTheme.Reviewer.of(it)
-              .map(by -> List.of(by.rule()))
+              .map(
+                  by ->
+                      it.termsOrDefault().rules().contains(Action.UNREPORTED_RULE)
+                          ? List.of(by.rule(), Action.UNREPORTED_RULE)
+                          : List.of(by.rule()))
               .orElse(it.termsOrDefault().rules());
       // The decision on a held result neither permits nor prevents a payment.
       boolean holdsResult = it.details().path(HeldResults.FIELD).has("result");
