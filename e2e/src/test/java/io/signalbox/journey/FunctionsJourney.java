@@ -368,6 +368,7 @@ class FunctionsJourney {
     running.await("execute");
     nodes.close();
     start();
+    caller = admin;
     running.report("result: paid");
     assertThat(running.await("result").asText()).isEqualTo("paid");
     approved.complete("paid");
