@@ -114,7 +114,6 @@ public final class ActionTable {
         and id = substr(wanted.id, strpos(wanted.id, '|') + 1) offset 0) v on true
       """;
 
-  private static final int WIDTH = 28;
   private static final int PAGE_SIZE = 200;
 
   private final Connection connection;
@@ -382,7 +381,7 @@ public final class ActionTable {
 
   /** Stores the claims of the batch that is to become this journal row. */
   void claim(String tenant, List<ActionRow> rows, long journalRow) throws SQLException {
-    BulkRows values = new BulkRows(WIDTH);
+    BulkRows values = new BulkRows();
     for (ActionRow row : rows) {
       var claimed = new Stored(tenant, row, journalRow - 1, journalRow, row.progress().state());
       add(values, claimed, Optional.empty());
@@ -392,7 +391,7 @@ public final class ActionTable {
 
   /** Stores rows that have followed their journals, and adds those that no run has claimed. */
   void advance(Collection<Stored> rows) throws SQLException {
-    BulkRows values = new BulkRows(WIDTH);
+    BulkRows values = new BulkRows();
     rows.forEach(it -> add(values, it, it.row().progress().state()));
     values.execute(connection, ADVANCE);
   }
@@ -402,34 +401,34 @@ public final class ActionTable {
     ActionRow.Progress progress = stored.row().progress();
     McpReceipt receipt = stored.row().delivery().receipt();
     values.add(
-        call.content().unit().orElse(null),
+        call.content().unit(),
         "{" + String.join(",", call.content().aliases()) + "}",
         stored.tenant(),
         call.run(),
-        Long.toString(call.number()),
+        call.number(),
         call.tool(),
         call.agent(),
         call.owner().principal(),
-        call.owner().team().orElse(null),
-        call.owner().endUser().orElse(null),
+        call.owner().team(),
+        call.owner().endUser(),
         call.request(),
-        call.conversation().map(ActionScope::text).orElse(null),
+        call.conversation().map(ActionScope::text),
         call.delegates().stream().map(String::valueOf).collect(Collectors.joining(",", "{", "}")),
         call.content().arguments(),
-        call.content().identity().orElse(null),
-        call.content().amount().map(BigDecimal::toPlainString).orElse(null),
-        state.map(CallState::text).orElse(null),
-        progress.at().toString(),
-        Boolean.toString(progress.cleared()),
-        Boolean.toString(progress.abandoned()),
-        Long.toString(stored.seenRow()),
-        Long.toString(stored.claimedRow()),
-        stored.claimedState().map(CallState::text).orElse(null),
+        call.content().identity(),
+        call.content().amount().map(BigDecimal::toPlainString),
+        state.map(CallState::text),
+        progress.at(),
+        progress.cleared(),
+        progress.abandoned(),
+        stored.seenRow(),
+        stored.claimedRow(),
+        stored.claimedState().map(CallState::text),
         text(stored.row().delivery().report()),
-        CausedByColumn.text(call.owner()).orElse(null),
-        receipt.offer().map(McpReceipt.Offer::run).orElse(null),
-        receipt.offer().map(it -> text(it.news())).orElse(null),
-        receipt.invitation().orElse(null));
+        CausedByColumn.text(call.owner()),
+        receipt.offer().map(McpReceipt.Offer::run),
+        receipt.offer().map(it -> text(it.news())),
+        receipt.invitation());
   }
 
   /** Stores the offer of a row, and that its requester has gone, so that the notice can count. */

@@ -7,7 +7,6 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.audit.AuditArchive.Search;
-import io.signalbox.protocol.audit.AuditNote;
 import io.signalbox.protocol.calllog.LoggedCall;
 import io.signalbox.protocol.journal.UnreadableRows;
 import io.signalbox.protocol.run.RunEventBatch;
@@ -159,10 +158,7 @@ final class AuditFeed {
                 it.getString("persistence_id"),
                 it.getLong("sequence_number"),
                 it.getBoolean("has_entries"));
-    String[] tenants =
-        search.includeUnattributed()
-            ? new String[] {search.tenant(), AuditNote.NO_TENANT}
-            : new String[] {search.tenant()};
+    List<String> tenants = AuditSearch.tenantsOf(search);
     String xid = Long.toString(after.xid());
     long from = after.ordering() + (after.item().isEmpty() ? 1 : 0);
     return Sql.query(connection, ROWS, mapper, tenants, search.tenant(), xid, from, MAX_ROWS);
@@ -390,9 +386,9 @@ final class AuditFeed {
       List<LoggedCall> calls = LoggedCallReader.readRow(connection, keys, chain, seq, payload);
       Set<String> kept = LoggedCallReader.findSecrets(connection, chain, seq, calls).keySet();
       String sql = CALLS + "run = any (?) and tenant || '' = ? and log_chain + 0 is not null";
-      String[] ids = kept.toArray(String[]::new);
+
       List<ObjectNode> items =
-          new ArrayList<>(Sql.query(connection, sql, this::readCall, ids, tenant));
+          new ArrayList<>(Sql.query(connection, sql, this::readCall, kept, tenant));
       for (LoggedCall call : calls) {
         if (kept.contains(call.start().run().id())) {
           List<RunEventBatch> history = LoggedCallHistory.of(call);

@@ -102,15 +102,12 @@ final class AuditSearch {
         " order by e.at %1$s, e.persistence_id %1$s, e.seq_nr %1$s, e.place %1$s limit ?"
             .formatted(direction);
     // An index is ordered within one tenant and source, so each is queried separately.
-    List<String> tenants =
-        search.includeUnattributed()
-            ? List.of(search.tenant(), AuditNote.NO_TENANT)
-            : List.of(search.tenant());
+
     List<String> parts = new ArrayList<>();
     List<Object> parameters = new ArrayList<>();
     for (AuditSource source : AuditSource.values()) {
       Condition where = where(search, source);
-      for (String tenant : tenants) {
+      for (String tenant : tenantsOf(search)) {
         parts.add(
             "(select %s from %s e where e.tenant = ?%s%s)"
                 .formatted(COLUMNS, source.relation(), where.text(), ordered));
@@ -260,5 +257,11 @@ final class AuditSearch {
     String before = "(e.at, e.persistence_id, e.seq_nr, e.place) < (?, ?, ?, ?)";
     int place = Integer.parseInt(id.group(3));
     where.and(before, last.orElseThrow().at(), id.group(1), Long.parseLong(id.group(2)), place);
+  }
+
+  static List<String> tenantsOf(Search search) {
+    return search.includeUnattributed()
+        ? List.of(search.tenant(), AuditNote.NO_TENANT)
+        : List.of(search.tenant());
   }
 }

@@ -214,9 +214,8 @@ public final class CheckpointSigner {
     }
 
     private void store(int level, Map<Long, String> nodes) throws SQLException {
-      BulkRows rows = new BulkRows(3);
-      nodes.forEach(
-          (position, hash) -> rows.add(Integer.toString(level), Long.toString(position), hash));
+      BulkRows rows = new BulkRows();
+      nodes.forEach((position, hash) -> rows.add(level, position, hash));
       rows.execute(
           connection,
           """

@@ -60,11 +60,11 @@ final class RoleHistoryReader {
 
   private static List<Teams.Groups> readGroups(
       Connection connection, String tenant, List<Teams.Version> teams) throws SQLException {
-    Object groups =
-        teams.stream().flatMap(it -> it.team().groups().stream()).distinct().toArray(String[]::new);
+    List<String> groups =
+        teams.stream().flatMap(it -> it.team().groups().stream()).distinct().toList();
     var members =
         teams.stream().flatMap(it -> it.team().listed()).map(it -> it.toLowerCase(Locale.ROOT));
-    Object listed = members.distinct().toArray(String[]::new);
+    List<String> listed = members.distinct().toList();
     String sql =
         "select principal, groups, former_groups from person where tenant = ? and (former_groups && ?::text[] or lower(principal) = any (?))";
     Sql.RowMapper<Teams.Groups> mapper =

@@ -23,16 +23,10 @@ public final class ShareUsageTable {
     for (ShareCharge charge : charges) {
       charge.shares().forEach(it -> sums.merge(it, charge.amounts(), QuotaAmounts::plus));
     }
-    BulkRows rows = new BulkRows(6);
+    BulkRows rows = new BulkRows();
     sums.forEach(
         (share, sum) ->
-            rows.add(
-                tenant,
-                share.toString(),
-                Long.toString(sum.calls()),
-                Long.toString(sum.tokens()),
-                Long.toString(sum.costMicros()),
-                Long.toString(sum.millis())));
+            rows.add(tenant, share, sum.calls(), sum.tokens(), sum.costMicros(), sum.millis()));
     rows.execute(
         connection,
         """

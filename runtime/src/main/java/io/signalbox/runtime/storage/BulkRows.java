@@ -4,22 +4,18 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Sends many rows in one statement. Each column is one text array, which the statement casts. */
 public final class BulkRows {
-  private final int width;
-  private final List<@Nullable String[]> rows = new ArrayList<>();
 
-  /** Creates an empty set of rows with the given number of columns. */
-  public BulkRows(int width) {
-    this.width = width;
-  }
+  private final List<@Nullable Object[]> rows = new ArrayList<>();
 
-  /** Adds a row, with its values in column order. */
-  public void add(@Nullable String... row) {
+  /** Adds a row, with its values in column order. An empty {@link Optional} is null. */
+  public void add(@Nullable Object... row) {
     rows.add(row);
   }
 
@@ -31,6 +27,7 @@ public final class BulkRows {
     if (rows.isEmpty()) {
       return;
     }
+    int width = rows.getFirst().length;
     var casts = IntStream.range(0, width).mapToObj(_ -> "cast(? as text[])");
     String arrays = casts.collect(Collectors.joining(", ", "unnest(", ")"));
     Object[] columns =
@@ -41,7 +38,8 @@ public final class BulkRows {
   }
 
   /** PostgreSQL cannot store NUL, and one in a title must not stop the views. */
-  private static @Nullable String storable(@Nullable String text) {
-    return text == null ? null : text.replace('\0', '\ufffd');
+  private static @Nullable String storable(@Nullable Object given) {
+    Object value = given instanceof Optional<?> it ? it.orElse(null) : given;
+    return value == null ? null : value.toString().replace('\0', '\ufffd');
   }
 }

@@ -171,7 +171,7 @@ record CallLister(Connection connection, CallLog.Visibility reader, CallLog.Page
               micros.put(
                   row.getString("run"), charges.mapToLong(it -> it.amounts().costMicros()).sum());
             };
-        Sql.forEach(connection, sql, collect, tenant, Sql.column(runs, it -> it));
+        Sql.forEach(connection, sql, collect, tenant, runs);
       }
       return new LostCallCharges(micros);
     }

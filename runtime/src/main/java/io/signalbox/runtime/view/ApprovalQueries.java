@@ -56,18 +56,14 @@ final class ApprovalQueries {
   static VisibilitySql.Condition visibleTo(Principal by, String table) {
     Visibility visibility = Visibility.of(by);
     VisibilitySql.Condition readable = OwnerColumns.SQL.readable(visibility);
-    String[] asked = visibility.caller().endUser().isEmpty() ? namesOf(by) : new String[0];
+    List<String> asked =
+        visibility.caller().endUser().isEmpty() ? by.approverNames().toList() : List.of();
     return visibility.ignoresOwners()
         ? readable
         : new VisibilitySql.Condition(
             "(%1$s.asked && cast(? as text[]) or exists (select from run_view o where o.tenant = %1$s.tenant and o.id = %1$s.run and %2$s))"
                 .formatted(table, readable.sql()),
-            List.of(OwnerColumns.parameters(readable, (Object) asked)));
-  }
-
-  /** Returns the entries by which an approval can name the principal. */
-  static String[] namesOf(Principal by) {
-    return by.approverNames().toArray(String[]::new);
+            List.of(OwnerColumns.parameters(readable, asked)));
   }
 
   static Optional<ApprovalView> find(Connection connection, String tenant, String id)
@@ -132,7 +128,7 @@ final class ApprovalQueries {
   private static List<Candidate> readAfter(
       Connection connection, Principal by, Instant now, PageCursor cursor) throws SQLException {
     VisibilitySql.Condition visible = visibleTo(by, "a");
-    var names = List.of(namesOf(by));
+    var names = by.approverNames().toList();
     return Sql.query(
         connection,
         """

@@ -155,13 +155,13 @@ final class ChainHeadTracker {
     for (Gap gap : gaps) {
       AffectedRunTable.insertGap(connection, gap.run(), gap.before(), gap.after());
     }
-    BulkRows rows = new BulkRows(5);
+    BulkRows rows = new BulkRows();
     List<Long> positions = new ArrayList<>();
     for (TrackedHead tracked : changed.values()) {
       ChainHead head = tracked.head();
       positions.add(head.ordinal());
-      String ordinal = Long.toString(head.ordinal());
-      rows.add(ordinal, head.id(), Long.toString(head.seq()), head.digest(), tracked.startedBy());
+
+      rows.add(head.ordinal(), head.id(), head.seq(), head.digest(), tracked.startedBy());
     }
     rows.execute(
         connection,

@@ -136,7 +136,7 @@ final class ChangeFeed {
                 row.getString("id"),
                 row.getString("status"),
                 Optional.of(row.getString("namespace")));
-    Object[] parameters = OwnerColumns.parameters(visible, tenant, runs.toArray(String[]::new));
+    Object[] parameters = OwnerColumns.parameters(visible, tenant, runs);
     return Sql.query(connection, sql.formatted(visible.sql()), mapper, parameters);
   }
 }

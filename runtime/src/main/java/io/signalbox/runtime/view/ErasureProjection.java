@@ -55,8 +55,8 @@ final class ErasureProjection {
       """
           .formatted(ThreadCleaner.schedule("gone", "erased"));
 
-  private final BulkRows rows = new BulkRows(3);
-  private final BulkRows forks = new BulkRows(3);
+  private final BulkRows rows = new BulkRows();
+  private final BulkRows forks = new BulkRows();
   private final JournalDeletionProjection deletions;
 
   ErasureProjection(AuditEntryWriter entries) {
@@ -68,7 +68,7 @@ final class ErasureProjection {
       if (event instanceof RunEvent.RunErased) {
         String id = row.persistenceId();
         String run = id.substring(id.indexOf('|', id.indexOf('|') + 1) + 1);
-        rows.add(id, run, batch.at().toString());
+        rows.add(id, run, batch.at());
       } else if (event instanceof RunEvent.RunForked fork) {
         RunId run = RunId.parse(row.entityId());
         forks.add(run.tenant(), fork.run(), run.id());
@@ -86,7 +86,7 @@ final class ErasureProjection {
         }
         if (!it.leavesSessionUsable()) {
           // A session has no rows in the tables of runs.
-          rows.add(row.persistenceId(), null, batch.at().toString());
+          rows.add(row.persistenceId(), null, batch.at());
         }
         return;
       }
@@ -98,7 +98,7 @@ final class ErasureProjection {
       if (batch.deletesJournal()) {
         deletions.add(row, batch.previous(), batch.at(), it.by(), it.reason());
       }
-      rows.add(row.persistenceId(), null, batch.at().toString());
+      rows.add(row.persistenceId(), null, batch.at());
     }
   }
 
@@ -159,12 +159,12 @@ final class ErasureProjection {
     }
 
     void store(Connection connection) throws SQLException {
-      BulkRows rows = new BulkRows(7);
+      BulkRows rows = new BulkRows();
       deleted.forEach(
           (id, it) -> {
             String blobs = String.join(",", it.laterBlobs());
-            String count = Long.toString(it.rows());
-            rows.add(id, count, it.head(), it.at().toString(), it.by(), it.reason(), blobs);
+
+            rows.add(id, it.rows(), it.head(), it.at(), it.by(), it.reason(), blobs);
           });
       rows.execute(connection, DELETE);
     }

@@ -199,12 +199,17 @@ public final class JournalReader {
                   new SessionId(
                       row.getString("tenant"), row.getString("agent"), row.getString("id")),
               MAX_SESSIONS);
-      BulkRows rows = new BulkRows(6);
+      BulkRows rows = new BulkRows();
       for (SessionId it : sessions) {
         Owner owner = JdbcSessionJournals.findOwner(connection, it).orElse(Owner.ADMINISTRATORS);
-        String team = owner.team().orElse(null);
-        String endUser = owner.endUser().orElse(null);
-        rows.add(it.tenant(), it.agent(), it.session(), owner.principal(), team, endUser);
+
+        rows.add(
+            it.tenant(),
+            it.agent(),
+            it.session(),
+            owner.principal(),
+            owner.team(),
+            owner.endUser());
       }
       rows.execute(
           connection,

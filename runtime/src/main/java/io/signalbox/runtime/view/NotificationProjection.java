@@ -19,10 +19,10 @@ import java.util.Optional;
  * become due exactly once and not before it commits.
  */
 final class NotificationProjection {
-  private final BulkRows due = new BulkRows(6);
-  private final BulkRows closed = new BulkRows(2);
-  private final BulkRows edited = new BulkRows(4);
-  private final BulkRows consents = new BulkRows(5);
+  private final BulkRows due = new BulkRows();
+  private final BulkRows closed = new BulkRows();
+  private final BulkRows edited = new BulkRows();
+  private final BulkRows consents = new BulkRows();
 
   /**
    * Applies one event batch of a run. The {@code before} and {@code after} arguments are the run's
@@ -43,11 +43,7 @@ final class NotificationProjection {
             Optional.ofNullable(after.approvals().get(it.approvalId()))
                 .ifPresent(
                     view ->
-                        edited.add(
-                            run.tenant(),
-                            view.id(),
-                            view.requestedAt().toString(),
-                            Long.toString(batch.firstSeq())));
+                        edited.add(run.tenant(), view.id(), view.requestedAt(), batch.firstSeq()));
         case RunEvent.ApprovalEscalated it -> {
           var channels =
               Optional.ofNullable(after.approvals().get(it.approvalId()))
@@ -60,7 +56,7 @@ final class NotificationProjection {
             when after.row().filter(row -> waitsUnattended(row, it)).isPresent() -> {
           var wait = ConsentWait.parse(it.rule());
           if (wait.isPresent()) {
-            String day = LocalDate.ofInstant(batch.at(), ZoneOffset.UTC).toString();
+            LocalDate day = LocalDate.ofInstant(batch.at(), ZoneOffset.UTC);
             consents.add(run.tenant(), run.id(), wait.get().server(), wait.get().principal(), day);
           }
         }
@@ -89,7 +85,7 @@ final class NotificationProjection {
 
   private void add(RunId run, String approval, List<String> channels, String topic, int step) {
     for (String channel : channels) {
-      due.add(run.tenant(), run.id(), approval, channel, topic, Integer.toString(step));
+      due.add(run.tenant(), run.id(), approval, channel, topic, step);
     }
   }
 

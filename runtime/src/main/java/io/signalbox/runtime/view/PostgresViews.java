@@ -126,7 +126,7 @@ public record PostgresViews(
   public CompletionStage<Page<ScheduleRow>> listSchedules(
       String tenant, Optional<List<String>> workflows, int limit, Optional<String> cursor) {
     PageQuery page = new PageQuery("schedule", "created_at", tenant);
-    workflows.ifPresent(it -> page.where("id = any (?)", (Object) it.toArray(String[]::new)));
+    workflows.ifPresent(it -> page.where("id = any (?)", it));
     String columns =
         "namespace, name, version, kind, expression, case when paused_at is null then next_at end as next_at, last_at, last_run, paused_at, "
             + ScheduleTable.PERSON
@@ -289,7 +289,7 @@ public record PostgresViews(
                     row.getString("version")));
             owners.put(row.getString("id"), OwnerColumns.read(row));
           };
-      Sql.forEach(connection, sql, collect, tenant, runs.toArray(String[]::new));
+      Sql.forEach(connection, sql, collect, tenant, runs);
       return new Views.Namespaces(workflows, owners);
     }
 

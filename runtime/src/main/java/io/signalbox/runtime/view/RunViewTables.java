@@ -14,7 +14,6 @@ import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.time.Instant;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -116,8 +115,8 @@ record RunViewTables(Connection connection) {
 
   static PreparedRows prepare(
       Collection<RunProjection> runs, Map<RunId, List<CallSample>> samples) {
-    BulkRows runRows = new BulkRows(19);
-    BulkRows approvals = new BulkRows(8);
+    BulkRows runRows = new BulkRows();
+    BulkRows approvals = new BulkRows();
     List<RunViewRow> listed = runs.stream().flatMap(it -> it.row().stream()).toList();
     var queued = CallSample.condense(listed, samples);
     listed.forEach(it -> add(runRows, it, queued.get(it.run())));
@@ -179,29 +178,36 @@ record RunViewTables(Connection connection) {
         runRow.digest(),
         runRow.status().text(),
         toJsonb(runRow.labels()),
-        runRow.startedAt().toString(),
-        runRow.endedAt().map(Instant::toString).orElse(null),
+        runRow.startedAt(),
+        runRow.endedAt(),
         toJsonb(runRow.waitingFor()),
-        Boolean.toString(runRow.hidden()),
+        runRow.hidden(),
         runRow.searchText(),
         toJsonb(runRow.open()),
-        runRow.owner().map(Owner::principal).orElse(null),
-        runRow.owner().flatMap(Owner::team).orElse(null),
-        runRow.owner().flatMap(Owner::endUser).orElse(null),
-        runRow.owner().flatMap(CausedByColumn::text).orElse(null),
+        runRow.owner().map(Owner::principal),
+        runRow.owner().flatMap(Owner::team),
+        runRow.owner().flatMap(Owner::endUser),
+        runRow.owner().flatMap(CausedByColumn::text),
         toJsonb(samples));
   }
 
   private static void add(BulkRows approvals, String tenant, ApprovalView view) {
-    String requestedAt = view.requestedAt().toString();
+
     String json = ViewRows.toJson(view);
     var deciders =
         toArrayLiteral(
             Stream.concat(view.approvers().stream(), view.delegated().stream().map(Delegation::to))
                 .flatMap(it -> Stream.of(it, Owner.normalize(it)).distinct()));
-    String expiry = view.expires().map(Instant::toString).orElse(null);
+
     approvals.add(
-        tenant, view.id(), view.run(), view.status(), requestedAt, json, deciders, expiry);
+        tenant,
+        view.id(),
+        view.run(),
+        view.status(),
+        view.requestedAt(),
+        json,
+        deciders,
+        view.expires());
   }
 
   /** Formats the strings as a PostgreSQL array literal. */

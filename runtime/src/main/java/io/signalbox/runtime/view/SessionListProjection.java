@@ -41,13 +41,12 @@ final class SessionListProjection {
   }
 
   void store(Connection connection) throws SQLException {
-    BulkRows active = new BulkRows(8);
-    BulkRows halted = new BulkRows(5);
-    BulkRows erased = new BulkRows(3);
+    BulkRows active = new BulkRows();
+    BulkRows halted = new BulkRows();
+    BulkRows erased = new BulkRows();
     latestBatches.forEach(
         (it, batch) -> {
-          String at = batch.at().toString();
-          halted.add(it.tenant(), it.agent(), it.session(), batch.halted().orElse(null), at);
+          halted.add(it.tenant(), it.agent(), it.session(), batch.halted(), batch.at());
           if (batch.facts().stream().anyMatch(SessionEvent.SessionErased.class::isInstance)) {
             erased.add(it.tenant(), it.agent(), it.session());
           } else {
@@ -56,11 +55,11 @@ final class SessionListProjection {
                 it.tenant(),
                 it.agent(),
                 it.session(),
-                at,
+                batch.at(),
                 replays.get(it),
-                owner.map(Owner::principal).orElse(null),
-                owner.flatMap(Owner::team).orElse(null),
-                owner.flatMap(Owner::endUser).orElse(null));
+                owner.map(Owner::principal),
+                owner.flatMap(Owner::team),
+                owner.flatMap(Owner::endUser));
           }
         });
     // A stored owner remains, but its next message supplies the team that a fork does not record.

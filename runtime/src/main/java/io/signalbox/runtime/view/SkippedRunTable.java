@@ -20,8 +20,8 @@ final class SkippedRunTable {
 
   /** Adds the runs, given with their first skipped rows, unless they are listed. */
   static void add(Connection connection, Map<String, Long> firstRows) throws SQLException {
-    BulkRows rows = new BulkRows(3);
-    firstRows.forEach((id, row) -> rows.add(id, row.toString(), REASON));
+    BulkRows rows = new BulkRows();
+    firstRows.forEach((id, row) -> rows.add(id, row, REASON));
     rows.execute(
         connection,
         """

@@ -22,7 +22,6 @@ import io.signalbox.runtime.view.ChainHeadTracker.Advance;
 import io.signalbox.runtime.view.WakeProjection.Wake;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
@@ -236,13 +235,17 @@ final class ViewSlice {
     }
 
     void store(Connection connection) throws SQLException {
-      BulkRows rows = new BulkRows(7);
+      BulkRows rows = new BulkRows();
       for (Day it : days.values()) {
-        String calls = Long.toString(it.usage.calls());
-        String input = Long.toString(it.usage.inputTokens());
-        String output = Long.toString(it.usage.outputTokens());
-        String cost = Long.toString(it.usage.costMicros());
-        rows.add(it.tenant, it.day.toString(), it.agent, calls, input, output, cost);
+
+        rows.add(
+            it.tenant,
+            it.day,
+            it.agent,
+            it.usage.calls(),
+            it.usage.inputTokens(),
+            it.usage.outputTokens(),
+            it.usage.costMicros());
       }
       rows.execute(
           connection,
@@ -264,7 +267,7 @@ final class ViewSlice {
    * reference.
    */
   private static final class BlobReferenceProjection {
-    private final BulkRows rows = new BulkRows(3);
+    private final BulkRows rows = new BulkRows();
 
     /** Records the references of a row. */
     void add(StoredJournalRow row, Optional<List<String>> digests) {
@@ -330,7 +333,7 @@ final class ViewSlice {
       """
             .formatted(ThreadCleaner.schedule("gone", "deleted"));
 
-    private final BulkRows rows = new BulkRows(10);
+    private final BulkRows rows = new BulkRows();
 
     /**
      * Records a deletion if the row contains one, and returns whether it does. The last argument is
@@ -348,10 +351,10 @@ final class ViewSlice {
               entity.substring(bar + 1),
               row.persistenceId(),
               deleted.status().text(),
-              Long.toString(row.sequenceNumber() - 1),
+              row.sequenceNumber() - 1,
               batch.previous(),
-              before.flatMap(RunViewRow::endedAt).map(Instant::toString).orElse(null),
-              batch.at().toString(),
+              before.flatMap(RunViewRow::endedAt),
+              batch.at(),
               deleted.by(),
               deleted.reason().orElse(""));
         }

@@ -43,14 +43,12 @@ final class WakeProjection {
   }
 
   static void store(Connection connection, Collection<Wake> wakes) throws SQLException {
-    BulkRows scheduled = new BulkRows(4);
-    BulkRows cleared = new BulkRows(2);
+    BulkRows scheduled = new BulkRows();
+    BulkRows cleared = new BulkRows();
     for (Wake wake : wakes) {
       wake.due()
           .ifPresentOrElse(
-              due ->
-                  scheduled.add(
-                      wake.kind(), wake.entityId(), Long.toString(wake.seenAt()), due.toString()),
+              due -> scheduled.add(wake.kind(), wake.entityId(), wake.seenAt(), due),
               () -> cleared.add(wake.kind(), wake.entityId()));
     }
     scheduled.execute(

@@ -18,7 +18,7 @@ public final class AuditEntryWriter {
   private static final String DELETION_LOCK = "7421, 0";
 
   private final List<AuditEntry> entries = new ArrayList<>();
-  private final BulkRows deletedRuns = new BulkRows(2);
+  private final BulkRows deletedRuns = new BulkRows();
   private boolean hasDeletions;
 
   /** Adds the entries of a run's row. */
@@ -36,7 +36,7 @@ public final class AuditEntryWriter {
    * journal.
    */
   public void markRunDeleted(String id, long seq) {
-    deletedRuns.add(id, Long.toString(seq));
+    deletedRuns.add(id, seq);
     hasDeletions = true;
     entries.removeIf(entry -> entry.source().equals(id));
   }
@@ -62,14 +62,14 @@ public final class AuditEntryWriter {
 
   /** Writes the entries in the caller's transaction. Existing entries are left unchanged. */
   public void store(Connection connection) throws SQLException {
-    BulkRows rows = new BulkRows(11);
+    BulkRows rows = new BulkRows();
     for (AuditEntry it : entries) {
       rows.add(
           it.source(),
-          Long.toString(it.seq()),
-          Integer.toString(it.place()),
+          it.seq(),
+          it.place(),
           it.tenant(),
-          it.at().toString(),
+          it.at(),
           it.about(),
           it.actor(),
           it.action(),
