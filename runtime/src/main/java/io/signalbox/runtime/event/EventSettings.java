@@ -2,6 +2,7 @@ package io.signalbox.runtime.event;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import io.signalbox.runtime.settings.SettingChecks;
 import java.time.Duration;
 
 /** The settings of event routing. Each key is described in reference.conf. */
@@ -23,22 +24,24 @@ public record EventSettings(
     Duration keepCorrelated,
     Duration trimInterval,
     int trimBatch) {
+  private static final SettingChecks CHECKS = new SettingChecks("events");
+
   public EventSettings {
-    atLeastOne("publications", publications);
-    atLeastOne("batch", batch);
-    atLeastOne("writers", writers);
-    atLeastOne("deliveries", deliveries);
-    atLeastOne("max-queued-deliveries", maxQueuedDeliveries);
-    atLeastOne("attempts", attempts);
-    atLeastOne("max-kept", maxKept);
-    atLeastOne("trim-batch", trimBatch);
-    positive("delivery-timeout", deliveryTimeout);
-    positive("poll-interval", pollInterval);
-    positive("min-backoff", minBackoff);
-    positive("deduplication-window", deduplicationWindow);
-    positive("trim-interval", trimInterval);
-    positive("keep-dead-letters", keepDeadLetters);
-    positive("keep-correlated", keepCorrelated);
+    CHECKS.requirePositive("publications", publications);
+    CHECKS.requirePositive("batch", batch);
+    CHECKS.requirePositive("writers", writers);
+    CHECKS.requirePositive("deliveries", deliveries);
+    CHECKS.requirePositive("max-queued-deliveries", maxQueuedDeliveries);
+    CHECKS.requirePositive("attempts", attempts);
+    CHECKS.requirePositive("max-kept", maxKept);
+    CHECKS.requirePositive("trim-batch", trimBatch);
+    CHECKS.requirePositive("delivery-timeout", deliveryTimeout);
+    CHECKS.requirePositive("poll-interval", pollInterval);
+    CHECKS.requirePositive("min-backoff", minBackoff);
+    CHECKS.requirePositive("deduplication-window", deduplicationWindow);
+    CHECKS.requirePositive("trim-interval", trimInterval);
+    CHECKS.requirePositive("keep-dead-letters", keepDeadLetters);
+    CHECKS.requirePositive("keep-correlated", keepCorrelated);
     checkArgument(
         !lookback.isNegative() && lookback.compareTo(deduplicationWindow) <= 0,
         "signalbox.runtime.events.lookback must be from 0 to deduplication-window, but is %s",
@@ -49,18 +52,6 @@ public record EventSettings(
     checkArgument(
         maxBackoff.compareTo(minBackoff) >= 0,
         "signalbox.runtime.events.max-backoff must not be less than min-backoff");
-  }
-
-  private static void atLeastOne(String key, int value) {
-    checkArgument(
-        value >= 1, "signalbox.runtime.events.%s must be at least 1, but is %s", key, value);
-  }
-
-  private static void positive(String key, Duration value) {
-    if (value.isNegative() || value.isZero()) {
-      throw new IllegalArgumentException(
-          "signalbox.runtime.events." + key + " must be more than 0, but is " + value);
-    }
   }
 
   boolean lateSubscribers() {

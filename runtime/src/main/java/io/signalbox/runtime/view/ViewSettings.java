@@ -1,5 +1,6 @@
 package io.signalbox.runtime.view;
 
+import io.signalbox.runtime.settings.SettingChecks;
 import java.time.Duration;
 
 /** The settings for reading the journal into views. Each key is described in reference.conf. */
@@ -14,18 +15,20 @@ public record ViewSettings(
     int maxConcurrentQueries,
     int traceRows,
     WakerSettings waker) {
+  private static final SettingChecks CHECKS = new SettingChecks("views");
+
   private static final int SMALL_BATCH_ROWS = 20;
 
   public ViewSettings {
-    requirePositive("poll-interval", pollInterval);
-    requireOrdered("poll-interval", pollInterval, "max-poll-interval", maxPollInterval);
-    requireRange("batch", batch, 1, 10_000);
-    requireRange("readers", readers, 1, 64);
-    requirePositive("statement-timeout", statementTimeout);
-    requirePositive("min-backoff", minBackoff);
-    requireOrdered("min-backoff", minBackoff, "max-backoff", maxBackoff);
-    requireRange("max-concurrent-queries", maxConcurrentQueries, 1, 10_000);
-    requireRange("trace-rows", traceRows, 1, 1_000_000);
+    CHECKS.requirePositive("poll-interval", pollInterval);
+    CHECKS.requireOrdered("poll-interval", pollInterval, "max-poll-interval", maxPollInterval);
+    CHECKS.requireRange("batch", batch, 1, 10_000);
+    CHECKS.requireRange("readers", readers, 1, 64);
+    CHECKS.requirePositive("statement-timeout", statementTimeout);
+    CHECKS.requirePositive("min-backoff", minBackoff);
+    CHECKS.requireOrdered("min-backoff", minBackoff, "max-backoff", maxBackoff);
+    CHECKS.requireRange("max-concurrent-queries", maxConcurrentQueries, 1, 10_000);
+    CHECKS.requireRange("trace-rows", traceRows, 1, 1_000_000);
   }
 
   /** The settings of the wake-up service. */
@@ -37,12 +40,12 @@ public record ViewSettings(
       Duration sweepInterval,
       Duration sweepTimeout) {
     public WakerSettings {
-      requirePositive("waker.interval", interval);
-      requireRange("waker.batch", batch, 1, 10_000);
-      requirePositive("waker.min-backoff", minBackoff);
-      requireOrdered("waker.min-backoff", minBackoff, "waker.max-backoff", maxBackoff);
-      requirePositive("waker.sweep-interval", sweepInterval);
-      requirePositive("waker.sweep-timeout", sweepTimeout);
+      CHECKS.requirePositive("waker.interval", interval);
+      CHECKS.requireRange("waker.batch", batch, 1, 10_000);
+      CHECKS.requirePositive("waker.min-backoff", minBackoff);
+      CHECKS.requireOrdered("waker.min-backoff", minBackoff, "waker.max-backoff", maxBackoff);
+      CHECKS.requirePositive("waker.sweep-interval", sweepInterval);
+      CHECKS.requirePositive("waker.sweep-timeout", sweepTimeout);
     }
   }
 
@@ -56,29 +59,5 @@ public record ViewSettings(
     return pause.compareTo(pollInterval) < 0
         ? pollInterval
         : pause.compareTo(maxPollInterval) > 0 ? maxPollInterval : pause;
-  }
-
-  private static void requirePositive(String key, Duration value) {
-    if (value.isZero() || value.isNegative()) {
-      throw invalid(key, value, "must be positive");
-    }
-  }
-
-  private static void requireRange(String key, int value, int min, int max) {
-    if (value < min || value > max) {
-      throw invalid(key, value, "must be from " + min + " to " + max);
-    }
-  }
-
-  private static void requireOrdered(
-      String shortKey, Duration shortest, String key, Duration longest) {
-    if (longest.compareTo(shortest) < 0) {
-      throw invalid(key, longest, "must not be shorter than " + shortKey + ", " + shortest);
-    }
-  }
-
-  private static IllegalArgumentException invalid(String key, Object value, String rule) {
-    return new IllegalArgumentException(
-        "signalbox.runtime.views." + key + " " + rule + ", but is " + value);
   }
 }
