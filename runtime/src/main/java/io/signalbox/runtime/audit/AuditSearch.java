@@ -24,6 +24,7 @@ import io.signalbox.runtime.history.RunRowReader;
 import io.signalbox.runtime.run.interpreter.LoggedCallHistory;
 import io.signalbox.runtime.storage.PageCursor;
 import io.signalbox.runtime.storage.Sql;
+import io.signalbox.runtime.storage.SqlConditions;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -62,14 +63,6 @@ final class AuditSearch {
     this.runs = new RunRowReader(connection, keys);
   }
 
-  /** The tenants to search and an SQL condition with its parameters. */
-  private record Condition(StringBuilder text, List<Object> values) {
-    void and(String condition, Object... parameters) {
-      text.append(" and ").append(condition);
-      values.addAll(List.of(parameters));
-    }
-  }
-
   ObjectNode page(Search search) throws SQLException {
     List<ObjectNode> found = new ArrayList<>();
     query(search, "desc", search.limit() + 1, found::add);
@@ -106,13 +99,13 @@ final class AuditSearch {
     List<String> parts = new ArrayList<>();
     List<Object> parameters = new ArrayList<>();
     for (AuditSource source : AuditSource.values()) {
-      Condition where = where(search, source);
       for (String tenant : tenantsOf(search)) {
+        SqlConditions where = where(search, source, tenant);
         parts.add(
-            "(select %s from %s e where e.tenant = ?%s%s)"
-                .formatted(COLUMNS, source.relation(), where.text(), ordered));
-        parameters.add(tenant);
-        parameters.addAll(where.values());
+            "(select %s from %s e where %s%s)"
+                .formatted(COLUMNS, source.relation(), where.insertInto("%s"), ordered));
+
+        parameters.addAll(where.parameters());
         parameters.add(limit);
       }
     }
@@ -218,30 +211,30 @@ final class AuditSearch {
         rows.readBatch(entry.source(), payload, RunEventBatch.class).facts().get(entry.place()));
   }
 
-  private static Condition where(Search search, AuditSource source) {
-    Condition where = new Condition(new StringBuilder(), new ArrayList<>());
-    search.actor().ifPresent(it -> where.and("e.actor = ?", it));
-    search.target().ifPresent(it -> where.and("e.target = ?", it));
+  private static SqlConditions where(Search search, AuditSource source, String tenant) {
+    SqlConditions where = new SqlConditions(tenant);
+    where.andIf("e.actor = ?", search.actor());
+    where.andIf("e.target = ?", search.target());
     String prefix = "run|" + search.tenant() + "|";
     if (source == AuditSource.DELETIONS) {
       search.run().ifPresent(it -> where.and("e.persistence_id = ?", prefix + it));
       // These two conditions change no result, but spare a scan of all deletions.
       search.target().ifPresent(it -> where.and("e.persistence_id in (?, ?)", prefix + it, it));
       String condition = "? ~ '^(run|session|conversation)([.](deleted|erased))?$'";
-      search.action().ifPresent(it -> where.and(condition, it));
+      where.andIf(condition, search.action());
     } else if (source == AuditSource.STORED) {
       search
           .run()
           .ifPresent(it -> where.and("(e.persistence_id = ? or e.about = ?)", prefix + it, it));
     } else {
-      search.run().ifPresent(it -> where.and("e.about = ?", it));
+      where.andIf("e.about = ?", search.run());
     }
-    search.result().ifPresent(it -> where.and("e.result = ?", it));
+    where.andIf("e.result = ?", search.result());
     search
         .action()
         .ifPresent(it -> where.and("(e.action = ? or starts_with(e.action, ? || '.'))", it, it));
-    search.from().ifPresent(it -> where.and("e.at >= ?", it));
-    search.to().ifPresent(it -> where.and("e.at < ?", it));
+    where.andIf("e.at >= ?", search.from());
+    where.andIf("e.at < ?", search.to());
     search.cursor().ifPresent(it -> addCursor(it, where));
     return where;
   }
@@ -250,7 +243,7 @@ final class AuditSearch {
    * Adds the cursor's condition. Throws {@link IllegalArgumentException} if the cursor is
    * malformed.
    */
-  private static void addCursor(String cursor, Condition where) {
+  private static void addCursor(String cursor, SqlConditions where) {
     Optional<PageCursor> last = PageCursor.parse(cursor);
     Matcher id = ENTRY_ID.matcher(last.map(PageCursor::id).orElse(""));
     checkArgument(id.matches(), "not a cursor of this list");

@@ -10,6 +10,7 @@ import io.signalbox.protocol.catalog.CatalogResource;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.runtime.catalog.ResourceRows.Row;
 import io.signalbox.runtime.definition.DefinitionDigests;
+import io.signalbox.runtime.storage.SqlConditions;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Instant;
@@ -24,6 +25,7 @@ import java.util.Optional;
  */
 final class CatalogPager {
   private static final int MAX_PAGE_SIZE = 500;
+  private static final String LIVE = " and r.deleted_at is null";
   static final String ONLY_LATEST =
       " and not exists (select 1 from resource n where n.tenant = r.tenant and n.kind = r.kind"
           + " and n.namespace = r.namespace and n.name = r.name and n.deleted_at is null"
@@ -54,20 +56,14 @@ final class CatalogPager {
       int limit,
       Optional<String> cursor)
       throws SQLException {
-    long before = parseCursor(cursor);
-    StringBuilder sql = new StringBuilder(select());
-    List<Object> values = new ArrayList<>(List.of(tenant, "workflow", before));
-    if (namespace.isPresent()) {
-      sql.append(" and r.namespace = ?");
-      values.add(namespace.get());
-    }
-    sql.append(name.isPresent() ? " and r.name = ?" : ONLY_LATEST);
-    name.ifPresent(values::add);
-    if (visible.isPresent()) {
-      sql.append(" and r.namespace || '/' || r.name = any (?)");
-      values.add(visible.get().toArray(String[]::new));
-    }
-    return page(rows(connection, sql, values, limit), pageSize(limit));
+    SqlConditions where =
+        after(tenant, "workflow", cursor)
+            .andIf("r.namespace = ?", namespace)
+            .andIf("r.name = ?", name)
+            .andIf("r.namespace || '/' || r.name = any (?)", visible);
+    return page(
+        rows(connection, where, LIVE + (name.isPresent() ? "" : ONLY_LATEST), limit),
+        pageSize(limit));
   }
 
   /** Lists the latest version of each resource of a kind. */
@@ -84,14 +80,8 @@ final class CatalogPager {
       return appendBuiltins(
           new ArrayList<>(), Integer.parseInt(cursor.get().substring(1)), pageSize(limit));
     }
-    long before = parseCursor(cursor);
-    StringBuilder sql = new StringBuilder(select()).append(ONLY_LATEST);
-    List<Object> values = new ArrayList<>(List.of(tenant, kind, before));
-    if (visible.isPresent()) {
-      sql.append(" and r.name = any (?)");
-      values.add(visible.get().toArray(String[]::new));
-    }
-    List<Row> rows = rows(connection, sql, values, limit);
+    SqlConditions where = after(tenant, kind, cursor).andIf("r.name = any (?)", visible);
+    List<Row> rows = rows(connection, where, LIVE + ONLY_LATEST, limit);
     return tools && rows.size() <= pageSize(limit)
         ? appendBuiltins(
             new ArrayList<>(rows.stream().map(Row::resource).toList()), 0, pageSize(limit))
@@ -110,30 +100,23 @@ final class CatalogPager {
       int limit,
       Optional<String> cursor)
       throws SQLException {
-    long before = parseCursor(cursor);
-    StringBuilder sql =
-        new StringBuilder("select" + ResourceRows.COLUMNS + "from resource r")
-            .append(" where r.tenant = ? and r.kind = ? and r.ordinal < ? and r.name = ?");
-    List<Row> rows = rows(connection, sql, List.of(tenant, kind, before, name), limit);
+    List<Row> rows =
+        rows(connection, after(tenant, kind, cursor).and("r.name = ?", name), "", limit);
     if (rows.isEmpty() && cursor.isEmpty()) {
       throw ResourceRepository.missing(kind, name);
     }
     return page(rows, pageSize(limit));
   }
 
-  private static String select() {
-    return "select"
-        + ResourceRows.COLUMNS
-        + "from resource r"
-        + " where r.tenant = ? and r.kind = ? and r.ordinal < ? and r.deleted_at is null";
+  private static SqlConditions after(String tenant, String kind, Optional<String> cursor) {
+    return new SqlConditions(tenant).and("r.kind = ? and r.ordinal < ?", kind, parseCursor(cursor));
   }
 
-  private static List<Row> rows(
-      Connection connection, StringBuilder sql, List<Object> values, int limit)
+  /** Reads one row more than a page holds, which shows whether another page follows. */
+  private static List<Row> rows(Connection connection, SqlConditions where, String more, int limit)
       throws SQLException {
-    List<Object> all = new ArrayList<>(values);
-    all.add(pageSize(limit) + 1);
-    return ResourceRows.query(connection, sql + " order by r.ordinal desc limit ?", all.toArray());
+    String sql = ResourceRows.SELECT_WHERE + "%s" + more + " order by r.ordinal desc limit ?";
+    return where.followedBy(pageSize(limit) + 1).query(connection, sql, ResourceRows::readRow);
   }
 
   private static Page page(List<Row> rows, int limit) {

@@ -3,6 +3,7 @@ package io.signalbox.runtime.thread;
 import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.access.Visibility;
 import io.signalbox.protocol.thread.UsageQuery;
+import io.signalbox.runtime.storage.SqlConditions;
 import io.signalbox.runtime.storage.VisibilitySql;
 import java.util.ArrayList;
 import java.util.List;

@@ -7,6 +7,7 @@ import io.signalbox.protocol.llm.PriceOption;
 import io.signalbox.protocol.llm.TokenUsage;
 import io.signalbox.protocol.thread.ModelCallRecord;
 import io.signalbox.protocol.thread.ThreadStore;
+import io.signalbox.runtime.storage.SqlConditions;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.UUID;

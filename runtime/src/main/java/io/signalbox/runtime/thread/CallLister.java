@@ -8,6 +8,7 @@ import io.signalbox.protocol.thread.CallLog;
 import io.signalbox.protocol.thread.ModelCallRecord;
 import io.signalbox.runtime.storage.PageCursor;
 import io.signalbox.runtime.storage.Sql;
+import io.signalbox.runtime.storage.SqlConditions;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;

@@ -4,6 +4,7 @@ import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.access.TeamNames;
 import io.signalbox.protocol.access.Visibility;
 import io.signalbox.runtime.storage.Sql;
+import io.signalbox.runtime.storage.SqlConditions;
 import io.signalbox.runtime.storage.VisibilitySql;
 import java.sql.ResultSet;
 import java.sql.SQLException;

@@ -12,6 +12,7 @@ import io.signalbox.protocol.llm.TokenUsage;
 import io.signalbox.protocol.thread.ModelCallRecord;
 import io.signalbox.protocol.thread.StoredRequest;
 import io.signalbox.runtime.storage.Sql;
+import io.signalbox.runtime.storage.SqlConditions;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;

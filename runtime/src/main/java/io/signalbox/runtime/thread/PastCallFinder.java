@@ -10,6 +10,7 @@ import io.signalbox.protocol.thread.ThreadStore.PastCall;
 import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.storage.Database;
 import io.signalbox.runtime.storage.Sql;
+import io.signalbox.runtime.storage.SqlConditions;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;

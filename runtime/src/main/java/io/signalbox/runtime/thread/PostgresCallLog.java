@@ -15,6 +15,7 @@ import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.storage.Database;
 import io.signalbox.runtime.storage.PageCursor;
 import io.signalbox.runtime.storage.Sql;
+import io.signalbox.runtime.storage.SqlConditions;
 import io.signalbox.runtime.thread.SplitRequest.RequestBlock;
 import io.signalbox.runtime.thread.SplitRequest.RequestPart;
 import io.signalbox.runtime.transcript.UserRequestReader;

@@ -5,6 +5,7 @@ import io.signalbox.protocol.thread.ModelCallRecord;
 import io.signalbox.protocol.thread.ThreadStore;
 import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.storage.Database;
+import io.signalbox.runtime.storage.SqlConditions;
 import io.signalbox.runtime.thread.SplitRequest.RequestBlock;
 import java.util.Optional;
 import java.util.UUID;

@@ -8,6 +8,7 @@ import io.signalbox.protocol.access.Visibility;
 import io.signalbox.protocol.thread.CallLog;
 import io.signalbox.runtime.storage.PageCursor;
 import io.signalbox.runtime.storage.Sql;
+import io.signalbox.runtime.storage.SqlConditions;
 import io.signalbox.runtime.storage.VisibilitySql;
 import java.sql.Connection;
 import java.sql.ResultSet;

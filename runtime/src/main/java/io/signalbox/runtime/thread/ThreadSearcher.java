@@ -5,6 +5,7 @@ import io.signalbox.protocol.thread.ModelCallRecord;
 import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.storage.PageCursor;
 import io.signalbox.runtime.storage.Sql;
+import io.signalbox.runtime.storage.SqlConditions;
 import io.signalbox.runtime.thread.SplitRequest.RequestBlock;
 import io.signalbox.runtime.thread.SplitRequest.RequestPart;
 import java.nio.charset.StandardCharsets;

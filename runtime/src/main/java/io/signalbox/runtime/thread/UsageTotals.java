@@ -5,6 +5,7 @@ import io.signalbox.protocol.Json;
 import io.signalbox.protocol.thread.CallLog;
 import io.signalbox.protocol.thread.ModelCallRecord;
 import io.signalbox.protocol.thread.UsageQuery;
+import io.signalbox.runtime.storage.SqlConditions;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;

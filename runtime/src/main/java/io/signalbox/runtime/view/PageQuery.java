@@ -6,6 +6,7 @@ import io.signalbox.protocol.ValidationError;
 import io.signalbox.protocol.journal.UnreadableRows;
 import io.signalbox.runtime.storage.PageCursor;
 import io.signalbox.runtime.storage.Sql;
+import io.signalbox.runtime.storage.SqlConditions;
 import io.signalbox.runtime.storage.VisibilitySql;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -23,14 +24,13 @@ public final class PageQuery {
   private final String table;
   private final List<String> tables = new ArrayList<>();
   private final String timeColumn;
-  private final List<String> conditions = new ArrayList<>();
-  private final List<Object> values = new ArrayList<>();
+  private final SqlConditions conditions;
 
   public PageQuery(String table, String timeColumn, String tenant) {
     this.table = table;
     this.timeColumn = timeColumn;
     tables.add(table);
-    where("tenant = ?", tenant);
+    this.conditions = new SqlConditions(tenant);
   }
 
   /** Also lists the rows of a relation that has the same columns, under the table's name. */
@@ -39,12 +39,11 @@ public final class PageQuery {
   }
 
   public void where(String condition, Object... parameters) {
-    conditions.add(condition);
-    values.addAll(List.of(parameters));
+    conditions.and(condition, parameters);
   }
 
   public void where(VisibilitySql.Condition condition) {
-    where(condition.sql(), condition.parameters().toArray());
+    conditions.and(condition);
   }
 
   static PageCursor parseCursor(String text) {
@@ -76,7 +75,7 @@ public final class PageQuery {
         .ifPresent(from -> where("(" + timeColumn + ", id) < (?, ?)", from.at(), from.id()));
     int size = Math.clamp(limit, 1, MAX_SIZE);
     String newest = " order by %s desc, id desc limit %d".formatted(timeColumn, size + 1);
-    String where = String.join(" and ", conditions);
+    String where = conditions.insertInto("%s");
     String sql =
         tables.stream()
             .map(
@@ -93,7 +92,7 @@ public final class PageQuery {
               cursors.add(new PageCursor(Sql.instant(row, timeColumn), row.getString("id")));
               return UnreadableRows.read(table, row.getString("id"), () -> mapper.map(row));
             },
-            tables.stream().flatMap(_ -> values.stream()).toArray());
+            tables.stream().flatMap(_ -> conditions.parameters().stream()).toArray());
     List<T> items = new ArrayList<>();
     List<String> unreadable = new ArrayList<>();
     for (int i = 0; i < Math.min(size, rows.size()); i++) {
