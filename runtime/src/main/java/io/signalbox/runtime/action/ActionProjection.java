@@ -166,11 +166,7 @@ public final class ActionProjection {
           row ->
               owners.put(
                   new RunId(row.getString("tenant"), row.getString("id")),
-                  new Owner(
-                      row.getString("owner"),
-                      Sql.optionalText(row, "owner_team"),
-                      Sql.optionalText(row, "end_user"),
-                      CausedByColumn.read(row))),
+                  CausedByColumn.readOwner(row)),
           Sql.column(runs, RunId::tenant),
           Sql.column(runs, RunId::id),
           Owner.ADMINISTRATORS.principal());

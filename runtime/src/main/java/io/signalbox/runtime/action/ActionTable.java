@@ -2,7 +2,6 @@ package io.signalbox.runtime.action;
 
 import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.RunId;
-import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.action.Action;
 import io.signalbox.protocol.action.ActionNews;
 import io.signalbox.protocol.outage.NodeClock;
@@ -198,11 +197,7 @@ public final class ActionTable {
             row.getLong("call"),
             row.getString("tool"),
             row.getString("agent"),
-            new Owner(
-                row.getString("owner"),
-                Sql.optionalText(row, "owner_team"),
-                Sql.optionalText(row, "end_user"),
-                CausedByColumn.read(row)),
+            CausedByColumn.readOwner(row),
             row.getString("request"),
             Sql.optionalText(row, "conversation").map(ActionScope::new),
             List.of((Long[]) row.getArray("delegates").getArray()),

@@ -58,10 +58,8 @@ public record AuditCheckpoint(
 
   /** A signed checkpoint in its exported form. */
   record Signed(AuditCheckpoint checkpoint, String keyId, String publicKey, String signature) {
-    ObjectNode toJson() {
-      ObjectNode json = Json.object();
-      json.set("checkpoint", Json.tree(checkpoint));
-      return json.put("keyId", keyId).put("publicKey", publicKey).put("signature", signature);
+    public ObjectNode toJson() {
+      return Json.MAPPER.valueToTree(this);
     }
 
     static Signed of(JsonNode json) {

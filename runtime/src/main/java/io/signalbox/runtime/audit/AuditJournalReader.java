@@ -73,9 +73,9 @@ record AuditJournalReader(Connection connection) {
     try (ResultSet row = Sql.open(connection, FETCH_SIZE, sql, name, upTo.xid(), upTo.ordering())) {
       while (row.next()) {
         if (row.getString("id") == null) {
-          missing.accept(readHead(row));
+          missing.accept(ChainHead.read(row));
         } else {
-          visitor.accept(readRow(row), Optional.of(readHead(row)));
+          visitor.accept(readRow(row), Optional.of(ChainHead.read(row)));
         }
       }
     }
@@ -97,7 +97,7 @@ record AuditJournalReader(Connection connection) {
     try (ResultSet row =
         Sql.open(connection, HEAD_FETCH_SIZE, headsQuery() + " order by ordinal")) {
       while (row.next()) {
-        consumer.accept(readHead(row));
+        consumer.accept(ChainHead.read(row));
       }
     }
   }
@@ -117,12 +117,6 @@ record AuditJournalReader(Connection connection) {
         row.getBoolean("deleted"),
         row.getBoolean("within"),
         row.getBytes("event_payload"));
-  }
-
-  private static ChainHead readHead(ResultSet row) throws SQLException {
-    String id = row.getString("persistence_id");
-    return new ChainHead(
-        row.getLong("ordinal"), id, row.getLong("seq_nr"), row.getString("digest"));
   }
 
   /** Returns the first row in the search view for each entity that is older than the view. */

@@ -53,8 +53,7 @@ public record ChainLink(String digest, Optional<String> previous, JsonNode batch
 
   private static JsonNode parse(byte[] payload) {
     try {
-      JsonNode read = Json.MAPPER.readTree(payload);
-      return read == null ? MissingNode.getInstance() : read;
+      return Json.MAPPER.readTree(payload);
     } catch (JsonProcessingException notJson) {
       return MissingNode.getInstance();
     } catch (IOException e) {

@@ -1,6 +1,5 @@
 package io.signalbox.runtime.audit;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
 import java.util.ArrayList;
@@ -53,7 +52,7 @@ public final class ChainVerifier {
       byte[] payload) {}
 
   /** A deviation from what was originally written. */
-  public record Violation(String id, long addRow, String why) {}
+  public record Violation(String id, long row, String why) {}
 
   /** The verification state of the current entity. */
   private static final class EntityChain {
@@ -177,18 +176,10 @@ public final class ChainVerifier {
             .put("deleted", deleted)
             .put("erased", erased);
     if (!violations.isEmpty()) {
-      json.set("firstBroken", violationToJson(violations.getFirst()));
-      ArrayNode all = json.putArray("broken");
-      violations.forEach(violation -> all.add(violationToJson(violation)));
+      json.set("firstBroken", Json.tree(violations.getFirst()));
+      json.set("broken", Json.tree(violations));
       json.put("furtherBroken", omittedViolations);
     }
     return json;
-  }
-
-  private static ObjectNode violationToJson(Violation violation) {
-    return Json.object()
-        .put("id", violation.id())
-        .put("row", violation.addRow())
-        .put("why", violation.why());
   }
 }

@@ -191,9 +191,7 @@ public final class CheckpointSigner {
           connection,
           LEAVES,
           row -> {
-            String id = row.getString("persistence_id");
-            String digest = row.getString("digest");
-            var head = new ChainHead(row.getLong("ordinal"), id, row.getLong("seq_nr"), digest);
+            ChainHead head = ChainHead.read(row);
             found
                 .computeIfAbsent(head.ordinal() / MerkleTree.WIDTH, _ -> new ArrayList<>())
                 .add(MerkleTree.leaf(head));

@@ -371,8 +371,7 @@ final class McpServerRepository {
 
   private static void lock(Connection connection, String tenant, String server)
       throws SQLException {
-    String sql = "select 1 from pg_advisory_xact_lock(hashtextextended(?, 7))";
-    Sql.execute(connection, sql, String.join("|", tenant, "mcp", server));
+    Sql.lock(connection, tenant, "mcp", server);
   }
 
   /**

@@ -253,8 +253,7 @@ final class ResourceRepository {
   /** Serializes changes to one resource across all nodes. */
   static void lock(Connection connection, String tenant, String kind, String namespace, String name)
       throws SQLException {
-    String sql = "select 1 from pg_advisory_xact_lock(hashtextextended(?, 7))";
-    Sql.execute(connection, sql, String.join("|", tenant, kind, namespace, name));
+    Sql.lock(connection, tenant, kind, namespace, name);
   }
 
   static void incrementRevision(Connection connection, String tenant) throws SQLException {

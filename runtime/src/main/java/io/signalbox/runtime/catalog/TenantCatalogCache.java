@@ -304,9 +304,7 @@ final class TenantCatalogCache {
             + "from resource r where r.tenant = ? and r.deleted_at is null"
             + " and (r.kind <> 'workflow' or r.scheduled)"
             // A newer version without a schedule ends the schedule.
-            + " and not exists (select 1 from resource n where n.tenant = r.tenant"
-            + " and n.kind = r.kind and n.namespace = r.namespace and n.name = r.name"
-            + " and n.deleted_at is null and n.ordinal > r.ordinal)"
+            + CatalogPager.ONLY_LATEST
             + " order by r.kind, r.namespace, r.name, r.ordinal desc";
     List<ResourceRows.Row> rows = ResourceRows.query(connection, sql, tenant);
     for (ResourceRows.Row row : rows) {

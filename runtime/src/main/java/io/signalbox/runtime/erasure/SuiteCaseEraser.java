@@ -54,8 +54,7 @@ public record SuiteCaseEraser(Connection connection, String tenant, String by, S
 
   /** Serializes the changes of a tenant's suites with each other and with erasures. */
   public static void lock(Connection connection, String tenant) throws SQLException {
-    String sql = "select 1 from pg_advisory_xact_lock(hashtextextended(?, 7))";
-    Sql.execute(connection, sql, tenant + "|suites");
+    Sql.lock(connection, tenant, "suites");
   }
 
   /** Erases the cases that hold content of a source, such as {@code run:ID}. */

@@ -26,4 +26,13 @@ public final class CausedByColumn {
         .map(it -> List.of(Sql.parseJson(it, CausingPerson[].class)))
         .orElse(List.of());
   }
+
+  /** Reads the owner of a run or an action, with the people who caused it. */
+  public static Owner readOwner(ResultSet row) throws SQLException {
+    return new Owner(
+        row.getString("owner"),
+        Sql.optionalText(row, "owner_team"),
+        Sql.optionalText(row, "end_user"),
+        read(row));
+  }
 }

@@ -117,8 +117,7 @@ public record OwnerTable(Connection connection, String tenant) {
 
   /** Returns the stored owner, and keeps others from changing it until the transaction ends. */
   public Optional<Ownership> lockAndFind(ResourceId id) throws SQLException {
-    String sql = "select pg_advisory_xact_lock(hashtextextended(?, 7))";
-    Sql.execute(connection, sql, String.join("|", tenant, "owner", id.kind(), id.name()));
+    Sql.lock(connection, tenant, "owner", id.kind(), id.name());
     return query(" and kind = ? and name = ?", tenant, id.kind(), id.name()).stream()
         .map(Map.Entry::getValue)
         .findFirst();

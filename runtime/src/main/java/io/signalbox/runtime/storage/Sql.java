@@ -286,4 +286,10 @@ public final class Sql {
       }
     }
   }
+
+  /** Waits for the lock with this name, and holds it until the transaction ends. */
+  public static void lock(Connection connection, String... name) throws SQLException {
+    execute(
+        connection, "select pg_advisory_xact_lock(hashtextextended(?, 7))", String.join("|", name));
+  }
 }

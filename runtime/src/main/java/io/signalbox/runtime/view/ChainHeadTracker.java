@@ -54,9 +54,7 @@ final class ChainHeadTracker {
             + " where persistence_id = any(?)";
     Sql.RowHandler collect =
         row -> {
-          String id = row.getString("persistence_id");
-          String digest = row.getString("digest");
-          var head = new ChainHead(row.getLong("ordinal"), id, row.getLong("seq_nr"), digest);
+          ChainHead head = ChainHead.read(row);
           heads.put(head.id(), new TrackedHead(head, row.getString("started_by")));
         };
     Sql.forEach(connection, sql, collect, ids);

@@ -1,5 +1,6 @@
 package io.signalbox.runtime.view;
 
+import com.google.common.collect.Comparators;
 import io.signalbox.runtime.settings.SettingChecks;
 import java.time.Duration;
 
@@ -56,8 +57,6 @@ public record ViewSettings(
    */
   Duration pauseAfter(int rows, Duration elapsed) {
     Duration pause = elapsed.multipliedBy(rows <= SMALL_BATCH_ROWS ? 3 : 9);
-    return pause.compareTo(pollInterval) < 0
-        ? pollInterval
-        : pause.compareTo(maxPollInterval) > 0 ? maxPollInterval : pause;
+    return Comparators.max(pollInterval, Comparators.min(pause, maxPollInterval));
   }
 }
