@@ -3,7 +3,6 @@ package io.signalbox.runtime.replay;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.access.Caller;
-import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.local.LocalCallFacts;
 import io.signalbox.protocol.run.RunEvent;
@@ -282,9 +281,7 @@ final class PastCallReader {
    */
   private void readDecision(RunEvent.CallJudged it, Moment moment, RunStartInfo startInfo) {
     decidingRules.putIfAbsent(it.id(), it.rule());
-    boolean direct =
-        startInfo.workflow().namespace().equals(MessageOrigin.SYSTEM_NAMESPACE)
-            && startInfo.workflow().name().equals("call-tool");
+    boolean direct = startInfo.isBuiltIn("call-tool");
     Optional<JsonNode> arguments =
         it.arguments()
             .or(() -> Optional.of(startInfo.input().path("arguments")).filter(_ -> direct));

@@ -78,8 +78,7 @@ final class ChildRunEffects {
       return Stream.of();
     }
     ChildRunCall child = ChildRunCall.read(work.arguments());
-    RunStartInfo startInfo =
-        state.begun().orElseThrow(() -> new IllegalStateException("The run has not started."));
+    RunStartInfo startInfo = state.startInfo();
     var caller = WaitNotices.findCaller(run, state, execution).filter(_ -> child.awaited());
     var scope = ActionScopes.of(run, state, execution);
     ParentRun parent =

@@ -271,7 +271,7 @@ public final class RunEffectDeriver {
     return switch (execution.work()) {
       case TaskState.Listening work -> Optional.of(new RunEffect.Unsubscribe(work.subscription()));
       case TaskState.Consuming work when !work.closed() ->
-          Optional.of(ListenEventApplier.unsubscribe(work));
+          Optional.of(new RunEffect.Unsubscribe(work.subscription()));
       case TaskState.Consuming _ -> Optional.empty();
       case TaskState.Calling work when work.kind() == CallKind.AGENT ->
           Optional.of(

@@ -98,12 +98,10 @@ record RunForker(
     if (decision.refusal().isPresent()) {
       return refuse(request.replyTo(), decision.refusal().get());
     }
-    for (RunEvent event : decision.events()) {
-      state = state.after(event, now);
-    }
+
     RunBlobCache.PreparedRow last =
         entity.blobCache.prepareRow(
-            entity.batchProcessor.newBatch(copy, decision.events(), state, now));
+            entity.batchProcessor.newBatch(copy, decision.events(), decision.state(), now));
     rows.add(last.row());
     InternalRunCommand.WriteFork ready =
         new InternalRunCommand.WriteFork(

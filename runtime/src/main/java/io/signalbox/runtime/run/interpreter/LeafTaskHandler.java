@@ -9,7 +9,6 @@ import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.agent.Attachment;
 import io.signalbox.protocol.agent.CrewAgent;
-import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.conversation.ConversationId;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.definition.FlowDirective;
@@ -276,7 +275,7 @@ record LeafTaskHandler(
           && RunCallers.reaches(context, execution, new ResourceId(ResourceId.AGENT, name));
     }
     RunStartInfo startInfo = context.state().startInfo();
-    return startInfo.workflow().namespace().equals(MessageOrigin.SYSTEM_NAMESPACE)
+    return startInfo.isBuiltIn()
         && startInfo.parent().isEmpty()
         && RunCallers.reaches(context, execution, new ResourceId(ResourceId.CREW, crew.get()));
   }

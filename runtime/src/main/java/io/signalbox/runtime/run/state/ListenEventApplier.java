@@ -194,10 +194,6 @@ public final class ListenEventApplier {
     return narrower ? subscribe(after, event.id()) : Optional.empty();
   }
 
-  public static RunEffect unsubscribe(TaskState.Consuming work) {
-    return new RunEffect.Unsubscribe(work.subscription());
-  }
-
   /** Returns all filters, with those of {@code until} last. A filter's index is its slot. */
   public static List<EventFilter> allFilters(ListenSpec listening) {
     return Stream.concat(

@@ -1,7 +1,5 @@
 package io.signalbox.runtime.run.state;
 
-import io.signalbox.protocol.WorkflowRef;
-import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.run.RunEvent;
 import java.util.List;
 
@@ -50,9 +48,7 @@ public final class LocalCallHolds {
 
   /** Returns whether the run is one of the gateway's own that makes a single model call. */
   public static boolean isModelCallRun(RunState state) {
-    WorkflowRef workflow = state.startInfo().workflow();
-    return workflow.namespace().equals(MessageOrigin.SYSTEM_NAMESPACE)
-        && workflow.name().equals("ask-model");
+    return state.startInfo().isBuiltIn("ask-model");
   }
 
   /** A model call that has returned counts as active work, unless only people can release it. */

@@ -148,6 +148,15 @@ public record RunStartInfo(
     return starter().browser();
   }
 
+  /** Returns whether the run executes one of the gateway's own workflows. */
+  public boolean isBuiltIn() {
+    return workflow.namespace().equals(MessageOrigin.SYSTEM_NAMESPACE);
+  }
+
+  public boolean isBuiltIn(String name) {
+    return isBuiltIn() && workflow.name().equals(name);
+  }
+
   /** Returns whether this is the run of a crew that answers a message of its chat. */
   public boolean isCrewChat() {
     return labels.containsKey(ReservedLabels.CREW_CHAT);

@@ -43,8 +43,7 @@ public final class RunViews {
 
   /** Returns the view of a run, with at most {@code listed} waits and current tasks. */
   public static RunView view(RunId run, RunState state, int listed) {
-    RunStartInfo startInfo =
-        state.begun().orElseThrow(() -> new IllegalStateException("The run has not started."));
+    RunStartInfo startInfo = state.startInfo();
     List<TaskExecution> live =
         state.live().values().stream()
             .filter(execution -> !(execution.work() instanceof TaskState.Leaving))

@@ -1,7 +1,6 @@
 package io.signalbox.runtime.run.interpreter.agent;
 
 import io.signalbox.protocol.RunId;
-import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.job.JobRequest;
 import io.signalbox.protocol.run.ActionScope;
 import io.signalbox.protocol.run.ParentRun;
@@ -33,23 +32,18 @@ public final class ActionScopes {
       return Optional.of(ActionScope.ofJob(run.id()));
     }
     TaskExecution root = AgentMessageTree.rootTask(state, execution);
-    return isBuiltIn(start, "ask-agent") && root.work() instanceof TaskState.Calling message
+    return start.isBuiltIn("ask-agent") && root.work() instanceof TaskState.Calling message
         ? Optional.of(ActionScope.ofSession(AgentMessageTree.session(run, root.id(), message)))
         : Optional.empty();
   }
 
   /** Returns whether the run only makes one tool call for its caller. */
   public static boolean isDirectCall(RunStartInfo start) {
-    return isBuiltIn(start, "call-tool") && start.parent().isEmpty();
+    return start.isBuiltIn("call-tool") && start.parent().isEmpty();
   }
 
   /** Returns whether the run is the job of an external agent. */
   public static boolean isJob(RunStartInfo start) {
-    return isBuiltIn(start, JobRequest.JOB);
-  }
-
-  private static boolean isBuiltIn(RunStartInfo start, String workflow) {
-    return start.workflow().namespace().equals(MessageOrigin.SYSTEM_NAMESPACE)
-        && start.workflow().name().equals(workflow);
+    return start.isBuiltIn(JobRequest.JOB);
   }
 }

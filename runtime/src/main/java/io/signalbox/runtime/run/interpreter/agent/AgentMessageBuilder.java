@@ -244,7 +244,7 @@ public final class AgentMessageBuilder {
       tools.removeIf(it -> ofClient.stream().anyMatch(own -> own.name().equals(it.name())));
       tools.addAll(ofClient);
     }
-    Caller caller = startInfo.caller().orElseGet(() -> Caller.named(startInfo.startedBy()));
+    Caller caller = startInfo.starter();
     var requester = new PolicyRequest.Requester.Agent(agent.name());
     List<String> names = tools.stream().map(ToolDefinition::name).toList();
     List<String> denied = DeniedTools.among(rules, caller, requester, names);

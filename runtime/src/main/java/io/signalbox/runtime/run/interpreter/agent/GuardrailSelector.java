@@ -1,6 +1,5 @@
 package io.signalbox.runtime.run.interpreter.agent;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.collect.Streams;
 import io.signalbox.protocol.access.Caller;
 import io.signalbox.protocol.access.Teams;
@@ -15,6 +14,7 @@ import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.thread.ModelCallReference;
 import io.signalbox.runtime.catalog.TenantRules;
 import io.signalbox.runtime.run.interpreter.decision.ReplayRules;
+import io.signalbox.runtime.run.interpreter.decision.RunInput;
 import io.signalbox.runtime.run.state.CallApprovals;
 import io.signalbox.runtime.run.state.RunStartInfo;
 import io.signalbox.runtime.run.state.RunState;
@@ -166,9 +166,13 @@ public final class GuardrailSelector {
    * an agent repeats a call for one message.
    */
   public static Optional<String> findLoopViolation(
-      TenantRules rules, RunState state, TaskExecution agent, ToolCall toolCall) {
+      TenantRules rules,
+      RunState state,
+      TaskExecution agent,
+      String name,
+      RunInput.ToolRequested toolCall) {
     Optional<AppliedGuardrails> guards =
-        select(rules, state, location(rules, state, toolCall.agent(), toolCall.tool()), false);
+        select(rules, state, location(rules, state, name, toolCall.tool()), false);
     for (Guardrail rule : guards.map(AppliedGuardrails::rules).orElse(List.of())) {
       for (GuardrailCheck check : rule.checks()) {
         if (check.detector().equals("loop")
@@ -181,7 +185,8 @@ public final class GuardrailSelector {
     return Optional.empty();
   }
 
-  private static long countIdenticalCalls(RunState state, TaskExecution agent, ToolCall toolCall) {
+  private static long countIdenticalCalls(
+      RunState state, TaskExecution agent, RunInput.ToolRequested toolCall) {
     return agent.children().stream()
         .map(state.live()::get)
         .filter(Objects::nonNull)
@@ -190,7 +195,4 @@ public final class GuardrailSelector {
         .filter(it -> it.arguments().equals(toolCall.arguments()))
         .count();
   }
-
-  /** A tool call that an agent requests. */
-  public record ToolCall(String agent, String tool, JsonNode arguments) {}
 }

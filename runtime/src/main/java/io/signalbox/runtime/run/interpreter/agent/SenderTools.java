@@ -10,7 +10,6 @@ import io.signalbox.protocol.agent.ChatContext;
 import io.signalbox.protocol.agent.ClientTool;
 import io.signalbox.protocol.agent.CrewAgent;
 import io.signalbox.protocol.agent.MessageContext;
-import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.blob.BlobExternalizer;
 import io.signalbox.protocol.run.ParentRun;
 import io.signalbox.protocol.run.ReplayMode;
@@ -57,7 +56,7 @@ public final class SenderTools {
   /** Returns what the chat's client sent, or for any further agent the turn for which it works. */
   static Optional<ChatContext> chatContext(RunId run, RunState state, TaskExecution execution) {
     RunStartInfo startInfo = state.startInfo();
-    boolean isDirect = startInfo.workflow().namespace().equals(MessageOrigin.SYSTEM_NAMESPACE);
+    boolean isDirect = startInfo.isBuiltIn();
     boolean isAddressed = isDirect && execution.asked().isEmpty();
     ChatContext sent = isAddressed ? ChatContext.ofInput(startInfo.input()) : ChatContext.NONE;
     TaskExecution root = AgentMessageTree.rootTask(state, execution);
@@ -76,8 +75,7 @@ public final class SenderTools {
 
   /** Neither MCP nor A2A has a way to answer a wait. */
   private static boolean isDirectMessage(RunStartInfo startInfo) {
-    return startInfo.workflow().namespace().equals(MessageOrigin.SYSTEM_NAMESPACE)
-        && startInfo.workflow().name().equals(DIRECT_MESSAGE)
+    return startInfo.isBuiltIn(DIRECT_MESSAGE)
         && startInfo.parent().isEmpty()
         && (startInfo.input().isPojo() || !startInfo.input().path("session").asText().isEmpty())
         && !startInfo.labels().containsKey(ReservedLabels.MCP_OWNER)

@@ -6,7 +6,6 @@ import io.signalbox.protocol.account.ActingAccount;
 import io.signalbox.protocol.action.Action;
 import io.signalbox.protocol.agent.ClientTool;
 import io.signalbox.protocol.agent.CrewAgent;
-import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.protocol.run.HoldReason;
 import io.signalbox.protocol.run.RunEvent;
@@ -158,8 +157,7 @@ public record CallJudge(DecisionContext context, ToolCallAuthorizer policies) {
    */
   private Optional<Judgement> decideDirectMessage(OutgoingCall call) {
     RunStartInfo startInfo = context.state().startInfo();
-    if (!startInfo.workflow().namespace().equals(MessageOrigin.SYSTEM_NAMESPACE)
-        || startInfo.parent().isPresent()) {
+    if (!startInfo.isBuiltIn() || startInfo.parent().isPresent()) {
       return Optional.empty();
     }
     String permission = CrewAgent.messagePermission(call.target());
@@ -187,7 +185,7 @@ public record CallJudge(DecisionContext context, ToolCallAuthorizer policies) {
   ModelCallPermissionCheck.Result checkModel(TaskExecution execution, JsonNode with) {
     String model = with.path("model").asText();
     Optional<Permissions> rights =
-        context.state().startInfo().workflow().namespace().equals(MessageOrigin.SYSTEM_NAMESPACE)
+        context.state().startInfo().isBuiltIn()
             ? RunCallers.of(context, execution).rights(context.rules().accessRules().roles())
             : context.definition().delegated();
     if (rights.isEmpty()) {

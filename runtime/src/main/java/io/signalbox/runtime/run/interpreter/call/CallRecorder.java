@@ -5,7 +5,6 @@ import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.account.ActingAccount;
 import io.signalbox.protocol.account.ConsentWait;
 import io.signalbox.protocol.agent.ClientTool;
-import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.freeze.Freeze;
 import io.signalbox.protocol.mcp.McpToolMetadata;
@@ -138,12 +137,7 @@ public record CallRecorder(DecisionContext context) {
   public boolean holdIfLimited(
       TaskExecution execution, TaskState.Calling call, Outcome.Failed failed) {
     if (failed.limited().filter(LimitExceeded::waits).isEmpty()
-        || context
-            .state()
-            .startInfo()
-            .workflow()
-            .namespace()
-            .equals(MessageOrigin.SYSTEM_NAMESPACE)) {
+        || context.state().startInfo().isBuiltIn()) {
       return false;
     }
     Duration delay = failed.retryAfter().orElse(DEFAULT_DELAY);

@@ -141,13 +141,6 @@ public record ChildRunHandler(
     }
   }
 
-  private void settle(TaskExecution execution, TaskState.Calling call, Outcome outcome) {
-    String settledBy = ChildRunEventApplier.SETTLED_BY_CHILD;
-    context.record(
-        new RunEvent.CallSettled(execution.id(), execution.task(), call.key(), outcome, settledBy));
-    context.schedule(execution.id());
-  }
-
   public void onChildGone(RunInput.ChildStopped input) {
     Optional<TaskExecution> found = CallFinder.find(context.state(), input.key());
     if (found.isPresent() && found.get().work() instanceof TaskState.CancellingChild leaving) {
@@ -155,5 +148,9 @@ public record ChildRunHandler(
           new RunEvent.ChildReleased(
               found.get().id(), found.get().task(), input.key(), leaving.run(), input.status()));
     }
+  }
+
+  private void settle(TaskExecution execution, TaskState.Calling call, Outcome outcome) {
+    context.settle(execution, call.key(), outcome, ChildRunEventApplier.SETTLED_BY_CHILD);
   }
 }

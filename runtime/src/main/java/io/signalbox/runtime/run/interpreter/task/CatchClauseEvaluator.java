@@ -1,6 +1,7 @@
 package io.signalbox.runtime.run.interpreter.task;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.collect.Comparators;
 import io.signalbox.jq.Expressions;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.definition.CatchClause;
@@ -62,10 +63,7 @@ public record CatchClauseEvaluator(DecisionContext context) {
         && WorkflowError.formerTitle(actual.asText()).equals(expected.textValue())) {
       return true;
     }
-    if (expected.isNumber() && actual.isNumber()) {
-      return expected.decimalValue().compareTo(actual.decimalValue()) == 0;
-    }
-    return expected.equals(actual);
+    return Json.compareScalars(expected, actual) == 0;
   }
 
   /** Maps all spellings of a standard error type to the same value. */
@@ -99,7 +97,7 @@ public record CatchClauseEvaluator(DecisionContext context) {
     Duration delay = RetryDelays.delayBefore(attempt, policy, durations);
     Duration jittered = delay.plus(jitter(policy, durations));
     Duration requested = after.orElse(Duration.ZERO);
-    Instant at = context.now().plus(requested.compareTo(jittered) > 0 ? requested : jittered);
+    Instant at = context.now().plus(Comparators.max(requested, jittered));
     Optional<Instant> deadline = policy.maxDuration().map(durations).map(trying.since()::plus);
     boolean exceedsLimit = deadline.filter(at::isAfter).isPresent();
     return exceedsLimit ? Optional.empty() : Optional.of(at);

@@ -84,9 +84,9 @@ public record AgentToolCallHandler(
   /** A guardrail may limit how often an agent repeats the same call for one message. */
   private Optional<PolicyDecision> checkLoopGuardrail(
       TaskExecution agent, TaskState.Calling call, RunInput.ToolRequested request) {
-    var toolCall =
-        new GuardrailSelector.ToolCall(call.target(), request.tool(), request.arguments());
-    return GuardrailSelector.findLoopViolation(context.rules(), context.state(), agent, toolCall)
+
+    return GuardrailSelector.findLoopViolation(
+            context.rules(), context.state(), agent, call.target(), request)
         .map(
             guardrail ->
                 new PolicyDecision.Refused(
