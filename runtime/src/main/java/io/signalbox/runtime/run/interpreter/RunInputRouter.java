@@ -96,7 +96,7 @@ record RunInputRouter(
     var settler = new CallSettler(context, canceller, localCalls);
     var unknownOutcomes = new UnknownOutcomeHandler(context, gate, recorder, settler, completer);
     var httpCalls = new HttpCallHandler(context, calls);
-    var modelCalls = new ModelCallHandler(context, refuser, calls);
+    var modelCalls = new ModelCallHandler(refuser, calls);
     var children = new ChildRunHandler(context, completer, policies, refuser, calls);
     var planning = new PlanningCallHandler(context, policies, gate);
 

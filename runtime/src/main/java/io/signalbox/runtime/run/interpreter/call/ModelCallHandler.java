@@ -18,7 +18,6 @@ import io.signalbox.protocol.transcript.TranscriptAnalyzer;
 import io.signalbox.runtime.catalog.TenantRules;
 import io.signalbox.runtime.delegation.ModelCallPermissionCheck;
 import io.signalbox.runtime.delegation.ModelCallPermissionCheck.Result;
-import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
 import io.signalbox.runtime.run.interpreter.decision.FreezeRules;
 import io.signalbox.runtime.run.job.JobTaintFacts;
 import io.signalbox.runtime.run.state.JobActions;
@@ -34,7 +33,7 @@ import java.util.Set;
  * Starts the model calls that a workflow or a job makes directly. A call that was in flight during
  * a crash is made again.
  */
-public record ModelCallHandler(DecisionContext context, CallRefuser refuser, CallSender calls) {
+public record ModelCallHandler(CallRefuser refuser, CallSender calls) {
   public void begin(TaskExecution execution, JsonNode with) {
     CallJudge judge = calls.gate().judge();
     switch (judge.checkModel(execution, with)) {
