@@ -13,6 +13,7 @@ import io.signalbox.bench.promise.Violation;
 import io.signalbox.bench.simulation.SimulatedSdkProcess.Program;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.access.Principal;
+import io.signalbox.protocol.access.Role;
 import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.job.ActionLease;
 import io.signalbox.protocol.job.JobRequest;
@@ -91,10 +92,15 @@ final class JobTheme implements Theme {
       cluster.catalog.put(new Definition("tool", SimulatedSdkProcess.TOOL, tool));
       cluster.serve(
           SimulatedSdkProcess.TOOL,
-          _ -> new OutsideWorld.ServiceAnswer(200, Json.object(), Duration.ZERO));
+          _ -> {
+            cluster.queue.count("job tool called");
+            return new OutsideWorld.ServiceAnswer(200, Json.object(), Duration.ZERO);
+          });
     }
+    // No team may call that tool, and a refused call would test nothing.
+    Set<String> roles = program.action().isEmpty() ? Set.of(Role.ADMIN) : Set.of();
     return new JobPlayer(
-        cluster, cluster.catalog.authenticate(world.resources().principal(0), Set.of()), program);
+        cluster, cluster.catalog.authenticate(world.resources().principal(0), roles), program);
   }
 
   private static Program program(SplittableRandom random) {

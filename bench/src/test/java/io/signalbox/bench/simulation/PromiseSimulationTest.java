@@ -46,6 +46,7 @@ final class PromiseSimulationTest {
           "refund undone",
           "action with an unknown outcome",
           "two processes in one job",
+          "job tool called",
           "retry after an edit",
           "open request revised",
           "grant used",

@@ -42,7 +42,7 @@ record JobDirectCallMatcher(JobHistory history, JobToolRequest request, List<Job
           case JobCallMatch.Started _ -> null;
         };
     Predicate<JobCall> hasSameId =
-        it -> wasStartedForSameId(it) && it.received().includes(request.sender().process());
+        it -> wasStartedForSameId(it) && it.received().mayInclude(request.sender().process());
     if (call == null
         || request.readOnly()
         || call.isOpen()

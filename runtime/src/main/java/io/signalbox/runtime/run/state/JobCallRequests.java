@@ -23,7 +23,7 @@ public record JobCallRequests(
     List<Request> requests,
     Optional<Tracking> tracking,
     Optional<ActionLease> lease) {
-  private static final int MAX_REQUESTS = 5;
+  private static final int MAX_REQUESTS = 16;
 
   public JobCallRequests {
     requests = List.copyOf(requests);
@@ -138,6 +138,11 @@ public record JobCallRequests(
 
   public long lastSeq() {
     return requests.getLast().seq();
+  }
+
+  /** Returns whether the process has requested the call, or may have been forgotten. */
+  public boolean mayInclude(String process) {
+    return includes(process) || requests.size() == MAX_REQUESTS;
   }
 
   public boolean includes(String process) {

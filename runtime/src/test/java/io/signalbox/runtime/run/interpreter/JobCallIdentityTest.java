@@ -3,10 +3,12 @@ package io.signalbox.runtime.run.interpreter;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.job.JobDelivery;
 import io.signalbox.protocol.job.JobRequest;
 import io.signalbox.protocol.local.LocalToolCall;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
+import io.signalbox.runtime.run.interpreter.decision.JobAnswer;
 import io.signalbox.runtime.run.interpreter.decision.RunInput;
 import io.signalbox.runtime.run.job.JobCall;
 import io.signalbox.runtime.run.job.JobHistory;
@@ -15,6 +17,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Sends a job the requests that the SDKs send. */
 class JobCallIdentityTest {
@@ -51,16 +55,39 @@ class JobCallIdentityTest {
         false);
   }
 
-  /** Makes a call, and takes its result. */
-  private void call(String id, String state) {
+  /** Makes a call, takes its result, and returns whether its text warns of a replay. */
+  private boolean call(String id, String state) {
     RunInput.JobRequested request = request("door", id, Optional.empty(), state);
     JobCall call =
         JobHistory.of(job.give(request).state).findByTicket(request.ticket()).orElseThrow();
+    boolean hasNotice =
+        job.jobAnswer
+            .flatMap(JobAnswer::delivery)
+            .flatMap(JobDelivery::notice)
+            .equals(Optional.of(JobDelivery.Notice.LEADING));
     if (call.isOpen()) {
       job.succeed(job.lastSent().key(), 1, "{}");
     }
     var collection = new JobRequest.Collection(call.id(), job.state.nextSeq());
     job.give(input(((JobRequest.Tool) request.request()).collecting(collection), request.ticket()));
+    return hasNotice;
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {5, 20})
+  void aProcessThatManyOthersOvertakeIsToldOfAReplay(int others) {
+    List<String> states = List.of("locked", "open", "locked");
+    states.forEach(it -> call(REUSED, it));
+    process = "slow";
+    assertThat(call(REUSED, "locked")).isFalse();
+    assertThat(call(REUSED, "open")).isFalse();
+    for (int i = 0; i < others; i++) {
+      process = "other" + i;
+      states.forEach(it -> call(REUSED, it));
+    }
+    process = "slow";
+    assertThat(call(REUSED, "locked")).isTrue();
+    assertThat(job.sent()).hasSize(3);
   }
 
   @Test

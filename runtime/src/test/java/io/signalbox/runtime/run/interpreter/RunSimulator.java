@@ -44,6 +44,7 @@ import io.signalbox.runtime.definition.SchemaResources;
 import io.signalbox.runtime.policy.condition.CompiledPolicy;
 import io.signalbox.runtime.policy.condition.PolicySet;
 import io.signalbox.runtime.run.effect.RunEffectDeriver;
+import io.signalbox.runtime.run.interpreter.decision.JobAnswer;
 import io.signalbox.runtime.run.interpreter.decision.RunBounds;
 import io.signalbox.runtime.run.interpreter.decision.RunInput;
 import io.signalbox.runtime.run.state.ExecutionIndex;
@@ -92,6 +93,7 @@ public final class RunSimulator {
   private long trackedSeq = 1;
   private long rulesVersion = 1;
   Optional<Refusal> refusal = Optional.empty();
+  Optional<JobAnswer> jobAnswer = Optional.empty();
 
   private RunSimulator(WorkflowDefinition definition) {
     this.definition = definition;
@@ -321,6 +323,7 @@ public final class RunSimulator {
       var decision = interpreter.decide(RUN, definition, rules, state, next, now);
       TransitionCoverage.EVER.decided(next, state, decision);
       refusal = decision.refusal();
+      jobAnswer = decision.jobAnswer();
       if (!decision.events().isEmpty()) {
         RunState before = state;
         RunState after = state;
