@@ -272,6 +272,7 @@ final class DecisionRule {
 
   private Optional<TaskAttempt> end(DecidedInput decided, long id) {
     Optional.ofNullable(ballots.get(decided.run() + "-" + id)).ifPresent(it -> it.isOpen = false);
+    find(decided, id).ifPresent(it -> it.isOver = true);
     return find(decided, id);
   }
 
@@ -547,9 +548,18 @@ final class DecisionRule {
       verdict.report(Violation.Rule.NOTHING_UNEXPLAINED, "doubt-settled-as-failure", event.key());
     }
     write.filter(_ -> !event.settledBy().equals("retry")).ifPresent(it -> it.knowledge = learnt);
+    write.ifPresent(
+        it -> it.wasSettledLate = find(decided, event.id()).filter(by -> by.isOver).isPresent());
     end(decided, event.id())
         .ifPresent(
             attempt -> {
+              // The first of two equal items cannot be told from the second one that has moved.
+              if (has(Trait.EQUAL_ITEMS)
+                  && attempt.refund.order.equals("a")
+                  && event.settledBy().equals("retry")) {
+                write.ifPresent(
+                    it -> refunds.values().forEach(other -> other.trade(it, attempt.refund)));
+              }
               attempt.mayFail |=
                   (write.isPresent() && learnt != Knowledge.MADE) || isRefusable(attempt);
               if (attempt.agentTask.isPresent() && event.outcome() instanceof Outcome.Failed it) {

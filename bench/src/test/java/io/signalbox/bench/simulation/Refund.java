@@ -40,6 +40,15 @@ final class Refund {
     return writes.reversed().stream().filter(it -> it.knowledge == knowledge).findFirst();
   }
 
+  /** Gives a write, if it is this refund's, to another refund in exchange for those of that one. */
+  void trade(Write write, Refund taker) {
+    if (!equals(taker) && writes.remove(write)) {
+      writes.addAll(taker.writes);
+      taker.writes.clear();
+      taker.writes.add(write);
+    }
+  }
+
   /** What the run has learnt about a write. A task that is told of a doubt may send it again. */
   enum Knowledge {
     OPEN,
@@ -72,6 +81,10 @@ final class Refund {
     boolean wasRestarted;
 
     boolean wasKeptUnanswered;
+
+    /** Whether its outcome came after the end of its task, which therefore has not completed. */
+    boolean wasSettledLate;
+
     TaskAttempt by;
     Knowledge knowledge = Knowledge.OPEN;
     boolean awaitsPerson;
@@ -113,7 +126,7 @@ final class Refund {
 
     /** A request that an operator has checked is matched only at its own position. */
     void passToNewChild(boolean mayHaveMoved, boolean startsAfresh) {
-      mayBeRepeated |= startsAfresh && knowledge == Knowledge.MADE;
+      mayBeRepeated |= startsAfresh && knowledge == Knowledge.MADE && !wasSettledLate;
       wasInheritedOpen |= knowledge == Knowledge.OPEN;
       mayBeRepeated |= mayHaveMoved && knowledge == Knowledge.TOLD && !endedAtProxy;
     }
@@ -140,6 +153,7 @@ final class Refund {
     boolean isDenied;
     boolean mayFail;
     boolean isCompleted;
+    boolean isOver;
 
     TaskAttempt(Refund refund, int computed, int repairs) {
       this.refund = refund;

@@ -5,6 +5,7 @@ import io.signalbox.protocol.Json;
 import io.signalbox.protocol.definition.CallKind;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /**
  * The position, the request and the result of an earlier call, as the plan of a retry stores them.
@@ -36,6 +37,8 @@ public record CallSummary(
   /** The {@code settledBy} value of a call that got an earlier result instead of being sent. */
   public static final String SETTLED_BY = "retry";
 
+  private static final Pattern LIST_INDEX = Pattern.compile("/\\d+/");
+
   public CallSummary {
     runs = List.copyOf(runs);
   }
@@ -55,6 +58,11 @@ public record CallSummary(
       return targetOf(CallKind.TOOL, name);
     }
     return name.startsWith("run:") ? CallKind.PROCESS.text() : name.substring("call:".length());
+  }
+
+  /** Returns a path or a pointer without the indexes that change when a task is inserted. */
+  public static String withoutIndexes(String path) {
+    return LIST_INDEX.matcher(path).replaceAll("/");
   }
 
   /** Returns the stand-in for the calls of a run whose history cannot be read in full. */

@@ -19,7 +19,7 @@ import java.util.Optional;
  * @param kept the writes of its own tasks, if an operator has retried its parent; format level 9
  * @param eventsSince the time from which the new child gets its correlated events; format level 9
  * @param decisions the votes on its calls; release 0.6 ignores them
- * @param doubted the writes of its own tasks whose outcome is unknown; release 0.6 ignores them
+ * @param doubted the writes whose tasks ended without an outcome; release 0.6 ignores them
  */
 public record InheritedCalls(
     String run,
@@ -77,7 +77,14 @@ public record InheritedCalls(
    * The write of a workflow's task that can continue under its key.
    *
    * @param raised whether the workflow got the service's answer as an error
+   * @param result present if the write has succeeded after the end of its task
    */
   public record TaskWrite(
-      String path, String task, CallKind kind, String target, boolean raised, OpenCall open) {}
+      String path,
+      String task,
+      CallKind kind,
+      String target,
+      boolean raised,
+      OpenCall open,
+      Optional<JsonNode> result) {}
 }

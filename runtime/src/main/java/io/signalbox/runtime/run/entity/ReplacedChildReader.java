@@ -122,7 +122,7 @@ record ReplacedChildReader(RunId run, RunDependencies dependencies) {
         if (state.live().containsKey(RunState.ROOT)) {
           last = state;
         } else if (event instanceof RunEvent.CallSettled) {
-          last = last.after(event, batch.at()); // A late outcome leaves no doubt to pass on.
+          last = last.after(event, batch.at()); // The successor needs a late outcome too.
         }
       }
       return true;

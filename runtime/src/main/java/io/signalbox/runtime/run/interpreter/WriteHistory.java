@@ -111,9 +111,16 @@ public final class WriteHistory {
 
   private void apply(RunEvent event, RunState before) {
     switch (event) {
+      // An operator who retries this run has not seen the calls that it inherited.
+      case RunEvent.RunStarted _ ->
+          unused
+              .all()
+              .filter(it -> it.id() == RunState.ROOT)
+              .forEach(it -> add(RunState.ROOT, it.call().within(""), true));
       case RunEvent.TaskStarted it ->
           AttemptHistory.findOpen(state, state.get(it.id()))
-              .ifPresent(open -> onContinued(it.id(), open));
+              .flatMap(open -> find(open.call().key()))
+              .ifPresent(earlier -> add(it.id(), earlier.call, earlier.isKept));
       case RunEvent.CallHeld it -> requestedArguments.putIfAbsent(it.id(), it.arguments());
       case RunEvent.ApprovalRequested it -> onApprovalRequested(it);
       case RunEvent.ApprovalDecided it
@@ -181,20 +188,6 @@ public final class WriteHistory {
           when before.get(it.id()).work() instanceof TaskState.Undo undo ->
           within(undo.entry().id()).forEach(this::remove);
       default -> {} // No other event makes, settles or undoes a call.
-    }
-  }
-
-  /** An inherited write has no entry yet, and may be settled without a dispatch in this run. */
-  private void onContinued(long id, CallRecord open) {
-    Entry earlier = byKey.get(open.call().key());
-    if (earlier != null) {
-      add(id, earlier.call, earlier.isKept);
-    } else if (open.id() == RunState.ROOT) {
-      add(
-          id,
-          open.call(),
-          open.open().orElseThrow().stage() != TaskState.Stage.TOLD
-              || unused.planned().anyMatch(it -> it.key().equals(open.call().key())));
     }
   }
 
@@ -276,7 +269,7 @@ public final class WriteHistory {
     return new CallSummary(key, "", "", "", target, arguments, Optional.empty(), List.of());
   }
 
-  /** Records that the call now belongs to this task execution. */
+  /** Records that the call now belongs to this task execution, or to the root if inherited. */
   private void add(long id, CallSummary call, boolean isKept) {
     TaskExecution execution = state.get(id);
     List<TaskExecution> lineage = state.lineage(execution).toList();
@@ -286,7 +279,9 @@ public final class WriteHistory {
     find(call.key()).ifPresent(this::remove);
     var entry =
         new Entry(
-            call.at(AttemptHistory.path(state, execution), execution.task()),
+            id == RunState.ROOT
+                ? call
+                : call.at(AttemptHistory.path(state, execution), execution.task()),
             lineage.stream().map(TaskExecution::id).toList(),
             lineage.stream()
                 .skip(1)
@@ -385,14 +380,19 @@ public final class WriteHistory {
         : entry.call;
   }
 
-  /** Adds the calls that earlier retries have kept and that no task has taken over since. */
+  /** Adds the kept and the inherited calls that no task has taken over yet. */
   List<CallSummary> withUnused(Stream<CallSummary> calls) {
     Map<String, CallSummary> all = new LinkedHashMap<>();
     Stream<CallSummary> kept =
         unused.planned().filter(it -> find(it.key()).map(entry -> entry.isKept).orElse(true));
-    BinaryOperator<CallSummary> keepWiderScope =
-        (fresh, old) -> fresh.scope().startsWith(old.scope()) ? fresh.within(old.scope()) : fresh;
-    Stream.concat(calls, kept).forEach(call -> all.merge(call.key(), call, keepWiderScope));
+    var inherited = entries(0, "").filter(it -> it.id() == RunState.ROOT).map(it -> it.call);
+    BinaryOperator<CallSummary> keepPlaceAndWiderScope =
+        (fresh, old) ->
+            fresh
+                .at(old.path(), old.task())
+                .within((fresh.scope().startsWith(old.scope()) ? old : fresh).scope());
+    Stream.concat(Stream.concat(calls, inherited), kept)
+        .forEach(call -> all.merge(call.key(), call, keepPlaceAndWiderScope));
     return List.copyOf(all.values());
   }
 

@@ -201,7 +201,8 @@ public record AttemptHistory(
           next.put(
               task.getKey(),
               Stream.concat(
-                  task.getValue().stream().map(CallRecord::of), next.at(task.getKey()).stream()));
+                  task.getValue().stream().map(it -> CallRecord.of(0, it, Optional.empty())),
+                  next.at(task.getKey()).stream()));
     }
     Map<List<?>, CallDecision> merged = new LinkedHashMap<>();
     Stream.concat(decisions.stream(), decided.stream().flatMap(List::stream))
@@ -353,9 +354,26 @@ public record AttemptHistory(
         : minus(call);
   }
 
-  /** Each call of a plan serves one task. */
+  /** Each call serves one task, even if it is both open and kept by a plan. */
   private static RunState useUp(RunState state, long id, String key) {
-    return find(state, id, key).map(it -> of(state).minus(it).storeIn(state)).orElse(state);
+    return find(state, id, key)
+        .map(it -> of(state).useUp(it.call(), path(state, state.get(id))).storeIn(state))
+        .orElse(state);
+  }
+
+  /** An item that takes another's call leaves it its own write, which the other may then repeat. */
+  private AttemptHistory useUp(CallSummary used, String taker) {
+    AttemptHistory next = without(used.path(), it -> it.hasKey(used.key()));
+    for (CallSummary it :
+        used.path().equals(taker) ? List.<CallSummary>of() : next.planned().toList()) {
+      if (CallSummary.withoutIndexes(it.path()).equals(CallSummary.withoutIndexes(taker))) {
+        CallSummary left = it.at(used.path(), used.task()).within(used.scope());
+        next =
+            next.minus(CallRecord.of(0, it, Optional.empty()))
+                .plus(CallRecord.of(0, left, Optional.empty()));
+      }
+    }
+    return next;
   }
 
   /** Forgets the open call that an execution continues under this key, or has replaced. */
@@ -395,7 +413,9 @@ public record AttemptHistory(
   /** Adds a call, unless its execution has one already. */
   AttemptHistory plus(CallRecord call) {
     List<CallRecord> task = new ArrayList<>(at(call.call().path()));
-    if (task.stream().noneMatch(it -> it.id() == call.id() && it.origin().equals(call.origin()))) {
+    if (call.isPlanned()
+        || task.stream()
+            .noneMatch(it -> it.id() == call.id() && it.origin().equals(call.origin()))) {
       task.add(call);
     }
     task.sort(Comparator.comparingLong(CallRecord::id));

@@ -34,7 +34,7 @@ public record CallRecord(
     Optional<TaskState.Calling> open,
     boolean retried) {
 
-  static final Outcome IN_DOUBT =
+  private static final Outcome IN_DOUBT =
       new Outcome.Unknown("the attempt ended while the call was in progress");
 
   /** What a retry does with a request. */
@@ -63,11 +63,11 @@ public record CallRecord(
     };
   }
 
-  /** Returns the record of a call that the plan of a retry keeps. */
-  static CallRecord of(CallSummary call) {
+  /** Returns the record of a write that the plan of a retry keeps, or that a child inherits. */
+  static CallRecord of(long id, CallSummary call, Optional<TaskState.Calling> open) {
     Outcome outcome =
         call.result().<Outcome>map(it -> new Outcome.Succeeded(it, Usage.NONE)).orElse(IN_DOUBT);
-    return new CallRecord(0, 0, call, Optional.empty(), true, outcome, Optional.empty(), true);
+    return new CallRecord(id, 0, call, Optional.empty(), true, outcome, open, true);
   }
 
   /** Returns the record of an execution's call, which an agent has requested or which is open. */

@@ -113,7 +113,7 @@ public final class ReplacedChildRuns {
     var doubted =
         history
             .all()
-            .filter(it -> it.isTaskCall() && it.outcome() instanceof Outcome.Unknown)
+            .filter(it -> it.isTaskCall() && !(it.outcome() instanceof Outcome.Failed))
             .map(ReplacedChildRuns::exportWrite)
             .toList();
     var called =
@@ -143,7 +143,8 @@ public final class ReplacedChildRuns {
         call.kind(),
         call.target(),
         call.stage() == Stage.TOLD,
-        exportOpen(call));
+        exportOpen(call),
+        write.call().result());
   }
 
   private static InheritedCalls.OpenCall exportOpen(TaskState.Calling call) {
@@ -220,18 +221,9 @@ public final class ReplacedChildRuns {
       var call = asCalling(write.open(), stage, write.kind(), write.target(), tool);
       var open =
           Optional.of(write.raised() && inherited.kept().isPresent() ? call.checked() : call);
-      CallSummary summary = CallRecord.summarize(write.path(), write.task(), open);
+      var summary = CallRecord.summarize(write.path(), write.task(), open);
       history =
-          history.plus(
-              new CallRecord(
-                  RunState.ROOT,
-                  0,
-                  summary,
-                  Optional.empty(),
-                  true,
-                  CallRecord.IN_DOUBT,
-                  open,
-                  true));
+          history.plus(CallRecord.of(RunState.ROOT, summary.withResult(write.result()), open));
     }
     return history.storeIn(state);
   }

@@ -3,6 +3,7 @@ package io.signalbox.runtime.run.interpreter;
 import static io.signalbox.runtime.run.interpreter.ChildRunsTest.effects;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.WorkflowRef;
@@ -26,6 +27,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A child that a retry starts again knows the calls of the child that it replaces. */
 class ReplacedChildRunsTest {
@@ -257,6 +259,74 @@ class ReplacedChildRunsTest {
     assertThat(next.succeed("r0-2", 2, "{}").status()).isEqualTo(RunStatus.COMPLETED);
   }
 
+  /** Starts a child in place of another, whose keys become those of the run r0. */
+  private static RunSimulator startAfresh(RunSimulator next, RunSimulator old) {
+    String calls = Json.tree(ReplacedChildRuns.export("r0", old.state)).toString();
+    var inherited =
+        Json.fromTree(RunSimulator.json(calls.replace("r1-", "r0-")), InheritedCalls.class);
+    next.now = old.now;
+    return next.give(
+        new RunInput.Start(
+            order(parent(TIMED, false)), "", Optional.empty(), Optional.of(inherited)));
+  }
+
+  private static RunSimulator answer(RunSimulator run, String result) {
+    return run.succeed(run.lastSent().key(), run.lastSent().attempt(), result);
+  }
+
+  private static RunSimulator answerWithStatus(RunSimulator run, int status) {
+    var error = new Outcome.Failed("communication", status, "broken", Optional.empty());
+    return run.give(
+        new RunInput.Performed(
+            run.lastSent().key(),
+            run.lastSent().attempt(),
+            new Outcome.Unknown("broken", Optional.of(error), false)));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"before the task,true", "in the task,true", "at the service,false"})
+  void anOperatorHasNotCheckedAWriteThatOnlyAnEarlierChildSent(String failure, boolean asks) {
+    String tasks =
+        """
+        - all:
+            do:
+            - look: {call: http, with: {method: get, endpoint: 'https://a.example/'}}
+            - pay: {call: http, with: {method: post, endpoint: 'https://a.example/', body: '${ . + 1 }'}}""";
+    RunSimulator old = answerWithStatus(answer(RunSimulator.of(tasks).start("{}"), "1"), 502);
+    RunSimulator next = startAfresh(RunSimulator.of(tasks), old);
+    switch (failure) {
+      case "before the task" -> next.fail(next.lastSent().key(), 1, "validation", 422);
+      case "in the task" -> answer(next, "{}");
+      default -> answerWithStatus(answer(next, "1"), 500);
+    }
+    next.give(
+        new RunInput.Control(
+            RunCommand.Verb.RETRY, "user:ada", Optional.empty(), Optional.of("/do/0/all")));
+    assertThat(next.refusal).isEmpty();
+    answer(next, "1");
+
+    assertThat(next.facts(RunEvent.ApprovalRequested.class)).hasSize(asks ? 1 : 0);
+    assertThat(next.sent()).filteredOn(it -> it.arguments().has("body")).hasSize(asks ? 0 : 2);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aFreshChildReusesAWriteThatSucceededAfterItsTaskHadTimedOut(boolean hasSucceeded) {
+    String pay = "- pay: {call: tool, with: {tool: pay}, timeout: {after: PT1S}}";
+    RunSimulator old = RunSimulator.of(pay).tool("pay", OnUnknownOutcome.ASK).start("{}");
+    old.pass(Duration.ofSeconds(2));
+    if (hasSucceeded) {
+      answer(old, "7");
+    } else {
+      old.fail(old.lastSent().key(), 1, "validation", 422);
+    }
+    RunSimulator next = startAfresh(RunSimulator.of(pay).tool("pay", OnUnknownOutcome.ASK), old);
+
+    assertThat(next.sent()).hasSize(hasSucceeded ? 0 : 1);
+    assertThat(next.view().output().map(JsonNode::asInt))
+        .isEqualTo(Optional.of(7).filter(_ -> hasSucceeded));
+  }
+
   /** Returns a child that asks for approval to resume its predecessor's write in doubt. */
   private RunSimulator heirOfWriteInDoubt() {
     String pay =
@@ -266,14 +336,7 @@ class ReplacedChildRunsTest {
             .tool("pay", OnUnknownOutcome.ASK)
             .start("{}")
             .pass(Duration.ofMinutes(2));
-    RunSimulator next = RunSimulator.of(pay).tool("pay", OnUnknownOutcome.ASK, "role:boss");
-    next.now = old.now;
-    String calls = Json.tree(ReplacedChildRuns.export("r0", old.state)).toString();
-    var inherited =
-        Json.fromTree(RunSimulator.json(calls.replace("r1-2", "r0-2")), InheritedCalls.class);
-    return next.give(
-        new RunInput.Start(
-            order(parent(TIMED, false)), "", Optional.empty(), Optional.of(inherited)));
+    return startAfresh(RunSimulator.of(pay).tool("pay", OnUnknownOutcome.ASK, "role:boss"), old);
   }
 
   @Test

@@ -252,6 +252,36 @@ class RetryRulesTest {
     assertThat(run.facts(RunEvent.ApprovalRequested.class)).hasSize(hasFailed ? 0 : 1);
   }
 
+  @ParameterizedTest
+  @CsvSource({"'[500, 500]',true", "'[500, 7]',true", "'[500, 1]',false"})
+  void anItemThatTakesTheWriteOfAnotherLeavesItItsOwn(String items, boolean asks) {
+    String pay =
+        PAY.replace("500", "'${ $item }'")
+            .replace("call: tool", "timeout: {after: PT1S}, call: tool");
+    String loop = "{all: {for: {in: '${ . }'}, do: [" + pay + "]}}";
+    start("- outer: {do: [%s, %s]}".formatted(LOOK, loop));
+    run.tool("pay", OnUnknownOutcome.ASK);
+    answer("[1, 500]");
+    answer("{}");
+    run.pass(Duration.ofSeconds(2));
+    answer("{}");
+    // The first question stays unanswered, so the second retry must ask it again.
+    for (int retries = 1; retries <= (asks ? 2 : 1); retries++) {
+      run.pass(Duration.ofSeconds(2))
+          .give(
+              new RunInput.Control(
+                  RunCommand.Verb.RETRY, "user:ada", Optional.empty(), Optional.of("/do/0/outer")));
+      answer(items);
+      assertThat(amounts()).containsExactly(1, 500);
+      assertThat(run.facts(RunEvent.ApprovalRequested.class)).hasSize(asks ? retries : 0);
+    }
+    if (asks) {
+      assertThat(request().details().at("/earlier/arguments/amount").asInt()).isEqualTo(1);
+    } else {
+      assertThat(run.status()).isEqualTo(RunStatus.COMPLETED);
+    }
+  }
+
   @Test
   void aDecisionBindsNoLaterItem() {
     start("- all: {for: {in: '[1, 2]'}, do: [" + PAY + "]}");

@@ -1,5 +1,7 @@
 package io.signalbox.runtime.run.interpreter.call;
 
+import static io.signalbox.protocol.run.CallSummary.withoutIndexes;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
@@ -33,7 +35,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -45,7 +46,6 @@ import java.util.stream.Stream;
  */
 record RepeatMatcher(DecisionContext context, TaskExecution execution, String target) {
   private static final String ITERATION = "#\\d+";
-  private static final Pattern LIST_INDEX = Pattern.compile("/\\d+/");
 
   /** The fields that the run adds to the arguments of agents and built-in tools. */
   private static final List<String> ADDED_FIELDS =
@@ -121,7 +121,7 @@ record RepeatMatcher(DecisionContext context, TaskExecution execution, String ta
     var tasks = context.definition().steps().keySet();
     return !tasks.contains(call.task())
         && tasks.stream()
-            .map(RepeatMatcher::withoutIndexes)
+            .map(CallSummary::withoutIndexes)
             .noneMatch(withoutIndexes(call.task())::equals);
   }
 
@@ -134,10 +134,6 @@ record RepeatMatcher(DecisionContext context, TaskExecution execution, String ta
     return withoutIndexes(path)
         .replaceAll(ITERATION, "")
         .equals(withoutIndexes(path()).replaceAll(ITERATION, ""));
-  }
-
-  private static String withoutIndexes(String pointer) {
-    return LIST_INDEX.matcher(pointer).replaceAll("/");
   }
 
   private Optional<Boolean> hasIdentity(CallSummary call, JsonNode arguments) {
