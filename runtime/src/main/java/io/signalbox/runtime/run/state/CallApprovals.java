@@ -1,5 +1,6 @@
 package io.signalbox.runtime.run.state;
 
+import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.guardrail.GuardrailReport;
 import io.signalbox.protocol.guardrail.HeldResults;
 import io.signalbox.protocol.run.ApprovalView;
@@ -13,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * What people have approved about one call. It is folded from the call's events, so it outlasts
@@ -23,7 +25,7 @@ import java.util.Optional;
  * @param cleared the approval that let the arguments pass guardrails
  * @param guardrails the names of the guardrails in each review of these arguments, oldest first
  * @param interrupted the last attempt of a call that had to wait for a person after it
- * @param votes the number of votes for each rule that had more than one
+ * @param tallies the votes for each rule
  */
 public record CallApprovals(
     Map<String, List<String>> rules,
@@ -31,7 +33,7 @@ public record CallApprovals(
     Optional<String> cleared,
     List<List<String>> guardrails,
     Optional<Attempt> interrupted,
-    Map<String, Long> votes) {
+    Map<String, Tally> tallies) {
 
   private static final CallApprovals NONE =
       new CallApprovals(
@@ -40,9 +42,26 @@ public record CallApprovals(
   /** The key of a call, and the number of its dispatches. */
   public record Attempt(String key, int number) {}
 
+  /** The number of votes, and the voters and delegators whom a later bar would exclude. */
+  public record Tally(long count, List<String> voters) {
+    public static final Tally ONE = new Tally(1, List.of());
+
+    static Tally of(ApprovalView approval) {
+      return new Tally(
+          approval.approvals(),
+          approval.decisions().stream()
+              .filter(approval::appliesToCurrentArguments)
+              .flatMap(it -> Stream.of(it.by(), it.approver()))
+              // The local administrator may vote despite a bar.
+              .filter(it -> !Owner.isAmong(it, approval.termsOrDefault().neverBy()))
+              .distinct()
+              .toList());
+    }
+  }
+
   public CallApprovals {
     rules = Map.copyOf(rules);
-    votes = Map.copyOf(Objects.requireNonNullElse(votes, Map.of()));
+    tallies = Map.copyOf(Objects.requireNonNullElse(tallies, Map.of()));
     guardrails = List.copyOf(guardrails);
   }
 
@@ -103,9 +122,9 @@ public record CallApprovals(
       case RunEvent.ApprovalDecided it when work instanceof TaskState.Approving(var approval) ->
           (it.arguments().isPresent() ? afterEdit(approval) : this).afterVote(approval);
       case RunEvent.GrantUsed it ->
-          plus(List.of(it.rule()), List.of(), Optional.of(it.argumentsHash()), 1);
+          plus(List.of(it.rule()), List.of(), Optional.of(it.argumentsHash()), Tally.ONE);
       case RunEvent.CallAnswered it when it.answer().equals("confirmed") ->
-          plus(List.of(RunEvent.CallHeld.CONFIRMATION_RULE), List.of(), argumentsHash, 1);
+          plus(List.of(RunEvent.CallHeld.CONFIRMATION_RULE), List.of(), argumentsHash, Tally.ONE);
       case RunEvent.CallHeld it when HoldReason.of(it) == HoldReason.Delay.CONFIRMATION ->
           interrupting(attempt.or(this::interrupted));
       case RunEvent.CallHeld it -> it.granted().map(this::withOnly).orElse(this);
@@ -163,13 +182,18 @@ public record CallApprovals(
               approval.termsOrDefault().rules(),
               reliedOn(approval),
               approval.argumentsHash(),
-              approval.approvals());
+              Tally.of(approval));
       // The approvals of the oldest journals have no terms either, and clear nothing.
       case GUARDRAIL ->
           guardrails.isEmpty() && !approval.details().has(HeldResults.FIELD)
               ? this
               : new CallApprovals(
-                  rules, argumentsHash, Optional.of(approval.id()), guardrails, interrupted, votes);
+                  rules,
+                  argumentsHash,
+                  Optional.of(approval.id()),
+                  guardrails,
+                  interrupted,
+                  tallies);
     };
   }
 
@@ -193,16 +217,16 @@ public record CallApprovals(
   private CallApprovals heldBy(GuardrailReport report) {
     List<List<String>> reviews = new ArrayList<>(guardrails);
     reviews.add(report.askingGuardrails());
-    return new CallApprovals(rules, argumentsHash, Optional.empty(), reviews, interrupted, votes);
+    return new CallApprovals(rules, argumentsHash, Optional.empty(), reviews, interrupted, tallies);
   }
 
   private CallApprovals plus(
-      List<String> names, List<String> approvers, Optional<String> hash, long count) {
+      List<String> names, List<String> approvers, Optional<String> hash, Tally tally) {
     Map<String, List<String>> all = new HashMap<>(rules);
-    Map<String, Long> counts = new HashMap<>(votes);
+    Map<String, Tally> counts = new HashMap<>(tallies);
     for (String name : names) {
       all.put(name, approvers);
-      counts.compute(name, (_, _) -> count > 1 ? count : null);
+      counts.put(name, tally);
     }
     return new CallApprovals(all, hash, cleared, guardrails, interrupted, counts);
   }
@@ -210,10 +234,10 @@ public record CallApprovals(
   private CallApprovals withOnly(List<String> names) {
     Map<String, List<String>> kept = new HashMap<>();
     names.forEach(it -> kept.put(it, rules.getOrDefault(it, List.of())));
-    return new CallApprovals(kept, argumentsHash, cleared, guardrails, interrupted, votes);
+    return new CallApprovals(kept, argumentsHash, cleared, guardrails, interrupted, tallies);
   }
 
   private CallApprovals interrupting(Optional<Attempt> attempt) {
-    return new CallApprovals(rules, argumentsHash, cleared, guardrails, attempt, votes);
+    return new CallApprovals(rules, argumentsHash, cleared, guardrails, attempt, tallies);
   }
 }

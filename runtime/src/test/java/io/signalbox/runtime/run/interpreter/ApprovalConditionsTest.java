@@ -4,10 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.Refusal;
+import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.access.Team;
 import io.signalbox.protocol.access.Teams;
+import io.signalbox.protocol.agent.AgentCapabilities;
 import io.signalbox.protocol.approval.ApprovalPolicy;
+import io.signalbox.protocol.freeze.Freeze;
 import io.signalbox.protocol.policy.Policy;
 import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.protocol.run.Outcome;
@@ -110,6 +113,25 @@ class ApprovalConditionsTest {
             List.of(),
             Optional.empty()),
         false);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"ann, 0", "bob, 1"})
+  void aHeldCallAsksAgainIfItsVoterHasBeenBarredSince(String voter, int sent) {
+    RunSimulator play =
+        RunSimulator.of("- a: {call: agent, with: {agent: clerk, message: Pay.}}")
+            .agent("clerk", Optional.of("user:ann"), AgentCapabilities.NONE, "pay");
+    CallGateTest.freeze(require(play, 1, "role:staff").start("{}"), Freeze.TOOL, "pay");
+    var session = new SessionId("default", "clerk", "s");
+    play.give(
+        new RunInput.ToolRequested(session, "r1-2", "c1", "pay", Json.object(), Optional.empty()));
+    approve(play, voter).crash();
+    var barring =
+        new ApprovalPolicy(1, false, true, true, Optional.empty(), List.of(), List.of(), false);
+    CallGateTest.thaw(
+        play.tool(play.rules().tool("pay").orElseThrow().withApproval(Optional.of(barring))));
+    assertThat(play.sent()).hasSize(sent);
+    assertThat(play.facts(RunEvent.ApprovalRequested.class)).hasSize(2 - sent);
   }
 
   @Test

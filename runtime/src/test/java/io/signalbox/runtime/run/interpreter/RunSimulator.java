@@ -148,6 +148,11 @@ public final class RunSimulator {
   }
 
   RunSimulator agent(String name, AgentCapabilities abilities, String... granted) {
+    return agent(name, Optional.empty(), abilities, granted);
+  }
+
+  RunSimulator agent(
+      String name, Optional<String> owner, AgentCapabilities abilities, String... granted) {
     agents.put(
         name,
         new AgentDefinition(
@@ -160,7 +165,7 @@ public final class RunSimulator {
             Optional.empty(),
             AgentDefinition.Limits.STANDARD,
             Optional.empty(),
-            Optional.empty(),
+            owner,
             abilities));
     return this;
   }

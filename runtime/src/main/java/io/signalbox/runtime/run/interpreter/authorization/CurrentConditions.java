@@ -3,6 +3,7 @@ package io.signalbox.runtime.run.interpreter.authorization;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.collect.Sets;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.access.Role;
 import io.signalbox.protocol.access.Teams;
 import io.signalbox.protocol.agent.AgentDefinition;
@@ -143,12 +144,16 @@ public record CurrentConditions(
   /** A standing grant relies on no votes. */
   private boolean isMet(String rule, CallApprovals given) {
     List<String> reliedOn = given.rules().getOrDefault(rule, List.of());
+    CallApprovals.Tally tally = given.tallies().getOrDefault(rule, CallApprovals.Tally.ONE);
     return reliedOn.isEmpty()
         || approversOf(rule).stream()
             .allMatch(
-                it ->
-                    approvers(context, it).containsAll(reliedOn)
-                        && given.votes().getOrDefault(rule, 1L) >= of(rule, it).policy().quorum());
+                it -> {
+                  ApprovalConditions now = of(rule, it);
+                  return approvers(context, it).containsAll(reliedOn)
+                      && tally.count() >= now.policy().quorum()
+                      && tally.voters().stream().noneMatch(by -> Owner.isAmong(by, now.neverBy()));
+                });
   }
 
   /** Returns the approvers that a rule names now, if it exists and names any. */
