@@ -176,8 +176,8 @@ public record AttemptHistory(
 
   /**
    * A person who retries a run is assumed to have checked, so calls that would need a resolution
-   * are sent again. Nobody can have checked a call that is still in flight. Before format level 9,
-   * it was sent again too.
+   * are sent again. Nobody can have checked a call that is still in flight, or that the run has
+   * only inherited. Before format level 9, a call in flight was sent again too.
    */
   private AttemptHistory onRunRetried(RunState state, RunEvent.RunRetried event) {
     Set<String> inFlight = event.plan().isPresent() ? AbandonedCalls.inFlight(state) : Set.of();
@@ -190,7 +190,11 @@ public record AttemptHistory(
         .update(
             "",
             all ->
-                all.map(it -> it.isTaskCall() ? it.with(it.outcome(), it.open().map(check)) : it));
+                all.map(
+                    it ->
+                        it.isTaskCall() && it.id() != RunState.ROOT
+                            ? it.with(it.outcome(), it.open().map(check))
+                            : it));
   }
 
   /** Replaces the calls of the previous plan, and adds the decisions. */

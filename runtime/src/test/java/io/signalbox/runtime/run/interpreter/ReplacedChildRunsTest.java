@@ -328,9 +328,10 @@ class ReplacedChildRunsTest {
   }
 
   /** Returns a child that asks for approval to resume its predecessor's write in doubt. */
-  private RunSimulator heirOfWriteInDoubt() {
+  private RunSimulator heirOfWriteInDoubt(String time) {
     String pay =
-        "- pay: {call: tool, with: {tool: pay, arguments: {a: 9, at: '${ now }'}}, timeout: {after: PT1M}}";
+        "- pay: {call: tool, with: {tool: pay, arguments: {a: 9, at: '${ %s }'}}, timeout: {after: PT1M}}"
+            .formatted(time);
     RunSimulator old =
         RunSimulator.of(pay)
             .tool("pay", OnUnknownOutcome.ASK)
@@ -340,8 +341,22 @@ class ReplacedChildRunsTest {
   }
 
   @Test
+  void anOperatorsRetryDoesNotResolveAnInheritedWrite() {
+    RunSimulator child = heirOfWriteInDoubt("0").decide("r1-2", "reject", "user:bob", "boss");
+    child.give(
+        new RunInput.Control(
+            RunCommand.Verb.RETRY, "user:ada", Optional.empty(), Optional.empty()));
+    String approval = child.facts(RunEvent.ApprovalRequested.class).getLast().approvalId();
+    assertThat(child.decide(approval, "approve", "user:bob", "boss").sent()).isEmpty();
+    child.give(
+        new RunInput.Resolved(
+            "/do/0/pay", Optional.empty(), "retry", Optional.empty(), "checked", "user:bob"));
+    assertThat(child.lastSent().key()).isEqualTo("r0-2");
+  }
+
+  @Test
   void anInheritedWriteThatAPersonHasResolvedPassesToTheNextChild() {
-    RunSimulator child = heirOfWriteInDoubt().decide("r1-2", "approve", "user:bob", "boss");
+    RunSimulator child = heirOfWriteInDoubt("now").decide("r1-2", "approve", "user:bob", "boss");
     child.give(
         new RunInput.Resolved(
             "/do/0/pay", Optional.empty(), "succeeded", Optional.empty(), "checked", "user:bob"));
@@ -356,7 +371,7 @@ class ReplacedChildRunsTest {
   @Test
   void anEditOutlastsTheApprovalOfItsRepeatAlthoughTheClockHasAdvanced() {
     RunSimulator child =
-        heirOfWriteInDoubt()
+        heirOfWriteInDoubt("now")
             .edit("r1-2", Optional.of("{\"a\":2}"), Optional.empty(), "user:bob", "boss");
     child.tool("pay", OnUnknownOutcome.ASK).decide("r1-2", "approve", "user:bob", "boss");
     assertThat(child.lastSent().arguments().path("a").asInt()).isEqualTo(2);
