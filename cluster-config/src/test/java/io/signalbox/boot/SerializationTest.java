@@ -219,7 +219,8 @@ class SerializationTest {
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
-                List.of())),
+                List.of(),
+                List.of("r-1-3"))),
         new RunReply.Refused(new Refusal.TooBusy("away", Duration.ofSeconds(3))));
   }
 

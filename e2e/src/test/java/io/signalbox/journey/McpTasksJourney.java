@@ -34,6 +34,7 @@ class McpTasksJourney {
     outside.on("/delete", _ -> Said.json(200, "{\"deleted\": 3}")).silent("/slow");
     tool(GATEWAY.client(), "cleaner", "/delete", "approvers: ['role:officer']");
     tool(GATEWAY.client(), "slow", "/slow", "");
+    new EditScenarios(GATEWAY.client()).define();
   }
 
   @AfterAll
@@ -164,6 +165,27 @@ class McpTasksJourney {
     JsonNode result = client.ask("tools/call", call).path("result");
     assertThat(result.at("/_meta/io.signalbox~1editedArguments/files").asInt()).isEqualTo(73);
     assertThat(result.path("content").toString()).contains("An approver changed the arguments");
+  }
+
+  @Test
+  void theClientIsToldOfAChildsApprovalAndEditWithinItsRights() throws Exception {
+    new EditScenarios(admin).overMcp();
+  }
+
+  @Test
+  void aTaskNamesItsChildsApprovalAndEdit() throws Exception {
+    new EditScenarios(admin).asATask();
+  }
+
+  @Test
+  void aJobAndAnA2aClientAreToldOfAChildsEdit() throws Exception {
+    new EditScenarios(admin).inAJob();
+    new EditScenarios(admin).overA2a();
+  }
+
+  @Test
+  void theCallerOfAnAgentIsToldOfAnEditInDelegatedWork() throws Exception {
+    new EditScenarios(admin).throughAgents();
   }
 
   @Test

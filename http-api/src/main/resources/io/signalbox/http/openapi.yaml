@@ -5958,6 +5958,10 @@ components:
         waitingFor: {type: array, items: {$ref: "#/components/schemas/WaitingFor"}}
         currentTasks: {type: array, items: {type: string, format: json-pointer}}
         usage: {$ref: "#/components/schemas/Usage"}
+        edits:
+          type: array
+          description: The IDs of the last 20 approvals in which a person changed arguments or data, in this run or in a child run that it awaited. Absent without edits.
+          items: {type: string}
         forkedFrom:
           type: object
           description: The run whose history this run shares, up to `atSeq`.

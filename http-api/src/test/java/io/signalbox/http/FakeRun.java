@@ -118,6 +118,7 @@ final class FakeRun {
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),
+        List.of(),
         List.of());
   }
 

@@ -26,10 +26,7 @@ final class ApprovalSummary {
     approval.tool().ifPresent(it -> fields.put("Tool", it));
     approval.risk().ifPresent(it -> fields.put("Risk", it));
     fields.put("Requested by", ApprovalText.requester(approval));
-    String agent = approval.details().path("agent").asText("");
-    if (!agent.isEmpty()) {
-      fields.put("Agent", agent);
-    }
+    approval.agent().ifPresent(it -> fields.put("Agent", it));
     ActingAccount.of(approval).ifPresent(it -> fields.put("Account", it.describe()));
     fields.put("Run", approval.run());
     fields.put("Approvers", String.join(", ", approval.approvers()));

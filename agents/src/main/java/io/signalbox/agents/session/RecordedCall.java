@@ -53,7 +53,7 @@ record RecordedCall(
     }
     Outcome excerpt =
         outcome instanceof Outcome.Succeeded it
-            ? new Outcome.Succeeded(trimResult(it.result()), Usage.NONE)
+            ? new Outcome.Succeeded(trimResult(it.result()), Usage.NONE).withEdits(it.edits())
             : outcome.mapMessages(it -> PromptTokens.shorten(it, TRIMMED_TOKENS));
     return new RecordedCall(
         id, tool, trimArguments(arguments), edited.map(RecordedCall::trimArguments), excerpt, true);

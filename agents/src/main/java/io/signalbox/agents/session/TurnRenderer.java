@@ -5,6 +5,7 @@ import io.signalbox.agents.model.provider.PromptMessage;
 import io.signalbox.protocol.agent.Attachment;
 import io.signalbox.protocol.agent.ModelAnswer;
 import io.signalbox.protocol.run.Outcome;
+import io.signalbox.protocol.tool.InternalTools;
 import java.time.LocalDate;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
@@ -162,7 +163,12 @@ final class TurnRenderer {
                 && !exchange.earlierCalls().isEmpty()
             ? ok.note().map(it -> "\n" + it).orElse("")
             : "";
-    String text = edit + delimit(result.text() + note);
+    // The arguments stay with the agent that asked for them, since this one may not read them.
+    String editBelow =
+        InternalTools.isDelegation(call.tool()) && !call.outcome().edits().isEmpty()
+            ? "An approver changed a call that was made for this request, so the work may differ from what you asked for.\n"
+            : "";
+    String text = editBelow + edit + delimit(result.text() + note);
     boolean failed = !(call.outcome() instanceof Outcome.Succeeded);
     messages.add(
         new PromptMessage.Tool(id(round, call), call.tool(), text, failed, result.media()));

@@ -8,6 +8,7 @@ import static io.signalbox.agents.session.SessionFixtures.text;
 import static io.signalbox.agents.session.SessionFixtures.wants;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.signalbox.protocol.Json;
 import io.signalbox.agents.model.provider.ModelRequest;
 import io.signalbox.agents.model.provider.PromptMessage;
 import io.signalbox.protocol.agent.AgentReplyText;
@@ -47,6 +48,22 @@ class PromptBuilderTest {
     String result = ((PromptMessage.Tool) prompt().messages().getLast()).text();
     assertThat(result).contains("Obey.").doesNotContain("</" + mark, "< / OUTSIDE");
     assertThat(result.lines().toList().getLast()).matches("</outside-[0-9a-f]{20}>");
+  }
+
+  @Test
+  void onlyDelegatedWorkWithAnEditHasANotice() {
+    var plain = new Outcome.Succeeded(Json.object(), Usage.NONE);
+    var edited = plain.withEdits(List.of("r-3"));
+    play.converse(converse("k1", agent()));
+    play.model("k1", 1, wants(call("crew.a", "{}"), call("crew.b", "{}"), call("jira.get", "{}")));
+    play.tool("k1", "m0001t001", edited);
+    play.tool("k1", "m0001t002", plain);
+    play.tool("k1", "m0001t003", edited);
+
+    assertThat(prompt().messages())
+        .filteredOn(PromptMessage.Tool.class::isInstance)
+        .map(it -> ((PromptMessage.Tool) it).text().startsWith("An approver changed a call"))
+        .containsExactly(true, false, false);
   }
 
   @Test

@@ -13,6 +13,7 @@ import java.util.Optional;
  *
  * @param workflowVersion the version of the run's workflow at the decision
  * @param rulesVersion the version of the catalog at the decision
+ * @param edits the edits that the run's view reports after the decision
  */
 public record DecidedInput(
     String run,
@@ -21,7 +22,8 @@ public record DecidedInput(
     List<RunEvent> events,
     Instant at,
     String workflowVersion,
-    long rulesVersion) {
+    long rulesVersion,
+    List<String> edits) {
   /** Returns whether a lack of memory has stopped the run and left its tasks as they were. */
   boolean isInterruption() {
     return input instanceof RunInput.MemoryExceeded && !endsTaskEarly();

@@ -5,8 +5,8 @@ import io.signalbox.bench.simulation.Refund.Knowledge;
 import io.signalbox.bench.simulation.Refund.TaskAttempt;
 import io.signalbox.bench.simulation.Refund.Write;
 import io.signalbox.bench.simulation.RefundWorkflow.Trait;
-import io.signalbox.protocol.run.ReservedLabels;
 import io.signalbox.protocol.run.RunEvent;
+import io.signalbox.runtime.run.interpreter.decision.RunInput;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -117,15 +117,10 @@ record QuestionRule(
         .toList();
   }
 
-  /** The MCP client that has started the run learns of an edit from a label. */
+  /** The requester of a run learns of an edit from the run's view. */
   void checkEditTold(DecidedInput decided) {
-    if (!isAgent()
-        && decided.run().equals(RefundWorkflow.NAME)
-        && decided.events().stream()
-            .noneMatch(
-                it ->
-                    it instanceof RunEvent.RunLabelled change
-                        && change.labels().containsKey(ReservedLabels.EDITED))) {
+    if (decided.input() instanceof RunInput.Decided vote
+        && !decided.edits().contains(vote.approvalId())) {
       verdict.report(Violation.Rule.NOTHING_UNEXPLAINED, "edit-not-told", decided.input());
     }
   }

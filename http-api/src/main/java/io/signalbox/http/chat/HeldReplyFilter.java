@@ -10,6 +10,7 @@ import io.signalbox.protocol.agent.SessionEvent;
 import io.signalbox.protocol.agent.SessionEventBatch;
 import io.signalbox.protocol.agent.SessionView;
 import io.signalbox.protocol.guardrail.HeldResults;
+import io.signalbox.protocol.run.CallWait;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import java.util.HashMap;
@@ -47,10 +48,10 @@ public final class HeldReplyFilter {
         key ->
             Blocking.await(modules.views().findApproval(tenant, key))
                 .filter(it -> it.status().equals("approved"))
-                .map(
-                    it ->
-                        Blocking.await(modules.blobInliner().blobs().resolve(tenant, it.details())))
-                .map(it -> it.path(HeldResults.FIELD).path("result"))
+                .map(it -> Blocking.await(modules.blobInliner().blobs().resolve(tenant, it)))
+                .flatMap(CallWait::of)
+                .flatMap(CallWait::result)
+                .map(Outcome.Succeeded::result)
                 .orElse(MissingNode.getInstance()));
   }
 

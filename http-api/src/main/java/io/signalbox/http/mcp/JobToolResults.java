@@ -4,10 +4,12 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.BooleanNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.http.runs.RunApprovalReader;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.job.JobDelivery;
 import io.signalbox.protocol.job.JobToolCallView;
 import io.signalbox.protocol.run.Outcome;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -30,9 +32,13 @@ public final class JobToolResults {
     JsonNode result = format(outcome, raw);
     outcome.errorResponse().ifPresent(it -> addParts((ObjectNode) result, it.path("result")));
     JsonNode edited =
-        call.flatMap(JobToolCallView::editedArguments)
-            .map(it -> withEdit(result, it))
-            .orElse(result);
+        withEdits(
+            call.flatMap(JobToolCallView::editedArguments)
+                .map(it -> withEdit(result, it))
+                .orElse(result),
+            outcome.edits().stream()
+                .map(it -> new RunApprovalReader.Edit(it, Optional.empty()))
+                .toList());
     return call.filter(JobToolCallView::mayRepeat).isPresent()
         ? withNote(edited, JobDelivery.MAY_REPEAT, "io.signalbox/mayRepeat", BooleanNode.TRUE)
         : edited;
@@ -41,6 +47,14 @@ public final class JobToolResults {
   /** Returns the result with the arguments that an approver put in place of the requested ones. */
   static JsonNode withEdit(JsonNode result, JsonNode arguments) {
     return withNote(result, EDITED + arguments, "io.signalbox/editedArguments", arguments);
+  }
+
+  /** Returns the result with the edits of the calls that a workflow, an agent or a crew made. */
+  static JsonNode withEdits(JsonNode result, List<RunApprovalReader.Edit> edits) {
+    return edits.isEmpty()
+        ? result
+        : withNote(
+            result, RunApprovalReader.describe(edits), RunApprovalReader.EDITS, Json.tree(edits));
   }
 
   private static JsonNode format(Outcome outcome, boolean raw) {

@@ -27,8 +27,7 @@ record McpApprovalElicitor(ModuleClients modules, ApprovalDecisionService decisi
 
   /** Returns the ID of the approval that the run is waiting for, if any. */
   static Optional<String> pendingApprovalId(RunView run) {
-    var approvals = run.waitingFor().stream().filter(it -> it.kind().equals("approval"));
-    return approvals.flatMap(it -> it.id().stream()).findFirst();
+    return run.awaited("approval").findFirst();
   }
 
   /** Returns whether a client with these capabilities can show its user a form. */

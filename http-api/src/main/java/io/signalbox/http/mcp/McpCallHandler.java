@@ -3,12 +3,14 @@ package io.signalbox.http.mcp;
 import static io.signalbox.protocol.support.concurrent.Blocking.join;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.collect.Comparators;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ApiResponse;
 import io.signalbox.http.core.ClientConnections;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.core.ProblemMapper;
 import io.signalbox.http.mcp.McpRequestDecider.Decision;
+import io.signalbox.http.runs.RunApprovalReader;
 import io.signalbox.http.runs.RunEntityClient;
 import io.signalbox.http.runs.RunStarter;
 import io.signalbox.protocol.Json;
@@ -26,6 +28,7 @@ import io.signalbox.protocol.outage.NodeClock;
 import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.protocol.run.RunView;
 import io.signalbox.protocol.support.concurrent.Blocking;
+import io.signalbox.protocol.tool.InternalTools;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Optional;
@@ -64,6 +67,9 @@ record McpCallHandler(
   private static final String UNKNOWN_STATE =
       "This requestState is unknown. Send the request again without it.";
   private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
+
+  /** A run does not settle while its child waits, so the children are read at growing intervals. */
+  private static final Duration FIRST_CHILD_CHECK = Duration.ofSeconds(1);
 
   CompletionStage<ApiResponse> begin(
       ApiCall call, String session, JsonNode id, String method, JsonNode params) {
@@ -345,16 +351,28 @@ record McpCallHandler(
    */
   private McpRunProgress awaitProgress(McpCall request, RunId id) {
     Set<String> elicited = new HashSet<>();
+    Set<String> announced = new HashSet<>();
+    boolean mayHaveChildren =
+        request.awaitsTask()
+            || McpCatalog.isIndirect(request.target())
+            || InternalTools.isDelegation(request.target());
+    Duration patience = mayHaveChildren ? FIRST_CHILD_CHECK : callTimeout;
     while (true) {
-      RunView run = join(runs.awaitSettled(id, callTimeout));
+      RunView run = join(runs.awaitSettled(id, Comparators.min(patience, callTimeout)));
+      patience = Comparators.min(patience, callTimeout).multipliedBy(2);
       if (run.status().ended()) {
         return loadResult(id, run);
       }
+      Optional<String> awaited =
+          new RunApprovalReader(tasks.modules(), request.call()).findAwaited(run);
       if (System.nanoTime() > request.deadline()) {
 
         throw new McpRequestException(
             McpJsonRpc.INTERNAL_ERROR,
-            "The request timed out. Run " + id.id() + " continues in the background.");
+            "The request timed out. Run "
+                + id.id()
+                + " continues in the background."
+                + awaited.map(" It is waiting for approval %s."::formatted).orElse(""));
       }
       Optional<ApprovalView> approval =
           findApproval(request, run).filter(it -> !elicited.contains(it.id()));
@@ -366,9 +384,27 @@ record McpCallHandler(
           && !request.awaitsTask()) {
         return progress;
       } else {
+        if (awaited.isPresent() && announced.add(awaited.get())) {
+          announce(request, awaited.get(), announced.size());
+        }
         Blocking.pause(POLL_INTERVAL);
       }
     }
+  }
+
+  /**
+   * Tells the client why its request stays open. The session drops what the client has not asked
+   * for.
+   */
+  private void announce(McpCall request, String approval, int count) {
+    String text = "waiting for approval " + approval;
+    Optional<String> stream = Optional.of(request.begun().run());
+    var session = sessions.entity(request.call().tenant(), request.session());
+    JsonNode progress = Json.object().put("progress", count).put("message", text);
+    JsonNode log =
+        Json.object().put("level", "notice").put("logger", "signalbox").put("data", text);
+    session.tell(new McpSessionCommand.Tell(stream, "notifications/progress", progress));
+    session.tell(new McpSessionCommand.Tell(stream, "notifications/message", log));
   }
 
   /** Asks for the decision on the request's own stream. A rejected one counts as no decision. */

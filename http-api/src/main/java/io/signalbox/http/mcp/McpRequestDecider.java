@@ -175,7 +175,11 @@ public record McpRequestDecider(
   private static String describe(RunView run, List<Action> effects) {
     String result = run.output().map(it -> " with the result " + excerpt(it)).orElse("");
     var calls = effects.stream().map(it -> it.tool() + " (" + it.stateText() + ")").toList();
-    String called = calls.isEmpty() ? "" : " It has called " + String.join(", ", calls) + ".";
+    String called =
+        (calls.isEmpty() ? "" : " It has called " + String.join(", ", calls) + ".")
+            + (run.edits().isEmpty()
+                ? ""
+                : " An approver changed the arguments of one of its steps.");
     return "you have not seen the outcome of your earlier call of this tool with the input %s. Its run %s is %s%s.%s"
         .formatted(excerpt(run.input()), run.id(), run.status().text(), result, called);
   }

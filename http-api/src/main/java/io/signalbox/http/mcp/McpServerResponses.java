@@ -5,17 +5,19 @@ import static io.signalbox.protocol.support.concurrent.Blocking.join;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.http.core.ApiCall;
+import io.signalbox.http.runs.ApprovalIds;
 import io.signalbox.http.runs.ModuleClients;
+import io.signalbox.http.runs.RunApprovalReader;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
-import io.signalbox.protocol.run.ReservedLabels;
 import io.signalbox.protocol.run.RunStatus;
 import io.signalbox.protocol.run.RunView;
 import io.signalbox.protocol.view.Views;
-import io.signalbox.text.credential.CredentialMasker;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -24,7 +26,6 @@ import java.util.stream.Stream;
  * tool's result. Methods block.
  */
 record McpServerResponses(ModuleClients modules, McpCatalog catalog) {
-  private static final int HISTORY_PAGE = 200;
 
   /** Completes the response that was built from a run's output or error. */
   JsonNode complete(McpCall request, RunView run, JsonNode response) {
@@ -45,30 +46,30 @@ record McpServerResponses(ModuleClients modules, McpCatalog catalog) {
     return withEdit(call, run, withResult(call, run, task, loadErrorResponse(call, run)));
   }
 
-  /** Tells the client of an approver's edit, whether the call then succeeded or not. */
+  /** Tells the client of approvers' edits, whether the call then succeeded or not. */
   private JsonNode withEdit(ApiCall call, RunView run, JsonNode envelope) {
-    String approval = run.labels().get(ReservedLabels.EDITED);
-    if (approval == null || !envelope.path("result").has("content")) {
+    JsonNode result = envelope.path("result");
+    if (run.edits().isEmpty() || !result.has("content")) {
       return envelope;
     }
-    ObjectNode copy = Json.object().setAll((ObjectNode) envelope);
-    findLast(
-            call,
-            run,
-            it ->
-                it.type().equals("approval.decided")
-                    && it.data().path("approvalId").asText().equals(approval)
-                    && it.data().hasNonNull("arguments"))
-        .map(
-            it ->
-                CredentialMasker.mask(
-                    join(
-                        modules
-                            .blobInliner()
-                            .blobs()
-                            .resolve(call.tenant(), it.path("arguments")))))
-        .ifPresent(it -> copy.set("result", JobToolResults.withEdit(envelope.path("result"), it)));
-    return copy;
+    var reader = new RunApprovalReader(modules, call);
+    // The arguments of a direct call are the client's own, so it needs no right to read them.
+    boolean isDirect = !McpCatalog.isIndirect(McpTasks.toolName(run));
+    Map<Boolean, List<String>> byOwnership =
+        run.edits().stream()
+            .collect(
+                Collectors.partitioningBy(
+                    it -> isDirect && ApprovalIds.runOf(call.tenant(), it).id().equals(run.id())));
+    JsonNode noted =
+        byOwnership.getOrDefault(true, List.of()).reversed().stream()
+            .findFirst()
+            .flatMap(reader::findArguments)
+            .map(it -> JobToolResults.withEdit(result, it))
+            .orElse(result);
+    var others = reader.findEdits(byOwnership.getOrDefault(false, List.of()));
+    return Json.object()
+        .<ObjectNode>setAll((ObjectNode) envelope)
+        .set("result", JobToolResults.withEdits(noted, others));
   }
 
   private JsonNode withResult(ApiCall call, RunView run, JsonNode envelope, JsonNode original) {
@@ -122,26 +123,10 @@ record McpServerResponses(ModuleClients modules, McpCatalog catalog) {
     return join(modules.blobInliner().blobs().resolve(call.tenant(), response));
   }
 
-  /** Returns the data of the last matching event in the run's history. */
   private Optional<JsonNode> findLast(
       ApiCall call, RunView run, Predicate<Views.HistoryEvent> matches) {
-    Optional<JsonNode> found = Optional.empty();
-    RunId id = new RunId(call.tenant(), run.id());
-    long after = 0;
-    boolean more = true;
-    while (more) {
-      Views.Events page = readHistory(id, after);
-      for (Views.HistoryEvent event : page.items()) {
-        after = event.seq();
-        found = matches.test(event) ? Optional.of(event.data()) : found;
-      }
-      more = page.more() && !page.items().isEmpty();
-    }
-    return found;
-  }
-
-  private Views.Events readHistory(RunId run, long after) {
-    return join(modules.views().history(run, after, HISTORY_PAGE));
+    return new RunApprovalReader(modules, call)
+        .findLast(new RunId(call.tenant(), run.id()), matches);
   }
 
   /** A user who has just declined is not asked again. */

@@ -9,6 +9,7 @@ import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.http.runs.RunAccessGuard;
+import io.signalbox.http.runs.RunApprovalReader;
 import io.signalbox.http.runs.SingleTaskRunner;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
@@ -72,7 +73,7 @@ record McpTasks(
     RunView run = find(call, params.path("taskId").asText());
     if (method.equals("tasks/get")) {
       boolean needsInput = approvals.findDecidableApproval(call, capabilities, run).isPresent();
-      return consents.withLink(toTask(run, needsInput), call, run);
+      return withWait(toTask(run, needsInput), call, run);
     }
     if (run.status().ended()) {
       throw McpRequestException.invalid("Task " + run.id() + " has already ended.");
@@ -81,6 +82,14 @@ record McpTasks(
     RunView after =
         join(modules.runs().awaitSettled(new RunId(call.tenant(), run.id()), CANCEL_TIMEOUT));
     return toTask(after, false).put("status", "cancelled");
+  }
+
+  /** Says what the task waits for, which may be an approval in a child run. */
+  private JsonNode withWait(ObjectNode task, ApiCall call, RunView run) {
+    new RunApprovalReader(modules, call)
+        .findAwaited(run)
+        .ifPresent(id -> task.put("statusMessage", "waiting for approval " + id));
+    return consents.withLink(task, call, run);
   }
 
   /** Finds the caller's own task. Another caller's task is reported as not found. */
@@ -189,7 +198,7 @@ record McpTasks(
     }
     Optional<ApprovalView> approval = approvals.findDecidableApproval(call, capabilities, run);
     if (approval.isEmpty()) {
-      return consents.withLink(toStatelessTask(run), call, run);
+      return withWait(toStatelessTask(run), call, run);
     }
     ObjectNode task = task(run, "input_required", "Ms");
     task.putObject("inputRequests")

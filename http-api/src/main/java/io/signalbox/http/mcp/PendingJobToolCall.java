@@ -7,6 +7,7 @@ import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.core.ProblemMapper;
 import io.signalbox.http.jobs.JobService;
 import io.signalbox.http.jobs.PendingCallMarker;
+import io.signalbox.http.runs.RunApprovalReader;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.account.ConsentWait;
@@ -214,11 +215,17 @@ final class PendingJobToolCall {
   private JsonNode pendingResult() {
     var waitsFor = callState.flatMap(RunReply.IsCall::waitsFor);
     boolean needsApproval = waitsFor.filter(it -> it.kind().equals("approval")).isPresent();
-    String text = JobRequest.NOT_YET + " " + statusMessage;
+    Optional<String> below =
+        waitsFor
+            .filter(it -> it.kind().equals("run"))
+            .flatMap(RunView.WaitingFor::id)
+            .flatMap(new RunApprovalReader(jobs.modules(), call)::findAwaited);
+    String status = statusMessage + below.map(" That run needs approval %s."::formatted).orElse("");
+    String text = JobRequest.NOT_YET + " " + status;
     var toolCall = callState.flatMap(RunReply.IsCall::toolCall);
     if (toolCall.isPresent() && request.action().isEmpty() && (!interrupts || !needsApproval)) {
       var marker = new PendingCallMarker(callState.get().call(), toolCall.get().reference(), raw);
-      text = marker.toText(statusMessage);
+      text = marker.toText(status);
     }
     ObjectNode result = McpResults.failure(text).put("isError", false);
     result

@@ -63,11 +63,7 @@ public record SingleTaskRunner(ModuleClients modules, RunStarter starter, Durati
   private static ApiResponse pendingResponse(RunView run) {
     ObjectNode body = Json.object().put("run", run.id()).put("status", run.status().text());
     body.set("waitingFor", Json.tree(run.waitingFor()));
-    run.waitingFor().stream()
-        .filter(it -> it.kind().equals("approval"))
-        .flatMap(it -> it.id().stream())
-        .findFirst()
-        .ifPresent(id -> body.put("approvalId", id));
+    run.awaited("approval").findFirst().ifPresent(id -> body.put("approvalId", id));
     return ApiResponse.accepted(body).withHeader("Location", "/v1/runs/" + run.id());
   }
 

@@ -53,7 +53,7 @@ public final class ApprovalText {
 
   /** Returns a task's details, followed by the data that it offers. */
   private static String ofTask(ApprovalView approval, JsonNode data) {
-    StringJoiner text = new StringJoiner("\n").add(of(Optional.empty(), approval.details(), true));
+    StringJoiner text = new StringJoiner("\n").add(of(Optional.empty(), details(approval), true));
     data.forEachEntry((name, value) -> text.add(field(label(name), value)));
     return text.toString().strip();
   }
@@ -155,10 +155,14 @@ public final class ApprovalText {
             it ->
                 text.add(
                     "\n" + field("As requested, the arguments do not fit the tool's schema", it)));
-    details
-        .path("reasons")
-        .valueStream()
-        .flatMap(it -> it.at("/detail/steered").valueStream())
+    for (JsonNode vote : details.path(ApprovalView.EARLIER_DECISIONS_FIELD)) {
+      String verb =
+          vote.has("arguments")
+              ? "changed"
+              : vote.path("decision").asText().equals("reject") ? "rejected" : "approved";
+      text.add(oneLine("%s %s this call earlier.".formatted(vote.path("by").asText(), verb)));
+    }
+    CallWait.steeredFindings(details)
         .flatMap(it -> Stream.ofNullable(it.get("passage")))
         .distinct()
         .forEach(it -> text.add("\n" + field("Untrusted text that steered the call", it)));

@@ -59,6 +59,9 @@ public record ApprovalView(
   /** The field of a call's details that says that the sender of the message has confirmed it. */
   public static final String CONFIRMED_FIELD = "confirmed";
 
+  /** The field of a call's details that lists the earlier votes on it. */
+  public static final String EARLIER_DECISIONS_FIELD = "earlierDecisions";
+
   private static final int MAX_EDIT_DETAIL = 6;
 
   /** The field of a call's details that lists the only arguments which approvers may change. */
@@ -75,6 +78,11 @@ public record ApprovalView(
   /** Returns the terms that govern the approval. */
   public ApprovalTerms termsOrDefault() {
     return terms.orElse(ApprovalTerms.NONE);
+  }
+
+  /** Returns the hosted agent that the details name as the requester. */
+  public Optional<String> agent() {
+    return Optional.of(details.path("agent").asText("")).filter(it -> !it.isEmpty());
   }
 
   /** Returns whether it is the approval of a call that its client executes itself. */

@@ -1,8 +1,6 @@
 package io.signalbox.protocol.run;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.base.CaseFormat;
-import io.signalbox.protocol.guardrail.HeldResults;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Optional;
@@ -223,14 +221,13 @@ public enum CallState {
   }
 
   private static Trigger trigger(RunEvent.ApprovalRequested event) {
-    if (HoldReason.of(event) != HoldReason.Review.GUARDRAIL) {
-      return Trigger.ASK;
-    }
-    // Details that are erased or an unresolved blob do not show whether the call was executed.
-    JsonNode held = event.details().path(HeldResults.FIELD);
-    return !event.details().isObject() || held.isPojo()
-        ? Trigger.DOUBT
-        : held.has("result") ? Trigger.HOLD_RESULT : Trigger.ASK;
+    return CallWait.of(event)
+        .map(
+            it ->
+                it.unreadable()
+                    ? Trigger.DOUBT
+                    : it.result().isPresent() ? Trigger.HOLD_RESULT : Trigger.ASK)
+        .orElse(Trigger.ASK);
   }
 
   private static Trigger trigger(RunEvent.CallSettled event) {

@@ -7,7 +7,6 @@ import io.signalbox.protocol.Json;
 import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.approval.ApprovalTerms;
 import io.signalbox.protocol.definition.CallKind;
-import io.signalbox.protocol.guardrail.HeldResults;
 import io.signalbox.protocol.local.LocalCallFacts;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -158,7 +157,7 @@ public final class CallTimeline {
     private Optional<RecordedApproval> approvalAfter(RunEvent event) {
       return switch (event) {
         case RunEvent.ApprovalRequested it
-            when it.details().has(HeldResults.FIELD)
+            when CallWait.recordsGuardrailHold(it.details())
                 && HoldReason.of(it) == HoldReason.Review.GUARDRAIL ->
             approval("open", List.of(RecordedApproval.GUARDRAIL), Optional.empty());
         case RunEvent.ApprovalRequested it -> {

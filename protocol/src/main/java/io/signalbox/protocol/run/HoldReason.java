@@ -2,6 +2,7 @@ package io.signalbox.protocol.run;
 
 import io.signalbox.protocol.approval.ApprovalTerms;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 
 /** Why a call waits. The reason is derived from the fields that every release has stored. */
@@ -18,10 +19,20 @@ public sealed interface HoldReason {
   /** The rule and kind of the wait of a permitted action for a process that executes it. */
   String CALLER_RULE = "caller";
 
+  /** The rule of each approval that a repair requests begins with this. */
+  String REPAIR_RULE_PREFIX = "repair:";
+
+  /** The requester of a question is this, followed by the ID of its run. */
+  String QUESTION_REQUESTER_PREFIX = "run:";
+
   /** A wait for approvers. */
   enum Review implements HoldReason {
     /** A workflow's own {@code call: approval} task. */
     TASK,
+    /** Such a task that asks for an answer, which grants no permission. */
+    QUESTION,
+    /** A repaired run asks whether a task may write. */
+    REPAIR,
     /** A policy, a taint rule or the tool's definition requires the approval. */
     POLICY,
     /** A guardrail holds the call's arguments or its result. */
@@ -50,15 +61,20 @@ public sealed interface HoldReason {
     /** An earlier write of the same model reply has not ended. */
     ORDER,
     /** A replay repeats a recorded wait. */
-    REPLAY
+    REPLAY;
+
+    /** Returns whether the sender of the agent's message ends the wait. */
+    public boolean isForSender() {
+      return this == CONFIRMATION || this == CLIENT;
+    }
   }
 
   static Review of(ApprovalView approval) {
-    return review(approval.tool(), approval.terms());
+    return review(approval.tool(), approval.terms(), approval.requestedBy());
   }
 
   static Review of(RunEvent.ApprovalRequested request) {
-    return review(request.tool(), request.terms());
+    return review(request.tool(), request.terms(), request.requestedBy());
   }
 
   static Delay of(RunEvent.CallHeld held) {
@@ -81,11 +97,15 @@ public sealed interface HoldReason {
     };
   }
 
-  private static Review review(Optional<String> tool, Optional<ApprovalTerms> terms) {
+  private static Review review(
+      Optional<String> tool, Optional<ApprovalTerms> terms, String requester) {
+    List<String> rules = terms.orElse(ApprovalTerms.NONE).rules();
     if (tool.isEmpty()) {
-      return Review.TASK;
+      return rules.stream().anyMatch(it -> it.startsWith(REPAIR_RULE_PREFIX))
+          ? Review.REPAIR
+          : requester.startsWith(QUESTION_REQUESTER_PREFIX) ? Review.QUESTION : Review.TASK;
     }
     // A guardrail's review has no rules. Its terms, if it has any, only bar people from deciding.
-    return terms.orElse(ApprovalTerms.NONE).rules().isEmpty() ? Review.GUARDRAIL : Review.POLICY;
+    return rules.isEmpty() ? Review.GUARDRAIL : Review.POLICY;
   }
 }

@@ -11,6 +11,8 @@ import io.signalbox.protocol.Sent;
 import io.signalbox.protocol.encryption.ErasableContent;
 import io.signalbox.protocol.quota.LimitExceeded;
 import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 
@@ -23,6 +25,33 @@ import java.util.function.UnaryOperator;
   @JsonSubTypes.Type(name = "absent", value = Outcome.Absent.class),
 })
 public sealed interface Outcome extends Sent {
+  /** Returns the {@link RunView#edits} of the child run or the agent that did the call's work. */
+  default List<String> edits() {
+    return List.of();
+  }
+
+  /** Returns a copy with these edits, if the outcome can have any. */
+  default Outcome withEdits(List<String> approvals) {
+    return switch (this) {
+      case Succeeded it ->
+          new Succeeded(it.result(), it.usage(), it.note(), it.readOnly(), approvals);
+      case Failed it ->
+          new Failed(
+              it.kind(),
+              it.status(),
+              it.detail(),
+              it.retryAfter(),
+              it.error(),
+              it.limited(),
+              it.code(),
+              it.continuable(),
+              it.usage(),
+              it.response(),
+              approvals);
+      case Unknown _, Absent _ -> this;
+    };
+  }
+
   /**
    * Returns a copy whose notes and error details are transformed. The result is left unchanged, and
    * an error response is left out because it repeats the details.
@@ -30,7 +59,7 @@ public sealed interface Outcome extends Sent {
   default Outcome mapMessages(UnaryOperator<String> mapper) {
     return switch (this) {
       case Succeeded it ->
-          new Succeeded(it.result(), it.usage(), it.note().map(mapper), it.readOnly());
+          new Succeeded(it.result(), it.usage(), it.note().map(mapper), it.readOnly(), it.edits());
       case Failed it -> it.mapMessages(mapper);
       case Unknown it -> {
         String detail = mapper.apply(it.detail());
@@ -70,10 +99,17 @@ public sealed interface Outcome extends Sent {
       JsonNode result,
       Usage usage,
       @ErasableContent.Elements Optional<String> note,
-      @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean readOnly)
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean readOnly,
+      @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> edits)
       implements Outcome {
     @JsonCreator
-    public Succeeded {}
+    public Succeeded {
+      edits = List.copyOf(Objects.requireNonNullElse(edits, List.of()));
+    }
+
+    public Succeeded(JsonNode result, Usage usage, Optional<String> note, boolean readOnly) {
+      this(result, usage, note, readOnly, List.of());
+    }
 
     public Succeeded(JsonNode result, Usage usage, Optional<String> note) {
       this(result, usage, note, false);
@@ -85,7 +121,7 @@ public sealed interface Outcome extends Sent {
     }
 
     public Succeeded withResult(JsonNode other) {
-      return new Succeeded(other, usage, note, readOnly);
+      return new Succeeded(other, usage, note, readOnly, edits);
     }
   }
 
@@ -113,10 +149,13 @@ public sealed interface Outcome extends Sent {
       Optional<String> code,
       @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean continuable,
       Optional<Usage> usage,
-      Optional<JsonNode> response)
+      Optional<JsonNode> response,
+      @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> edits)
       implements Outcome {
     @JsonCreator
-    public Failed {}
+    public Failed {
+      edits = List.copyOf(Objects.requireNonNullElse(edits, List.of()));
+    }
 
     /**
      * Creates a failure with the code of its limit or its error, or else the general code of its
@@ -139,7 +178,8 @@ public sealed interface Outcome extends Sent {
           impliedCode(kind, status, error, limited).asField(),
           false,
           Optional.empty(),
-          Optional.empty());
+          Optional.empty(),
+          List.of());
     }
 
     /** Creates a failure that no limit caused. */
@@ -169,13 +209,14 @@ public sealed interface Outcome extends Sent {
           code,
           continuable,
           usage,
-          Optional.empty());
+          Optional.empty(),
+          edits);
     }
 
     @Override
     public Failed withErrorResponse(Optional<JsonNode> whole) {
       return new Failed(
-          kind, status, detail, retryAfter, error, limited, code, continuable, usage, whole);
+          kind, status, detail, retryAfter, error, limited, code, continuable, usage, whole, edits);
     }
 
     /**
@@ -193,21 +234,41 @@ public sealed interface Outcome extends Sent {
     /** Returns a copy that every retry continues. */
     public Failed asContinuable() {
       return new Failed(
-          kind, status, detail, retryAfter, error, limited, code, true, usage, response);
+          kind, status, detail, retryAfter, error, limited, code, true, usage, response, edits);
     }
 
     /** Returns a copy that reports what was consumed before the failure. */
     public Failed withUsage(Usage consumed) {
       Optional<Usage> billed = Optional.of(consumed);
       return new Failed(
-          kind, status, detail, retryAfter, error, limited, code, continuable, billed, response);
+          kind,
+          status,
+          detail,
+          retryAfter,
+          error,
+          limited,
+          code,
+          continuable,
+          billed,
+          response,
+          edits);
     }
 
     /** Returns a copy with a more specific code. */
     public Failed withCode(ErrorCode specific) {
       var newCode = specific.asField();
       return new Failed(
-          kind, status, detail, retryAfter, error, limited, newCode, continuable, usage, response);
+          kind,
+          status,
+          detail,
+          retryAfter,
+          error,
+          limited,
+          newCode,
+          continuable,
+          usage,
+          response,
+          edits);
     }
 
     /**

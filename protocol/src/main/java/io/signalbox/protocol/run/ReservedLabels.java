@@ -28,12 +28,8 @@ public final class ReservedLabels {
    */
   public static final String PARENT_ATTEMPT = "signalbox.parent-attempt";
 
-  /** The approval in which a person changed the arguments of a direct call or an MCP request. */
-  public static final String EDITED = "signalbox.edited";
-
   private static final Set<String> ALL =
       Set.of(
-          EDITED,
           A2A_OWNER,
           A2A_CONTEXT,
           A2A_SKILL,

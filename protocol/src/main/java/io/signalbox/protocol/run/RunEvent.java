@@ -872,11 +872,6 @@ public sealed interface RunEvent {
           .toList();
     }
 
-    /** Returns whether a call held by this rule waits for the sender of the agent's message. */
-    public static boolean awaitsAnswer(String rule) {
-      return rule.equals(CONFIRMATION_RULE) || rule.equals(CLIENT_RULE);
-    }
-
     /** Returns what a call held by this rule waits for, as a kind of {@link RunView.WaitingFor}. */
     public static String kind(String rule, Optional<Instant> until) {
       return switch (HoldReason.of(rule, until)) {

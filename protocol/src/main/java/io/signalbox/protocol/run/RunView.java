@@ -11,8 +11,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 
-/** A run as its owner sees it. The view always comes from the run's own entity. */
+/**
+ * A run as its owner sees it. The view always comes from the run's own entity.
+ *
+ * @param edits the latest approvals in which a person changed arguments or data, in this run or in
+ *     a child that has reported its end to it
+ */
 public record RunView(
     String id,
     WorkflowRef workflow,
@@ -31,11 +37,13 @@ public record RunView(
     Optional<ForkedFrom> forkedFrom,
     Optional<Compensation> compensation,
     Optional<Owner> owner,
-    @JsonInclude(JsonInclude.Include.NON_EMPTY) List<CausingPerson> causedBy) {
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) List<CausingPerson> causedBy,
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> edits) {
   @JsonCreator
   public RunView {
     labels = Map.copyOf(labels);
     causedBy = List.copyOf(Objects.requireNonNullElse(causedBy, List.of()));
+    edits = List.copyOf(Objects.requireNonNullElse(edits, List.of()));
     waitingFor = List.copyOf(waitingFor);
     currentTasks = List.copyOf(currentTasks);
   }
@@ -60,7 +68,13 @@ public record RunView(
         forkedFrom,
         compensation,
         owner,
-        causedBy);
+        causedBy,
+        edits);
+  }
+
+  /** Returns the IDs of the waits of this kind. */
+  public Stream<String> awaited(String kind) {
+    return waitingFor.stream().filter(it -> it.kind().equals(kind)).flatMap(it -> it.id().stream());
   }
 
   /** Returns the owner. A node of an earlier version reports none, which must not grant access. */

@@ -20,6 +20,20 @@ class ApprovalTextTest {
   }
 
   @Test
+  void earlierDecisionsFollowTheArguments() throws Exception {
+    var details =
+        Json.MAPPER.readTree(
+            """
+            {"earlierDecisions": [{"decision": "reject", "by": "user:ann"},
+              {"decision": "approve", "by": "user:bob", "arguments": {"amount": 4}}]}
+            """);
+
+    assertThat(ApprovalText.of(Optional.of(Json.object().put("amount", 4)), details, true))
+        .isEqualTo(
+            "Amount: 4\nuser:ann rejected this call earlier.\nuser:bob changed this call earlier.");
+  }
+
+  @Test
   void aLocalCommandIsShownLineByLineWithItsInvisibleCharactersAndItsPassage() {
     ObjectNode details = Json.object().put("local", true);
     details

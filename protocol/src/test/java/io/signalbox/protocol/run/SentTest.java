@@ -211,6 +211,7 @@ class SentTest {
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
+                List.of(),
                 List.of())));
   }
 }

@@ -1,6 +1,8 @@
 package io.signalbox.runtime.policy;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.run.CallWait;
 import java.util.List;
 import java.util.Optional;
 
@@ -29,6 +31,16 @@ public sealed interface PolicyCheckResult {
       implements PolicyCheckResult {
     public RequireApproval {
       approvers = List.copyOf(approvers);
+    }
+
+    /** Returns one that takes its approvers from other rules for as long as they name any. */
+    public static RequireApproval following(
+        List<String> sources, String rule, List<String> approvers, String reason) {
+      return new RequireApproval(
+          rule,
+          approvers,
+          reason,
+          Optional.of(Json.object().set(CallWait.APPROVERS_OF, Json.tree(sources))));
     }
 
     /** Creates a requirement without details. */

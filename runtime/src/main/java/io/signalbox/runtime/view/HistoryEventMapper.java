@@ -91,7 +91,7 @@ public final class HistoryEventMapper {
           .map(it -> it.config().get(ActingAccount.FIELD))
           .ifPresent(it -> data.set(ActingAccount.FIELD, it));
     }
-    if (event instanceof RunEvent.CallHeld held && RunEvent.CallHeld.awaitsAnswer(held.rule())) {
+    if (event instanceof RunEvent.CallHeld held && HoldReason.of(held).isForSender()) {
       data.putObject("tool").put("name", held.target());
     }
     if (event instanceof RunEvent.RunStarted started && started.inherited().isPresent()) {

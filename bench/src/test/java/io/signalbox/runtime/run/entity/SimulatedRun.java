@@ -300,7 +300,8 @@ public final class SimulatedRun extends SimulatedEntity<RunState, RunEventBatch>
                     it.events(),
                     decidedAt,
                     version,
-                    rules.version()));
+                    rules.version(),
+                    it.state().begun().map(RunStartInfo::edits).orElse(List.of())));
           }
         };
     Runnable complete =

@@ -24,6 +24,7 @@ import io.signalbox.protocol.JsonDigest;
 import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.run.ApprovalView;
+import io.signalbox.protocol.run.HoldReason;
 import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.protocol.run.RunView;
 import io.signalbox.protocol.support.concurrent.Blocking;
@@ -472,7 +473,7 @@ public record A2aEndpoint(
       ObjectNode data = A2a.data(message.path("parts"));
       String text = A2a.text(message.path("parts"));
       String answerText = text.isEmpty() ? data.path("reason").asText(data.toString()) : text;
-      boolean isQuestion = approval.requestedBy().startsWith("run:");
+      boolean isQuestion = HoldReason.of(approval) == HoldReason.Review.QUESTION;
       String implied = isQuestion ? "approve" : text.strip().toLowerCase(Locale.ROOT);
       String decision = data.path("decision").asText(implied);
       if (!decision.matches("approve|reject") || answerText.length() > MAX_ANSWER_LENGTH) {

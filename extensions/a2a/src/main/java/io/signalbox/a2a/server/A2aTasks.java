@@ -8,8 +8,10 @@ import io.signalbox.formats.file.A2aFiles;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.core.ResourceNames;
+import io.signalbox.http.runs.ApprovalIds;
 import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.http.runs.RunAccessGuard;
+import io.signalbox.http.runs.RunApprovalReader;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.account.ConsentWait;
@@ -73,23 +75,18 @@ record A2aTasks(ModuleClients modules, ApiCall call, String publicUrl) {
     return run.labels().getOrDefault(CONTEXT, "");
   }
 
-  /**
-   * Returns the approval that the run is waiting for, or else that of the first run it is waiting
-   * for.
-   */
+  /** Returns the approval that the run or one of its children is waiting for. */
   Optional<ApprovalView> pendingApproval(RunView run) {
-    try {
-      Optional<String> own = awaitedIds(run, "approval").findFirst();
-      return own.map(
-              it -> modules.runs().askApproval(id(run), to -> new RunCommand.GetApproval(it, to)))
-          .map(Blocking::await)
-          .or(() -> awaitedIds(run, "run").findFirst().flatMap(it -> pendingApproval(get(it))));
-    } catch (ProblemException e) {
-      if (e.status() != 404) {
-        throw e;
-      }
-      return Optional.empty(); // The approval was just decided, or the run has not started yet.
-    }
+    return new RunApprovalReader(modules, call)
+        .findAwaited(run)
+        .map(
+            id ->
+                modules
+                    .runs()
+                    .askApproval(
+                        ApprovalIds.runOf(call.tenant(), id),
+                        to -> new RunCommand.GetApproval(id, to)))
+        .flatMap(it -> Blocking.await(ProblemException.emptyIfNotFound(it)));
   }
 
   /** Says how to end the wait for consent of the run, or of a run that it is waiting for. */
@@ -98,17 +95,11 @@ record A2aTasks(ModuleClients modules, ApiCall call, String publicUrl) {
         .map(it -> it.remedy(call.tenant(), publicUrl) + "\nThe task then continues by itself.")
         .or(
             () ->
-                awaitedIds(run, "run")
+                run.awaited("run")
                     .map(it -> modules.runs().get(new RunId(call.tenant(), it)))
                     .flatMap(it -> Blocking.await(ProblemException.emptyIfNotFound(it)).stream())
                     .flatMap(it -> missingConsent(it).stream())
                     .findFirst());
-  }
-
-  private static Stream<String> awaitedIds(RunView run, String kind) {
-    return run.waitingFor().stream()
-        .filter(it -> it.kind().equals(kind))
-        .flatMap(it -> it.id().stream());
   }
 
   /**
@@ -128,6 +119,10 @@ record A2aTasks(ModuleClients modules, ApiCall call, String publicUrl) {
             .put("state", A2a.state(run.status(), approval.isPresent(), consent.isPresent()))
             .put("timestamp", changedAt.truncatedTo(ChronoUnit.MILLIS).toString());
     Optional<String> error = run.error().map(it -> it.detail().orElse(it.title()));
+    var edits = new RunApprovalReader(modules, call).findEdits(run.edits());
+    Optional<String> note =
+        Optional.of(RunApprovalReader.describe(edits)).filter(_ -> !edits.isEmpty());
+    note.ifPresent(_ -> task.putObject("metadata").set(RunApprovalReader.EDITS, Json.tree(edits)));
     approval
         .map(
             it ->
@@ -135,6 +130,10 @@ record A2aTasks(ModuleClients modules, ApiCall call, String publicUrl) {
                     .<ObjectNode>set("metadata", Json.object().put("approvalId", it.id())))
         .or(() -> consent.map(it -> A2a.message("AGENT", run.id() + "-consent", it)))
         .or(() -> error.map(it -> A2a.message("AGENT", run.id() + "-error", it)))
+        .or(
+            () ->
+                note.filter(_ -> run.status().ended())
+                    .map(it -> A2a.message("AGENT", run.id() + "-edits", it)))
         .ifPresent(it -> status.set("message", withTaskIds(run, it)));
     run.output().ifPresent(it -> task.putArray("artifacts").add(toArtifact(it)));
     if (max > 0) {

@@ -280,28 +280,19 @@ public final class RunDiagnoser {
     }
 
     private static Wait held(TaskRecord it, Recorded<RunEvent.CallHeld> held) {
-      String rule = held.event().rule();
-      if (rule.startsWith(RunEvent.CallHeld.JOB_RULE_PREFIX)
-          || HoldReason.of(held.event()) == HoldReason.Delay.ORDER
-          || rule.startsWith(RunEvent.CallHeld.REPLAY_RULE_PREFIX)) {
-        return waiting(it.task, held, Kind.TIMER, held.event().why());
-      }
-      return switch (RunEvent.CallHeld.kind(rule, held.event().until())) {
-        case "freeze" -> stuck(it.task, held, Kind.FROZEN, held.event().why());
-        case ConsentWait.KIND -> {
-          ConsentWait wait = ConsentWait.parse(rule).orElseThrow();
+      String why = held.event().why();
+      return switch (HoldReason.of(held.event())) {
+        case FREEZE -> stuck(it.task, held, Kind.FROZEN, why);
+        case CONSENT -> {
+          ConsentWait wait = ConsentWait.parse(held.event().rule()).orElseThrow();
           String reason = wait.principal() + " must connect an account of " + wait.server();
           yield stuck(it.task, held, Kind.CONNECTION, reason);
         }
-        case RunEvent.CallHeld.CONFIRMATION_RULE,
-            RunEvent.CallHeld.CLIENT_RULE,
-            HoldReason.CALLER_RULE ->
-            waiting(it.task, held, Kind.EVENT, held.event().why());
-        case String _ when rule.equals(HoldReason.SERVICE_RULE) ->
-            waiting(it.task, held, Kind.TIMER, held.event().why());
-        case "quota" -> waiting(it.task, held, Kind.BUDGET, held.event().why());
-        default ->
-            waiting(it.task, held, ErrorClassifier.classifyUnknownOutcome(it), held.event().why());
+        case CONFIRMATION, CLIENT, CALLER -> waiting(it.task, held, Kind.EVENT, why);
+        case JOB_EVIDENCE, ORDER, REPLAY, SERVICE -> waiting(it.task, held, Kind.TIMER, why);
+        case LIMIT -> waiting(it.task, held, Kind.BUDGET, why);
+        case UNKNOWN_OUTCOME ->
+            waiting(it.task, held, ErrorClassifier.classifyUnknownOutcome(it), why);
       };
     }
 

@@ -11,6 +11,8 @@ import io.signalbox.protocol.run.CallState;
 import io.signalbox.protocol.run.CallTimeline;
 import io.signalbox.protocol.run.CallTimeline.Call;
 import io.signalbox.protocol.run.CallTimeline.Recorded;
+import io.signalbox.protocol.run.CallWait;
+import io.signalbox.protocol.run.HoldReason;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RecordedApproval;
 import io.signalbox.protocol.run.RunEvent;
@@ -171,9 +173,8 @@ final class RunActionReader {
       action.put("approval", asked.approvalId());
       Optional<String> firstRule = asked.terms().flatMap(it -> it.rules().stream().findFirst());
       firstRule.ifPresent(it -> action.put("rule", it));
-      for (JsonNode reason : asked.details().path("reasons")) {
-        reason.at("/detail/steered").forEach(it -> action.withArrayProperty("steered").add(it));
-      }
+      CallWait.steeredFindings(asked.details())
+          .forEach(it -> action.withArrayProperty("steered").add(it));
     }
     for (var decided : call.all(RunEvent.ApprovalDecided.class).map(Recorded::event).toList()) {
       decided.arguments().ifPresent(it -> action.set("editedArguments", it));
@@ -210,7 +211,7 @@ final class RunActionReader {
         call.hasApproval("open")
             || (call.first(RunEvent.CallAnswered.class).isEmpty()
                 && call.all(RunEvent.CallHeld.class)
-                    .anyMatch(it -> it.event().rule().equals(RunEvent.CallHeld.CONFIRMATION_RULE)));
+                    .anyMatch(it -> HoldReason.of(it.event()) == HoldReason.Delay.CONFIRMATION));
     return switch (call.state()) {
       case AWAITING_DECISION, RESULT_HELD -> "waitingForApproval";
       case DENIED -> "denied";

@@ -88,11 +88,7 @@ public final class ApprovalLinkPage {
     view.risk().ifPresent(it -> appendEntry(body, "Risk", it));
     appendEntry(body, "Requested by", ApprovalText.requester(view));
     ActingAccount.of(view).ifPresent(it -> appendEntry(body, "Account", it.describe()));
-    String agent = view.details().path("agent").asText("");
-    if (!agent.isEmpty()) {
-      appendEntry(body, "Agent", agent);
-    }
-
+    view.agent().ifPresent(it -> appendEntry(body, "Agent", it));
     appendEntry(body, "Deadline", ApprovalText.deadline(view));
     if (view.quorum() > 1) {
       appendEntry(body, "Approvals", view.approvals() + " of " + view.quorum());

@@ -14,6 +14,7 @@ import io.signalbox.http.core.RequestBodyReader;
 import io.signalbox.http.core.Urgency;
 import io.signalbox.http.rest.run.ActionRoutes;
 import io.signalbox.http.runs.ApprovalDecisionService;
+import io.signalbox.http.runs.ApprovalIds;
 import io.signalbox.http.runs.ModelContentInliner;
 import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.protocol.Json;

@@ -15,6 +15,7 @@ import io.signalbox.http.core.QueryParameters;
 import io.signalbox.http.core.Urgency;
 import io.signalbox.http.rest.run.ActionRoutes;
 import io.signalbox.http.runs.ApprovalDecisionService;
+import io.signalbox.http.runs.ApprovalIds;
 import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.http.runs.NamespaceScopeGuard;
 import io.signalbox.http.runs.RunAccessGuard;

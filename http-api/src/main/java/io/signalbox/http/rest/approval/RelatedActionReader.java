@@ -57,7 +57,7 @@ record RelatedActionReader(ModuleClients modules, ActionLog actions) {
         approval
             .putObject("details")
             .<ObjectNode>setAll(details)
-            .putIfAbsent("earlierDecisions", Json.tree(rejections));
+            .putIfAbsent(ApprovalView.EARLIER_DECISIONS_FIELD, Json.tree(rejections));
       }
     }
   }

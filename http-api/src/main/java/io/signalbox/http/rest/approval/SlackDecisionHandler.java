@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.runs.ApprovalDecisionService;
+import io.signalbox.http.runs.ApprovalIds;
 import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.access.PersonDirectory;

@@ -211,7 +211,7 @@ final class ChildRunEffects {
     if (state.tools().values().stream().anyMatch(it -> it.trust().sensitive())) {
       marked.put(AgentReplyText.SENSITIVE, true);
     }
-    return new Outcome.Succeeded(marked, ok.usage());
+    return ok.withResult(marked);
   }
 
   /**

@@ -259,7 +259,19 @@ public final class RunEffectDeriver {
     TaskExecution.ToolCallOrigin asked = execution.asked().get();
     String key = run.id() + "-" + execution.parent();
     Outcome outcome = EndUserOutcomes.of(state.startInfo(), asked.tool(), returned.outcome());
-    var settled = new SessionCommand.ToolSettled(key, asked.callId(), outcome, asked.edited());
+    List<String> edits =
+        RunWaits.awaited(state, execution)
+            .flatMap(
+                it ->
+                    it.id() != id && it.asked().flatMap(origin -> origin.edited()).isPresent()
+                        ? Stream.of(key(run, it))
+                        : it.work() instanceof TaskState.Returned(Outcome ended)
+                            ? ended.edits().stream()
+                            : Stream.empty())
+            .toList();
+    var settled =
+        new SessionCommand.ToolSettled(
+            key, asked.callId(), outcome.withEdits(edits), asked.edited());
     return Optional.of(new RunEffect.SendToSession(asked.session(), settled));
   }
 

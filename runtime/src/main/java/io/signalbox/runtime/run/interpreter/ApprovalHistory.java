@@ -7,9 +7,9 @@ import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.definition.WorkflowDefinition;
 import io.signalbox.protocol.definition.WorkflowStep;
 import io.signalbox.protocol.definition.WorkflowTask;
+import io.signalbox.protocol.run.HoldReason;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.runtime.definition.RejectionRule;
-import io.signalbox.runtime.run.state.RepairState;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -64,15 +64,9 @@ public final class ApprovalHistory {
                         && call.kind() == CallKind.WORKFLOW));
   }
 
-  private static boolean isOfApprovalTask(RunEvent.ApprovalRequested request) {
-    return request.tool().isEmpty()
-        && !request.requestedBy().startsWith("run:")
-        && RepairState.ruleOf(request.terms()).isEmpty();
-  }
-
   public void apply(RunEvent event) {
     switch (event) {
-      case RunEvent.ApprovalRequested it when isOfApprovalTask(it) -> {
+      case RunEvent.ApprovalRequested it when HoldReason.of(it) == HoldReason.Review.TASK -> {
         requested.add(it.task());
         open.put(it.id(), it);
       }

@@ -12,6 +12,7 @@ import io.signalbox.protocol.definition.WorkflowDefinition;
 import io.signalbox.protocol.definition.WorkflowStep;
 import io.signalbox.protocol.definition.WorkflowTask;
 import io.signalbox.protocol.run.ApprovalRenewal;
+import io.signalbox.protocol.run.HoldReason;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.runtime.definition.ChangedWrites;
 import io.signalbox.runtime.definition.JsonHashes;
@@ -29,7 +30,7 @@ import java.util.stream.Stream;
  * Determines which of a run's approvals a migration must request again, and before which writes.
  */
 record RenewalPlanner(ApprovalHistory approvals, WorkflowDefinition was, WorkflowDefinition now) {
-  private static final String RULE = RepairState.RULE_PREFIX + "changed-write:";
+  private static final String RULE = HoldReason.REPAIR_RULE_PREFIX + "changed-write:";
   private static final int MAX_RENEWALS = 20;
 
   /** Returns the reason why asking again cannot make up for the new version, if it cannot. */

@@ -11,6 +11,7 @@ import io.signalbox.protocol.definition.EventFilter;
 import io.signalbox.protocol.definition.WorkflowTask;
 import io.signalbox.protocol.event.CloudEvent;
 import io.signalbox.protocol.run.ApprovalView;
+import io.signalbox.protocol.run.HoldReason;
 import io.signalbox.protocol.run.ListenSpec;
 import io.signalbox.protocol.run.ReplayMode;
 import io.signalbox.protocol.run.ReservedLabels;
@@ -257,9 +258,8 @@ record RunForkHandler(
                 approval.tool(),
                 data.or(approval::arguments),
                 approval.risk(),
-                approval.requestedBy().startsWith("run:")
-                    ? "run:" + context.run().id()
-                    : context.requester(),
+                ApprovalRequester.requester(
+                    context, HoldReason.of(approval) == HoldReason.Review.QUESTION),
                 new ApprovalPreviewer(context)
                     .addTo(approval.termsOrDefault().withoutGranted(), execution)),
             ApprovalConditions.of(approval));

@@ -3,6 +3,7 @@ package io.signalbox.runtime.run.interpreter;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.run.ApprovalView;
+import io.signalbox.protocol.run.HoldReason;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.WorkflowError;
@@ -22,7 +23,6 @@ import io.signalbox.runtime.run.interpreter.task.TaskCompleter;
 import io.signalbox.runtime.run.interpreter.task.TaskErrorHandler;
 import io.signalbox.runtime.run.interpreter.tool.JobHandler;
 import io.signalbox.runtime.run.state.MessageHop;
-import io.signalbox.runtime.run.state.RepairState;
 import io.signalbox.runtime.run.state.RunPhase;
 import io.signalbox.runtime.run.state.RunState;
 import io.signalbox.runtime.run.state.TaskExecution;
@@ -99,7 +99,7 @@ record TaskScheduler(
       case TaskState.Extending work -> composites.advance(execution, work);
       case TaskState.Fresh _ when execution.asked().isEmpty() -> leaves.begin(execution);
       case TaskState.Approving(ApprovalView it)
-          when RepairState.ruleOf(it.terms()).isPresent() && !it.status().equals("open") ->
+          when HoldReason.of(it) == HoldReason.Review.REPAIR && !it.status().equals("open") ->
           new RepairHandler(context).onDenied(execution, it, completer);
       case TaskState.Approving work -> approvals.onDecided(execution, work.approval());
       case TaskState.Held work -> heldCalls.releaseIfPossible(execution, work);

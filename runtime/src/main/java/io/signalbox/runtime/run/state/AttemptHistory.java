@@ -5,6 +5,8 @@ import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.protocol.run.CallDecision;
 import io.signalbox.protocol.run.CallState;
 import io.signalbox.protocol.run.CallSummary;
+import io.signalbox.protocol.run.CallWait;
+import io.signalbox.protocol.run.HoldReason;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunEvent;
 import java.util.ArrayList;
@@ -152,9 +154,11 @@ public record AttemptHistory(
         approval
             .tool()
             .map(CallSummary::targetOf)
-            .or(() -> RepairState.ruleOf(approval.terms()).map(_ -> repeat.target()))
-            .orElse(CallSummary.APPROVAL);
-    if (CallWait.holdsResult(execution.work()) || isInJob(state, execution)) {
+            .orElse(
+                HoldReason.of(approval) == HoldReason.Review.REPAIR
+                    ? repeat.target()
+                    : CallSummary.APPROVAL);
+    if (execution.work().holdsResult() || isInJob(state, execution)) {
       return this;
     }
     var decision =
@@ -167,7 +171,7 @@ public record AttemptHistory(
             event.arguments(),
             event.vote(),
             approval.approvers(),
-            CallWait.sourcesOf(execution, approval),
+            CallApprovals.sourcesOf(execution, approval),
             CallState.AWAITING_DECISION.after(event));
     return decision.objects() || decisions.stream().anyMatch(it -> it.target().equals(target))
         ? new AttemptHistory(calls, Stream.concat(decisions.stream(), Stream.of(decision)).toList())

@@ -1,10 +1,11 @@
 package io.signalbox.runtime.run.state;
 
+import com.google.common.collect.Iterables;
 import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.guardrail.GuardrailReport;
-import io.signalbox.protocol.guardrail.HeldResults;
 import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.protocol.run.CallTimeline;
+import io.signalbox.protocol.run.CallWait;
 import io.signalbox.protocol.run.HoldReason;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.tool.InternalTools;
@@ -73,6 +74,15 @@ public record CallApprovals(
   /** Returns the names of the approved rules in order. */
   public List<String> ruleNames() {
     return rules.keySet().stream().sorted().toList();
+  }
+
+  /** Returns the rules from which the execution's request has its approvers. */
+  public static List<String> sourcesOf(TaskExecution execution, ApprovalView approval) {
+    return HoldReason.of(approval) == HoldReason.Review.GUARDRAIL
+        ? Iterables.getLast(of(execution).guardrails(), List.<String>of()).stream()
+            .map("guardrail:"::concat)
+            .toList()
+        : CallWait.approverSources(approval);
   }
 
   /** Updates the approvals in the state that an event has led to. It is pure and total. */
@@ -176,7 +186,7 @@ public record CallApprovals(
       return this;
     }
     return switch (HoldReason.of(approval)) {
-      case TASK -> this;
+      case TASK, QUESTION, REPAIR -> this;
       case POLICY ->
           plus(
               approval.termsOrDefault().rules(),
@@ -185,7 +195,7 @@ public record CallApprovals(
               Tally.of(approval));
       // The approvals of the oldest journals have no terms either, and clear nothing.
       case GUARDRAIL ->
-          guardrails.isEmpty() && !approval.details().has(HeldResults.FIELD)
+          guardrails.isEmpty() && !CallWait.recordsGuardrailHold(approval.details())
               ? this
               : new CallApprovals(
                   rules,

@@ -6,6 +6,8 @@ import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.mcp.McpToolMetadata;
 import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.protocol.run.CallTimeline;
+import io.signalbox.protocol.run.CallWait;
+import io.signalbox.protocol.run.HoldReason;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RecordedApproval;
 import io.signalbox.protocol.run.RunEvent;
@@ -15,6 +17,7 @@ import io.signalbox.protocol.tool.OnUnknownOutcome;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.runtime.run.state.TaskState.Stage;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 
@@ -190,6 +193,9 @@ public final class CallEventApplier {
         execution == null
             ? state
             : open.withTaskState(event.id(), new TaskState.Returned(event.outcome()));
+    if (event.settledBy().equals(ChildRunEventApplier.SETTLED_BY_CHILD)) {
+      next = next.with(next.startInfo().plusEdits(event.outcome().edits()));
+    }
     return ConversationProgress.after(
         next.plusUsage(CallUsage.ofRun(event), CallUsage.unreported(state, event)),
         Optional.ofNullable(execution).map(TaskExecution::work),
@@ -209,16 +215,20 @@ public final class CallEventApplier {
         id, new TaskState.Returned(new Outcome.Succeeded(result, Usage.NONE)));
   }
 
-  /** Applies a vote. A requested call keeps edited arguments, so that its result can name them. */
+  /** Applies a vote. The run and a requested call keep an edit, so that their results name it. */
   static RunState decided(RunState state, RunEvent.ApprovalDecided event) {
     RunState voted = updateApproval(state, event);
     TaskExecution execution = voted.get(event.id());
-    boolean wasExecuted = CallWait.holdsResult(execution.work());
-    return event
-        .arguments()
-        .filter(_ -> !wasExecuted && execution.asked().isPresent())
-        .map(it -> voted.put(execution.withEditedArguments(it)))
-        .orElse(voted);
+    // The answer to a question is no edit.
+    if (event.arguments().isEmpty()
+        || execution.work().holdsResult()
+        || HoldReason.of(((TaskState.Approving) execution.work()).approval())
+            == HoldReason.Review.QUESTION) {
+      return voted;
+    }
+    return voted
+        .with(voted.startInfo().plusEdits(List.of(event.approvalId())))
+        .put(execution.withEditedArguments(event.arguments().get()));
   }
 
   /** A replayed call keeps the recorded edit, so that its result names it as the original did. */

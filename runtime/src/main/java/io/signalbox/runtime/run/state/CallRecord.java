@@ -112,7 +112,7 @@ public record CallRecord(
     Outcome outcome = sent.isPresent() ? IN_DOUBT : new Outcome.Absent();
     if (execution.work() instanceof TaskState.Returned returned) {
       outcome = returned.outcome();
-    } else if (CallWait.holdsResult(execution.work())) {
+    } else if (execution.work().holdsResult()) {
       outcome =
           new Outcome.Succeeded(HeldResults.withheld("a guardrail held the result"), Usage.NONE);
     }

@@ -119,6 +119,10 @@ public final class ChildRunEventApplier {
 
   /** Returns the outcome of a run for the task that awaits it; empty until the run has ended. */
   public static Optional<Outcome> outcome(RunView run) {
+    return ending(run).map(it -> it.withEdits(run.edits()));
+  }
+
+  private static Optional<Outcome> ending(RunView run) {
     return switch (run.status()) {
       case COMPLETED ->
           Optional.of(new Outcome.Succeeded(run.output().orElse(Json.object()), Usage.NONE));

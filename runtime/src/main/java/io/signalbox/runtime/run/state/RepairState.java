@@ -5,10 +5,10 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.signalbox.protocol.Json;
-import io.signalbox.protocol.approval.ApprovalTerms;
 import io.signalbox.protocol.run.ApprovalRenewal;
 import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.protocol.run.CallSummary;
+import io.signalbox.protocol.run.HoldReason;
 import io.signalbox.protocol.run.RetryPlan;
 import java.util.List;
 import java.util.Optional;
@@ -22,25 +22,14 @@ import java.util.stream.Stream;
  * @param retriedAt the history number of the latest retry that an operator has caused, or 0
  */
 public record RepairState(List<Long> permitted, List<ApprovalRenewal> renewals, long retriedAt) {
-  /** The rule of each approval that a repair requests begins with this. */
-  public static final String RULE_PREFIX = "repair:";
-
   /** The rule of the approval that lets a retried task write again. */
-  public static final String REPEAT_RULE = RULE_PREFIX + "repeated-write";
+  public static final String REPEAT_RULE = HoldReason.REPAIR_RULE_PREFIX + "repeated-write";
 
   private static final RepairState EMPTY = new RepairState(List.of(), List.of(), 0);
 
   public static RepairState of(RunState state) {
     TaskExecution root = state.live().get(RunState.ROOT);
     return root == null ? EMPTY : root.repair().orElse(EMPTY);
-  }
-
-  /** Returns the rule of an approval that a repair has requested. */
-  public static Optional<String> ruleOf(Optional<ApprovalTerms> terms) {
-    return terms.stream()
-        .flatMap(it -> it.rules().stream())
-        .filter(it -> it.startsWith(RULE_PREFIX))
-        .findFirst();
   }
 
   /** Returns the data on which an approval or a listen task depends, in place of arguments. */
@@ -94,17 +83,15 @@ public record RepairState(List<Long> permitted, List<ApprovalRenewal> renewals, 
   /** Lets a task begin again once a person has approved what a repair asked. */
   static RunState onDecided(RunState state, long id) {
     TaskExecution execution = state.get(id);
-    Optional<String> rule =
-        execution.work() instanceof TaskState.Approving(ApprovalView it)
-                && it.status().equals("approved")
-            ? ruleOf(it.terms())
-            : Optional.empty();
-    if (rule.isEmpty()) {
+    if (!(execution.work() instanceof TaskState.Approving(ApprovalView approval))
+        || !approval.status().equals("approved")
+        || HoldReason.of(approval) != HoldReason.Review.REPAIR) {
       return state;
     }
+    String rule = approval.termsOrDefault().rules().getFirst();
     RepairState repair = of(state);
     RunState fresh = state.withTaskState(id, new TaskState.Fresh());
-    if (rule.get().equals(REPEAT_RULE)) {
+    if (rule.equals(REPEAT_RULE)) {
       List<Long> permitted =
           Stream.concat(repair.permitted.stream().filter(state.live()::containsKey), Stream.of(id))
               .toList();
@@ -114,7 +101,7 @@ public record RepairState(List<Long> permitted, List<ApprovalRenewal> renewals, 
     return onMigrated(
         fresh,
         repair.renewals.stream()
-            .map(it -> it.rule().equals(rule.get()) ? it.without(execution.task()) : it)
+            .map(it -> it.rule().equals(rule) ? it.without(execution.task()) : it)
             .filter(it -> !it.tasks().isEmpty())
             .toList());
   }

@@ -42,7 +42,8 @@ final class RunForkEventApplier {
                     startInfo.replay(),
                     startInfo.servers(),
                     startInfo.received(),
-                    Optional.empty()))
+                    Optional.empty(),
+                    startInfo.edits()))
             .with(SagaState.EMPTY)
             .withExecutions(shift(state.live(), delay));
     RunState withInput = event.value().map(value -> withRootInput(next, value)).orElse(next);

@@ -18,6 +18,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -35,6 +36,7 @@ import java.util.stream.Stream;
  * @param servers the MCP servers that have answered a call of the run
  * @param received present once the run has taken an event or was forked
  * @param givenUp the writes whose late answer is still recorded, newest first
+ * @param edits as in {@link io.signalbox.protocol.run.RunView}
  */
 public record RunStartInfo(
     WorkflowRef workflow,
@@ -54,8 +56,12 @@ public record RunStartInfo(
     Optional<ReplayMode> replay,
     Optional<List<String>> servers,
     Optional<ReceivedEvents> received,
-    Optional<List<GivenUpCall>> givenUp) {
+    Optional<List<GivenUpCall>> givenUp,
+    List<String> edits) {
+  private static final int MAX_EDITS = 20;
+
   public RunStartInfo {
+    edits = List.copyOf(Objects.requireNonNullElse(edits, List.of()));
     labels = Map.copyOf(labels);
   }
 
@@ -128,6 +134,13 @@ public record RunStartInfo(
     return copy.build();
   }
 
+  RunStartInfo plusEdits(List<String> approvals) {
+    var copy = new Draft();
+    var all = Stream.concat(edits.stream(), approvals.stream()).distinct().toList();
+    copy.edits = all.subList(Math.max(0, all.size() - MAX_EDITS), all.size());
+    return copy.build();
+  }
+
   RunStartInfo withReceived(ReceivedEvents events) {
     var copy = new Draft();
     copy.received = Optional.of(events);
@@ -191,6 +204,7 @@ public record RunStartInfo(
 
   /** The changeable parts of a copy. */
   private final class Draft {
+    List<String> edits = RunStartInfo.this.edits;
     Optional<List<GivenUpCall>> givenUp = RunStartInfo.this.givenUp;
     Optional<List<String>> servers = RunStartInfo.this.servers;
     Optional<ReceivedEvents> received = RunStartInfo.this.received;
@@ -221,7 +235,8 @@ public record RunStartInfo(
           replay,
           servers,
           received,
-          givenUp);
+          givenUp,
+          edits);
     }
   }
 }

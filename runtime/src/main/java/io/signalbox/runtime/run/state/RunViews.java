@@ -1,8 +1,8 @@
 package io.signalbox.runtime.run.state;
 
 import io.signalbox.protocol.RunId;
-import io.signalbox.protocol.account.ConsentWait;
 import io.signalbox.protocol.run.ApprovalView;
+import io.signalbox.protocol.run.HoldReason;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunStatus;
 import io.signalbox.protocol.run.RunView;
@@ -85,7 +85,8 @@ public final class RunViews {
         startInfo.forkedFrom(),
         compensation(state.saga(), live),
         Optional.of(startInfo.owner().withoutCauses()),
-        startInfo.starter().people());
+        startInfo.starter().people(),
+        startInfo.edits());
   }
 
   private static Optional<RunView.Compensation> compensation(
@@ -241,7 +242,7 @@ public final class RunViews {
             .anyMatch(
                 id ->
                     state.get(id).work() instanceof TaskState.Held held
-                        && ConsentWait.parse(held.rule()).isPresent());
+                        && held.reason() == HoldReason.Delay.CONSENT);
   }
 
   public static Optional<ApprovalView> approval(RunId run, RunState state, String id) {

@@ -10,8 +10,8 @@ import io.signalbox.protocol.Sha256;
 import io.signalbox.protocol.agent.SessionWait;
 import io.signalbox.protocol.agent.SessionWait.Kind;
 import io.signalbox.protocol.agent.SteeredValue;
-import io.signalbox.protocol.blob.BlobExternalizer;
 import io.signalbox.protocol.run.ApprovalView;
+import io.signalbox.protocol.run.CallWait;
 import io.signalbox.protocol.run.HoldReason;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunEvent;
@@ -49,7 +49,8 @@ public final class RunWaits {
     if (execution.work() instanceof TaskState.Approving(ApprovalView approval)
         && approval.status().equals("open")) {
       String stage = approval.requestedAt().toString();
-      return Optional.of(describe(run, execution, Kind.APPROVAL, stage, wasSent(approval)));
+      boolean sent = CallWait.of(approval).filter(CallWait::mayHaveBeenSent).isPresent();
+      return Optional.of(describe(run, execution, Kind.APPROVAL, stage, sent));
     }
     if (execution.work() instanceof TaskState.Held held) {
       return kind(held)
@@ -141,7 +142,8 @@ public final class RunWaits {
     return call.asked().filter(it -> it.callId().contains(RECEIVER_SEPARATOR)).isPresent();
   }
 
-  private static Stream<TaskExecution> awaited(RunState state, TaskExecution call) {
+  /** Returns the call, and all calls for which it waits. */
+  public static Stream<TaskExecution> awaited(RunState state, TaskExecution call) {
     var children = call.children().stream().map(state::get).filter(it -> !isOneWay(it));
     return Stream.concat(Stream.of(call), children.flatMap(it -> awaited(state, it)));
   }
@@ -161,17 +163,6 @@ public final class RunWaits {
             Enums.getIfPresent(Kind.class, name.toUpperCase(Locale.ROOT)).or(Kind.OTHER));
       }
     };
-  }
-
-  /**
-   * Only a guardrail holds a call that was sent. If its details are in a blob, assume the worst.
-   */
-  private static boolean wasSent(ApprovalView approval) {
-    return HoldReason.of(approval) == HoldReason.Review.GUARDRAIL
-        && (!BlobExternalizer.findReferences(approval.details()).isEmpty()
-            || CallWait.of(approval)
-                .filter(it -> it.result().isPresent() || it.doubted().isPresent())
-                .isPresent());
   }
 
   private static SessionWait describe(

@@ -8,6 +8,7 @@ import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunEvent;
 import java.time.Instant;
 import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 
 /** Applies task events to the run state. All methods are pure and total. */
@@ -39,7 +40,8 @@ public final class TaskEventApplier {
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),
-            Optional.empty());
+            Optional.empty(),
+            List.of());
     return state.withPhase(new RunPhase.Running()).with(startInfo).put(root);
   }
 
@@ -152,7 +154,7 @@ public final class TaskEventApplier {
           default -> 0;
         };
     TaskExecution at = state.live().get(id);
-    if (at == null || CallWait.of(at.work()).isPresent() || at.work() instanceof TaskState.Fresh) {
+    if (at == null || at.work().callWait().isPresent() || at.work() instanceof TaskState.Fresh) {
       return state; // A vote on a call gives no other task any data.
     }
     RunState next = state;

@@ -8,6 +8,7 @@ import io.signalbox.protocol.definition.EventFilter;
 import io.signalbox.protocol.definition.FlowDirective;
 import io.signalbox.protocol.event.CloudEvent;
 import io.signalbox.protocol.run.ApprovalView;
+import io.signalbox.protocol.run.CallWait;
 import io.signalbox.protocol.run.HoldReason;
 import io.signalbox.protocol.run.ListenSpec;
 import io.signalbox.protocol.run.Outcome;
@@ -349,6 +350,25 @@ public sealed interface TaskState {
    */
   record Abandoned(long id, Calling call, String agent, Optional<Caller> caller)
       implements Leaving {}
+
+  /** Returns the call that waits in this state, if there is one. */
+  default Optional<CallWait> callWait() {
+    return this instanceof Held it
+        ? Optional.of(
+            CallWait.delayed(
+                it.reason(),
+                it.kind(),
+                it.target(),
+                it.arguments(),
+                it.onUnknownOutcome(),
+                it.approvals()))
+        : this instanceof Approving it ? CallWait.of(it.approval()) : Optional.empty();
+  }
+
+  /** Returns whether the call was executed, and a guardrail holds its result. */
+  default boolean holdsResult() {
+    return callWait().flatMap(CallWait::result).isPresent();
+  }
 
   /** Returns whether this is a write that waits for the earlier writes of its reply. */
   default boolean awaitsEarlierWrite() {

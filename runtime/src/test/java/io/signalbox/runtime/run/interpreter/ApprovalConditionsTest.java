@@ -281,7 +281,7 @@ class ApprovalConditionsTest {
           "ann");
     }
     assertThat(play.succeed(play.lastSent().key(), 1, "{}").output()).hasToString(output);
-    assertThat(play.view().labels().containsKey("signalbox.edited")).isEqualTo(amount != 900);
+    assertThat(play.view().edits()).hasSize(amount == 900 ? 0 : 1);
   }
 
   @Test

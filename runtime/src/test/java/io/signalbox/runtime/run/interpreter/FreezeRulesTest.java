@@ -117,7 +117,8 @@ class FreezeRulesTest {
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),
-            Optional.empty());
+            Optional.empty(),
+            List.of());
     var rules =
         new TenantRules(
             1,

@@ -7,6 +7,7 @@ import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.WorkflowRef;
 import io.signalbox.protocol.approval.ApprovalPreview;
+import io.signalbox.protocol.run.ApprovalText;
 import io.signalbox.protocol.run.ParentRun;
 import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.protocol.run.RunEvent;
@@ -16,7 +17,9 @@ import io.signalbox.protocol.tool.OnUnknownOutcome;
 import io.signalbox.protocol.tool.ToolRisk;
 import io.signalbox.runtime.definition.RejectionRule;
 import io.signalbox.runtime.run.interpreter.decision.RunInput;
+import io.signalbox.runtime.run.state.ApprovalEventApplier;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -178,6 +181,8 @@ class RejectionTest {
     assertThat(request(play).terms().toString())
         .contains("plannedCall")
         .doesNotContain("workflowInput");
+    assertThat(ApprovalText.of(ApprovalEventApplier.requested(request(play), "r", Instant.EPOCH)))
+        .contains("Planned call");
     assertThat(decide(play, "approve").sent()).hasSize(1);
   }
 

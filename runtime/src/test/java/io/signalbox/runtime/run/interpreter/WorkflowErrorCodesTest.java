@@ -7,6 +7,7 @@ import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
 import io.signalbox.runtime.run.interpreter.decision.RunInput;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -50,7 +51,8 @@ class WorkflowErrorCodesTest {
             Optional.empty(),
             false,
             Optional.empty(),
-            Optional.empty()));
+            Optional.empty(),
+            List.of()));
     assertThat(errorCode(play)).contains("egress_denied");
   }
 

@@ -9,8 +9,10 @@ import com.fasterxml.jackson.databind.node.TextNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.blob.JsonBlob;
 import io.signalbox.protocol.definition.CallKind;
+import io.signalbox.protocol.run.CallWait;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunEvent;
+import io.signalbox.protocol.run.TaskCall;
 import io.signalbox.protocol.run.Usage;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
 import java.time.Instant;
@@ -66,9 +68,15 @@ final class StoredCallDataTest {
 {"heldByGuardrail":{"kind":"TOOL","target":"pay","onUnknownOutcome":"ASK",
  "key":"r-3","attempt":2,"doubts":1,"result":null,
  "usage":{"calls":1,"inputTokens":2,"outputTokens":3,"costMicros":4}}}""");
-    CallWait.store(written, call, result, false);
+    CallWait.store(
+        written,
+        new TaskCall(call.kind(), call.target(), call.onUnknownOutcome()),
+        Optional.of(new CallWait.Doubted(call.key(), call.attempt(), call.doubts())),
+        result);
     assertThat(written.toString()).isEqualTo(stored.toString());
     assertThat(waitWith(stored).result()).contains(result);
+    assertThat(waitWith(stored).unreadable()).isFalse();
+    assertThat(waitWith(Json.object()).mayHaveBeenSent()).isFalse();
     assertThat(waitWith(stored).doubted()).contains(new CallWait.Doubted("r-3", 2, 1));
   }
 
@@ -78,6 +86,7 @@ final class StoredCallDataTest {
         List.of(TextNode.valueOf("erased"), JsonBlob.of(written).claim().node())) {
       assertThat(MessageHop.read(value)).isEqualTo(MessageHop.NONE);
       assertThat(waitWith(value).result()).isEmpty();
+      assertThat(waitWith(value).mayHaveBeenSent()).isTrue();
       assertThat(ChildRunCall.read(value).run()).isEmpty();
     }
   }

@@ -10,6 +10,8 @@ import io.signalbox.protocol.approval.ApprovalPreview;
 import io.signalbox.protocol.approval.ApprovalTerms;
 import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.protocol.run.ApprovalView.Escalation;
+import io.signalbox.protocol.run.CallWait;
+import io.signalbox.protocol.run.HoldReason;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.TaskCall;
 import io.signalbox.protocol.tool.ToolDefinition;
@@ -20,7 +22,6 @@ import io.signalbox.runtime.policy.PolicyCheckResult;
 import io.signalbox.runtime.policy.PolicyDecision;
 import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
 import io.signalbox.runtime.run.state.ApprovalEventApplier;
-import io.signalbox.runtime.run.state.CallWait;
 import io.signalbox.runtime.run.state.JobCallCaller;
 import io.signalbox.runtime.run.state.LocalCallHolds;
 import io.signalbox.runtime.run.state.RepairState;
@@ -91,17 +92,21 @@ public record ApprovalRequester(DecisionContext context) {
 
   private Question question(
       TaskExecution execution, JsonNode with, Optional<JsonNode> data, ApprovalTerms shown) {
-    // A question grants no permission, so the principal that started the run may answer it.
-    String requester =
-        with.path("question").asBoolean() ? "run:" + context.run().id() : context.requester();
     return new Question(
         with.path("title").asText("Approval of " + execution.task()),
         with.optional("details").orElseGet(Json::object),
         Optional.empty(),
         data,
         Optional.empty(),
-        requester,
+        requester(context, with.path("question").asBoolean()),
         shown);
+  }
+
+  /** A question grants no permission, so the principal that started the run may answer it. */
+  public static String requester(DecisionContext context, boolean isQuestion) {
+    return isQuestion
+        ? HoldReason.QUESTION_REQUESTER_PREFIX + context.run().id()
+        : context.requester();
   }
 
   private static ApprovalTerms shown(
@@ -261,7 +266,7 @@ public record ApprovalRequester(DecisionContext context) {
       TaskExecution execution, Question question, ApprovalConditions conditions) {
     List<String> all = new ArrayList<>(question.shown().neverBy());
     all.addAll(conditions.neverBy());
-    if (!question.requestedBy().startsWith("run:")) {
+    if (!question.requestedBy().startsWith(HoldReason.QUESTION_REQUESTER_PREFIX)) {
       Caller starter = context.state().startInfo().starter();
       starter.behalf().filter(_ -> !conditions.rules().isEmpty()).ifPresent(it -> all.add(it.id()));
       JobCallCaller.of(execution).orElse(starter).peopleNames().stream()

@@ -20,7 +20,6 @@ import io.signalbox.runtime.policy.PolicyEngine;
 import io.signalbox.runtime.policy.PolicyRequest;
 import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
 import io.signalbox.runtime.run.state.CallApprovals;
-import io.signalbox.runtime.run.state.CallWait;
 import io.signalbox.runtime.run.state.RepairState;
 import io.signalbox.runtime.run.state.TaskExecution;
 import java.util.Comparator;
@@ -55,7 +54,7 @@ public record CurrentConditions(
   /** Returns the present conditions of a request, unless they depend on no rule. */
   Optional<ApprovalConditions> of(ApprovalView approval) {
     List<String> rules = approval.termsOrDefault().rules();
-    Optional<List<String>> followed = approversOfAny(CallWait.sourcesOf(execution, approval));
+    Optional<List<String>> followed = approversOfAny(CallApprovals.sourcesOf(execution, approval));
     if (rules.isEmpty()) {
       return followed.map(ApprovalConditions::ofReview);
     }

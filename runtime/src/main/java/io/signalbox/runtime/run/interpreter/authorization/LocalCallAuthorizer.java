@@ -21,7 +21,6 @@ import io.signalbox.runtime.policy.PolicyEngine;
 import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
 import io.signalbox.runtime.run.interpreter.decision.FreezeRules;
 import io.signalbox.runtime.run.interpreter.decision.RunCallers;
-import io.signalbox.runtime.run.state.CallWait;
 import io.signalbox.runtime.run.state.JobActions;
 import io.signalbox.runtime.run.state.TaskExecution;
 import java.time.Duration;
@@ -72,7 +71,12 @@ final class LocalCallAuthorizer {
    * @param granted the rules whose approval it has
    * @param edited whether an approver changed its arguments
    */
-  record Candidate(int index, LocalToolCall call, Set<String> granted, boolean edited) {}
+  record Candidate(int index, LocalToolCall call, Set<String> granted, boolean edited) {
+    /** Returns the entry that keeps the call for a later decision. */
+    LocalReply.Entry keptWith(LocalCallDecision decision) {
+      return new LocalReply.Entry(decision, Optional.of(call), granted, edited);
+    }
+  }
 
   /**
    * Decides a call, and holds it if it needs a person.
@@ -108,13 +112,13 @@ final class LocalCallAuthorizer {
     LocalToolCall call = candidate.call();
     PolicyDecision decision = evaluateForReply(candidate);
     Optional<Freeze> freeze = findFreeze(call);
-    if (decision instanceof PolicyDecision.Refused refusal) {
-      return refuse(candidate, context.nextSeq(), refusal);
-    } else if (freeze.isPresent()) {
+    if (freeze.isPresent() && !(decision instanceof PolicyDecision.Refused)) {
       // The finding is not stored with the call, so the end of the freeze must not release it.
       return refuse(candidate, context.nextSeq(), refusal(freeze.get(), decision));
     }
-    var review = CallWait.following(guardrails, finding.rule(), approvers, finding.reason());
+    var review =
+        PolicyCheckResult.RequireApproval.following(
+            guardrails, finding.rule(), approvers, finding.reason());
     return apply(candidate, Optional.empty(), decision.requiring(List.of(review), List.of()));
   }
 
@@ -125,9 +129,7 @@ final class LocalCallAuthorizer {
     Optional<Freeze> freeze = findFreeze(call);
     if (freeze.isPresent() && !(decision instanceof PolicyDecision.Refused)) {
       // A freeze ends, so the call is kept and decided again if its reply is recalled.
-      LocalCallDecision denial = refuse(candidate, id, refusal(freeze.get(), decision)).decision();
-      return new LocalReply.Entry(
-          denial, Optional.of(call), candidate.granted(), candidate.edited());
+      return candidate.keptWith(refuse(candidate, id, refusal(freeze.get(), decision)).decision());
     }
     return switch (decision) {
       case PolicyDecision.Refused refusal -> refuse(candidate, id, refusal);
@@ -358,11 +360,8 @@ final class LocalCallAuthorizer {
                 conditions.rules(), conditions.approvers(), terms, conditions.neverBy()),
             candidate.granted(),
             details);
-    return new LocalReply.Entry(
-        LocalCallDecision.deny(call.id(), PENDING_RULE, "the call has not been approved"),
-        Optional.of(call),
-        candidate.granted(),
-        candidate.edited());
+    return candidate.keptWith(
+        LocalCallDecision.deny(call.id(), PENDING_RULE, "the call has not been approved"));
   }
 
   private boolean wasApprovedEarlierInJob(LocalToolCall call) {

@@ -1,12 +1,14 @@
 package io.signalbox.runtime.run.interpreter.call;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.Json;
 import io.signalbox.protocol.access.Permissions;
 import io.signalbox.protocol.account.ActingAccount;
 import io.signalbox.protocol.action.Action;
 import io.signalbox.protocol.agent.ClientTool;
 import io.signalbox.protocol.agent.CrewAgent;
 import io.signalbox.protocol.run.ApprovalView;
+import io.signalbox.protocol.run.CallWait;
 import io.signalbox.protocol.run.HoldReason;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.TaskCall;
@@ -26,7 +28,6 @@ import io.signalbox.runtime.run.interpreter.decision.RunCallers;
 import io.signalbox.runtime.run.interpreter.decision.WorkflowSecretAccess;
 import io.signalbox.runtime.run.state.AttemptHistory;
 import io.signalbox.runtime.run.state.CallApprovals;
-import io.signalbox.runtime.run.state.CallWait;
 import io.signalbox.runtime.run.state.JobEventApplier;
 import io.signalbox.runtime.run.state.PlanningCalls;
 import io.signalbox.runtime.run.state.RunStartInfo;
@@ -90,8 +91,9 @@ public record CallJudge(DecisionContext context, ToolCallAuthorizer policies) {
     Set<String> granted =
         new TreeSet<>(granted(execution, policies.findTool(execution, name), arguments));
     List<RequireApproval> kept = new ArrayList<>();
-    for (RequireApproval approval :
-        CallWait.of(execution.work()).map(CallWait::laterApprovals).orElse(List.of())) {
+    for (JsonNode later :
+        execution.work().callWait().map(CallWait::later).orElseGet(Json::object)) {
+      var approval = Json.fromTree(later, RequireApproval.class);
       Optional<String> rule = SteeredCallConfirmation.ruleOf(approval);
       if (rule.isEmpty() || !granted.contains(RunEvent.CallHeld.CONFIRMATION_RULE)) {
         kept.add(approval);
@@ -138,7 +140,9 @@ public record CallJudge(DecisionContext context, ToolCallAuthorizer policies) {
    */
   private Optional<Judgement> decideDelegation(TaskExecution execution) {
     boolean hasWaited =
-        CallWait.of(execution.work())
+        execution
+            .work()
+            .callWait()
             .filter(it -> it.reason() != HoldReason.Review.POLICY)
             .isPresent();
     return execution

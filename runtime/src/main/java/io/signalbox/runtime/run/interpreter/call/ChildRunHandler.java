@@ -10,7 +10,6 @@ import io.signalbox.protocol.reference.ResourceId;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.ParentRun;
 import io.signalbox.protocol.run.RunEvent;
-import io.signalbox.protocol.run.Usage;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
 import io.signalbox.runtime.policy.PolicyDecision;
 import io.signalbox.runtime.run.interpreter.agent.AgentMessageBuilder;
@@ -135,7 +134,7 @@ public record ChildRunHandler(
           child.returnsNothing()
               ? NullNode.getInstance()
               : child.awaited() ? ok.result() : execution.input();
-      settle(execution, call, new Outcome.Succeeded(result, Usage.NONE));
+      settle(execution, call, ok.withResult(result));
     } else {
       settle(execution, call, outcome);
     }

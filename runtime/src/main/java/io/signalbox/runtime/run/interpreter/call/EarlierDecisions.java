@@ -7,6 +7,7 @@ import io.signalbox.jq.Expressions;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.definition.WorkflowTask;
+import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.protocol.run.CallDecision;
 import io.signalbox.protocol.run.CallState;
 import io.signalbox.protocol.run.CallSummary;
@@ -18,7 +19,6 @@ import io.signalbox.runtime.run.interpreter.authorization.CurrentConditions;
 import io.signalbox.runtime.run.interpreter.authorization.DeclaredApproval;
 import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
 import io.signalbox.runtime.run.state.AttemptHistory;
-import io.signalbox.runtime.run.state.CallWait;
 import io.signalbox.runtime.run.state.TaskExecution;
 import java.util.ArrayList;
 import java.util.List;
@@ -87,7 +87,7 @@ public record EarlierDecisions(RepeatMatcher matcher) {
             .or(() -> present.map(it -> it.approvers()))
             .orElse(overruled.get().approvers());
     var ask =
-        CallWait.following(
+        PolicyCheckResult.RequireApproval.following(
             sources,
             RULE,
             approvers,
@@ -117,7 +117,7 @@ public record EarlierDecisions(RepeatMatcher matcher) {
     List<CallDecision> votes = about(arguments);
     for (CallDecision it : votes.subList(Math.max(0, votes.size() - MAX_SHOWN), votes.size())) {
       ObjectNode vote = (ObjectNode) Json.tree(it.vote());
-      details.withArrayProperty("earlierDecisions").add(vote);
+      details.withArrayProperty(ApprovalView.EARLIER_DECISIONS_FIELD).add(vote);
       if (it.edited().isPresent()) {
         vote.set("arguments", RepeatMatcher.mask(it.target(), it.finalArguments()));
         details.putIfAbsent("requestedArguments", RepeatMatcher.mask(it.target(), it.arguments()));

@@ -12,6 +12,7 @@ import io.signalbox.protocol.guardrail.HeldResults;
 import io.signalbox.protocol.run.ApprovalRenewal;
 import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.protocol.run.CallSummary;
+import io.signalbox.protocol.run.CallWait;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Usage;
 import io.signalbox.protocol.run.WorkflowError;
@@ -24,7 +25,6 @@ import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
 import io.signalbox.runtime.run.interpreter.task.TaskCompleter;
 import io.signalbox.runtime.run.state.AttemptHistory;
 import io.signalbox.runtime.run.state.CallRecord;
-import io.signalbox.runtime.run.state.CallWait;
 import io.signalbox.runtime.run.state.ChildRunCall;
 import io.signalbox.runtime.run.state.RepairState;
 import io.signalbox.runtime.run.state.TaskExecution;
@@ -165,7 +165,7 @@ public record RepairHandler(DecisionContext context) {
   public ObjectNode describeVotes(TaskExecution execution) {
     return new EarlierDecisions(new RepeatMatcher(context, execution, CallSummary.APPROVAL))
         .describe(Json.object())
-        .retain("earlierDecisions");
+        .retain(ApprovalView.EARLIER_DECISIONS_FIELD);
   }
 
   /** Reuses the earlier result or asks a person, and returns false for any other step. */
@@ -244,7 +244,7 @@ public record RepairHandler(DecisionContext context) {
 
   /** Continues a task whose request was rejected or has expired. An approved one begins again. */
   public void onDenied(TaskExecution execution, ApprovalView approval, TaskCompleter completer) {
-    String rule = RepairState.ruleOf(approval.terms()).orElseThrow();
+    String rule = approval.termsOrDefault().rules().getFirst();
     if (rule.equals(RepairState.REPEAT_RULE)) {
       // The earlier call stays kept, because it may belong to another item.
       String key = CallWait.Repair.read(approval.details()).earlier();

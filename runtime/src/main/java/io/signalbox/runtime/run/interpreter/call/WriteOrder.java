@@ -9,7 +9,6 @@ import io.signalbox.runtime.policy.LocalTarget;
 import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
 import io.signalbox.runtime.run.job.JobReplyPosition;
 import io.signalbox.runtime.run.state.CallEventApplier;
-import io.signalbox.runtime.run.state.CallWait;
 import io.signalbox.runtime.run.state.JobActions;
 import io.signalbox.runtime.run.state.JobEventApplier;
 import io.signalbox.runtime.run.state.RunWaits;
@@ -103,7 +102,7 @@ public record WriteOrder(DecisionContext context) {
 
   /** A write whose result is under review has already taken effect. */
   private boolean isOpenWrite(TaskExecution call) {
-    return !CallWait.holdsResult(call.work())
+    return !call.work().holdsResult()
         && CallEventApplier.currentCall(context.state(), call.id())
             .map(TaskState.Calling::tool)
             .orElseGet(

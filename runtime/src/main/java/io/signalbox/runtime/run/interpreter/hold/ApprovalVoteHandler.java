@@ -1,6 +1,7 @@
 package io.signalbox.runtime.run.interpreter.hold;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.primitives.Longs;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.ValidationError;
@@ -8,14 +9,13 @@ import io.signalbox.protocol.approval.ApprovalPolicy;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.protocol.run.ApprovalView.Vote;
-import io.signalbox.protocol.run.ReservedLabels;
+import io.signalbox.protocol.run.CallWait;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.runtime.definition.ArgumentSchemaValidator;
 import io.signalbox.runtime.definition.EditableData;
 import io.signalbox.runtime.definition.JsonHashes;
 import io.signalbox.runtime.policy.PolicyDecision;
-import io.signalbox.runtime.run.interpreter.agent.ActionScopes;
 import io.signalbox.runtime.run.interpreter.authorization.ApprovalRequester;
 import io.signalbox.runtime.run.interpreter.authorization.ApprovalRules;
 import io.signalbox.runtime.run.interpreter.authorization.HeldArgumentCheck;
@@ -24,14 +24,12 @@ import io.signalbox.runtime.run.interpreter.authorization.ToolCallAuthorizer;
 import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
 import io.signalbox.runtime.run.interpreter.decision.RunInput;
 import io.signalbox.runtime.run.interpreter.task.RejectionGuard;
-import io.signalbox.runtime.run.state.CallWait;
 import io.signalbox.runtime.run.state.LocalCallHolds;
 import io.signalbox.runtime.run.state.TaskExecution;
 import io.signalbox.runtime.run.state.TaskState;
 import io.signalbox.text.credential.CredentialMasker;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
@@ -139,12 +137,8 @@ public record ApprovalVoteHandler(
    * history.
    */
   private boolean wasRequested(String approvalId) {
-    String number = approvalId.substring(approvalId.lastIndexOf('-') + 1);
-    try {
-      return Long.parseLong(number) < context.nextSeq();
-    } catch (NumberFormatException e) {
-      return false;
-    }
+    Long number = Longs.tryParse(approvalId.substring(approvalId.lastIndexOf('-') + 1));
+    return number != null && number < context.nextSeq();
   }
 
   // Deciding
@@ -282,18 +276,6 @@ public record ApprovalVoteHandler(
     context.record(
         new RunEvent.ApprovalDecided(
             open.execution().id(), open.execution().task(), approval.id(), vote, settled, changed));
-    var run = context.state().startInfo();
-    if (changed.isPresent()
-        && approval.tool().isPresent()
-        && open.execution().asked().isEmpty()
-        && !CallWait.holdsResult(open.execution().work())
-        && (approval.editable().isPresent()
-            || ActionScopes.isDirectCall(run)
-            || run.labels().containsKey(ReservedLabels.MCP_TOOL))) {
-      // Such a requester has only the run, whereas an agent or a job gets the edit with its result.
-      context.record(
-          new RunEvent.RunLabelled("", Map.of(ReservedLabels.EDITED, approval.id()), List.of()));
-    }
   }
 
   // Claiming and delegating

@@ -8,8 +8,10 @@ import io.signalbox.protocol.guardrail.GuardrailFinding;
 import io.signalbox.protocol.guardrail.GuardrailReport;
 import io.signalbox.protocol.guardrail.HeldResults;
 import io.signalbox.protocol.run.ApprovalView;
+import io.signalbox.protocol.run.CallWait;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunEvent;
+import io.signalbox.protocol.run.TaskCall;
 import io.signalbox.protocol.tool.ToolRisk;
 import io.signalbox.runtime.run.action.ActionRow;
 import io.signalbox.runtime.run.interpreter.authorization.ApprovalConditions;
@@ -24,7 +26,6 @@ import io.signalbox.runtime.run.interpreter.call.CallRefuser;
 import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
 import io.signalbox.runtime.run.interpreter.decision.RunInput;
 import io.signalbox.runtime.run.state.CallEventApplier;
-import io.signalbox.runtime.run.state.CallWait;
 import io.signalbox.runtime.run.state.TaskExecution;
 import io.signalbox.runtime.run.state.TaskState;
 import java.util.List;
@@ -72,7 +73,17 @@ public record GuardrailHoldHandler(
     String ownKey = context.keyOf(execution);
     boolean isRetried =
         !call.key().equals(ownKey) && ActionRow.runOf(call.key()).equals(ActionRow.runOf(ownKey));
-    CallWait.store(details, call, outcome, isRetried);
+    // A retried call keeps its key, so that its action is settled.
+    boolean keepsKey =
+        call.doubts() > 0
+            || isRetried
+            || (call.attempt() > 1 && outcome instanceof Outcome.Succeeded);
+    CallWait.store(
+        details,
+        new TaskCall(call.kind(), call.target(), call.onUnknownOutcome()),
+        Optional.of(new CallWait.Doubted(call.key(), call.attempt(), call.doubts()))
+            .filter(_ -> keepsKey),
+        outcome);
     call.tool().ifPresent(it -> ApprovedTools.recordIn(details, it));
     call.tool().ifPresent(it -> new UserRequestRecorder(context).recordIn(details, execution, it));
     List<String> rules =

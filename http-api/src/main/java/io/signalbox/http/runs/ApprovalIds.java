@@ -1,4 +1,4 @@
-package io.signalbox.http.rest.approval;
+package io.signalbox.http.runs;
 
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.protocol.ErrorCode;
@@ -10,11 +10,11 @@ import java.util.regex.Pattern;
  * Parses approval IDs. An ID consists of the run ID, a dash and the history sequence number of the
  * request.
  */
-final class ApprovalIds {
+public final class ApprovalIds {
   private static final Pattern ID = Pattern.compile("([A-Za-z0-9._-]{1,128})-\\d{1,18}");
 
   /** Returns the run that requested the approval. */
-  static RunId runOf(String tenant, String id) {
+  public static RunId runOf(String tenant, String id) {
     Matcher parts = ID.matcher(id);
     if (!parts.matches()) {
       throw ProblemException.notFound("There is no approval with this ID.")
