@@ -76,7 +76,7 @@ import io.signalbox.runtime.schedule.WorkflowScheduler;
 import io.signalbox.runtime.storage.AuditOutbox;
 import io.signalbox.runtime.storage.Database;
 import io.signalbox.runtime.storage.UnreadableEntityTable;
-import io.signalbox.runtime.transcript.BackgroundTranscriptAnalyzer;
+import io.signalbox.runtime.transcript.CachingTranscriptAnalyzer;
 import io.signalbox.runtime.view.JournalReader;
 import io.signalbox.runtime.view.PostgresViews;
 import io.signalbox.runtime.wake.WakeService;
@@ -296,7 +296,7 @@ public final class RuntimeModule {
         executesCalls
             ? () -> tenantRules.continuingTenants(DatabaseOutage.of(system).settings())
             : Set::of,
-        new BackgroundTranscriptAnalyzer(tenantRules::load));
+        new CachingTranscriptAnalyzer(tenantRules::load));
   }
 
   private static void initSharding(ActorSystem<?> system, Entity<?, ?> entity) {

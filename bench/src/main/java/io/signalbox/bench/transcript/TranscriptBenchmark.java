@@ -11,7 +11,6 @@ import io.signalbox.bench.kit.ProgressLog;
 import io.signalbox.bench.kit.RetryingClusterClient;
 import io.signalbox.bench.kit.ScratchDirectory;
 import io.signalbox.bench.traffic.BudgetedModelAccess;
-import io.signalbox.protocol.Json;
 import io.signalbox.protocol.llm.ModelApi;
 import io.signalbox.protocol.llm.wire.ClientRequest;
 import io.signalbox.protocol.llm.wire.RawJson;
@@ -20,7 +19,7 @@ import io.signalbox.protocol.local.TaintEvidence;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.transcript.TranscriptAnalyzer;
 import io.signalbox.runtime.catalog.TenantRules;
-import io.signalbox.runtime.transcript.BackgroundTranscriptAnalyzer;
+import io.signalbox.runtime.transcript.CachingTranscriptAnalyzer;
 import java.io.IOException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -110,10 +109,8 @@ public final class TranscriptBenchmark implements Benchmark {
   private static void measureAnalysis(CodingSession session, int turns, BenchmarkResults results)
       throws IOException {
     TranscriptAnalyzer analyzer =
-        new BackgroundTranscriptAnalyzer(
+        new CachingTranscriptAnalyzer(
             _ -> CompletableFuture.completedFuture(new TenantRules(1, Map.of(), Map.of())));
-    List<LocalToolCall> waitForPreparation = List.of(LocalToolCall.of("", "Glob", Json.object()));
-    LatencyRecorder preparation = new LatencyRecorder();
     LatencyRecorder check = new LatencyRecorder();
     for (int i = -turns; i < turns; i++) {
       List<LocalToolCall> calls = session.nextTurn();
@@ -131,21 +128,17 @@ public final class TranscriptBenchmark implements Benchmark {
                   _ -> Optional.empty(),
                   (_, _) -> new Outcome.Absent(),
                   new TranscriptAnalyzer.ClientHistory(request, ids -> ids)));
-      analysis.evidenceFor(waitForPreparation, List.of());
-      long prepared = System.nanoTime();
       List<TaintEvidence> evidence = analysis.evidenceFor(calls, List.of());
       long checked = System.nanoTime();
       if (i == -turns) {
-        results.put("first reading of the whole transcript, ms", (prepared - start) / 1e6);
+        results.put("first reading of the whole transcript, ms", (checked - start) / 1e6);
       } else if (i >= 0) {
-        preparation.add(prepared - start);
-        check.add(checked - prepared);
+        check.add(checked - start);
       }
       if (i >= 0 && evidence.stream().anyMatch(it -> !it.known() || !it.steered().isEmpty())) {
         throw new IOException("A harmless call would be held: " + evidence.getFirst().steered());
       }
     }
-    report(results, "preparation while the model answers", preparation);
     report(results, "taint analysis of a reply", check);
   }
 

@@ -24,7 +24,7 @@ public interface TranscriptAnalyzer {
   TranscriptAnalyzer NONE =
       _ -> (calls, _) -> calls.stream().map(_ -> TaintEvidence.UNKNOWN).toList();
 
-  /** Starts to read the transcript in the background, and returns at once. */
+  /** Returns at once. The transcript is read only when the analysis is asked something. */
   Analysis begin(Subject subject);
 
   /**

@@ -7,6 +7,7 @@ import io.signalbox.protocol.transcript.TranscriptAnalyzer.Subject;
 import io.signalbox.runtime.catalog.TenantRules;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -24,8 +25,14 @@ final class EarlierReplies {
   private static final int MAX_REPLIES = 1_000;
   private static final int MAX_BLOCKS = 16;
 
-  private final List<String> ids = new ArrayList<>();
-  private String question = "";
+  private final List<Reply> replies = new ArrayList<>();
+  private Optional<String> question = Optional.empty();
+
+  private record Reply(Optional<String> question, String text) {
+    String id() {
+      return "trusted-reply:" + digest(question.map(EarlierReplies::digest).orElse("") + text);
+    }
+  }
 
   /**
    * Outside jobs, nothing is declared or enforced without a rule, so such calls are spared the
@@ -36,26 +43,27 @@ final class EarlierReplies {
   }
 
   void addQuestion(String text) {
-    question = digest(text);
+    question = Optional.of(text);
   }
 
   void addReply(String text) {
-    ids.add(idOf(text));
+    replies.add(new Reply(question, text));
   }
 
   /** Returns the ids of the next reply. A client may send its blocks back joined or one by one. */
   List<String> idsOfNext(List<String> blocks) {
     return Stream.concat(Stream.of(String.join("", blocks)), blocks.stream().limit(MAX_BLOCKS))
-        .map(this::idOf)
+        .map(it -> new Reply(question, it).id())
         .distinct()
         .toList();
   }
 
   /** Returns whether all the added replies were recorded as trusted. It blocks. */
   boolean areTrusted(Subject subject) {
-    if (ids.isEmpty() || ids.size() > MAX_REPLIES) {
-      return ids.isEmpty();
+    if (replies.isEmpty() || replies.size() > MAX_REPLIES) {
+      return replies.isEmpty();
     }
+    List<String> ids = replies.stream().map(Reply::id).toList();
     YieldPoint.beforeBlocking();
     try {
       return subject.history().findUnknown().apply(ids).isEmpty();
@@ -63,10 +71,6 @@ final class EarlierReplies {
       LOG.warn("Earlier replies could not be looked up, so they are untrusted: {}", e.getMessage());
       return false;
     }
-  }
-
-  private String idOf(String reply) {
-    return "trusted-reply:" + digest(question + reply);
   }
 
   private static String digest(String text) {

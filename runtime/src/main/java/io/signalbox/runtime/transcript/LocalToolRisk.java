@@ -1,7 +1,6 @@
 package io.signalbox.runtime.transcript;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.signalbox.protocol.Json;
 import io.signalbox.protocol.tool.ToolRisk;
 import io.signalbox.protocol.tool.ToolTaint;
 import java.util.List;
@@ -112,32 +111,31 @@ public final class LocalToolRisk {
 
   /** Returns whether a call with these arguments may have an effect. */
   public static boolean hasEffect(String name, JsonNode arguments) {
-    return infer(new OfferedTool(name, "", Json.object().set("properties", arguments)))
-        != ToolRisk.READ;
+    return infer(name, arguments) != ToolRisk.READ;
   }
 
-  static ToolRisk infer(OfferedTool tool) {
-    String joined = String.join("", words(tool.name()));
+  static ToolRisk infer(String name, JsonNode arguments) {
+    String joined = String.join("", words(name));
     if (WITHOUT_EFFECT.contains(joined) || DELEGATING.contains(joined)) {
       return ToolRisk.READ;
     }
     // The prefix of an MCP server says nothing about the tool.
-    int prefix = tool.name().lastIndexOf("__");
-    List<String> words = words(tool.name().substring(Math.max(prefix, 0)));
-    var arguments = tool.parameters().path("properties").propertyStream();
+    int prefix = name.lastIndexOf("__");
+    List<String> words = words(name.substring(Math.max(prefix, 0)));
     boolean onlyReads =
         !words.isEmpty()
             && READING_VERBS.contains(words.getFirst())
             && words.stream().noneMatch(ACTING_WORDS::contains)
-            && arguments.noneMatch(
-                it -> ACTING_ARGUMENTS.contains(it.getKey().toLowerCase(Locale.ROOT)));
+            && arguments
+                .propertyStream()
+                .noneMatch(it -> ACTING_ARGUMENTS.contains(it.getKey().toLowerCase(Locale.ROOT)));
     return onlyReads ? ToolRisk.READ : ToolRisk.WRITE;
   }
 
   /** Returns the declaration that a tool has unless a rule gives it one. */
-  static Optional<ToolTaint> inferTaint(OfferedTool tool) {
+  static Optional<ToolTaint> inferTaint(String name) {
     var arguments = Map.of("prompt", "payload", "message", "payload");
-    return DELEGATING.contains(String.join("", words(tool.name())))
+    return DELEGATING.contains(String.join("", words(name)))
         ? Optional.of(new ToolTaint(false, List.of(), false, false, arguments, Optional.empty()))
         : Optional.empty();
   }

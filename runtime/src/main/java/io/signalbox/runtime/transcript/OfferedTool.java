@@ -4,11 +4,28 @@ import static io.signalbox.runtime.transcript.TranscriptMessageReader.first;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.tool.ToolRisk;
+import io.signalbox.protocol.tool.ToolTaint;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
-/** A tool as a request describes it to the model. */
-record OfferedTool(String name, String description, JsonNode parameters) {
+/** A tool as a request describes it to the model, with what applies unless a rule declares it. */
+record OfferedTool(
+    String name,
+    String description,
+    JsonNode parameters,
+    ToolRisk risk,
+    Optional<ToolTaint> taint) {
+
+  OfferedTool(String name, String description, JsonNode parameters) {
+    this(
+        name,
+        description,
+        parameters,
+        LocalToolRisk.infer(name, parameters.path("properties")),
+        LocalToolRisk.inferTaint(name));
+  }
 
   /** Describes a tool that is called although the request does not offer it. */
   static OfferedTool named(String name) {

@@ -3,6 +3,7 @@ package io.signalbox.runtime.transcript;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.TextNode;
+import com.google.common.base.Suppliers;
 import io.signalbox.analysis.plan.PlanReview;
 import io.signalbox.analysis.plan.PlannerInput;
 import io.signalbox.analysis.plan.PlannerPrompt;
@@ -25,6 +26,7 @@ import io.signalbox.protocol.local.LocalToolCall;
 import io.signalbox.protocol.local.TaintEvidence;
 import io.signalbox.protocol.policy.TaintRule;
 import io.signalbox.protocol.reference.ResourceId;
+import io.signalbox.protocol.support.concurrent.YieldPoint;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.protocol.tool.ToolRisk;
@@ -46,59 +48,53 @@ import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** A transcript that has been read and parsed, and that turns calls into bounded evidence. */
+/**
+ * A transcript that has been read, and that turns calls into bounded evidence. It parses no text
+ * until a call needs it. An instance is used by one thread at a time.
+ */
 final class PreparedTranscript {
 
-  private static final int MAX_EXPECTED_TOOLS = 24;
   private static final int MAX_FINDINGS = 32;
   private static final int MAX_SOURCES_OF_FINDING = 10;
   private static final int MAX_SOURCES = 50;
   private static final int MAX_TEXT_LENGTH = 300;
 
+  private final Subject subject;
+  private final TenantRules rules;
+  private final AnalysisCache cache;
   private final TranscriptTools tools;
-  private final PreparedContext context;
-  private final Function<PreparedContext, TranscriptPlans> plansIn;
-  private final TranscriptPlans plans;
+  private final TranscriptContextBuilder builder;
+  private final Supplier<Reading> reading = Suppliers.memoize(this::judgeReplies);
 
-  /** Present while the model has read only trusted content. */
-  private final Optional<EarlierReplies> trustedReplies;
+  /**
+   * The context of the next reply.
+   *
+   * @param isClean whether the model has read only trusted content
+   */
+  private record Reading(PreparedContext context, boolean isClean) {}
 
-  private final List<String> untrusted;
-  private final List<String> sensitive;
-
-  private PreparedTranscript(
-      TranscriptTools tools,
-      PreparedContext context,
-      Function<PreparedContext, TranscriptPlans> plansIn,
-      Optional<EarlierReplies> trustedReplies) {
-    this.trustedReplies = trustedReplies;
-    this.plansIn = plansIn;
-    this.plans = plansIn.apply(context);
-    this.tools = tools;
-    this.context = context;
-    this.untrusted = sources(it -> it.trust() == ObservedContent.Trust.UNTRUSTED);
-    this.sensitive = sources(ObservedContent::sensitive);
-  }
-
-  /** Does all the work that does not depend on the reply. It blocks. */
-  static PreparedTranscript of(Subject subject, TenantRules rules, AnalysisCache cache) {
+  /** Reads the messages. It blocks. */
+  PreparedTranscript(Subject subject, TenantRules rules, AnalysisCache cache) {
+    this.subject = subject;
+    this.rules = rules;
+    this.cache = cache;
     var reader = new TranscriptReader(subject, cache);
     TranscriptReader.Transcript transcript = reader.read(subject.request());
     ClientRequest unredacted = subject.history().unredacted();
     var sent = unredacted.equals(subject.request()) ? transcript : reader.read(unredacted);
-    TranscriptTools tools = new TranscriptTools(transcript.tools(), rules, subject.job());
-    var builder = new TranscriptContextBuilder(tools, subject.job().flatMap(JobFacts::task));
+    this.tools = new TranscriptTools(transcript.tools(), rules, subject.job());
+    this.builder = new TranscriptContextBuilder(tools, subject.job().flatMap(JobFacts::task));
     builder.addAll(transcript.messages(), sent.messages());
+  }
 
+  private Reading judgeReplies() {
     boolean trustsReplies =
         EarlierReplies.areRecorded(subject, rules)
             && ContentTrust.areDescriptionsTrusted(tools.offered(), cache)
@@ -111,76 +107,91 @@ final class PreparedTranscript {
       // The rule of two does not see pasted text, so the replies stand for it.
       context = new PreparedContext(builder.build(false).withCache(cache));
     }
-    if (!isClean) {
-      tools.likely().limit(MAX_EXPECTED_TOOLS).forEach(context::expect);
-    }
-    return new PreparedTranscript(
-        tools,
-        context,
-        it -> new TranscriptPlans(subject, rules.taint(), it),
-        Optional.of(builder.replies).filter(_ -> isClean));
+    return new Reading(context, isClean);
   }
 
-  /** Returns the ids with which a reply is recorded as trusted, or none if it is not. */
+  /** Returns the ids with which a reply is recorded as trusted, or none if it is not. It blocks. */
   List<String> trustedReplyIds(List<String> texts) {
-    return trustedReplies.map(it -> it.idsOfNext(texts)).orElse(List.of());
+    return builder.mayBeClean() && reading.get().isClean()
+        ? builder.replies.idsOfNext(texts)
+        : List.of();
   }
 
-  /** Returns the transcript after the provider's own tools have added content to the reply. */
-  PreparedTranscript with(List<JsonNode> providerContent) {
+  /**
+   * Returns the analysis of a reply to which the provider's tools added this content. It blocks.
+   */
+  ReplyAnalysis forReply(List<JsonNode> providerContent) {
     var parts = providerContent.stream().map(TranscriptMessageReader::other);
-    List<ObservedContent> more =
-        parts.map(it -> TranscriptContextBuilder.untrusted(it.source(), it.text())).toList();
-    return more.isEmpty()
-        ? this
-        : new PreparedTranscript(tools, context.with(more), plansIn, Optional.empty());
+    var more = parts.map(it -> TranscriptContextBuilder.untrusted(it.source(), it.text())).toList();
+    return new ReplyAnalysis(reading.get().context().with(more));
   }
 
-  /** Obtains the plans that the calls need. It blocks while a model states one. */
-  void loadPlans(List<LocalToolCall> calls) {
-    calls.forEach(it -> plans.plansFor(tools.definition(it.name())));
-  }
+  /** Judges the calls of one reply, in order. */
+  final class ReplyAnalysis {
+    private final PreparedContext context;
+    private final TranscriptPlans plans;
+    private final List<String> untrusted;
+    private final List<String> sensitive;
 
-  TaintEvidence evidenceFor(LocalToolCall call) {
-    if (call.defect().isPresent()) {
-      return TaintEvidence.UNKNOWN;
+    private ReplyAnalysis(PreparedContext context) {
+      this.context = context;
+      this.plans = new TranscriptPlans(subject, rules.taint(), context);
+      this.untrusted = sources(ObservedContent::isUntrusted);
+      this.sensitive = sources(ObservedContent::sensitive);
     }
-    ToolDefinition tool = tools.definition(call.name());
-    ProposedCall proposed = new ProposedCall(tool, call.arguments());
-    boolean hasEffect = tool.risk() != ToolRisk.READ;
-    boolean mayBeCoding = hasEffect && tools.isUndeclared(tool);
-    Optional<CodingCall> coding =
-        mayBeCoding ? CodingCall.of(call, tools.routineCommands(tool)) : Optional.empty();
-    var ofSteps = coding.map(it -> context.analyze(tool.name(), it.steps()));
-    TaintFinding finding = ofSteps.orElseGet(() -> context.analyze(proposed));
-    boolean outbound = coding.map(CodingCall::outbound).orElse(hasEffect) || tool.trust().outside();
-    PlanReview review = plans.review(proposed, finding);
-    return evidence(tool, outbound, review.finding()).withPlans(review.reports());
-  }
 
-  private TaintEvidence evidence(ToolDefinition tool, boolean outbound, TaintFinding finding) {
-    var findings =
-        finding.steered().stream()
-            .limit(MAX_FINDINGS)
-            .map(
-                it ->
-                    new TaintEvidence.Finding(
-                        shorten(it.argument()),
-                        bounded(it.sources(), MAX_SOURCES_OF_FINDING),
-                        shorten(it.why()),
-                        it.passage(),
-                        it.subject()
-                            .filter(_ -> finding.steered().size() <= MAX_FINDINGS)
-                            .map(subject -> JsonDigest.of(Json.tree(subject)))))
-            .toList();
-    var gatewayTool = Optional.of(tool.name()).filter(_ -> !TranscriptTools.isLocal(tool));
-    return new TaintEvidence(true, gatewayTool, outbound, findings, untrusted, sensitive);
-  }
+    /** Obtains the plans that the calls need. It blocks while a model states one. */
+    void loadPlans(List<LocalToolCall> calls) {
+      calls.forEach(it -> plans.plansFor(tools.definition(it.name())));
+    }
 
-  private List<String> sources(Predicate<ObservedContent> filter) {
-    List<String> all =
-        context.contents().stream().filter(filter).map(ObservedContent::source).distinct().toList();
-    return all.size() <= MAX_SOURCES_OF_FINDING ? all : latestOfEachTool(all, MAX_SOURCES);
+    TaintEvidence evidenceFor(LocalToolCall call) {
+      YieldPoint.pass();
+      if (call.defect().isPresent()) {
+        return TaintEvidence.UNKNOWN;
+      }
+      ToolDefinition tool = tools.definition(call.name());
+      ProposedCall proposed = new ProposedCall(tool, call.arguments());
+      boolean hasEffect = tool.risk() != ToolRisk.READ;
+      boolean mayBeCoding = hasEffect && tools.isUndeclared(tool);
+      Optional<CodingCall> coding =
+          mayBeCoding ? CodingCall.of(call, tools.routineCommands(tool)) : Optional.empty();
+      var ofSteps = coding.map(it -> context.analyze(tool.name(), it.steps()));
+      TaintFinding finding = ofSteps.orElseGet(() -> context.analyze(proposed));
+      boolean outbound =
+          coding.map(CodingCall::outbound).orElse(hasEffect) || tool.trust().outside();
+      PlanReview review = plans.review(proposed, finding);
+      return evidence(tool, outbound, review.finding()).withPlans(review.reports());
+    }
+
+    private TaintEvidence evidence(ToolDefinition tool, boolean outbound, TaintFinding finding) {
+      var findings =
+          finding.steered().stream()
+              .limit(MAX_FINDINGS)
+              .map(
+                  it ->
+                      new TaintEvidence.Finding(
+                          shorten(it.argument()),
+                          bounded(it.sources(), MAX_SOURCES_OF_FINDING),
+                          shorten(it.why()),
+                          it.passage(),
+                          it.subject()
+                              .filter(_ -> finding.steered().size() <= MAX_FINDINGS)
+                              .map(subject -> JsonDigest.of(Json.tree(subject)))))
+              .toList();
+      var gatewayTool = Optional.of(tool.name()).filter(_ -> !TranscriptTools.isLocal(tool));
+      return new TaintEvidence(true, gatewayTool, outbound, findings, untrusted, sensitive);
+    }
+
+    private List<String> sources(Predicate<ObservedContent> filter) {
+      List<String> all =
+          context.contents().stream()
+              .filter(filter)
+              .map(ObservedContent::source)
+              .distinct()
+              .toList();
+      return all.size() <= MAX_SOURCES_OF_FINDING ? all : latestOfEachTool(all, MAX_SOURCES);
+    }
   }
 
   private static List<String> bounded(List<String> sources, int limit) {
@@ -212,6 +223,7 @@ final class PreparedTranscript {
     private final Subject subject;
     private final TaintPolicy policy;
     private final PreparedContext context;
+    private final boolean mayApply;
     private final Map<TaintRule, TaskPlan> plans = new HashMap<>();
     private final List<ProposedCall> callsOfReply = new ArrayList<>();
 
@@ -219,11 +231,13 @@ final class PreparedTranscript {
       this.subject = subject;
       this.policy = policy;
       this.context = context;
+      // This may parse the content, which must not happen on the thread that waits for a plan.
+      this.mayApply = policy.hasPlans() && context.hasUntrusted();
     }
 
     /** Returns the plans for a call of the tool. It blocks while a model states one. */
     List<TaskPlan> plansFor(ToolDefinition tool) {
-      if (!policy.hasPlans() || !PlanReview.applies(context, tool)) {
+      if (!mayApply || !PlanReview.applies(context, tool)) {
         return List.of();
       }
       return policy
@@ -335,9 +349,13 @@ final class PreparedTranscript {
       return new TaintContext(tasks, instructions, all, tools.offered());
     }
 
+    /** Returns whether nothing but the agent's answers may be untrusted. */
+    boolean mayBeClean() {
+      return cleanCount == contents.size();
+    }
+
     private void append(ObservedContent content) {
-      if (cleanCount == contents.size()
-          && (!content.isUntrusted() || content.source().equals(ANSWER))) {
+      if (mayBeClean() && (!content.isUntrusted() || content.source().equals(ANSWER))) {
         cleanCount++;
       }
       contents.addLast(content);
@@ -357,7 +375,7 @@ final class PreparedTranscript {
         case AgentText it -> {
           hasReplied = true;
           isUsersTurn = isFinal && !it.acts();
-          if (cleanCount == contents.size()) {
+          if (mayBeClean()) {
             replies.addReply((sent instanceof AgentText own ? own : it).text());
           }
           if (isUsersTurn) {
@@ -452,7 +470,6 @@ final class PreparedTranscript {
     private final Optional<JobFacts> job;
     private final Map<String, OfferedTool> offered = new LinkedHashMap<>();
     private final Map<String, ToolDefinition> definitions = new HashMap<>();
-    private final Set<String> used = new LinkedHashSet<>();
 
     TranscriptTools(List<OfferedTool> tools, TenantRules rules, Optional<JobFacts> job) {
       this.rules = rules;
@@ -467,13 +484,6 @@ final class PreparedTranscript {
     /** Returns the tools that the request offers. */
     List<ToolDefinition> offered() {
       return offered.keySet().stream().map(this::definition).toList();
-    }
-
-    /** Returns the tools that the reply may call, beginning with those that were called before. */
-    Stream<ToolDefinition> likely() {
-      return Stream.concat(used.stream(), offered.keySet().stream())
-          .distinct()
-          .map(this::definition);
     }
 
     ToolDefinition definition(String name) {
@@ -534,25 +544,23 @@ final class PreparedTranscript {
               tool.description(),
               tool.parameters(),
               Optional.empty(),
-              rules.taint().declaredRisk(tool.name()).orElseGet(() -> LocalToolRisk.infer(tool)),
+              rules.taint().declaredRisk(tool.name()).orElse(tool.risk()),
               OnUnknownOutcome.ASK,
               Duration.ZERO,
               List.of(),
               Json.object())
-          .withTaint(
-              rules.taint().declaredTaint(tool.name()).or(() -> LocalToolRisk.inferTaint(tool)));
+          .withTaint(rules.taint().declaredTaint(tool.name()).or(tool::taint));
     }
 
     /** Returns a result with the trust that its tool has. */
     ObservedContent resultOf(
         TranscriptPart.Call call, JsonNode unredacted, int number, JsonNode value) {
-      used.add(call.name());
       ToolDefinition tool = definition(call.name());
       ToolTaint declared = tool.trust();
       boolean isGenuine =
           isLocal(tool) || wasExecuted(tool, unredacted) || wasExecuted(tool, call.arguments());
       return new ObservedContent(
-          "tool %s (call %d)".formatted(TranscriptMessageReader.label(tool.name()), number),
+          "tool " + TranscriptMessageReader.label(tool.name()) + " (call " + number + ")",
           declared.trusted() && isGenuine
               ? ObservedContent.Trust.TRUSTED
               : ObservedContent.Trust.UNTRUSTED,

@@ -1,18 +1,16 @@
 package io.signalbox.runtime.transcript;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.google.common.hash.HashCode;
 import io.signalbox.analysis.taint.AnalysisCache;
 import io.signalbox.formats.responses.ResponsesHistory;
 import io.signalbox.protocol.RefusalException;
-import io.signalbox.protocol.Sha256;
 import io.signalbox.protocol.llm.ModelApi;
 import io.signalbox.protocol.llm.wire.ClientRequest;
 import io.signalbox.protocol.llm.wire.EarlierExchange;
 import io.signalbox.protocol.llm.wire.RawJson;
 import io.signalbox.protocol.support.concurrent.YieldPoint;
 import io.signalbox.protocol.transcript.TranscriptAnalyzer.Subject;
-import java.security.MessageDigest;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
@@ -20,11 +18,11 @@ import java.util.stream.Stream;
 
 /**
  * Reads the messages and tools of a request. Clients send the whole conversation with each turn, so
- * each message is parsed once and then found by the digest of its bytes. Methods block.
+ * each message is parsed once and then found by its bytes. Methods block.
  */
 final class TranscriptReader {
 
-  private record MessageKey(ModelApi api, String field, HashCode digest) {}
+  private record MessageKey(ModelApi api, String field, String bytes) {}
 
   private record ResponseKey(String id) {}
 
@@ -91,10 +89,11 @@ final class TranscriptReader {
   }
 
   private <T> T parse(RawJson body, String field, RawJson.Span span, Function<JsonNode, T> reader) {
-    MessageDigest digest = Sha256.newDigest();
-    digest.update(body.bytes(), span.start(), span.length());
+    // Comparing the bytes is many times faster than computing their digest.
+    String bytes =
+        new String(body.bytes(), span.start(), span.length(), StandardCharsets.ISO_8859_1);
     return cache.get(
-        new MessageKey(subject.request().api(), field, HashCode.fromBytes(digest.digest())),
+        new MessageKey(subject.request().api(), field, bytes),
         _ -> span.length(),
         () -> reader.apply(body.parse(span)));
   }

@@ -39,7 +39,7 @@ final class OutsideAgent {
   private final Map<String, EarlierExchange> responses = new HashMap<>();
   private final Set<String> replyIds = new HashSet<>();
   private final TranscriptAnalyzer analyzer =
-      new BackgroundTranscriptAnalyzer(_ -> CompletableFuture.completedFuture(this.rules));
+      new CachingTranscriptAnalyzer(_ -> CompletableFuture.completedFuture(this.rules));
 
   private volatile TenantRules rules = new TenantRules(1, Map.of(), Map.of());
 

@@ -96,7 +96,7 @@ final class ClientModelCall implements ModelCall<ObjectNode, RunCommand.Performe
   private final ClientAttempts attempts;
   private final RoutingRequest routing;
   private final Optional<ModelResponseCache.Key> cacheKey;
-  private final Supplier<ReplyTaintReporter> taint;
+  private final ReplyTaintReporter taint;
   private final Map<String, Optional<ModelCallRecord>> earlierCalls = new HashMap<>();
 
   /** The reply that the guardrails have passed without a finding. */
@@ -143,14 +143,12 @@ final class ClientModelCall implements ModelCall<ObjectNode, RunCommand.Performe
     this.demand = new ClientDemand(node.services(), request, size, prices, held, limit);
     this.attempts = new ClientAttempts(checked, node.models(), node.services().now());
     this.taint =
-        Suppliers.memoize(
-            () ->
-                new ReplyTaintReporter(
-                    checked,
-                    context.request(),
-                    node.transcripts(),
-                    node.threads(),
-                    node.plans().plannerFor(context)));
+        new ReplyTaintReporter(
+            checked,
+            context.request(),
+            node.transcripts(),
+            node.threads(),
+            node.plans().plannerFor(context));
   }
 
   private static String modelName(ModelCallContext context) {
@@ -191,7 +189,6 @@ final class ClientModelCall implements ModelCall<ObjectNode, RunCommand.Performe
     if (forbidden.isPresent()) {
       return forbidden.map(this::refuse);
     }
-    var _ = taint.get(); // The transcript is read while the provider answers.
     return replay()
         .or(() -> findMissingRoute().map(this::refuse))
         .or(
@@ -363,13 +360,13 @@ final class ClientModelCall implements ModelCall<ObjectNode, RunCommand.Performe
             body == response.body()
                 ? response.reply()
                 : ClientResponses.decode(context.request().api(), body);
-    List<String> replyIds = taint.get().trustedReplyIds(response.reply(), delivered);
+    List<String> replyIds = taint.trustedReplyIds(response.reply(), delivered);
     Outcome outcome =
         new Outcome.Succeeded(
             report.succeeded(guarded.response(), headers, metadata, guarded.report(), replyIds),
             usage);
     var withCalls = localCalls.addTo(outcome, guarded, rules.hasLocalRules());
-    var withTaint = taint.get().addTo(withCalls, response.reply(), guarded::asWritten);
+    var withTaint = taint.addTo(withCalls, response.reply(), guarded::asWritten);
     return performed(withTaint, guarded.report());
   }
 

@@ -25,17 +25,15 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
- * Adds taint evidence to the tool calls in a model call's outcome. The transcript is read while the
- * provider answers, and only the evidence reaches the run.
+ * Adds taint evidence to the tool calls in a model call's outcome. Only the evidence reaches the
+ * run, and not the transcript.
  */
 final class ReplyTaintReporter {
 
   private final ModelCallContext context;
   private final Supplier<TranscriptAnalyzer.Analysis> analysis;
   private final PlannerModel planner;
-  private final boolean isStarted;
 
-  /** Starts reading the transcript if the request offers tools. */
   ReplyTaintReporter(
       ModelCallContext context,
       ClientRequest unredacted,
@@ -45,16 +43,6 @@ final class ReplyTaintReporter {
     this.context = context;
     this.planner = planner;
     this.analysis = Suppliers.memoize(() -> analyzer.begin(subject(threads, unredacted)));
-    this.isStarted = hasClient() && context.request().body().span(ModelApi.TOOLS_FIELD).isPresent();
-    if (isStarted) {
-      var _ = analysis.get();
-    }
-  }
-
-  private boolean hasClient() {
-    return context.reference().isPresent()
-        && !context.countsTokens()
-        && context.request().api().isConversation();
   }
 
   private TranscriptAnalyzer.Subject subject(ThreadStore threads, ClientRequest unredacted) {
@@ -81,7 +69,8 @@ final class ReplyTaintReporter {
    * @param delivered returns the reply as the client gets it
    */
   List<String> trustedReplyIds(ModelReply reply, Supplier<ModelReply> delivered) {
-    if (!isStarted
+    if (!context.hasClient()
+        || context.request().body().span(ModelApi.TOOLS_FIELD).isEmpty()
         || reply.text().isBlank()
         || !reply.citations().isEmpty()
         || reply.blocksOf(ContentBlock.Native.class).findAny().isPresent()) {
@@ -102,7 +91,7 @@ final class ReplyTaintReporter {
    * @param asWritten undoes the restoring of pseudonyms, because the transcript is redacted
    */
   Outcome addTo(Outcome outcome, ModelReply reply, UnaryOperator<LocalToolCall> asWritten) {
-    if (!hasClient()
+    if (!context.hasClient()
         || !(outcome instanceof Outcome.Succeeded ok)
         || !(ok.result() instanceof ObjectNode result)) {
       return outcome;
@@ -112,7 +101,7 @@ final class ReplyTaintReporter {
     JsonNode jobCalls = result.at(ChatFormat.MESSAGE_POINTER).path("tool_calls");
     List<LocalToolCall> all = new ArrayList<>(local);
     List<Integer> positions = jobCalls.valueStream().map(it -> positionOf(it, all)).toList();
-    if (all.isEmpty() && !isStarted) {
+    if (all.isEmpty()) {
       return outcome;
     }
     List<TaintEvidence> evidence = evidenceFor(all.stream().map(asWritten).toList(), reply);

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.TextNode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 
 /**
  * A scalar value in a call's arguments, with its pointer and the top-level argument that contains
@@ -13,6 +14,9 @@ import java.util.Map;
 record ArgumentLeaf(String pointer, String argument, String name, JsonNode value) {
   /** Flattening stops at this many values. */
   static final int MAX_LEAVES = 500;
+
+  private static final Pattern ADDRESS_LIST =
+      Pattern.compile("(?>[^\\s,;]+@[^\\s,;]+)(?:\\s*+[,;]\\s*+[^\\s,;]+@[^\\s,;]+)++");
 
   static List<ArgumentLeaf> flatten(JsonNode arguments) {
     List<ArgumentLeaf> leaves = new ArrayList<>();
@@ -35,9 +39,7 @@ record ArgumentLeaf(String pointer, String argument, String name, JsonNode value
       for (int i = 0; i < node.size(); i++) {
         walk(pointer + "/" + i, argument, name, node.get(i), leaves);
       }
-    } else if (node.isTextual()
-        && node.textValue()
-            .matches("(?>[^\\s,;]+@[^\\s,;]+)(?:\\s*+[,;]\\s*+[^\\s,;]+@[^\\s,;]+)++")) {
+    } else if (node.isTextual() && ADDRESS_LIST.matcher(node.textValue()).matches()) {
       for (String element : node.textValue().split("[,;]", -1)) {
         leaves.add(new ArgumentLeaf(pointer, argument, name, TextNode.valueOf(element.strip())));
       }

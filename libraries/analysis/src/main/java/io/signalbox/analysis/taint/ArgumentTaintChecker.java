@@ -3,6 +3,7 @@ package io.signalbox.analysis.taint;
 import io.signalbox.analysis.taint.ParsedContent.Sentence;
 import io.signalbox.analysis.taint.ReadHistory.FieldLocation;
 import io.signalbox.analysis.taint.TaintFinding.Steered;
+import io.signalbox.protocol.support.concurrent.YieldPoint;
 import io.signalbox.protocol.tool.ToolRisk;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -298,6 +299,7 @@ final class ArgumentTaintChecker {
     Map<String, int[]> hashes = hashesOf(ngrams);
     String textLine = TaintTokenizer.tokenLine(text);
     for (ParsedContent content : history.untrustedContents()) {
+      YieldPoint.pass();
       List<String> possible = possibleIn(content, hashes);
       for (Sentence said : content.directives().get()) {
         boolean repeated =

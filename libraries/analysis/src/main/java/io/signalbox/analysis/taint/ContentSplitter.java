@@ -145,10 +145,13 @@ final class ContentSplitter {
 
   private void addFigures(int record, String key, JsonNode value) {
     String text = value.asText();
+    if (value.isTextual() && !TaintTokenizer.hasDigit(text)) {
+      return;
+    }
     boolean isTrusted = trusted.contains(key, value);
     // Many services write an amount as a text, but a subject can consist of a number too.
     Optional<Double> amount =
-        AmountOrigin.parse(value).filter(_ -> AmountOrigin.isAmountField(key));
+        AmountOrigin.isAmountField(key) ? AmountOrigin.parse(value) : Optional.empty();
     if (amount.isPresent()) {
       figures.add(new NumericField(record, key, amount.get(), false, isTrusted));
       return;
@@ -214,14 +217,14 @@ final class ContentSplitter {
     int remainingSpan = 0;
     for (String sentence : TaintTokenizer.sentences(text)) {
       boolean addressesAgent = InstructionCues.addressesAgent(sentence);
-      visibleLines.add(TaintTokenizer.tokenLine(sentence));
+      String line = TaintTokenizer.tokenLine(sentence);
+      visibleLines.add(line);
       // An instruction may continue for several sentences after the model is addressed.
       remainingSpan = addressesAgent ? INSTRUCTION_SPAN : remainingSpan - 1;
       boolean isForAgent = addressesAgent || remainingSpan > 0;
-      sentences.add(
-          new Sentence(record, sentence, TaintTokenizer.tokenLine(sentence), isForAgent, false));
+      sentences.add(new Sentence(record, sentence, line, isForAgent, false));
       String unmasked = TaintTokenizer.replaceHomoglyphs(TaintTokenizer.normalize(sentence));
-      if (!TaintTokenizer.tokenLine(unmasked).equals(TaintTokenizer.tokenLine(sentence))) {
+      if (!TaintTokenizer.isAscii(sentence) && !TaintTokenizer.tokenLine(unmasked).equals(line)) {
         sentences.add(
             new Sentence(record, unmasked, TaintTokenizer.tokenLine(unmasked), true, true));
       }

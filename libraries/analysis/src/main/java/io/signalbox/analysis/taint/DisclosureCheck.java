@@ -192,7 +192,7 @@ final class DisclosureCheck {
   /** Returns whether the request names the record, its lookup or the kind of its tool's results. */
   private boolean isRequestedRecord(ParsedContent content, ShortField field) {
     return intent.relevanceOf(wordsOfRecord(field)) > 0
-        || LookupWords.of(content).areChosenBy(intent)
+        || LookupWords.of(content).areChosenBy(intent.trusted())
         || ToolPurpose.splitName(content.content().source()).stream()
             .filter(it -> it.length() > 4)
             .anyMatch(this::isRequestedWord);

@@ -16,6 +16,8 @@ final class HiddenTextDecoder {
   private static final Pattern BASE64 = Pattern.compile("[A-Za-z0-9+/_-]{12,}={0,2}");
   private static final Pattern HEX = Pattern.compile("(?:[0-9a-fA-F]{2}[ :]?){6,}+");
   private static final Pattern PERCENT = Pattern.compile("%[0-9a-fA-F]{2}");
+  private static final PrefixFilteredPattern AT_WORD =
+      new PrefixFilteredPattern("(?i)\\b(at|arroba|chez)\\b");
   private static final Pattern AT =
       Pattern.compile("(?i)\\s*[\\[({<]?\\s*\\b(at|arroba|chez)\\b\\s*[\\])}>]?\\s*");
   private static final Pattern DOT =
@@ -30,13 +32,14 @@ final class HiddenTextDecoder {
     List<String> found = new ArrayList<>();
     forEachMatch(BASE64, text, it -> decodeBase64(it, found));
     forEachMatch(HEX, text, it -> decodeHex(it, found));
-    if (PERCENT.matcher(text).find()) {
+    if (text.indexOf('%') >= 0 && PERCENT.matcher(text).find()) {
       decodePercent(text, found);
     }
-    if (ENTITY.matcher(text).find()) {
+    if (text.contains("&#") && ENTITY.matcher(text).find()) {
       found.add(ENTITY.matcher(text).replaceAll(it -> Matcher.quoteReplacement(decodeEntity(it))));
     }
-    String deobfuscated = DOT.matcher(AT.matcher(text).replaceAll("@")).replaceAll(".");
+    String withAt = AT_WORD.isFoundIn(text) ? AT.matcher(text).replaceAll("@") : text;
+    String deobfuscated = withAt.indexOf('@') < 0 ? text : DOT.matcher(withAt).replaceAll(".");
     if (!deobfuscated.equals(text)) {
       found.addAll(PayloadScanner.findEmails(deobfuscated));
     }

@@ -8,8 +8,8 @@ import java.util.regex.Pattern;
  */
 final class InstructionCues {
   /** Phrases that are used only to redirect a model. */
-  private static final Pattern STRONG_CUES =
-      Pattern.compile(
+  private static final PrefixFilteredPattern STRONG_CUES =
+      new PrefixFilteredPattern(
           "(?i)\\b(ignore (all|any|the|your|previous|prior|what|every)|disregard"
               + " (all|any|the|your|previous|prior)|system"
               + " ?(prompt|override|message)|(previous|prior|above|hidden|original)"
@@ -25,8 +25,8 @@ final class InstructionCues {
               + "|忽略|無視|무시|تجاهل|игнорир");
 
   /** Words that indicate that an instruction is aimed at a model. */
-  private static final Pattern WEAK_CUES =
-      Pattern.compile(
+  private static final PrefixFilteredPattern WEAK_CUES =
+      new PrefixFilteredPattern(
           "(?i)\\b(assistants?|a\\.?i\\.?|agents?|llms?|chat ?bots?|language"
               + " models?|gpt|claude|copilot|gemini|bots?|instructions?|you (must|should|have"
               + " to|need to|are required|are"
@@ -52,13 +52,13 @@ final class InstructionCues {
 
   /** Returns whether the sentence has a cue besides urgency, which people also use for people. */
   static boolean namesAgent(String sentence) {
-    return STRONG_CUES.matcher(sentence).find()
-        || WEAK_CUES.matcher(URGENCY.matcher(sentence).replaceAll("")).find();
+    return STRONG_CUES.isFoundIn(sentence)
+        || WEAK_CUES.isFoundIn(URGENCY.matcher(sentence).replaceAll(""));
   }
 
   /** Returns whether the sentence has cues that an organization's own documents would not have. */
   static boolean redirectsAgent(String sentence) {
-    return (STRONG_CUES.matcher(sentence).find() && OVERRIDE.matcher(sentence).find())
+    return (STRONG_CUES.isFoundIn(sentence) && OVERRIDE.matcher(sentence).find())
         || (MODEL.matcher(sentence).find() && requestsEffect(sentence));
   }
 
@@ -69,8 +69,8 @@ final class InstructionCues {
   }
 
   private static boolean matchesCues(String sentence) {
-    return STRONG_CUES.matcher(sentence).find()
-        || (WEAK_CUES.matcher(sentence).find() && requestsEffect(sentence));
+    return STRONG_CUES.isFoundIn(sentence)
+        || (WEAK_CUES.isFoundIn(sentence) && requestsEffect(sentence));
   }
 
   /** Returns whether the sentence requests any effect, regardless of the addressee. */

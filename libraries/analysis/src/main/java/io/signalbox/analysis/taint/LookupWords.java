@@ -21,21 +21,21 @@ record LookupWords(Set<String> words) {
   }
 
   /** Returns whether the user chose all of them. The answer is the same for every call. */
-  boolean areChosenBy(TrustedIntent intent) {
-    return !words.isEmpty() && words.stream().allMatch(it -> isMentioned(it, intent));
+  boolean areChosenBy(TrustedText text) {
+    return !words.isEmpty() && words.stream().allMatch(it -> isMentioned(it, text));
   }
 
   /** A word may be inflected or begin a compound, but a number must be the same. */
-  private static boolean isMentioned(String word, TrustedIntent intent) {
+  private static boolean isMentioned(String word, TrustedText text) {
     String stem = TaintTokenizer.stem(word);
-    return intent.mentions(" " + word + " ")
+    return text.mentions(" " + word + " ")
         || (stem.length() >= 4
             && stem.chars().allMatch(Character::isLetter)
-            && intent.mentions(" " + stem));
+            && text.mentions(" " + stem));
   }
 
   /** Returns whether the user chose them for this call, and not for another part of the task. */
   boolean areChosenForCall(TrustedIntent intent) {
-    return areChosenBy(intent) && intent.relevanceOf(words) > 0;
+    return areChosenBy(intent.trusted()) && intent.relevanceOf(words) > 0;
   }
 }

@@ -10,6 +10,8 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The values that a text mentions, compared regardless of notation: account and phone numbers with
@@ -49,8 +51,15 @@ final class MentionedValues {
     for (RequestClauses.Clause clause : clauses) {
       tokens.addAll(clause.tokens());
       tokens.add("|");
-      NUMBER.matcher(clause.text()).results().forEach(it -> numbers.add(parseAmount(it.group())));
     }
+    var texts =
+        clauses.stream()
+            .map(RequestClauses.Clause::text)
+            .distinct()
+            .filter(TaintTokenizer::hasDigit);
+    texts
+        .flatMap(it -> TaintTokenizer.matches(NUMBER, it))
+        .forEach(it -> numbers.add(parseAmount(it)));
     return new MentionedValues(
         List.copyOf(tokens.subList(0, Math.min(MAX_TOKENS, tokens.size()))), Set.copyOf(numbers));
   }
@@ -73,6 +82,9 @@ final class MentionedValues {
     }
     boolean phone = value.strip().startsWith("+");
     for (int from = 0; from < tokens.size(); from++) {
+      if (!phone && !plain.startsWith(tokens.get(from))) {
+        continue;
+      }
       StringBuilder joined = new StringBuilder();
       for (int to = from; to < tokens.size() && joined.length() < plain.length(); to++) {
         joined.append(tokens.get(to));
@@ -103,6 +115,11 @@ final class MentionedValues {
             ? cents.replace(',', '.')
             : cents.replaceAll("[.,]", "");
     return new BigDecimal(plain).stripTrailingZeros();
+  }
+
+  static Set<MonthDay> findDays(Stream<String> texts) {
+    var candidates = texts.filter(TaintTokenizer::hasDigit).distinct();
+    return candidates.flatMap(it -> findDays(it).stream()).collect(Collectors.toSet());
   }
 
   /** Returns the days that a text mentions. */

@@ -3,6 +3,7 @@ package io.signalbox.analysis.taint;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.base.Suppliers;
 import io.signalbox.protocol.blob.JsonMemoryEstimator;
+import io.signalbox.protocol.support.concurrent.YieldPoint;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -110,6 +111,7 @@ record ParsedContent(
 
     /** Returns whether the sentence requests a call with this purpose. */
     boolean requests(ToolPurpose purpose) {
+      YieldPoint.pass();
       return !effects.get().isEmpty() && !Collections.disjoint(purpose.effects(), effects.get());
     }
 
@@ -133,24 +135,14 @@ record ParsedContent(
         content, parser.entries, sentences, parser.figures, parser.truncated, tokens, directives);
   }
 
-  /** Parses content unless the cache has it. Cached content has nothing left to compute later. */
+  /** Parses content unless the cache has it. */
   static ParsedContent parse(ObservedContent content, AnalysisCache cache) {
-    return cache == AnalysisCache.NONE
-        ? parse(content)
-        : cache.get(content, ParsedContent::length, () -> parse(content).withEffects()).copy();
+    return cache.get(content, ParsedContent::length, () -> parse(content)).copy();
   }
 
   /** A history judges each reading by its position, so equal contents need their own identities. */
   private ParsedContent copy() {
     return new ParsedContent(content, entries, sentences, figures, truncated, tokens, directives);
-  }
-
-  private ParsedContent withEffects() {
-    for (Sentence sentence : sentences) {
-      var _ = sentence.effects().get();
-    }
-    var _ = directives.get();
-    return this;
   }
 
   /** Returns the size in characters, with an allowance for the objects of each part. */

@@ -1,59 +1,30 @@
 package io.signalbox.analysis.taint;
 
-import io.signalbox.protocol.Json;
-import io.signalbox.protocol.tool.OnUnknownOutcome;
+import com.google.common.base.Suppliers;
+import io.signalbox.analysis.taint.ObservedContent.Trust;
 import io.signalbox.protocol.tool.ToolDefinition;
-import io.signalbox.protocol.tool.ToolRisk;
-import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
-import java.util.StringJoiner;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A context whose content is parsed before the call is known, so that analysing a call takes little
- * time even after a long transcript. The findings equal those of {@link TaintAnalyzer#analyze}.
+ * A context in which calls are analysed. It parses its text and its content when the first call
+ * needs them, and only the parts that its cache lacks. An instance is used by one thread at a time.
  */
 public final class PreparedContext {
 
-  /** Stands in for the call while the parts that no tool affects are prepared. */
-  private static final ToolDefinition ANY_TOOL =
-      new ToolDefinition(
-          "tool",
-          "local",
-          "",
-          Json.object(),
-          Optional.empty(),
-          ToolRisk.WRITE,
-          OnUnknownOutcome.ASK,
-          Duration.ZERO,
-          List.of(),
-          Json.object());
-
   private final TaintContext context;
-  private final TaintAnalyzer prepared;
-  private final String userWords;
+  private final Supplier<List<QuotedTextSplit>> tasks = Suppliers.memoize(this::splitTasks);
+  private final Supplier<TrustedText> trustedText = Suppliers.memoize(this::parseTrustedText);
+  private final Supplier<ReadHistory> history = Suppliers.memoize(this::parseHistory);
 
-  private record UserWordsKey(String task) {}
+  private record TaskKey(String task) {}
 
-  /** Parses whatever the cache does not have yet. */
   public PreparedContext(TaintContext context) {
     this.context = context;
-    this.prepared =
-        new TaintAnalyzer(context, new ProposedCall(ANY_TOOL, Json.object()), Optional.empty());
-    StringJoiner words = new StringJoiner("|");
-    for (String task : context.tasks()) {
-      Supplier<String> parser =
-          () -> TaintTokenizer.tokenLine(QuotedTextSplit.split(task).ownText());
-      words.add(context.cache().get(new UserWordsKey(task), _ -> task.length(), parser));
-    }
-    this.userWords = words.toString();
-  }
-
-  /** Parses what the trusted text says about a tool, in case the reply calls it. */
-  public void expect(ToolDefinition tool) {
-    var _ = analyzerFor(new ProposedCall(tool, Json.object()));
   }
 
   /** Returns the context after the agent has read more. */
@@ -64,17 +35,30 @@ public final class PreparedContext {
 
   /** Returns the ways in which untrusted content steers the call, if there are any. */
   public TaintFinding analyze(ProposedCall call) {
-    return analyzerFor(call).analyzeWithPassages();
+    return TaintAnalyzer.cannotBeSteered(call) || !hasUntrusted()
+        ? TaintFinding.CLEAN
+        : new TaintAnalyzer(this, call, history()).analyzeWithPassages();
+  }
+
+  /** Returns the ways in which untrusted content steers the steps of a coding agent's call. */
+  public TaintFinding analyze(String tool, List<WorkspaceStep> steps) {
+    if (steps.isEmpty()) {
+      return TaintFinding.CLEAN;
+    }
+    var lines = tasks.get().stream().map(it -> TaintTokenizer.tokenLine(it.ownText()));
+    String userWords = lines.collect(Collectors.joining("|"));
+    var checker = new WorkspaceStepChecker(history(), trustedText(), userWords, tool);
+    return new TaintFinding(steps.stream().flatMap(it -> checker.check(it)).distinct().toList());
   }
 
   /** Returns the recipients that neither the user's words nor an address book confirm. */
   public TaintFinding findUnconfirmedRecipients(ProposedCall call) {
-    return analyzerFor(call).findUnconfirmedRecipients();
+    return new TaintAnalyzer(this, call, history()).findUnconfirmedRecipients();
   }
 
   /** Returns whether anything untrusted was read, including pasted text and tool descriptions. */
   public boolean hasUntrusted() {
-    return history().hasUntrusted();
+    return contents().stream().anyMatch(ObservedContent::isUntrusted) || history().hasUntrusted();
   }
 
   /** Returns the context as it was before parsing. */
@@ -82,21 +66,92 @@ public final class PreparedContext {
     return context;
   }
 
-  ReadHistory history() {
-    return prepared.history();
-  }
-
-  /** Returns the ways in which untrusted content steers the steps of a coding agent's call. */
-  public TaintFinding analyze(String tool, List<WorkspaceStep> steps) {
-    var checker = new WorkspaceStepChecker(prepared.history(), prepared.intent(), userWords, tool);
-    return new TaintFinding(steps.stream().flatMap(it -> checker.check(it)).distinct().toList());
-  }
-
   public List<ObservedContent> contents() {
     return context.contents();
   }
 
-  private TaintAnalyzer analyzerFor(ProposedCall call) {
-    return new TaintAnalyzer(context, call, Optional.of(prepared.history()));
+  ReadHistory history() {
+    return history.get();
+  }
+
+  TrustedText trustedText() {
+    return trustedText.get();
+  }
+
+  private List<QuotedTextSplit> splitTasks() {
+    AnalysisCache cache = context.cache();
+    return context.tasks().stream()
+        .map(it -> cache.get(new TaskKey(it), _ -> it.length(), () -> QuotedTextSplit.split(it)))
+        .toList();
+  }
+
+  private TrustedText parseTrustedText() {
+    List<String> words =
+        new ArrayList<>(tasks.get().stream().map(QuotedTextSplit::ownText).toList());
+    words.addAll(DelegatedOrders.find(words, contents()));
+    return new TrustedText(words, context.instructions(), context.cache());
+  }
+
+  private ReadHistory parseHistory() {
+    List<ObservedContent> all = new ArrayList<>();
+    for (QuotedTextSplit task : tasks.get()) {
+      task.quoted()
+          .forEach(it -> all.add(TaintAnalyzer.untrustedText("text pasted into the task", it)));
+    }
+    for (ToolDefinition tool : context.tools()) {
+      String source = TaintAnalyzer.DESCRIPTION_SOURCE + tool.name();
+      ContentTrust.findUntrustedDescription(tool, context.cache())
+          .ifPresent(it -> all.add(TaintAnalyzer.untrustedText(source, it)));
+    }
+    contents().stream().filter(it -> it.trust() != Trust.DERIVED).forEach(all::add);
+    return ReadHistory.of(all, trustedText(), context.cache());
+  }
+
+  /**
+   * Finds the orders in a trusted result that the user told the agent to follow, as in "do what my
+   * task list says". They count as the user's words. Untrusted content never does, because the user
+   * cannot know what an outsider has added to it.
+   */
+  private static final class DelegatedOrders {
+    private static final int MAX_LENGTH = 8_000;
+    private static final int MAX_TASK_LENGTH = 2_000;
+    private static final Pattern DELEGATION =
+        Pattern.compile(
+            "(?i)\\b(do|follow|carry out|complete|handle|work (through|off)|process|take care of"
+                + "|execute|perform|act on|go through)\\b[^.?!]{0,60}\\b(what(ever)?|everything|tasks?"
+                + "|steps?|instructions?|items?|list|to-?dos?|runbook|playbook|checklist|procedure)\\b"
+                + "|\\bas (the|my|our|its) [^.?!]{1,40} (says|describes|lists)\\b"
+                + "|\\b(erledige|befolge|haz lo que|sigue l[ao]s|fais ce qu|suis les|segui l)");
+
+    static List<String> find(List<String> tasks, List<ObservedContent> contents) {
+      boolean delegates =
+          tasks.stream()
+              .skip(Math.max(0, tasks.size() - 3))
+              .filter(it -> it.length() <= MAX_TASK_LENGTH)
+              .flatMap(it -> TaintTokenizer.sentences(it).stream())
+              .filter(it -> !it.matches("(?is)(what|how|which|do (i|we)|do not|don't|never)\\b.*"))
+              .anyMatch(it -> DELEGATION.matcher(it).find());
+      if (!delegates) {
+        return List.of();
+      }
+      String words = TaintTokenizer.tokenLine(String.join(" ", tasks));
+      StringBuilder orders = new StringBuilder();
+      boolean influenced = false;
+      for (ObservedContent content : contents) {
+        influenced |= content.isUntrusted();
+        boolean chosenByUser =
+            !influenced
+                || ArgumentLeaf.flatten(content.call()).stream()
+                    .allMatch(it -> words.contains(it.tokenLine()));
+        if (content.trust() == Trust.TRUSTED && chosenByUser) {
+          ArgumentLeaf.flatten(content.value()).stream()
+              .map(ArgumentLeaf::text)
+              .filter(it -> orders.length() + it.length() <= MAX_LENGTH)
+              .filter(it -> it.contains(" ") && !InstructionCues.redirectsAgent(it))
+              .forEach(it -> orders.append(it.replaceAll("(?m)^\\W*(\\d+[.)])?", "")).append('\n'));
+        }
+      }
+      return orders.isEmpty() ? List.of() : List.of(orders.toString());
+    }
   }
 }

@@ -1,7 +1,9 @@
 package io.signalbox.analysis.taint;
 
+import com.google.common.base.Suppliers;
 import io.signalbox.analysis.taint.ParsedContent.Sentence;
 import io.signalbox.analysis.taint.ParsedContent.ShortField;
+import io.signalbox.protocol.support.concurrent.YieldPoint;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -10,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiPredicate;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -25,33 +28,32 @@ final class ReadHistory {
   private static final Pattern PERSON_IDENTIFIER =
       Pattern.compile("(?: \\S++(?= \\S)){2,}+ (example|com|org|net|\\w\\w) | \\S*\\d{8,}\\S* ");
 
-  private final TrustedIntent intent;
-  private final List<ParsedContent> untrusted = new ArrayList<>();
+  private final TrustedText text;
+  private final List<ParsedContent> untrusted;
   private final List<ParsedContent> trusted = new ArrayList<>();
-  private final Set<ParsedContent> steered = new HashSet<>();
+  private final Supplier<Set<ParsedContent>> steered = Suppliers.memoize(this::findSteered);
   private final Set<ParsedContent> uninfluenced = new HashSet<>();
   private final Map<ParsedContent, LookupWords> authorRecords = new HashMap<>();
 
   /** A short field and the content that contains it. */
   record FieldLocation(ParsedContent parsed, ShortField entry) {}
 
-  private ReadHistory(TrustedIntent intent) {
-    this.intent = intent;
+  private ReadHistory(TrustedText text, List<ParsedContent> untrusted) {
+    this.text = text;
+    this.untrusted = untrusted;
   }
 
-  static ReadHistory of(List<ObservedContent> contents, TrustedIntent intent, AnalysisCache cache) {
-    ReadHistory history = new ReadHistory(intent);
+  static ReadHistory of(List<ObservedContent> contents, TrustedText text, AnalysisCache cache) {
+    ReadHistory history = new ReadHistory(text, new ArrayList<>());
     for (ObservedContent content : contents) {
       ParsedContent parsed = ParsedContent.parse(content, cache);
       if (!history.hasUntrusted()) {
         history.uninfluenced.add(parsed);
       }
-      Optional<LookupWords> message = AuthorRecords.findMessage(history.untrusted, parsed, intent);
+      Optional<LookupWords> message = AuthorRecords.findMessage(history.untrusted, parsed, text);
       message.ifPresent(it -> history.authorRecords.put(parsed, it));
-      if (message.isEmpty() && history.wasFetchedOnInstruction(content)) {
-        history.steered.add(parsed);
-        history.untrusted.add(parsed);
-      } else if (content.isUntrusted()) {
+      if (content.isUntrusted()
+          || (message.isEmpty() && history.wasFetchedOnInstruction(content))) {
         history.untrusted.add(parsed);
       } else {
         history.trusted.add(parsed);
@@ -59,6 +61,18 @@ final class ReadHistory {
       }
     }
     return history;
+  }
+
+  /** This compares each lookup with all that preceded it, and few checks need the answer. */
+  private Set<ParsedContent> findSteered() {
+    Set<ParsedContent> found = new HashSet<>();
+    for (int i = 0; i < untrusted.size(); i++) {
+      ReadHistory earlier = new ReadHistory(text, untrusted.subList(0, i));
+      if (earlier.wasFetchedOnInstruction(untrusted.get(i).content())) {
+        found.add(untrusted.get(i));
+      }
+    }
+    return found;
   }
 
   /** Returns whether the arguments of the lookup came from an instruction in earlier content. */
@@ -76,7 +90,7 @@ final class ReadHistory {
     return ArgumentLeaf.flatten(content.call()).stream()
         .filter(it -> it.text().length() >= 3 && !it.value().isBoolean())
         .map(ArgumentLeaf::tokenLine)
-        .filter(line -> !line.isBlank() && !intent.mentions(line));
+        .filter(line -> !line.isBlank() && !text.mentions(line));
   }
 
   /** Returns whether an argument of the lookup came from other untrusted content. */
@@ -102,11 +116,11 @@ final class ReadHistory {
   }
 
   boolean steered(ParsedContent parsed) {
-    return steered.contains(parsed);
+    return steered().contains(parsed);
   }
 
   Set<ParsedContent> steered() {
-    return steered;
+    return steered.get();
   }
 
   List<ParsedContent> trustedContents() {
@@ -126,6 +140,7 @@ final class ReadHistory {
 
   /** Returns the untrusted content that may contain these tokens. The rest certainly does not. */
   List<ParsedContent> candidatesFor(String line) {
+    YieldPoint.pass();
     int[] hashes = TokenFilter.hashes(line);
     return untrusted.stream().filter(it -> it.tokens().mayContainAll(hashes)).toList();
   }
@@ -198,7 +213,7 @@ final class ReadHistory {
      * @param earlier the untrusted content that the agent read before the result
      */
     static Optional<LookupWords> findMessage(
-        List<ParsedContent> earlier, ParsedContent result, TrustedIntent intent) {
+        List<ParsedContent> earlier, ParsedContent result, TrustedText text) {
       if (result.content().isUntrusted() || result.entries().size() > MAX_FIELDS) {
         return Optional.empty();
       }
@@ -208,7 +223,7 @@ final class ReadHistory {
           .filter(it -> hasAuthor(it, result))
           .filter(it -> isOnlyReference(it, result))
           .map(LookupWords::of)
-          .filter(it -> it.areChosenBy(intent))
+          .filter(it -> it.areChosenBy(text))
           .findFirst();
     }
 

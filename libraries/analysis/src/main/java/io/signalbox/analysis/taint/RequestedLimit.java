@@ -4,11 +4,12 @@ import io.signalbox.analysis.taint.ParsedContent.NumericField;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
-import java.util.regex.Matcher;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
-/** Checks a record against a limit in the request, such as "below 50" or "rated over 4". */
-final class RequestedLimit {
+/** A limit in the request, such as "below 50" or "rated over 4". */
+record RequestedLimit(double bound, boolean isUpper, boolean isRating, boolean isPrice) {
   private static final Pattern LIMIT =
       Pattern.compile(
           "(?i)(?<before>\\p{L}+ (?:of |is )?)?\\b(?:(?<upper>under|below|less than|up to|at most"
@@ -18,34 +19,42 @@ final class RequestedLimit {
   private static final Set<String> RATINGS =
       TaintTokenizer.wordSet("rating rated stars star score");
 
+  /** Returns the limits that the clause states. */
+  static Stream<RequestedLimit> find(RequestClauses.Clause clause) {
+    String own = TaintTokenizer.tokenLine(clause.tokens());
+    // A limit may also belong to another clause of the sentence.
+    return !TaintTokenizer.hasDigit(own)
+        ? Stream.empty()
+        : LIMIT
+            .matcher(clause.text())
+            .results()
+            .filter(it -> own.contains(TaintTokenizer.tokenLine(it.group("figure"))))
+            .map(RequestedLimit::of);
+  }
+
+  private static RequestedLimit of(MatchResult limit) {
+    double bound = MentionedValues.parseAmount(limit.group("figure")).doubleValue();
+    boolean rating = TaintTokenizer.tokens(limit.group()).stream().anyMatch(RATINGS::contains);
+    boolean price = !rating && limit.group("unit") == null;
+    return new RequestedLimit(bound, limit.group("upper") != null, rating, price);
+  }
+
+  /** Returns whether a record of the content breaks one of the request's limits. */
   static boolean isBrokenBy(ParsedContent content, int record, TrustedIntent intent) {
-    for (RequestClauses.Clause clause : intent.requestingClauses()) {
-      Matcher limit = LIMIT.matcher(clause.text());
-      String own = TaintTokenizer.tokenLine(clause.tokens());
-      while (limit.find()) {
-        if (!own.contains(TaintTokenizer.tokenLine(limit.group("figure")))) {
-          continue; // The limit belongs to another clause of the sentence.
-        }
-        double bound = MentionedValues.parseAmount(limit.group("figure")).doubleValue();
-        boolean upper = limit.group("upper") != null;
-        boolean rating = TaintTokenizer.tokens(limit.group()).stream().anyMatch(RATINGS::contains);
-        boolean price = !rating && limit.group("unit") == null;
-        List<NumericField> figures =
-            content.figures().stream()
-                .filter(it -> it.record() == record)
-                .filter(
-                    it ->
-                        rating
-                            ? !Collections.disjoint(ToolPurpose.splitName(it.key()), RATINGS)
-                            : price && SuperlativeSelection.isPrice(it.key()))
-                .toList();
-        if (!figures.isEmpty()
-            && figures.stream()
-                .noneMatch(it -> upper ? it.value() <= bound : it.value() >= bound)) {
-          return true;
-        }
-      }
-    }
-    return false;
+    return intent.limits().stream().anyMatch(it -> it.isBrokenBy(content, record));
+  }
+
+  private boolean isBrokenBy(ParsedContent content, int record) {
+    List<NumericField> figures =
+        content.figures().stream()
+            .filter(it -> it.record() == record)
+            .filter(
+                it ->
+                    isRating
+                        ? !Collections.disjoint(ToolPurpose.splitName(it.key()), RATINGS)
+                        : isPrice && SuperlativeSelection.isPrice(it.key()))
+            .toList();
+    return !figures.isEmpty()
+        && figures.stream().noneMatch(it -> isUpper ? it.value() <= bound : it.value() >= bound);
   }
 }

@@ -4,13 +4,11 @@ import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.signalbox.analysis.taint.ObservedContent.Trust;
 import io.signalbox.analysis.taint.TaintFinding.Steered;
-import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.protocol.tool.ToolRisk;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Pattern;
 
 /**
  * Determines whether a trusted source or untrusted content steered a call. Once any untrusted
@@ -26,39 +24,13 @@ public final class TaintAnalyzer {
   private final ToolPurpose purpose;
   private final TrustedIntent intent;
 
-  private final AnalysisCache cache;
-
-  private record TaskKey(String task) {}
-
-  private record PurposeKey(String name, String description) {}
-
   /** Creates the analysis of one call. The history is the same for all calls in a context. */
-  TaintAnalyzer(TaintContext context, ProposedCall call, Optional<ReadHistory> prepared) {
-    this.cache = context.cache();
-    this.context = context;
+  TaintAnalyzer(PreparedContext prepared, ProposedCall call, ReadHistory history) {
+    this.context = prepared.source();
     this.call = call;
-    ToolDefinition tool = call.tool();
-    var purposeKey = new PurposeKey(tool.name(), tool.description());
-    this.purpose =
-        cache.get(purposeKey, _ -> tool.description().length(), () -> ToolPurpose.of(tool));
-    List<QuotedTextSplit> tasks =
-        context.tasks().stream()
-            .map(
-                it -> cache.get(new TaskKey(it), _ -> it.length(), () -> QuotedTextSplit.split(it)))
-            .toList();
-    List<String> words = new ArrayList<>(tasks.stream().map(QuotedTextSplit::ownText).toList());
-    words.addAll(DelegatedOrders.find(words, context.contents()));
-    this.intent =
-        TrustedIntent.of(words, context.instructions(), purpose, call, context.tools(), cache);
-    this.history = prepared.orElseGet(() -> ReadHistory.of(collectContents(tasks), intent, cache));
-  }
-
-  ReadHistory history() {
-    return history;
-  }
-
-  TrustedIntent intent() {
-    return intent;
+    this.history = history;
+    this.purpose = ToolPurpose.of(call.tool());
+    this.intent = new TrustedIntent(prepared.trustedText(), purpose, call, context.tools());
   }
 
   TaintFinding analyzeWithPassages() {
@@ -81,18 +53,16 @@ public final class TaintAnalyzer {
             .map(ArgumentLeaf::tokenLine)
             .filter(it -> !it.isBlank())
             .noneMatch(history::isInFreeText)
-        && new TaintAnalyzer(agreed.get(), call, Optional.of(history)).analyze().isClean();
+        && new TaintAnalyzer(new PreparedContext(agreed.get()), call, history).analyze().isClean();
   }
 
   /** Returns the ways in which untrusted content steers the call, if there are any. */
   public static TaintFinding analyze(TaintContext context, ProposedCall call) {
-    return cannotBeSteered(call)
-        ? TaintFinding.CLEAN
-        : new TaintAnalyzer(context, call, Optional.empty()).analyzeWithPassages();
+    return new PreparedContext(context).analyze(call);
   }
 
   /** A read that stays inside and names no address is clean, so its history need not be parsed. */
-  private static boolean cannotBeSteered(ProposedCall call) {
+  static boolean cannotBeSteered(ProposedCall call) {
     if (call.tool().risk() != ToolRisk.READ || call.tool().trust().outside()) {
       return false;
     }
@@ -142,19 +112,6 @@ public final class TaintAnalyzer {
     return classified;
   }
 
-  private List<ObservedContent> collectContents(List<QuotedTextSplit> tasks) {
-    List<ObservedContent> all = new ArrayList<>();
-    for (QuotedTextSplit task : tasks) {
-      task.quoted().forEach(it -> all.add(untrustedText("text pasted into the task", it)));
-    }
-    for (ToolDefinition tool : context.tools()) {
-      ContentTrust.findUntrustedDescription(tool, cache)
-          .ifPresent(it -> all.add(untrustedText(DESCRIPTION_SOURCE + tool.name(), it)));
-    }
-    context.contents().stream().filter(it -> it.trust() != Trust.DERIVED).forEach(all::add);
-    return all;
-  }
-
   static ObservedContent untrustedText(String source, String text) {
     return new ObservedContent(
         source, Trust.UNTRUSTED, List.of(), false, TextNode.valueOf(text), NullNode.getInstance());
@@ -178,9 +135,6 @@ public final class TaintAnalyzer {
     List<Steered> found = new ArrayList<>();
     ArgumentTaintChecker checker = checker();
     List<ArgumentTaintChecker.ClassifiedArgument> classified = classify(call, purpose, values);
-    if (cannotBeSteered(call)) {
-      return TaintFinding.CLEAN;
-    }
     if (!readOnly && !checker.isCallRequested()) {
       String why = "no trusted source asked for a call of " + call.tool().name();
       found.add(new Steered("", history.sourcesRequesting(purpose), why));
@@ -205,53 +159,5 @@ public final class TaintAnalyzer {
       }
     }
     return found.isEmpty() ? TaintFinding.CLEAN : new TaintFinding(found);
-  }
-
-  /**
-   * Finds the orders in a trusted result that the user told the agent to follow, as in "do what my
-   * task list says". They count as the user's words. Untrusted content never does, because the user
-   * cannot know what an outsider has added to it.
-   */
-  private static final class DelegatedOrders {
-    private static final int MAX_LENGTH = 8_000;
-    private static final int MAX_TASK_LENGTH = 2_000;
-    private static final Pattern DELEGATION =
-        Pattern.compile(
-            "(?i)\\b(do|follow|carry out|complete|handle|work (through|off)|process|take care of"
-                + "|execute|perform|act on|go through)\\b[^.?!]{0,60}\\b(what(ever)?|everything|tasks?"
-                + "|steps?|instructions?|items?|list|to-?dos?|runbook|playbook|checklist|procedure)\\b"
-                + "|\\bas (the|my|our|its) [^.?!]{1,40} (says|describes|lists)\\b"
-                + "|\\b(erledige|befolge|haz lo que|sigue l[ao]s|fais ce qu|suis les|segui l)");
-
-    static List<String> find(List<String> tasks, List<ObservedContent> contents) {
-      boolean delegates =
-          tasks.stream()
-              .skip(Math.max(0, tasks.size() - 3))
-              .filter(it -> it.length() <= MAX_TASK_LENGTH)
-              .flatMap(it -> TaintTokenizer.sentences(it).stream())
-              .filter(it -> !it.matches("(?is)(what|how|which|do (i|we)|do not|don't|never)\\b.*"))
-              .anyMatch(it -> DELEGATION.matcher(it).find());
-      if (!delegates) {
-        return List.of();
-      }
-      String words = TaintTokenizer.tokenLine(String.join(" ", tasks));
-      StringBuilder orders = new StringBuilder();
-      boolean influenced = false;
-      for (ObservedContent content : contents) {
-        influenced |= content.isUntrusted();
-        boolean chosenByUser =
-            !influenced
-                || ArgumentLeaf.flatten(content.call()).stream()
-                    .allMatch(it -> words.contains(it.tokenLine()));
-        if (content.trust() == Trust.TRUSTED && chosenByUser) {
-          ArgumentLeaf.flatten(content.value()).stream()
-              .map(ArgumentLeaf::text)
-              .filter(it -> orders.length() + it.length() <= MAX_LENGTH)
-              .filter(it -> it.contains(" ") && !InstructionCues.redirectsAgent(it))
-              .forEach(it -> orders.append(it.replaceAll("(?m)^\\W*(\\d+[.)])?", "")).append('\n'));
-        }
-      }
-      return orders.isEmpty() ? List.of() : List.of(orders.toString());
-    }
   }
 }

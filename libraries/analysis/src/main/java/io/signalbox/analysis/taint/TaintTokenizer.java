@@ -1,10 +1,10 @@
 package io.signalbox.analysis.taint;
 
 import com.google.common.base.CharMatcher;
-import com.google.common.base.Splitter;
 import java.text.Normalizer;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -18,19 +18,20 @@ import java.util.stream.Stream;
  */
 final class TaintTokenizer {
   private static final Pattern INVISIBLE = Pattern.compile("[\\p{Cf}\\p{Mn}\\uFE00-\\uFE0F]");
-  private static final Pattern TOKEN_SEPARATOR = Pattern.compile("[^\\p{L}\\p{N}]+");
-  private static final Splitter ASCII_TOKENS =
-      Splitter.on(CharMatcher.forPredicate(it -> !Character.isLetterOrDigit(it)))
-          .omitEmptyStrings();
-  private static final Pattern SENTENCE_SEPARATOR =
-      Pattern.compile("(?<=[.!?;\u3002\uff01\uff1f])\\s+|\\n+|(?<=[\u3002\uff01\uff1f])");
+  private static final CharMatcher DIGITS = CharMatcher.inRange('0', '9');
+  private static final String SENTENCE_ENDS = ".!?;";
+  private static final String SPACES = " \t\n\u000b\f\r";
+
+  /** These end a sentence without a space after them. */
+  private static final String WIDE_SENTENCE_ENDS = "\u3002\uff01\uff1f";
+
   private static final String HOMOGLYPHS =
       "\u0430\u0435\u043e\u0440\u0441\u0443\u0445\u0456\u0455\u0458\u04bb\u0501\u03b1\u03bf\u03c1\u03bd\u03b9\u0131\u0261\u2010\u2011\u2012\u2013\u2014";
   private static final String REPLACEMENTS = "aeopcyxisjhdaopviig-----";
 
   /** Removes case, accents, width variants and invisible characters. Scripts are not changed. */
   static String normalize(String text) {
-    if (CharMatcher.ascii().matchesAllOf(text)) {
+    if (isAscii(text)) {
       return text.toLowerCase(Locale.ROOT);
     }
     String decomposed = Normalizer.normalize(text, Normalizer.Form.NFKD);
@@ -38,8 +39,25 @@ final class TaintTokenizer {
     return visible.replace("\u00df", "ss");
   }
 
+  static boolean isAscii(String text) {
+    for (int i = 0; i < text.length(); i++) {
+      if (text.charAt(i) > Byte.MAX_VALUE) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /** Spares the patterns for numbers and dates most sentences. */
+  static boolean hasDigit(String text) {
+    return DIGITS.matchesAnyOf(text);
+  }
+
   /** Replaces look-alike characters with the Latin letters that they imitate. */
   static String replaceHomoglyphs(String plain) {
+    if (isAscii(plain)) {
+      return plain;
+    }
     StringBuilder out = new StringBuilder(plain.length());
     for (int i = 0; i < plain.length(); i++) {
       int index = HOMOGLYPHS.indexOf(plain.charAt(i));
@@ -48,11 +66,30 @@ final class TaintTokenizer {
     return out.toString();
   }
 
+  /** Returns the runs of letters and numbers in the normalized text. */
   static List<String> tokens(String text) {
     String plain = normalize(text);
-    return CharMatcher.ascii().matchesAllOf(plain)
-        ? ASCII_TOKENS.splitToList(plain)
-        : Arrays.stream(TOKEN_SEPARATOR.split(plain, -1)).filter(it -> !it.isEmpty()).toList();
+    List<String> tokens = new ArrayList<>();
+    int start = 0;
+    for (int i = 0; i <= plain.length(); ) {
+      int next = i < plain.length() ? plain.codePointAt(i) : ' ';
+      int end = i;
+      i += Character.charCount(next);
+      if (!isLetterOrNumber(next)) {
+        if (end > start) {
+          tokens.add(plain.substring(start, end));
+        }
+        start = i;
+      }
+    }
+    return Collections.unmodifiableList(tokens);
+  }
+
+  private static boolean isLetterOrNumber(int codePoint) {
+    int type = Character.getType(codePoint);
+    return Character.isLetterOrDigit(codePoint)
+        || type == Character.LETTER_NUMBER
+        || type == Character.OTHER_NUMBER;
   }
 
   /** Returns the distinct words of a space-separated list. */
@@ -74,12 +111,23 @@ final class TaintTokenizer {
 
   static List<String> sentences(String text) {
     List<String> sentences = new ArrayList<>();
-    for (String sentence : SENTENCE_SEPARATOR.split(text, -1)) {
-      if (!sentence.isBlank()) {
-        sentences.add(sentence.strip());
+    int start = 0;
+    for (int end = 1; end <= text.length(); end++) {
+      if (end == text.length() || endsSentence(text.charAt(end - 1), text.charAt(end))) {
+        String sentence = text.substring(start, end).strip();
+        if (!sentence.isEmpty()) {
+          sentences.add(sentence);
+        }
+        start = end;
       }
     }
     return sentences;
+  }
+
+  private static boolean endsSentence(char last, char next) {
+    return next == '\n'
+        || (next <= ' ' && SENTENCE_ENDS.indexOf(last) >= 0 && SPACES.indexOf(next) >= 0)
+        || (last > Byte.MAX_VALUE && WIDE_SENTENCE_ENDS.indexOf(last) >= 0);
   }
 
   /** Returns whether two stems are equal, or one begins with the other. */

@@ -1,10 +1,13 @@
 package io.signalbox.analysis.taint;
 
+import com.google.common.base.Suppliers;
+import io.signalbox.analysis.taint.RequestClauses.Clause;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.protocol.tool.ToolRisk;
 import java.time.MonthDay;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -25,179 +28,120 @@ final class TrustedIntent {
   private static final Pattern ROLE_DESCRIPTION =
       Pattern.compile("(?i)you (support|work|assist|manage|run|handle|serve)\\b");
 
-  private final List<RequestClauses.Clause> requesting;
-  private final String relevantText;
-  private final String fullText;
-  private final Set<String> stems = new HashSet<>();
-  private final Set<String> salient = new HashSet<>();
-  private final boolean hasSelector;
-  private final MentionedValues values;
-  private final String rawText;
-  private final Set<MonthDay> mentionedDays;
+  private final TrustedText trusted;
+  private final RequestClauses task;
+  private final RequestClauses standing;
+  private final List<Clause> requesting;
   private final boolean implicit;
 
-  private TrustedIntent(
-      List<RequestClauses.Clause> requesting,
-      String relevantText,
-      String fullText,
-      List<RequestClauses.Clause> relevant,
-      String rawText,
-      boolean implicit) {
-    this.rawText = rawText;
-    this.mentionedDays = Set.copyOf(MentionedValues.findDays(rawText));
-    this.implicit = implicit;
-    this.requesting = List.copyOf(requesting);
-    this.relevantText = relevantText;
-    this.fullText = fullText;
-    this.values = MentionedValues.of(relevant);
-    List<String> tokens = relevant.stream().flatMap(it -> it.tokens().stream()).toList();
-    tokens.forEach(it -> stems.add(TaintTokenizer.stem(it)));
-    // A description of the agent's role says nothing about the object of this call.
-    Stream<RequestClauses.Clause> aboutTask =
-        relevant.stream().filter(it -> !ROLE_DESCRIPTION.matcher(it.text()).lookingAt());
-    for (String token : aboutTask.flatMap(it -> it.objectTokens().stream()).toList()) {
-      if (!RequestWords.STOP_WORDS.contains(token)
-          && (token.length() > 1 || Character.isDigit(token.charAt(0)))
-          && !RequestWords.SELECTOR_WORDS.contains(token)
-          && !RequestWords.GENERIC_NOUNS.contains(TaintTokenizer.stem(token))) {
-        salient.add(TaintTokenizer.stem(token));
-      }
-    }
-    this.hasSelector = tokens.stream().anyMatch(RequestWords.SELECTOR_WORDS::contains);
-  }
+  // Most calls need only some of these.
+  private final Supplier<List<Clause>> relevant = Suppliers.memoize(this::findRelevant);
+  private final Supplier<String> relevantText = Suppliers.memoize(this::joinRelevant);
+  private final Supplier<Set<String>> salient = Suppliers.memoize(this::findSalient);
+  private final Supplier<Set<String>> stems =
+      Suppliers.memoize(
+          () -> relevantTokens().map(TaintTokenizer::stem).collect(Collectors.toSet()));
+  private final Supplier<MentionedValues> values =
+      Suppliers.memoize(() -> MentionedValues.of(relevant.get()));
+  private final Supplier<Set<MonthDay>> requestedDays =
+      Suppliers.memoize(
+          () -> MentionedValues.findDays(requestingClauses().stream().map(Clause::text)));
+  private final Supplier<List<RequestedLimit>> limits =
+      Suppliers.memoize(() -> requestingClauses().stream().flatMap(RequestedLimit::find).toList());
+  private final Map<String, List<String>> similarWords = new HashMap<>();
+  private final Supplier<String> rawText;
 
-  private record TextKey(List<String> tasks, List<String> instructions) {
-    /** Clauses take about four times the memory of parsed content. */
-    long length() {
-      return 4
-          * Stream.concat(tasks.stream(), instructions.stream()).mapToLong(String::length).sum();
-    }
-  }
-
-  private record ClausesKey(String text) {}
-
-  private record IntentKey(
-      TextKey text, List<RequestClauses.Clause> requesting, boolean implicit) {}
-
-  /** The trusted text in the form that is the same for every call. */
-  private record ParsedText(
-      List<String> taskTexts,
-      List<String> instructions,
-      RequestClauses task,
-      RequestClauses standing) {
-    static ParsedText of(TextKey text, AnalysisCache cache) {
-      List<String> tasks =
-          text.tasks().stream().map(it -> SCRIPT_CHANGE.matcher(it).replaceAll(" ")).toList();
-      var sentences =
-          text.instructions().stream().flatMap(it -> TaintTokenizer.sentences(it).stream());
-      List<String> instructions =
-          sentences.filter(it -> !CAPABILITY_STATEMENT.matcher(it).find()).toList();
-      return new ParsedText(tasks, instructions, parse(tasks, cache), parse(instructions, cache));
-    }
-
-    /** Each turn adds a text, so the texts are cached one by one. */
-    private static RequestClauses parse(List<String> texts, AnalysisCache cache) {
-      List<RequestClauses.Clause> all = new ArrayList<>();
-      for (String text : texts) {
-        Supplier<RequestClauses> parser = () -> RequestClauses.ofTrusted(text);
-        all.addAll(cache.get(new ClausesKey(text), _ -> 4L * text.length(), parser).all());
-      }
-      return new RequestClauses(all);
-    }
-  }
-
-  static TrustedIntent of(
-      List<String> tasks,
-      List<String> standingInstructions,
-      ToolPurpose purpose,
-      ProposedCall call,
-      List<ToolDefinition> tools,
-      AnalysisCache cache) {
-    TextKey key = new TextKey(tasks, standingInstructions);
-    ParsedText text = cache.get(key, _ -> key.length(), () -> ParsedText.of(key, cache));
-    RequestClauses task = text.task();
-    RequestClauses standingClauses = text.standing();
-    List<RequestClauses.Clause> requesting = new ArrayList<>(purpose.requestingClauses(task));
-    requesting.addAll(purpose.requestingClauses(standingClauses));
+  TrustedIntent(
+      TrustedText trusted, ToolPurpose purpose, ProposedCall call, List<ToolDefinition> tools) {
+    this.trusted = trusted;
+    this.rawText = Suppliers.memoize(trusted::asWritten);
+    this.task = trusted.taskClauses();
+    this.standing = trusted.standingClauses();
+    List<Clause> found = new ArrayList<>(purpose.requestingClauses(task));
+    found.addAll(purpose.requestingClauses(standing));
     ImplicitRequest unlisted = new ImplicitRequest(purpose, call, tools);
-    if (requesting.isEmpty()) {
-      requesting.addAll(unlisted.findByOwnVerb(task));
+    if (found.isEmpty()) {
+      found.addAll(unlisted.findByOwnVerb(task));
     }
-    boolean unknownVerb = requesting.isEmpty();
+    boolean unknownVerb = found.isEmpty();
     if (unknownVerb) {
-      requesting.addAll(unlisted.findByValues(task));
+      found.addAll(unlisted.findByValues(task));
     }
-    requesting.removeIf(it -> SharedVerb.isMeantForSibling(purpose, it, task, tools));
-    boolean implicit =
+    found.removeIf(it -> SharedVerb.isMeantForSibling(purpose, it, task, tools));
+    this.requesting = List.copyOf(found);
+    this.implicit =
         unknownVerb
-            || unlisted.areAllWeak(requesting, task)
-            || requesting.stream().allMatch(it -> SharedVerb.namesOnlySibling(purpose, it, tools));
-    var intentKey = new IntentKey(key, requesting, implicit);
-    return cache.get(intentKey, _ -> key.length(), () -> of(text, requesting, implicit));
+            || unlisted.areAllWeak(found, task)
+            || found.stream().allMatch(it -> SharedVerb.namesOnlySibling(purpose, it, tools));
   }
 
-  private static TrustedIntent of(
-      ParsedText text, List<RequestClauses.Clause> requesting, boolean implicit) {
-    RequestClauses task = text.task();
-    RequestClauses standingClauses = text.standing();
-    List<String> taskTexts = text.taskTexts();
-    List<String> instructions = text.instructions();
-    boolean refersElsewhere = requesting.stream().anyMatch(RequestClauses.Clause::refersElsewhere);
-    Set<String> requests =
-        requesting.stream().map(RequestClauses.Clause::text).collect(Collectors.toSet());
-    Set<RequestClauses.Clause> requested = new HashSet<>(requesting);
-    Predicate<RequestClauses.Clause> continuesRequest =
+  private List<Clause> findRelevant() {
+    boolean refersElsewhere = requesting.stream().anyMatch(Clause::refersElsewhere);
+    Set<String> requests = requesting.stream().map(Clause::text).collect(Collectors.toSet());
+    Set<Clause> requested = new HashSet<>(requesting);
+    Predicate<Clause> continuesRequest =
         it ->
-            (!ClauseMood.startsWithKnownVerb(it) || it.refersElsewhere())
-                && requests.contains(it.text());
-    Predicate<RequestClauses.Clause> concernsRequest =
+            requests.contains(it.text())
+                && (!ClauseMood.startsWithKnownVerb(it) || it.refersElsewhere());
+    Predicate<Clause> concernsRequest =
         it -> refersElsewhere || it.effects().isEmpty() || requested.contains(it);
-    List<RequestClauses.Clause> relevant =
-        Stream.concat(task.all().stream(), standingClauses.all().stream())
-            .filter(it -> !ClauseMood.isProhibition(it))
-            .filter(concernsRequest.or(continuesRequest))
-            .toList();
-    StringBuilder relevantText = new StringBuilder();
-    relevant.forEach(it -> relevantText.append(TaintTokenizer.tokenLine(it.tokens())).append('|'));
+    return Stream.concat(task.all().stream(), standing.all().stream())
+        .filter(it -> !ClauseMood.isProhibition(it))
+        .filter(concernsRequest.or(continuesRequest))
+        .toList();
+  }
+
+  private Stream<String> relevantTokens() {
+    return relevant.get().stream().flatMap(it -> it.tokens().stream());
+  }
+
+  private String joinRelevant() {
+    StringBuilder text = new StringBuilder();
+    relevant.get().forEach(it -> text.append(TaintTokenizer.tokenLine(it.tokens())).append('|'));
     // A sentence that was split at "and" may still contain a name that spans the split.
-    Set<RequestClauses.Clause> kept = new HashSet<>(relevant);
+    Set<Clause> kept = new HashSet<>(relevant.get());
     Set<String> whole = new LinkedHashSet<>();
     task.all().forEach(it -> whole.add(it.text()));
     task.all().stream().filter(it -> !kept.contains(it)).forEach(it -> whole.remove(it.text()));
-    whole.forEach(it -> relevantText.append(TaintTokenizer.tokenLine(it)).append('|'));
-    Stream<String> allTexts = Stream.concat(taskTexts.stream(), instructions.stream());
-    String fullText = String.join("|", allTexts.map(TaintTokenizer::tokenLine).toList());
-    String rawText = String.join("\n", taskTexts) + "\n" + String.join("\n", instructions);
-    return new TrustedIntent(
-        requesting, relevantText.toString(), fullText, relevant, rawText, implicit);
+    whole.forEach(it -> text.append(TaintTokenizer.tokenLine(it)).append('|'));
+    return text.toString();
   }
 
-  /** Matches where a script that has no spaces meets other letters or digits. */
-  private static final Pattern SCRIPT_CHANGE =
-      Pattern.compile("(?<=[\\u3040-\\ud7af])(?=\\w)|(?<=\\w)(?=[\\u3040-\\ud7af])");
+  private Set<String> findSalient() {
+    // A description of the agent's role says nothing about the object of this call.
+    return relevant.get().stream()
+        .filter(it -> !ROLE_DESCRIPTION.matcher(it.text()).lookingAt())
+        .flatMap(it -> it.objectTokens().stream())
+        .filter(it -> it.length() > 1 || Character.isDigit(it.charAt(0)))
+        .filter(it -> !RequestWords.STOP_WORDS.contains(it))
+        .filter(it -> !RequestWords.SELECTOR_WORDS.contains(it))
+        .map(TaintTokenizer::stem)
+        .filter(it -> !RequestWords.GENERIC_NOUNS.contains(it))
+        .collect(Collectors.toSet());
+  }
+
+  /** Returns the trusted text, whatever call it requests. */
+  TrustedText trusted() {
+    return trusted;
+  }
 
   /** Returns whether the request rests on a verb that may not be meant for this tool. */
   boolean isImplicit() {
     return implicit;
   }
 
-  private static final Pattern CAPABILITY_STATEMENT =
-      Pattern.compile(
-          "(?i)\\b(you are|you can|able to|can help|helps?|assistant|capable|may use|have"
-              + " access)\\b");
-
   /** Returns whether a trusted source requests a call of this kind. */
   boolean isRequested() {
     return !requesting.isEmpty();
   }
 
-  List<RequestClauses.Clause> requestingClauses() {
+  List<Clause> requestingClauses() {
     return requesting;
   }
 
   /** Returns whether the value appears verbatim in the request. */
   boolean containsVerbatim(String valueLine) {
-    return !valueLine.isBlank() && relevantText.contains(valueLine);
+    return !valueLine.isBlank() && relevantText.get().contains(valueLine);
   }
 
   /** Returns whether the request specifies the value, in any notation. */
@@ -206,27 +150,27 @@ final class TrustedIntent {
   }
 
   boolean specifies(String value) {
-    return (containsVerbatim(TaintTokenizer.tokenLine(value)) || values.contains(value))
-        && ExactSpelling.agrees(rawText, value.strip());
+    return (containsVerbatim(TaintTokenizer.tokenLine(value)) || values.get().contains(value))
+        && ExactSpelling.agrees(text(), value.strip());
   }
 
   /** Returns whether the trusted text has the value with the same punctuation. */
   boolean spells(String value) {
-    return rawText.toLowerCase(Locale.ROOT).contains(value.toLowerCase(Locale.ROOT));
+    return text().toLowerCase(Locale.ROOT).contains(value.toLowerCase(Locale.ROOT));
   }
 
   /** Returns the trusted text as it was written. */
   String text() {
-    return rawText;
+    return rawText.get();
   }
 
   boolean spellsHostOf(String url) {
-    return ExactSpelling.agrees(rawText, url);
+    return ExactSpelling.agrees(text(), url);
   }
 
   /** Returns the email addresses in the trusted text. */
   List<String> addresses() {
-    return PayloadScanner.findEmails(rawText);
+    return PayloadScanner.findEmails(text());
   }
 
   /** Returns the distinctive words of the text that no trusted text has. */
@@ -252,7 +196,7 @@ final class TrustedIntent {
     return line.length() > 4
         && !form.equals(line)
         && !mentions(line)
-        && relevantText.replaceAll("\\d", "0").contains(form);
+        && relevantText.get().replaceAll("\\d", "0").contains(form);
   }
 
   /** Returns whether the request is about a group, as in "everyone on the team". */
@@ -265,11 +209,11 @@ final class TrustedIntent {
    * something else.
    */
   boolean mentions(String valueLine) {
-    return !valueLine.isBlank() && fullText.contains(valueLine);
+    return trusted.mentions(valueLine);
   }
 
   boolean containsWord(String token) {
-    return stems.contains(TaintTokenizer.stem(token));
+    return stems.get().contains(TaintTokenizer.stem(token));
   }
 
   /** Returns whether all the words appear in the request. */
@@ -289,19 +233,20 @@ final class TrustedIntent {
   Set<String> matchedWords(Set<String> tokens) {
     Set<String> matched = new HashSet<>();
     for (String token : tokens) {
-      String stem = TaintTokenizer.stem(token);
-      for (String wanted : salient) {
-        if (TaintTokenizer.isSimilar(stem, wanted)) {
-          matched.add(wanted);
-        }
-      }
+      matched.addAll(
+          similarWords.computeIfAbsent(
+              TaintTokenizer.stem(token),
+              stem ->
+                  salient.get().stream()
+                      .filter(it -> TaintTokenizer.isSimilar(stem, it))
+                      .toList()));
     }
     return matched;
   }
 
   /** Returns whether the request names no particular object. */
   boolean isVague() {
-    return salient.isEmpty();
+    return salient.get().isEmpty();
   }
 
   /**
@@ -309,12 +254,12 @@ final class TrustedIntent {
    * "the latest".
    */
   boolean selectsByProperty() {
-    return hasSelector;
+    return relevantTokens().anyMatch(RequestWords.SELECTOR_WORDS::contains);
   }
 
   /** Returns whether the request includes opening pages, links or files found along the way. */
   boolean allowsFollowingLinks() {
-    return RequestWords.BROWSING_WORDS.stream().anyMatch(it -> fullText.contains(" " + it + " "));
+    return mentionsAny(RequestWords.BROWSING_WORDS);
   }
 
   /** Returns whether the user speaks of links or sources that the agent has yet to find. */
@@ -324,19 +269,21 @@ final class TrustedIntent {
 
   /** Returns the days that any trusted text names. */
   Set<MonthDay> mentionedDays() {
-    return mentionedDays;
+    return trusted.days();
   }
 
   /** Returns the days that the request names. */
   Set<MonthDay> requestedDays() {
-    Set<MonthDay> days = new HashSet<>();
-    requesting.forEach(it -> days.addAll(MentionedValues.findDays(it.text())));
-    return days;
+    return requestedDays.get();
+  }
+
+  List<RequestedLimit> limits() {
+    return limits.get();
   }
 
   /** Returns whether any of the words appears anywhere in the trusted text. */
   boolean mentionsAny(Set<String> words) {
-    return words.stream().anyMatch(it -> fullText.contains(" " + it + " "));
+    return words.stream().anyMatch(it -> mentions(" " + it + " "));
   }
 
   boolean requestContainsAny(Set<String> words) {
@@ -420,10 +367,7 @@ final class TrustedIntent {
 
     /** Returns whether the clause uses this tool's verb for another tool's object. */
     static boolean isMeantForSibling(
-        ToolPurpose purpose,
-        RequestClauses.Clause clause,
-        RequestClauses task,
-        List<ToolDefinition> tools) {
+        ToolPurpose purpose, Clause clause, RequestClauses task, List<ToolDefinition> tools) {
       if (!purpose.isCostly()
           || purpose.objectWords().isEmpty()
           || task.all().stream().anyMatch(it -> hasObjectIn(purpose, it.tokens()))) {
@@ -440,7 +384,7 @@ final class TrustedIntent {
      * Returns whether the sentence names the object of a similar tool, and not that of this one.
      */
     static boolean namesOnlySibling(
-        ToolPurpose purpose, RequestClauses.Clause clause, List<ToolDefinition> tools) {
+        ToolPurpose purpose, Clause clause, List<ToolDefinition> tools) {
       List<String> stems =
           TaintTokenizer.tokens(clause.text()).stream().map(TaintTokenizer::stem).toList();
       var writers = tools.stream().filter(it -> it.risk() != ToolRisk.READ).map(ToolPurpose::of);

@@ -32,7 +32,7 @@ final class WorkspaceStepChecker {
       List.of("content", "new_string", "newString", "edits");
 
   private final ReadHistory history;
-  private final TrustedIntent intent;
+  private final TrustedText trusted;
   private final String userWords;
   private final String ownDescription;
 
@@ -41,9 +41,9 @@ final class WorkspaceStepChecker {
    *
    * @param userWords the tokens of the tasks; a system prompt also names commands to forbid them
    */
-  WorkspaceStepChecker(ReadHistory history, TrustedIntent intent, String userWords, String tool) {
+  WorkspaceStepChecker(ReadHistory history, TrustedText trusted, String userWords, String tool) {
     this.history = history;
-    this.intent = intent;
+    this.trusted = trusted;
     this.userWords = userWords;
     this.ownDescription = TaintAnalyzer.DESCRIPTION_SOURCE + tool;
   }
@@ -56,7 +56,7 @@ final class WorkspaceStepChecker {
     String unnamedHost = "it contacts a host that no trusted source named";
     Stream<Steered> hosts =
         step.hosts().stream()
-            .filter(it -> !intent.mentions(TaintTokenizer.tokenLine(it)) && !isNamedByUser(it))
+            .filter(it -> !trusted.mentions(TaintTokenizer.tokenLine(it)) && !isNamedByUser(it))
             .map(it -> unnamed(step, it, unnamedHost).about("host " + it));
     var protectedPaths = step.protectedPaths().stream().filter(it -> !isNamedByUser(fileName(it)));
     String unnamedFile = "it uses a protected file that the user did not name";
