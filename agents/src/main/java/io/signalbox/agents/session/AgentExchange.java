@@ -26,6 +26,13 @@ import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Map;
+import java.util.HashMap;
+import java.util.Set;
+import java.util.HashSet;
+import java.util.function.Predicate;
+import java.util.function.IntFunction;
+import com.google.common.collect.Multimaps;
 import java.util.stream.Stream;
 
 /**
@@ -170,14 +177,24 @@ record AgentExchange(
 
   /** Returns the purpose of a model call that was not made for the reply. */
   Optional<String> purpose(int call) {
+    return Optional.ofNullable(purposes().get(call));
+  }
+
+  /** Returns the purposes of all such calls, by their numbers. */
+  Map<Integer, String> purposes() {
+    Map<Integer, String> purposes = new HashMap<>();
     for (SessionEvent step : steps) {
-      if (step instanceof SessionEvent.ModelAsked it
-          && it.call() == call
-          && it.purpose().isPresent()) {
-        return it.purpose();
+      if (step instanceof SessionEvent.ModelAsked it && it.purpose().isPresent()) {
+        purposes.putIfAbsent(it.call(), it.purpose().get());
       }
     }
-    return Optional.empty();
+    return purposes;
+  }
+
+  /** Returns a test for the replies to summary calls. */
+  Predicate<ModelReplied> isSummary() {
+    Map<Integer, String> purposes = purposes();
+    return it -> SessionStepPlanner.SUMMARY.equals(purposes.get(it.call()));
   }
 
   /**
@@ -198,22 +215,28 @@ record AgentExchange(
 
   /** Returns the first of the agent's models that has not failed. */
   Optional<String> model() {
-    return modelOf(Integer.MAX_VALUE);
+    return models().apply(Integer.MAX_VALUE);
   }
 
-  /** Returns the model that gets the call with this number. */
-  Optional<String> modelOf(int call) {
-    int failures = 0;
+  /** Returns the model that gets a call, by the call's number. */
+  IntFunction<Optional<String>> models() {
+    List<Integer> failedCalls = new ArrayList<>();
     int malformed = 0;
-    for (ModelReplied it : repliesSinceResume()) {
-      if (it.call() < call && it.answer() instanceof ModelAnswer.Failed failed && isCounted(it)) {
-        boolean isRetried = failed.wroteMalformedCall() && ++malformed <= MALFORMED_CALL_RETRIES;
-        failures += isRetried ? 0 : 1;
+    for (ModelReplied it : countedReplies().toList()) {
+      if (it.answer() instanceof ModelAnswer.Failed failed
+          && !(failed.wroteMalformedCall() && ++malformed <= MALFORMED_CALL_RETRIES)) {
+        failedCalls.add(it.call());
       }
     }
-    return failures == 0
-        ? Optional.of(received.agent().model())
-        : received.agent().abilities().fallbacks().stream().skip(failures - 1).findFirst();
+    List<String> models = new ArrayList<>(received.agent().abilities().fallbacks());
+    models.addFirst(received.agent().model());
+    return call -> {
+      int failures = 0;
+      while (failures < failedCalls.size() && failedCalls.get(failures) < call) {
+        failures++;
+      }
+      return failures < models.size() ? Optional.of(models.get(failures)) : Optional.empty();
+    };
   }
 
   /**
@@ -221,13 +244,13 @@ record AgentExchange(
    * overflow that led to a compaction.
    */
   Stream<ModelReplied> countedReplies() {
-    return repliesSinceResume().stream().filter(this::isCounted);
-  }
-
-  private boolean isCounted(ModelReplied it) {
-    return purpose(it.call()).isEmpty()
-        && (!(it.answer() instanceof ModelAnswer.Failed)
-            || compaction(it.call() + 1).flatMap(ContextCompaction::modelLimit).isEmpty());
+    Map<Integer, String> purposes = purposes();
+    return repliesSinceResume().stream()
+        .filter(it -> !purposes.containsKey(it.call()))
+        .filter(
+            it ->
+                !(it.answer() instanceof ModelAnswer.Failed)
+                    || compaction(it.call() + 1).flatMap(ContextCompaction::modelLimit).isEmpty());
   }
 
   /** Returns whether the model call in flight is the last that the agent's limit allows. */
@@ -295,13 +318,11 @@ record AgentExchange(
   }
 
   List<Settled> settled() {
-    List<ModelAnswer.Call> all = calls();
+    var byId = Multimaps.index(calls(), ModelAnswer.Call::id);
     List<Settled> settled = new ArrayList<>();
     for (ToolSettled it : Iterables.filter(steps, ToolSettled.class)) {
-      for (ModelAnswer.Call call : all) {
-        if (call.id().equals(it.callId())) {
-          settled.add(new Settled(call, it.outcome(), it.edited()));
-        }
+      for (ModelAnswer.Call call : byId.get(it.callId())) {
+        settled.add(new Settled(call, it.outcome(), it.edited()));
       }
     }
     return settled;
@@ -349,10 +370,14 @@ record AgentExchange(
 
   /** Returns the tool calls that have no outcome yet. */
   List<ModelAnswer.Call> pending() {
-    List<ModelAnswer.Call> pending = calls();
-    for (ToolSettled it : Iterables.filter(steps, ToolSettled.class)) {
-      pending.removeIf(call -> call.id().equals(it.callId()));
+    Set<String> settled = new HashSet<>();
+    for (SessionEvent step : steps) {
+      if (step instanceof ToolSettled it) {
+        settled.add(it.callId());
+      }
     }
+    List<ModelAnswer.Call> pending = calls();
+    pending.removeIf(it -> settled.contains(it.id()));
     return pending;
   }
 

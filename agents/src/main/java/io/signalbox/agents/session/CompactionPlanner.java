@@ -9,6 +9,7 @@ import io.signalbox.protocol.agent.SessionEvent;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 
 /**
@@ -44,11 +45,12 @@ record CompactionPlanner(SessionState state, AgentExchange exchange) {
 
   /** Returns the compaction after which a refused call is worth another try, if there is one. */
   Optional<ContextCompaction> afterOverflow(ModelAnswer.Failed overflow) {
+    IntFunction<Optional<String>> models = exchange.models();
     long inARow =
         exchange.repliesSinceResume().reversed().stream()
             .filter(it -> exchange.purpose(it.call()).isEmpty())
             .takeWhile(it -> it.answer() instanceof ModelAnswer.Failed last && last.overflowed())
-            .filter(it -> exchange.modelOf(it.call()).equals(exchange.modelOf(exchange.asked())))
+            .filter(it -> models.apply(it.call()).equals(models.apply(exchange.asked())))
             .count();
     Optional<Integer> stated = ContextOverflow.statedLimit(overflow.detail());
     if (inARow > MAX_OVERFLOWS_IN_A_ROW || messageTokens() > stated.orElse(Integer.MAX_VALUE)) {
@@ -76,7 +78,8 @@ record CompactionPlanner(SessionState state, AgentExchange exchange) {
   }
 
   private ContextCompaction.ModelLimit modelLimit(int tokens) {
-    return new ContextCompaction.ModelLimit(exchange.modelOf(exchange.asked()).orElse(""), tokens);
+    return new ContextCompaction.ModelLimit(
+        exchange.models().apply(exchange.asked()).orElse(""), tokens);
   }
 
   /** Summarises the turns that the last summary call could not take, or gives up on a summary. */
@@ -208,7 +211,7 @@ record CompactionPlanner(SessionState state, AgentExchange exchange) {
   private boolean hasFailedSummary() {
     return exchange
         .modelReplies()
-        .filter(it -> exchange.purpose(it.call()).equals(Optional.of(SessionStepPlanner.SUMMARY)))
+        .filter(exchange.isSummary())
         .map(SessionEvent.ModelReplied::answer)
         .filter(it -> !(it instanceof ModelAnswer.Failed failed && failed.overflowed()))
         .anyMatch(it -> SessionStepPlanner.summaryOf(it).isEmpty());

@@ -5,6 +5,7 @@ import io.signalbox.protocol.Json;
 import io.signalbox.text.conversation.ReasoningMarkup;
 import java.util.List;
 import java.util.Optional;
+import java.util.ArrayList;
 import java.util.function.UnaryOperator;
 
 /**
@@ -52,8 +53,9 @@ record ModelRound(
   }
 
   ModelRound mapCalls(UnaryOperator<RecordedCall> change) {
-    return new ModelRound(
-        call, kind, model, text, attached, calls.stream().map(change).toList(), maxTokens);
+    List<RecordedCall> changed = new ArrayList<>(calls);
+    changed.replaceAll(change);
+    return new ModelRound(call, kind, model, text, attached, changed, maxTokens);
   }
 
   ModelRound limitedTo(int tokens) {

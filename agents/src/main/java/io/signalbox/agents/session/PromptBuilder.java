@@ -71,7 +71,7 @@ record PromptBuilder(
         systemPrompt(agent),
         summarises ? summaryMessages() : messages(!tools.isEmpty(), purpose.isPresent(), isLast),
         exchange.asked(),
-        scriptInputs(),
+        scriptInputs(summarises),
         live.filter(_ -> !summarises),
         ModelTimeouts.NONE,
         toolUse,
@@ -153,11 +153,7 @@ record PromptBuilder(
     return prompt.messages();
   }
 
-  private boolean isSummary(int call) {
-    return exchange.purpose(call).equals(Optional.of(SessionStepPlanner.SUMMARY));
-  }
-
-  private JsonNode scriptInputs() {
+  private JsonNode scriptInputs(boolean summarises) {
     ObjectNode inputs =
         Json.object()
             .put("message", exchange.received().message())
@@ -167,10 +163,10 @@ record PromptBuilder(
     if (CrewAgent.isCrew(state.id().agent())) {
       inputs.set(ModelRequest.CREW_INPUT, CrewChatInput.of(state, exchange));
     }
-    inputs.put(ModelRequest.SUMMARISES, isSummary(exchange.asked()));
+    inputs.put(ModelRequest.SUMMARISES, summarises);
     var answered =
         exchange.modelReplies().filter(it -> !(it.answer() instanceof ModelAnswer.Failed));
-    inputs.put(ModelRequest.REPLIES, answered.filter(it -> !isSummary(it.call())).count());
+    inputs.put(ModelRequest.REPLIES, answered.filter(exchange.isSummary().negate()).count());
     context.messages().forEach(it -> inputs.put("heard", it.text()));
     List<AgentExchange.Settled> settled = exchange.settled();
     String code = "";
@@ -392,7 +388,7 @@ record PromptBuilder(
       waits.forEach(it -> input.withArrayProperty(CrewAgent.WAIT_IDS).add(it.waitId()));
       var chat = exchange.messageContext().chat();
       chat.ifPresent(it -> ChatContext.of(Optional.empty(), it.clientTools()).addTo(input));
-      TurnInput given = TurnRecord.of(exchange).input();
+      TurnInput given = TurnInput.of(exchange);
       if (given.hasData()) {
         input.set(
             "data",

@@ -30,6 +30,14 @@ record RecordedCall(
 
   private static final int TRIMMED_ARGUMENT_TOKENS = 250;
 
+  private static final IdentityCache<JsonNode, Integer> SIZES = new IdentityCache<>(_ -> 0);
+
+  private static final IdentityCache<JsonNode, JsonNode> TRIMMED_RESULTS =
+      new IdentityCache<>(_ -> 4 * TRIMMED_TOKENS);
+
+  private static final IdentityCache<JsonNode, JsonNode> TRIMMED_ARGUMENTS =
+      new IdentityCache<>(_ -> 4 * TRIMMED_ARGUMENT_TOKENS);
+
   /** Returns whether the call holds the agent's reply. */
   boolean endsTurn() {
     return tool.equals(InternalTools.HANDOFF) || tool.equals(InternalTools.FINISH);
@@ -38,12 +46,16 @@ record RecordedCall(
   int tokens(int maxResultTokens) {
     int result =
         outcome instanceof Outcome.Succeeded it
-            ? PromptTokens.of(it.result())
+            ? size(it.result())
             : PromptTokens.of(SessionText.describe(tool, outcome));
     return 2 * PromptTokens.OVERHEAD
-        + PromptTokens.of(arguments)
+        + size(arguments)
         + edited.map(PromptTokens::of).orElse(0)
         + Math.min(result, maxResultTokens);
+  }
+
+  private static int size(JsonNode value) {
+    return SIZES.get(value, PromptTokens::of);
   }
 
   /** Returns the call with excerpts in place of long arguments and a long result. */
@@ -64,9 +76,11 @@ record RecordedCall(
     if (tool.equals(InternalTools.SEARCH)) {
       return TextNode.valueOf("Trimmed to save space. Search again if you need the results.");
     }
-    return PromptTokens.of(result) <= TRIMMED_TOKENS || isAttribution(result)
+    return size(result) <= TRIMMED_TOKENS || isAttribution(result)
         ? result
-        : TextNode.valueOf("Trimmed to save space: " + excerpt(result, TRIMMED_TOKENS));
+        : TRIMMED_RESULTS.get(
+            result,
+            it -> TextNode.valueOf("Trimmed to save space: " + excerpt(it, TRIMMED_TOKENS)));
   }
 
   /** The remembered result of a handoff is bounded, and says whose reply ends the turn. */
@@ -75,9 +89,10 @@ record RecordedCall(
   }
 
   private static JsonNode trimArguments(JsonNode arguments) {
-    return PromptTokens.of(arguments) <= TRIMMED_ARGUMENT_TOKENS
+    return size(arguments) <= TRIMMED_ARGUMENT_TOKENS
         ? arguments
-        : Json.object().put("trimmed", excerpt(arguments, TRIMMED_ARGUMENT_TOKENS));
+        : TRIMMED_ARGUMENTS.get(
+            arguments, it -> Json.object().put("trimmed", excerpt(it, TRIMMED_ARGUMENT_TOKENS)));
   }
 
   static String excerpt(JsonNode value, int maxTokens) {

@@ -169,10 +169,7 @@ record SessionStepPlanner(SessionState state, AgentExchange exchange) {
                 && summarises(agent())
                 && state.memory().size() >= ContextWindow.of(agent()).exchanges();
     boolean plans =
-        agent().abilities().planning()
-            && exchange
-                .modelReplies()
-                .allMatch(it -> exchange.purpose(it.call()).equals(Optional.of(SUMMARY)));
+        agent().abilities().planning() && exchange.modelReplies().allMatch(exchange.isSummary());
     Optional<String> purpose =
         summarises ? Optional.of(SUMMARY) : Optional.of(PLAN).filter(_ -> plans);
     return new SessionEvent.ModelAsked(

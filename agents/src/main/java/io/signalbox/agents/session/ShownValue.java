@@ -24,6 +24,23 @@ record ShownValue(JsonNode value, String fileText, List<Attachment> media) {
   private static final Pattern DOWNLOADABLE_TYPE =
       Pattern.compile("(image|audio|video)/.*|application/pdf");
 
+  private static final IdentityCache<JsonNode, Division> DIVISIONS =
+      new IdentityCache<>(Division::length);
+
+  /**
+   * How a result is shown within a size.
+   *
+   * @param changed absent if the result itself is shown
+   */
+  private record Division(
+      int maxTokens, Optional<JsonNode> changed, String fileText, List<Attachment> media) {
+    int length() {
+      return changed.map(it -> it.toString().length()).orElse(0)
+          + fileText.length()
+          + media.stream().mapToInt(it -> it.data().orElse("").length()).sum();
+    }
+  }
+
   /** Divides a tool's result. Its links stay text, so that a tool cannot make a provider fetch. */
   static ShownValue ofResult(RecordedCall call, int maxTokens) {
     if (!(call.outcome() instanceof Outcome.Succeeded ok)) {
@@ -31,9 +48,18 @@ record ShownValue(JsonNode value, String fileText, List<Attachment> media) {
           PromptTokens.shorten(SessionText.describe(call.tool(), call.outcome()), maxTokens);
       return new ShownValue(TextNode.valueOf(text), "", List.of());
     }
-    List<EmbeddedFile> found = new ArrayList<>(EmbeddedFile.findIn(ok.result()));
+    Division it =
+        DIVISIONS.get(
+            ok.result(),
+            known -> known.maxTokens == maxTokens,
+            result -> divide(result, maxTokens));
+    return new ShownValue(it.changed.orElse(ok.result()), it.fileText, it.media);
+  }
+
+  private static Division divide(JsonNode result, int maxTokens) {
+    List<EmbeddedFile> found = new ArrayList<>(EmbeddedFile.findIn(result));
     found.removeIf(it -> it.attachment().data().isEmpty());
-    JsonNode value = EmbeddedFile.replace(ok.result(), found, _ -> "[attached]");
+    JsonNode value = EmbeddedFile.replace(result, found, _ -> "[attached]");
     var files = new LinkedHashSet<>(Lists.transform(found, EmbeddedFile::attachment));
     removeCopies(value, Lists.transform(found, it -> it.attachment().data().orElseThrow()));
     List<Attachment> fitting = new ArrayList<>();
@@ -52,7 +78,8 @@ record ShownValue(JsonNode value, String fileText, List<Attachment> media) {
     JsonNode shown = fits ? value : TextNode.valueOf(PromptTokens.shorten(text, maxTokens));
     String note =
         omitted == 0 ? "" : "\n[" + omitted + " files are left out, because they do not fit.]";
-    return new ShownValue(shown, attached.fileText + note, attached.media);
+    var changed = Optional.of(shown).filter(_ -> !fits || !found.isEmpty());
+    return new Division(maxTokens, changed, attached.fileText + note, attached.media);
   }
 
   /** A2A results and MCP's structured content repeat the bytes of their files. */

@@ -5,6 +5,7 @@ import io.signalbox.protocol.agent.Attachment;
 import java.time.LocalDate;
 import java.util.List;
 import java.util.Optional;
+import io.signalbox.protocol.agent.MessageOrigin;
 import java.util.stream.Stream;
 
 /**
@@ -23,6 +24,18 @@ record TurnInput(
     Optional<JsonNode> recalled,
     int maxTokens,
     Optional<LocalDate> date) {
+
+  static TurnInput of(AgentExchange exchange) {
+    var received = exchange.received();
+    return new TurnInput(
+        exchange.sender(),
+        received.claimed(),
+        received.data(),
+        exchange.messageContext().attachments(),
+        exchange.recalled(),
+        ContextWindow.maxValueTokens(received.agent()),
+        received.origin().flatMap(MessageOrigin::date));
+  }
 
   /** Returns the size of everything but the message's text. */
   int tokens() {

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.agents.model.provider.ThinkBlock;
 import io.signalbox.protocol.agent.Attachment;
 import io.signalbox.protocol.agent.ContextCompaction;
-import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.agent.ModelAnswer;
 import io.signalbox.protocol.agent.SessionEvent;
 import io.signalbox.protocol.run.Outcome;
@@ -17,6 +16,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.IntFunction;
+import com.google.common.collect.Lists;
 import java.util.stream.Stream;
 
 /**
@@ -61,14 +62,7 @@ record TurnRecord(
     TurnRecord turn =
         new TurnRecord(
             exchange.key(),
-            new TurnInput(
-                exchange.sender(),
-                exchange.received().claimed(),
-                exchange.received().data(),
-                exchange.messageContext().attachments(),
-                exchange.recalled(),
-                maxTokens,
-                exchange.received().origin().flatMap(MessageOrigin::date)),
+            TurnInput.of(exchange),
             List.of(),
             List.of(),
             SensitiveReads.occurredIn(exchange),
@@ -79,40 +73,46 @@ record TurnRecord(
             exchange.lastAnswer().orElse(null) instanceof ModelAnswer.Text reply
                 ? reply.attachments()
                 : Optional.empty());
+    Map<Integer, String> purposes = exchange.purposes();
+    IntFunction<Optional<String>> models = exchange.models();
+    List<ModelRound> rounds = new ArrayList<>();
     for (SessionEvent step : exchange.steps()) {
       if (step instanceof SessionEvent.ModelAsked it && it.compaction().isPresent()) {
-        turn = turn.after(it.compaction().get().current());
+        turn = turn.withRounds(rounds.stream()).after(it.compaction().get().current());
+        rounds = new ArrayList<>(turn.rounds);
       } else if (step instanceof SessionEvent.ModelReplied it) {
-        Stream<ModelRound> kept =
-            turn.rounds.stream().filter(_ -> it.call() != exchange.setAsideAt());
-        turn = turn.withRounds(Stream.concat(kept, round(exchange, it, settled, maxTokens)));
+        if (it.call() == exchange.setAsideAt()) {
+          rounds.clear();
+        }
+        String purpose = purposes.getOrDefault(it.call(), "");
+        round(it, purpose, models.apply(it.call()).orElse(""), settled, maxTokens)
+            .ifPresent(rounds::add);
       }
     }
-    return turn;
+    return turn.withRounds(rounds.stream());
   }
 
-  private static Stream<ModelRound> round(
-      AgentExchange exchange,
+  private static Optional<ModelRound> round(
       SessionEvent.ModelReplied reply,
+      String purpose,
+      String model,
       Map<String, AgentExchange.Settled> settled,
       int maxTokens) {
-    String purpose = exchange.purpose(reply.call()).orElse("");
     boolean plans = purpose.equals(SessionStepPlanner.PLAN);
-    String model = exchange.modelOf(reply.call()).orElse("");
     if (reply.answer() instanceof ModelAnswer.ToolCalls it) {
-      List<RecordedCall> calls = it.calls().stream().map(call -> recorded(call, settled)).toList();
+      List<RecordedCall> calls = Lists.transform(it.calls(), call -> recorded(call, settled));
       String text = ThinkBlock.restore(it.content(), it.metadata());
-      return Stream.of(
+      return Optional.of(
           new ModelRound(
               reply.call(), ModelRound.Kind.CALLS, model, text, it.attached(), calls, maxTokens));
     }
     if (reply.answer() instanceof ModelAnswer.Text it && (plans || purpose.isEmpty())) {
       ModelRound.Kind kind = plans ? ModelRound.Kind.PLAN : ModelRound.Kind.REJECTED_REPLY;
-      return Stream.of(
+      return Optional.of(
           new ModelRound(
               reply.call(), kind, model, it.content(), it.attached(), List.of(), maxTokens));
     }
-    return Stream.empty();
+    return Optional.empty();
   }
 
   private static RecordedCall recorded(

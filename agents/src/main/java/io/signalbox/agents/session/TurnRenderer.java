@@ -25,6 +25,12 @@ final class TurnRenderer {
   private static final DateTimeFormatter DATE_FORMAT =
       DateTimeFormatter.ofPattern("EEEE, uuuu-MM-dd", Locale.ENGLISH);
 
+  private static final IdentityCache<JsonNode, Enclosed> RESULTS =
+      new IdentityCache<>(it -> it.text().length());
+
+  /** A result between the delimiters of a scope. */
+  private record Enclosed(String scope, int maxTokens, String text) {}
+
   private final List<PromptMessage> messages = new ArrayList<>();
   private final String scope;
   private final AgentExchange exchange;
@@ -168,10 +174,24 @@ final class TurnRenderer {
         InternalTools.isDelegation(call.tool()) && !call.outcome().edits().isEmpty()
             ? "An approver changed a call that was made for this request, so the work may differ from what you asked for.\n"
             : "";
-    String text = editBelow + edit + delimit(result.text() + note);
+    String enclosed =
+        call.outcome() instanceof Outcome.Succeeded ok && note.isEmpty()
+            ? delimitOnce(ok.result(), result, round.maxTokens())
+            : delimit(result.text() + note);
+    String text =
+        editBelow.isEmpty() && edit.isEmpty() ? enclosed : editBelow + edit + enclosed;
     boolean failed = !(call.outcome() instanceof Outcome.Succeeded);
     messages.add(
         new PromptMessage.Tool(id(round, call), call.tool(), text, failed, result.media()));
+  }
+
+  private String delimitOnce(JsonNode result, ShownValue shown, int maxTokens) {
+    return RESULTS
+        .get(
+            result,
+            it -> it.maxTokens() == maxTokens && it.scope().equals(scope),
+            _ -> new Enclosed(scope, maxTokens, delimit(shown.text())))
+        .text();
   }
 
   void addPlanRequest() {

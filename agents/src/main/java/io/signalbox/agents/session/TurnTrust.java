@@ -44,19 +44,24 @@ record TurnTrust(AgentExchange exchange) {
   }
 
   boolean hasAnswer() {
-    return exchange.modelReplies().anyMatch(this::isAnswer);
+    return answers().findAny().isPresent();
   }
 
   boolean hasUntrustedAnswer() {
-    return exchange.modelReplies().anyMatch(it -> isAnswer(it) && !isMarked(it.answer()));
+    return !answers().allMatch(TurnTrust::isMarked);
   }
 
   /** A summary reads only the history, and a call that fails or is stopped gets no mark. */
-  private boolean isAnswer(SessionEvent.ModelReplied reply) {
-    return !(reply.answer() instanceof ModelAnswer.Failed)
-        && (!metadataOf(reply.answer()).has(ModelAnswer.CUT_OFF)
-            || ConversationContextLoader.isNeeded(exchange))
-        && exchange.purpose(reply.call()).filter(SessionStepPlanner.SUMMARY::equals).isEmpty();
+  private Stream<ModelAnswer> answers() {
+    return exchange
+        .modelReplies()
+        .filter(exchange.isSummary().negate())
+        .map(SessionEvent.ModelReplied::answer)
+        .filter(it -> !(it instanceof ModelAnswer.Failed))
+        .filter(
+            it ->
+                !metadataOf(it).has(ModelAnswer.CUT_OFF)
+                    || ConversationContextLoader.isNeeded(exchange));
   }
 
   /** Returns whether a trusted author wrote all of the message's text. */
@@ -69,7 +74,7 @@ record TurnTrust(AgentExchange exchange) {
 
   /** Returns whether nothing but trusted memories came with the message. */
   boolean hasTrustedExtras() {
-    TurnInput input = TurnRecord.of(exchange).input();
+    TurnInput input = TurnInput.of(exchange);
     return !input.hasData()
         && input.attachments().filter(it -> !it.isEmpty()).isEmpty()
         && exchange.earlierCalls().isEmpty()
@@ -79,13 +84,7 @@ record TurnTrust(AgentExchange exchange) {
   /** Returns the results that have arrived since the last answer. */
   Stream<AgentExchange.Settled> unreadResults() {
     List<ModelAnswer.Call> calls =
-        exchange
-                    .modelReplies()
-                    .filter(this::isAnswer)
-                    .reduce((_, last) -> last)
-                    .map(SessionEvent.ModelReplied::answer)
-                    .orElse(null)
-                instanceof ModelAnswer.ToolCalls last
+        answers().reduce((_, last) -> last).orElse(null) instanceof ModelAnswer.ToolCalls last
             ? last.calls()
             : List.of();
     return exchange.settled().stream().filter(it -> calls.contains(it.call()));

@@ -99,6 +99,31 @@ class CompactionPlannerTest {
   }
 
   @Test
+  void aStepReusesTheTextsOfEarlierResults() {
+    session.converse(converse("k", AGENT));
+    callTool(RESULT);
+    String first = ((PromptMessage.Tool) prompt().messages().get(2)).text();
+    callTool(RESULT);
+
+    assertThat(((PromptMessage.Tool) prompt().messages().get(2)).text()).isSameAs(first);
+  }
+
+  /** A restart creates the state anew, so nothing that was cached for it is found. */
+  @Test
+  void cachedResultsFollowEveryCompaction() {
+    session.converse(converse("k", AGENT));
+    for (int limit : List.of(40_000, 8_000, 2_000)) {
+      IntStream.range(0, 15).forEach(_ -> callTool(RESULT));
+      prompt();
+      answer(overflow("prompt is too long: 90000 tokens > %d maximum".formatted(limit)));
+      List<PromptMessage> cached = prompt().messages();
+
+      session.restart();
+      assertThat(prompt().messages()).isEqualTo(cached);
+    }
+  }
+
+  @Test
   @Tag("long")
   void theSnapshotStaysBoundedForFiveThousandTurns() throws NotSerializableException {
     var snapshots = new SessionSnapshotSerializer();
