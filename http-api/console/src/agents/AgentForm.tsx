@@ -68,7 +68,7 @@ function AgentFields() {
       <BoundMoreFields title="Limits and safety">
         <BoundMultiPicker at="/guardrails" label="Additional guardrails" options={useNameChoices('/v1/guardrails')} />
         <FieldRow>
-          <BoundNumber at="/limits/modelCalls" label="Model calls per message" min={1} max={100} />
+          <BoundNumber at="/limits/modelCalls" label="Model calls per message" min={1} max={1000} />
           <BoundNumber at="/limits/maxOutputTokens" label="Output tokens per call" min={1} />
           <BoundNumber at="/limits/tokens" label="Tokens per message" />
           <BoundNumber at="/limits/money" label="Dollars per message" fraction />

@@ -43,9 +43,14 @@ record FinalizeScenario(Client client, TestDatabase database, Path data) {
             "/v1/workflows",
             "{document: {dsl: 1.0.3, namespace: default, name: guarded, version: 1.0.0}, do: [{pay: {call: tool, with: {tool: pay, approval: {approvers: ['role:finance']}}}}]}")
         .problem(409);
+    String researcher = "{model: scripted/x, script: [{reply: done}], limits: {modelCalls: %d}}";
+    client.put("/v1/agents/researcher", researcher.formatted(100)).expect(201);
+    client.put("/v1/agents/researcher", researcher.formatted(101)).problem(409);
 
     assertThat(finalizeWithAnswer(cli, "y\n").expect(0)).contains("is at format level 11");
     assertThat(storedLevel()).isEqualTo(11);
+    client.put("/v1/agents/researcher", researcher.formatted(1_000)).expect(200);
+    client.put("/v1/agents/researcher", researcher.formatted(1_001)).problem(422);
     client.post(UPGRADE + "/finalize", "{}").expect(200);
     assertThat(Client.yaml(cli.run("upgrade", "finalize", "--yes", "--json").expect(0)))
         .isEqualTo(Client.yaml("{level: 11, newestLevel: 11, finalized: true, olderNodes: []}"));

@@ -6983,7 +6983,7 @@ components:
           type: object
           additionalProperties: false
           properties:
-            modelCalls: {type: integer, minimum: 1, maximum: 100, default: 12}
+            modelCalls: {type: integer, minimum: 1, maximum: 1000, default: 12}
             maxOutputTokens: {type: integer, minimum: 1, maximum: 1000000, default: 4096}
             hops: {type: integer}
             tokens: {type: integer}

@@ -24,6 +24,7 @@ import io.signalbox.runtime.run.interpreter.decision.RunLimits;
 import io.signalbox.runtime.schedule.ScheduleSettings;
 import io.signalbox.runtime.view.ViewSettings;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.List;
 
 /** The settings of the runtime module. Each key is described in reference.conf. */
@@ -68,7 +69,9 @@ public record RuntimeSettings(
                 runs.getInt("max-events-per-batch"),
                 runs.getDuration("http-timeout"),
                 runs.getInt("attempts"),
-                runs.getInt("tool-calls-per-message"),
+                Optional.of("tool-calls-per-message")
+                    .filter(it -> !runs.getString(it).equals("auto"))
+                    .map(runs::getInt),
                 runs.getInt("events-per-listen"),
                 runs.getInt("events-queued"),
                 runs.getInt("nesting"),

@@ -102,5 +102,10 @@ public record AgentDefinition(
           Optional.empty(),
           Optional.empty());
     }
+
+    /** Returns the limit on tool calls that applies unless the operator has set one. */
+    public int maxToolCalls() {
+      return Math.max(200, 2 * modelCalls);
+    }
   }
 }

@@ -41,6 +41,7 @@ public record JdbcSessionJournals(
     StatementBatcher<List<SessionId>, Map<SessionId, Owner>> owners)
     implements SessionJournalReader {
   private static final int PAGE_SIZE = 200;
+  private static final int MAX_ROWS_OF_TURN = 10_000;
   private static final SessionEventBatch DELETED_ROW =
       new SessionEventBatch(Instant.EPOCH, "", List.of(), false);
 
@@ -98,7 +99,7 @@ public record JdbcSessionJournals(
         .callOrRefuse(
             connection ->
                 new RunHistoryQuery(connection, keys, run)
-                    .sessionBatches(message.session(), message.key(), PAGE_SIZE))
+                    .sessionBatches(message.session(), message.key(), MAX_ROWS_OF_TURN))
         .stream()
         .flatMap(it -> it.facts().stream())
         .filter(it -> it.key().equals(message.key()))

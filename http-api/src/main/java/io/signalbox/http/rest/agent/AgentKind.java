@@ -74,6 +74,9 @@ public record AgentKind() implements ResourceKind<AgentDefinition> {
     if (!agent.abilities().messageSessions().isEmpty()) {
       context.formatLevel().require(9, "The field messageSessions");
     }
+    if (agent.limits().modelCalls() > 100) {
+      context.formatLevel().require(11, "A value of limits.modelCalls above 100");
+    }
     agent.abilities().guardrails().forEach(it -> context.find("guardrail", it));
     return context.save(catalog -> catalog.putAgent(author, agent));
   }
@@ -102,7 +105,7 @@ public record AgentKind() implements ResourceKind<AgentDefinition> {
 
   private static Limits parseLimits(JsonFieldReader limitFields) {
     return new Limits(
-        limitFields.integer("modelCalls", Limits.STANDARD.modelCalls(), 1, 100),
+        limitFields.integer("modelCalls", Limits.STANDARD.modelCalls(), 1, 1_000),
         limitFields.integer("maxOutputTokens", Limits.STANDARD.maxOutputTokens(), 1, 1_000_000),
         limitFields.optionalInteger("hops", 0, 100),
         limitFields.optionalInteger("tokens", 1, Integer.MAX_VALUE),

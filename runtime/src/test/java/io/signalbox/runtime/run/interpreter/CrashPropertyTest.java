@@ -176,7 +176,7 @@ class CrashPropertyTest {
         facts,
         standard.httpTimeout(),
         1000,
-        3,
+        Optional.of(3),
         standard.eventsPerListen(),
         standard.eventsQueued(),
         standard.nesting(),

@@ -1,5 +1,6 @@
 package io.signalbox.runtime.run.interpreter.decision;
 
+import java.util.Optional;
 import java.time.Duration;
 
 /**
@@ -8,6 +9,7 @@ import java.time.Duration;
  * @param eventsPerBatch the number of events after which a batch ends and the run continues in the
  *     next, so that an endless loop can be stopped between batches
  * @param httpTimeout the timeout of a plain {@code call: http}
+ * @param toolCallsPerMessage absent if it follows from the limits of each agent
  * @param eventsPerListen the maximum number of events that one listen task consumes
  * @param eventsQueued the maximum number of events queued for one listen task; further ones are
  *     deferred
@@ -20,7 +22,7 @@ public record RunBounds(
     int eventsPerBatch,
     Duration httpTimeout,
     int attempts,
-    int toolCallsPerMessage,
+    Optional<Integer> toolCallsPerMessage,
     int eventsPerListen,
     int eventsQueued,
     int nesting,
@@ -32,7 +34,7 @@ public record RunBounds(
           1000,
           Duration.ofSeconds(30),
           10,
-          200,
+          Optional.empty(),
           10_000,
           1000,
           10,

@@ -16,6 +16,7 @@ import io.signalbox.runtime.run.state.RunWaits;
 import io.signalbox.runtime.run.state.TaskExecution;
 import io.signalbox.runtime.run.state.TaskState;
 import java.util.Optional;
+import io.signalbox.protocol.agent.AgentDefinition;
 import java.util.stream.Stream;
 
 /** Decides and journals the tool calls that the gateway's own agents request. */
@@ -95,7 +96,9 @@ public record AgentToolCallHandler(
 
   private PolicyDecision decide(
       TaskExecution agent, TaskState.Calling call, RunInput.ToolRequested request) {
-    int max = context.bounds().toolCallsPerMessage();
+    AgentDefinition own = context.rules().agents().get(call.target());
+    var limits = own == null ? AgentDefinition.Limits.STANDARD : own.limits();
+    int max = context.bounds().toolCallsPerMessage().orElse(limits.maxToolCalls());
     Stream<TaskExecution> children = agent.children().stream().map(context.state()::get);
     if (children.filter(it -> !RunWaits.isOneWay(it)).count() >= max) {
       String reason = "more than " + max + " tool calls for one message";
