@@ -356,10 +356,10 @@ record McpCallHandler(
         request.awaitsTask()
             || McpCatalog.isIndirect(request.target())
             || InternalTools.isDelegation(request.target());
-    Duration patience = mayHaveChildren ? FIRST_CHILD_CHECK : callTimeout;
+    Duration interval = mayHaveChildren ? FIRST_CHILD_CHECK : callTimeout;
     while (true) {
-      RunView run = join(runs.awaitSettled(id, Comparators.min(patience, callTimeout)));
-      patience = Comparators.min(patience, callTimeout).multipliedBy(2);
+      RunView run = join(runs.awaitSettled(id, Comparators.min(interval, callTimeout)));
+      interval = Comparators.min(interval, callTimeout).multipliedBy(2);
       if (run.status().ended()) {
         return loadResult(id, run);
       }
