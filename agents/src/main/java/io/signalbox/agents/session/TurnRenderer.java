@@ -178,8 +178,7 @@ final class TurnRenderer {
         call.outcome() instanceof Outcome.Succeeded ok && note.isEmpty()
             ? delimitOnce(ok.result(), result, round.maxTokens())
             : delimit(result.text() + note);
-    String text =
-        editBelow.isEmpty() && edit.isEmpty() ? enclosed : editBelow + edit + enclosed;
+    String text = editBelow.isEmpty() && edit.isEmpty() ? enclosed : editBelow + edit + enclosed;
     boolean failed = !(call.outcome() instanceof Outcome.Succeeded);
     messages.add(
         new PromptMessage.Tool(id(round, call), call.tool(), text, failed, result.media()));
