@@ -133,12 +133,7 @@ public final class WriteHistory {
               approval.id(),
               ApprovalHandler.taskOutput(
                   approval.decisions(), approval.arguments(), false, it.vote().at()));
-      case RunEvent.EventReceived it
-          when state.get(it.id()).work() instanceof TaskState.Consuming work
-              && work.closed()
-              && !work.listening().each() ->
-          addAnswer(
-              it.id(), CallSummary.LISTEN, work.subscription(), ListenEventApplier.output(work));
+      case RunEvent.EventReceived it -> onEventReceived(it, before);
       case RunEvent.ListenStarted it
           when ListenEventApplier.subscriptionFilters(it).stream()
               .anyMatch(EventRoutingKey::isCorrelated) ->
@@ -188,6 +183,21 @@ public final class WriteHistory {
           when before.get(it.id()).work() instanceof TaskState.Undo undo ->
           within(undo.entry().id()).forEach(this::remove);
       default -> {} // No other event makes, settles or undoes a call.
+    }
+  }
+
+  private void onEventReceived(RunEvent.EventReceived event, RunState before) {
+    // A task that has passed its event on must not get it again from a retry.
+    ReceivedEvents.of(before)
+        .findReturner(event.event())
+        .flatMap(id -> within(id).stream().filter(it -> it.id() == id).findFirst())
+        .filter(it -> it.call.target().equals(CallSummary.LISTEN))
+        .ifPresent(this::remove);
+    if (state.get(event.id()).work() instanceof TaskState.Consuming work
+        && work.closed()
+        && !work.listening().each()) {
+      addAnswer(
+          event.id(), CallSummary.LISTEN, work.subscription(), ListenEventApplier.output(work));
     }
   }
 

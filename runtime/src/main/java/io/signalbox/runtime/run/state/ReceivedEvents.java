@@ -91,6 +91,15 @@ public record ReceivedEvents(Optional<Instant> since, List<Receipt> receipts) {
     return times;
   }
 
+  /** Returns the execution of the listen task that has left this event unused. */
+  public Optional<Long> findReturner(CloudEvent event) {
+    String key = ListenEventApplier.eventKey(event);
+    return receipts.stream()
+        .filter(it -> it.use == Use.RETURNED && it.key.equals(key))
+        .map(Receipt::listener)
+        .findFirst();
+  }
+
   List<String> returnedKeys() {
     return receipts.stream().filter(it -> it.use == Use.RETURNED).map(Receipt::key).toList();
   }
@@ -104,9 +113,10 @@ public record ReceivedEvents(Optional<Instant> since, List<Receipt> receipts) {
               listener(before, it.id())
                   .map(work -> current.plus(it, work, before.nextSeq()))
                   .orElse(current);
-          case RunEvent.EventProcessed it when it.last() -> current.onEnded(before, it.id());
-          case RunEvent.TaskCancelled it -> current.onEnded(before, it.id());
-          case RunEvent.TaskFaulted it -> current.onEnded(before, it.id());
+          case RunEvent.EventProcessed it when it.last() -> current.onEnded(before, it.id(), false);
+          case RunEvent.TaskCancelled it -> current.onEnded(before, it.id(), true);
+          case RunEvent.TaskFaulted it ->
+              current.onEnded(before, it.id(), it.error().type().endsWith("/timeout"));
           case RunEvent.RunStarted it ->
               new ReceivedEvents(it.inherited().flatMap(InheritedCalls::eventsSince), List.of());
           // A restarted task takes its events again, unless it gets them as its kept answer.
@@ -153,14 +163,16 @@ public record ReceivedEvents(Optional<Instant> since, List<Receipt> receipts) {
   }
 
   /** An event whose own tasks have begun is never returned, because they may have had effects. */
-  private ReceivedEvents onEnded(RunState before, long id) {
+  private ReceivedEvents onEnded(RunState before, long id, boolean wasInterrupted) {
     TaskState.Consuming work = listener(before, id).orElse(null);
     if (work == null) {
       return this;
     }
     if (!work.listening().each()) {
-      // A task that had all its events gets them from the plan of a retry.
-      return work.closed() ? this : mark(it -> it.listener == id, receipts.size(), Use.RETURNED);
+      // A task that failed on its own events gets them from the plan of a retry.
+      return work.closed() && !wasInterrupted
+          ? this
+          : mark(it -> it.listener == id, receipts.size(), Use.RETURNED);
     }
     int unused = work.queue().size() - (work.index() >= 0 ? 1 : 0);
     // The event that ends the listening must follow the returned ones again.

@@ -12,6 +12,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks which earlier events a listen task asks for and takes. */
 class KeptEventsTest {
@@ -70,6 +72,59 @@ class KeptEventsTest {
 
     assertThat(backlog(run).returned()).containsExactly("https://test 2");
     assertThat(run.give("1", "a", "1").give("2", "a", "2").output()).hasToString("[2]");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "{listen: {to: {one: OWN}}, timeout: {after: PT1S}}",
+        "{do: [{inner: ONE}], timeout: {after: PT1S}}"
+      })
+  void aTaskThatTimesOutBeforeItUsesItsEventReturnsIt(String task) {
+    SimulatedEvents run = start("- a: {try: [{first: " + task + "}], catch: {}}\n- b: ONE");
+    run.play().yields = true;
+    run.give("1", "a", "1");
+    run.play().yields = false;
+    run.play().pass(Duration.ofSeconds(2));
+
+    assertThat(backlog(run).returned()).containsExactly("https://test 1");
+    assertThat(run.give("1", "a", "1").output()).hasToString("[1]");
+  }
+
+  @Test
+  void aRetryGivesAReturnedEventOnlyToTheTaskThatTookIt() {
+    SimulatedEvents run =
+        start(
+            """
+            - all:
+                do:
+                  - a: {try: [{first: {do: [{inner: ONE}], timeout: {after: PT1S}}}], catch: {}}
+                  - b: ONE
+                  - c: {raise: {error: {type: 'https://test/stop', status: 500}}}
+            """);
+    RunSimulator play = run.play();
+    play.yields = true;
+    run.give("1", "a", "1");
+    play.yields = false;
+    play.pass(Duration.ofSeconds(2));
+    run.give("1", "a", "1");
+    play.give(
+        new RunInput.Control(
+            RunCommand.Verb.RETRY, "ada", Optional.empty(), Optional.of("/do/0/all")));
+    play.pass(Duration.ofSeconds(2));
+
+    assertThat(play.facts(RunEvent.CallSettled.class))
+        .extracting(RunEvent.CallSettled::task)
+        .containsExactly("/do/0/all/do/1/b");
+  }
+
+  @Test
+  void anEventThatFailedItsTaskDoesNotFailTheNextOne() {
+    String task = "{listen: {to: {one: OWN}}, output: {as: '${ .[0] + 1 }'}}";
+    SimulatedEvents run =
+        start("- a: {try: [{first: " + task + "}], catch: {}}\n- b: ONE").give("1", "a", "{}");
+
+    assertThat(backlog(run).returned()).isEmpty();
   }
 
   @Test

@@ -81,6 +81,7 @@ public final class RunSimulator {
   TenantLimits limits = TenantLimits.NONE;
   Optional<ConnectedAccounts> accounts = Optional.empty();
   int turnsPerInput = 100;
+  boolean yields;
   private final Map<String, Guardrail> guardrails = new HashMap<>();
   private final Map<String, StandingGrant> grants = new HashMap<>();
   public final List<RunEventBatch> turns = new ArrayList<>();
@@ -325,7 +326,7 @@ public final class RunSimulator {
     boolean unfinished = true;
     RunInput next = RetryPlanner.withPlan(stimulus, turns);
     for (int i = 0; unfinished && i < turnsPerInput; i++) {
-      var decision = interpreter.decide(RUN, definition, rules, state, next, now);
+      var decision = interpreter.decide(RUN, definition, rules, state, next, now, () -> yields);
       TransitionCoverage.EVER.decided(next, state, decision);
       refusal = decision.refusal();
       jobAnswer = decision.jobAnswer();
