@@ -24,8 +24,8 @@ import io.signalbox.runtime.run.interpreter.decision.RunLimits;
 import io.signalbox.runtime.schedule.ScheduleSettings;
 import io.signalbox.runtime.view.ViewSettings;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.List;
+import java.util.Optional;
 
 /** The settings of the runtime module. Each key is described in reference.conf. */
 public record RuntimeSettings(

@@ -3,6 +3,7 @@ package io.signalbox.agents.session;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.collect.Iterables;
+import com.google.common.collect.Multimaps;
 import io.signalbox.protocol.agent.AgentCapabilities;
 import io.signalbox.protocol.agent.ContextCompaction;
 import io.signalbox.protocol.agent.EarlierCall;
@@ -24,15 +25,14 @@ import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
-import java.util.List;
-import java.util.Optional;
-import java.util.Map;
 import java.util.HashMap;
-import java.util.Set;
 import java.util.HashSet;
-import java.util.function.Predicate;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.function.IntFunction;
-import com.google.common.collect.Multimaps;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**

@@ -3,9 +3,9 @@ package io.signalbox.agents.session;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.text.conversation.ReasoningMarkup;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.ArrayList;
 import java.util.function.UnaryOperator;
 
 /**

@@ -2,10 +2,10 @@ package io.signalbox.agents.session;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.agent.Attachment;
+import io.signalbox.protocol.agent.MessageOrigin;
 import java.time.LocalDate;
 import java.util.List;
 import java.util.Optional;
-import io.signalbox.protocol.agent.MessageOrigin;
 import java.util.stream.Stream;
 
 /**

@@ -1,6 +1,7 @@
 package io.signalbox.agents.session;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.collect.Lists;
 import io.signalbox.agents.model.provider.ThinkBlock;
 import io.signalbox.protocol.agent.Attachment;
 import io.signalbox.protocol.agent.ContextCompaction;
@@ -17,7 +18,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.IntFunction;
-import com.google.common.collect.Lists;
 import java.util.stream.Stream;
 
 /**

@@ -8,9 +8,9 @@ import static io.signalbox.agents.session.SessionFixtures.text;
 import static io.signalbox.agents.session.SessionFixtures.wants;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.signalbox.protocol.Json;
 import io.signalbox.agents.model.provider.ModelRequest;
 import io.signalbox.agents.model.provider.PromptMessage;
+import io.signalbox.protocol.Json;
 import io.signalbox.protocol.agent.AgentReplyText;
 import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.agent.ModelAnswer;

@@ -1,7 +1,7 @@
 package io.signalbox.runtime.run.interpreter.decision;
 
-import java.util.Optional;
 import java.time.Duration;
+import java.util.Optional;
 
 /**
  * The limits of one run.

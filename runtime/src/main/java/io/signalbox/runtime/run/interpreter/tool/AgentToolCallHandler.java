@@ -1,6 +1,7 @@
 package io.signalbox.runtime.run.interpreter.tool;
 
 import io.signalbox.protocol.Refusal;
+import io.signalbox.protocol.agent.AgentDefinition;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.tool.InternalTools;
 import io.signalbox.runtime.policy.PolicyDecision;
@@ -16,7 +17,6 @@ import io.signalbox.runtime.run.state.RunWaits;
 import io.signalbox.runtime.run.state.TaskExecution;
 import io.signalbox.runtime.run.state.TaskState;
 import java.util.Optional;
-import io.signalbox.protocol.agent.AgentDefinition;
 import java.util.stream.Stream;
 
 /** Decides and journals the tool calls that the gateway's own agents request. */
