@@ -49,7 +49,7 @@ record FinalizeScenario(Client client, TestDatabase database, Path data) {
 
     assertThat(finalizeWithAnswer(cli, "y\n").expect(0)).contains("is at format level 11");
     assertThat(storedLevel()).isEqualTo(11);
-    client.put("/v1/agents/researcher", researcher.formatted(1_000)).expect(200);
+    client.put("/v1/agents/researcher", researcher.formatted(1_000)).expect(201);
     client.put("/v1/agents/researcher", researcher.formatted(1_001)).problem(422);
     client.post(UPGRADE + "/finalize", "{}").expect(200);
     assertThat(Client.yaml(cli.run("upgrade", "finalize", "--yes", "--json").expect(0)))
