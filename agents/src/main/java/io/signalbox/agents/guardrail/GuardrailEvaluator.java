@@ -13,6 +13,7 @@ import io.signalbox.protocol.guardrail.GuardrailReport;
 import io.signalbox.protocol.guardrail.GuardrailReport.Verdict;
 import io.signalbox.protocol.guardrail.GuardrailStage;
 import io.signalbox.protocol.outage.NodeClock;
+import io.signalbox.protocol.support.concurrent.AnalysedCharacters;
 import io.signalbox.protocol.support.platform.Installation;
 import io.signalbox.protocol.support.platform.OptionalPart;
 import io.signalbox.text.pii.DetectorMatch;
@@ -213,6 +214,7 @@ public record GuardrailEvaluator(DetectorRegistry detectors, int maxCharacters, 
             piece.checks().isEmpty()
                 ? new JsonTextExtractor.Texts(List.of(), true)
                 : JsonTextExtractor.extract(piece.content(), maxCharacters);
+        texts.all().forEach(it -> AnalysedCharacters.add(it.text().length()));
       }
 
       List<LocatedFinding> found() {

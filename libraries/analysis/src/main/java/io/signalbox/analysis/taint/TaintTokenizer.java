@@ -1,6 +1,7 @@
 package io.signalbox.analysis.taint;
 
 import com.google.common.base.CharMatcher;
+import io.signalbox.protocol.support.concurrent.AnalysedCharacters;
 import java.text.Normalizer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -31,6 +32,7 @@ final class TaintTokenizer {
 
   /** Removes case, accents, width variants and invisible characters. Scripts are not changed. */
   static String normalize(String text) {
+    AnalysedCharacters.add(text.length());
     if (isAscii(text)) {
       return text.toLowerCase(Locale.ROOT);
     }
@@ -110,6 +112,7 @@ final class TaintTokenizer {
   }
 
   static List<String> sentences(String text) {
+    AnalysedCharacters.add(text.length());
     List<String> sentences = new ArrayList<>();
     int start = 0;
     for (int end = 1; end <= text.length(); end++) {
