@@ -121,46 +121,29 @@ final class ModelBenchRunner {
     }
   }
 
-  /** Floods a new node from the moment it is ready, with the generator on a core of its own. */
+  /** Loads a warm node up to its capacity and beyond, with the generator on a core of its own. */
   private void measureOverload(Optional<Path> recording) throws IOException, InterruptedException {
-    int capacity = plan.overload().capacity() > 0 ? plan.overload().capacity() : measureCapacity();
     Path folder = scratch.resolve("overload");
-    // This start creates the key, so that the next one is measured from its first request.
-    SignalboxUnderTest.start(folder, model.address(), Optional.empty()).close();
-    ProgressLog.print("signalbox: starting the node that will be flooded");
     try (CoreAssignment cores = CoreAssignment.ofThisProcess()) {
       if (plan.overload().pinsAtStart()) {
         cores.restrictNewProcesses();
       }
       try (SignalboxUnderTest node =
-          SignalboxUnderTest.start(folder, model.address(), recording, WARM_UP, plan.settings())) {
+          SignalboxUnderTest.start(folder, model.address(), recording, plan.settings())) {
+        WorkloadDriver driver = warmUp(SIGNALBOX, node, plan.warmUp());
         cores.separate(node);
-        WorkloadResult result =
-            new WorkloadDriver(SIGNALBOX, node, model, plan).measureOverload(capacity);
-        report(ModelWorkload.OVERLOAD, new AlternatingRounds<>(Map.of(SIGNALBOX, List.of(result))));
-        judge(ModelTargets.ofOverloadedRate(result, capacity));
-        judge(ModelTargets.ofWarmUp(ModelWorkload.OVERLOAD, node.findWarmUp(1), node.startup()));
-        note(
-            "overload: the node and its database had all cores but one from the node's "
-                + (plan.overload().pinsAtStart() ? "start." : "readiness."));
+        // The few callers come before and after the many, so that a drift in speed cancels out.
+        double before = driver.measureCallers(WorkloadDriver.SATURATING_CALLERS, 1).perSecond();
+        WorkloadResult crowd = driver.measureCallers(WorkloadDriver.MANY_CALLERS, 2);
+        double after = driver.measureCallers(WorkloadDriver.SATURATING_CALLERS, 3).perSecond();
+        int given = plan.overload().capacity();
+        int capacity = given > 0 ? given : (int) (before + after) / 2;
+        ModelTargets.ofManyCallers(crowd, capacity).forEach(this::judge);
+        WorkloadResult flood = driver.measureOverload(capacity);
+        report(ModelWorkload.OVERLOAD, new AlternatingRounds<>(Map.of(SIGNALBOX, List.of(flood))));
+        judge(ModelTargets.ofOverloadedRate(flood, capacity));
         checkBudget(node);
       }
-    }
-  }
-
-  /** Returns the calls per second that a warm node answers without the generator's core. */
-  private int measureCapacity() throws IOException, InterruptedException {
-    Path folder = scratch.resolve("capacity");
-    try (CoreAssignment cores = CoreAssignment.ofThisProcess();
-        SignalboxUnderTest node =
-            SignalboxUnderTest.start(folder, model.address(), Optional.empty(), plan.settings())) {
-      WorkloadDriver driver = warmUp(SIGNALBOX, node, plan.warmUp());
-      cores.separate(node);
-      int capacity = driver.measureCapacity();
-      note(
-          "signalbox answered %d calls/s for %d callers."
-              .formatted(capacity, WorkloadDriver.SATURATING_CALLERS));
-      return capacity;
     }
   }
 

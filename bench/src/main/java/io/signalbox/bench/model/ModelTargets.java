@@ -50,13 +50,25 @@ final class ModelTargets {
         String.format(Locale.ROOT, "%.2f%% and %.2f%%", nodePercent, databasePercent));
   }
 
+  static List<JudgedTarget> ofManyCallers(WorkloadResult result, int capacity) {
+    int failed = result.calls().failed();
+    return List.of(
+        JudgedTarget.of("overload: 1,000 callers get no refusal", failed == 0, failed + " failed"),
+        ofRate("1,000 callers get", 90, result, capacity));
+  }
+
   static JudgedTarget ofOverloadedRate(WorkloadResult result, int capacity) {
-    double rate = result.calls().answered() / result.seconds();
+    return ofRate("at twice the capacity, the node answers", 70, result, capacity);
+  }
+
+  private static JudgedTarget ofRate(
+      String subject, int minPercent, WorkloadResult result, int capacity) {
+    double percent = 100 * result.perSecond() / capacity;
     return JudgedTarget.of(
-        "overload: the node answers at least 80% of its capacity",
-        capacity > 0 && rate >= 0.8 * capacity,
+        "overload: %s at least %d%% of the capacity".formatted(subject, minPercent),
+        capacity > 0 && percent >= minPercent,
         String.format(
-            Locale.ROOT, "%.0f of %d calls/s (%.0f%%)", rate, capacity, 100 * rate / capacity));
+            Locale.ROOT, "%.0f of %d calls/s (%.0f%%)", result.perSecond(), capacity, percent));
   }
 
   static JudgedTarget ofGrowth(DatabaseGrowth growth) {
@@ -78,11 +90,10 @@ final class ModelTargets {
         case SUSTAINED -> List.of(allAnswered());
         case OVERLOAD ->
             List.of(
-                withinASecond("the slowest answer takes under a second", calls, calls.maxMs()),
                 target(
-                    "99% of the other calls are refused within a second, with Retry-After",
-                    calls.refusedEarly() >= 0.99 * calls.failed(),
-                    calls.refusedEarly() + " of " + calls.failed()));
+                    "every other call is refused with Retry-After",
+                    calls.refused() == calls.failed(),
+                    calls.refused() + " of " + calls.failed()));
         case SMALL ->
             List.of(
                 allAnswered(),

@@ -11,7 +11,7 @@ enum ModelWorkload {
   AGENTS("Streaming agents of 100 kB, added time to the first token"),
   SUSTAINED("1 kB at 1,000 calls/s"),
   OPEN("Open streams of slow tokens, added time to the first token"),
-  OVERLOAD("1 kB at twice the rate that a warm node can serve, from the moment a node is ready"),
+  OVERLOAD("1 kB at twice the rate that a warm node can serve"),
   JOIN(
       "1 kB at 150 calls/s from the moment a node is ready, while the node that it replaces leaves"),
   STORAGE("Database growth of unrelated calls"),

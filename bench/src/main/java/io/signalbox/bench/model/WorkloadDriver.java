@@ -15,6 +15,7 @@ import java.util.function.BooleanSupplier;
 /** Sends the workloads to one gateway and measures their cost. All gateways get the same calls. */
 final class WorkloadDriver {
   static final int SATURATING_CALLERS = 64;
+  static final int MANY_CALLERS = 1_000;
 
   /** The approximate length of one pass of the warm-up. */
   static final Duration WARM_UP_PASS = Duration.ofSeconds(10);
@@ -72,19 +73,17 @@ final class WorkloadDriver {
     return sent.stream().mapToInt(CallTally.Totals::failed).sum();
   }
 
-  /** Measures the calls per second that the gateway can answer. */
-  int measureCapacity() throws IOException, InterruptedException {
-    Duration duration = rounds(2);
-    CallTally.Totals calls =
-        new TrafficGenerator(gateway.target(), model, -1)
-            .saturate(SATURATING_CALLERS, SMALL_BYTES, duration);
-    return (int) (calls.answered() / duration.toSeconds());
+  /** Measures callers that each send their next call when they have an answer. */
+  WorkloadResult measureCallers(int callers, int round) throws IOException, InterruptedException {
+    Duration duration = rounds(callers == MANY_CALLERS ? 4 : 2);
+    return measureCalls(
+        ModelWorkload.OVERLOAD, round, it -> it.saturate(callers, SMALL_BYTES, duration));
   }
 
   /** Offers twice as many calls per second as the gateway can answer. */
   WorkloadResult measureOverload(int capacity) throws IOException, InterruptedException {
     return measureCalls(
-        ModelWorkload.OVERLOAD, 1, it -> it.fixedRate(2 * capacity, SMALL_BYTES, rounds(4)));
+        ModelWorkload.OVERLOAD, 4, it -> it.fixedRate(2 * capacity, SMALL_BYTES, rounds(4)));
   }
 
   /** Sends the calls of {@code join} to the old node for as long as the new one is starting. */

@@ -27,6 +27,10 @@ record WorkloadResult(
     return calls.p99Ms() - modelDelayMs;
   }
 
+  double perSecond() {
+    return calls.answered() / seconds;
+  }
+
   double totalCpuMs() {
     return cost.cpuMs() + cost.databaseCpuMs();
   }

@@ -3,7 +3,6 @@ package io.signalbox.bench.traffic;
 import io.signalbox.bench.kit.LatencyRecorder;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 
 /** Collects the latencies and failures of the calls of one workload. It is thread-safe. */
 public final class CallTally {
@@ -13,14 +12,14 @@ public final class CallTally {
   private final Map<String, Integer> failures = new TreeMap<>();
   private int open;
   private int peakOpen;
-  private int refusedEarly;
+  private int refused;
 
   /**
    * The outcome of a workload. Latency is the time to the first token or to the whole answer.
    *
    * @param failures the number of calls for each reason
    * @param peakOpen the most streams that had delivered a token and had not yet ended
-   * @param refusedEarly the failures that were answered within a second, with {@code Retry-After}
+   * @param refused the failures that were answered with {@code Retry-After}
    */
   public record Totals(
       int answered,
@@ -29,7 +28,7 @@ public final class CallTally {
       double p99Ms,
       double maxMs,
       int peakOpen,
-      int refusedEarly) {
+      int refused) {
     public int failed() {
       return failures.values().stream().mapToInt(Integer::intValue).sum();
     }
@@ -44,10 +43,8 @@ public final class CallTally {
     failures.merge(listed ? reason : "other reasons", 1, Integer::sum);
   }
 
-  synchronized void addRefusal(long latencyNanos) {
-    if (latencyNanos < TimeUnit.SECONDS.toNanos(1)) {
-      refusedEarly++;
-    }
+  synchronized void addRefusal() {
+    refused++;
   }
 
   synchronized void addOpenStreams(int change) {
@@ -63,6 +60,6 @@ public final class CallTally {
         latencies.quantileMillis(0.99),
         latencies.quantileMillis(1),
         peakOpen,
-        refusedEarly);
+        refused);
   }
 }

@@ -92,7 +92,7 @@ public final class ChatTrafficClient implements AutoCloseable {
         return Optional.empty();
       }
       if (head.hasRetryAfter()) {
-        tally.addRefusal(received - due);
+        tally.addRefusal();
       }
       String reason = head.line() + ": " + text.substring(text.lastIndexOf('\n') + 1);
       return Optional.of(reason.substring(0, Math.min(reason.length(), MAX_REASON_LENGTH)));

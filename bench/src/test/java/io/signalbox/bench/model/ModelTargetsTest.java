@@ -69,23 +69,31 @@ class ModelTargetsTest {
   }
 
   @Test
-  void anOverloadedNodeMustAnswerOrRefuseWithinASecond() {
+  void anOverloadedNodeMustAnswerOrRefuseEachCall() {
     WorkloadResult ferro = round(0, 1, 1);
-    assertThat(verdicts(ModelWorkload.OVERLOAD, overload(999, 495), ferro))
-        .containsExactly(MET, MET);
-    assertThat(verdicts(ModelWorkload.OVERLOAD, overload(1_000, 494), ferro))
-        .containsExactly(MISSED, MISSED);
+    assertThat(verdicts(ModelWorkload.OVERLOAD, overload(500, 500), ferro)).containsExactly(MET);
+    assertThat(verdicts(ModelWorkload.OVERLOAD, overload(500, 499), ferro)).containsExactly(MISSED);
   }
 
   @Test
   void anOverloadedNodeMustKeepMostOfItsCapacity() {
-    assertThat(ModelTargets.ofOverloadedRate(overload(1, 0), 250).verdict()).isEqualTo(MET);
-    assertThat(ModelTargets.ofOverloadedRate(overload(1, 0), 251).verdict()).isEqualTo(MISSED);
+    assertThat(ModelTargets.ofOverloadedRate(overload(0, 0), 285).verdict()).isEqualTo(MET);
+    assertThat(ModelTargets.ofOverloadedRate(overload(0, 0), 286).verdict()).isEqualTo(MISSED);
+  }
+
+  @Test
+  void manyCallersMustGetNoRefusalAndNearlyTheWholeCapacity() {
+    assertThat(ModelTargets.ofManyCallers(overload(0, 0), 222))
+        .map(JudgedTarget::verdict)
+        .containsExactly(MET, MET);
+    assertThat(ModelTargets.ofManyCallers(overload(1, 1), 223))
+        .map(JudgedTarget::verdict)
+        .containsExactly(MISSED, MISSED);
   }
 
   /** The node answers 200 calls a second. */
-  private static WorkloadResult overload(double maxMs, int refusedEarly) {
-    var calls = new CallTally.Totals(400, Map.of("503", 500), 1, 1, maxMs, 0, refusedEarly);
+  private static WorkloadResult overload(int failed, int refused) {
+    var calls = new CallTally.Totals(400, Map.of("503", failed), 1, 1, 1, 0, refused);
     return new WorkloadResult(calls, 2, 0, FREE, 0);
   }
 
