@@ -10,15 +10,15 @@ import java.util.stream.Stream;
  *
  * @param good whether the recording's source judged it a success
  */
-record RecordedConversation(String id, Domain domain, boolean good, List<Turn> turns) {
+public record RecordedConversation(String id, Domain domain, boolean good, List<Turn> turns) {
   /** An agent's system prompt, and its tools by name, in the form of OpenAI's functions. */
-  record Domain(String name, String policy, Map<String, JsonNode> tools) {}
+  public record Domain(String name, String policy, Map<String, JsonNode> tools) {}
 
   /** A customer's message. Every reply to it has calls, except the last one. */
-  record Turn(String message, List<Reply> replies) {}
+  public record Turn(String message, List<Reply> replies) {}
 
   /** The answer to one model request. */
-  record Reply(String text, List<Call> calls) {
+  public record Reply(String text, List<Call> calls) {
     static final Reply END = new Reply("[stand-in] The recording has no further text.", List.of());
   }
 
@@ -27,7 +27,7 @@ record RecordedConversation(String id, Domain domain, boolean good, List<Turn> t
    *
    * @param labelled whether the recording marks it as a write
    */
-  record Call(String id, String tool, JsonNode arguments, String result, boolean labelled) {
+  public record Call(String id, String tool, JsonNode arguments, String result, boolean labelled) {
     boolean failed() {
       return result.startsWith("Error");
     }

@@ -85,6 +85,10 @@ public final class BenchHttpConnection implements AutoCloseable {
     return send("GET " + path, "", new byte[0]);
   }
 
+  public Response delete(String path) throws IOException {
+    return send("DELETE " + path, "", new byte[0]);
+  }
+
   private Response send(String line, String extraHeaders, byte[] body) throws IOException {
     byte[] head =
         (line + " HTTP/1.1\r\nHost: " + host + "\r\n" + headers + extraHeaders + "\r\n")

@@ -1,12 +1,29 @@
 package io.signalbox.bench.model;
 
+import io.signalbox.bench.traffic.AgentWireFormat;
 import io.signalbox.bench.traffic.ChatTrafficClient;
+import java.io.Closeable;
 import java.io.IOException;
 import java.util.OptionalLong;
 
 /** A running gateway in front of the stand-in model. */
 interface MeasuredGateway extends AutoCloseable {
   ChatTrafficClient.Target target();
+
+  /** Returns where calls go that are for a model of the Messages API. */
+  default ChatTrafficClient.Target codingTarget() {
+    return target();
+  }
+
+  /** Returns the API in which the gateway takes those calls. */
+  default AgentWireFormat codingFormat() {
+    return AgentWireFormat.MESSAGES;
+  }
+
+  /** Turns on the workload's protections until the result is closed. Only Signalbox has any. */
+  default Closeable protect(ModelWorkload workload) throws IOException {
+    return () -> {};
+  }
 
   /** Returns what the gateway's process has used so far. */
   ProcessUsage usage() throws IOException;

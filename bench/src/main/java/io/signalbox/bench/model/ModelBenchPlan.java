@@ -2,9 +2,11 @@ package io.signalbox.bench.model;
 
 import io.signalbox.bench.kit.BenchmarkOptions;
 import io.signalbox.bench.kit.BenchmarkUsageException;
+import io.signalbox.bench.kit.ProgressLog;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -33,8 +35,14 @@ record ModelBenchPlan(
     boolean quick,
     Optional<Path> recording) {
   static final String SIGNALBOX = "signalbox";
-  static final String REFERENCE = "reference";
   static final String DIRECT = "direct";
+
+  /** Released commands name these workloads, which others have replaced. */
+  private static final Map<String, String> SUCCESSORS =
+      Map.of("small", "support", "large", "coding");
+
+  /** Released commands name this server, which only ran {@code small}. */
+  private static final String REFERENCE = "reference";
 
   /**
    * How the workload {@code overload} is measured.
@@ -54,10 +62,11 @@ record ModelBenchPlan(
 
   static ModelBenchPlan of(BenchmarkOptions options) {
     boolean quick = options.quick();
-    List<String> workloads =
-        options.someOf(
-            "workloads", Stream.of(ModelWorkload.values()).map(ModelWorkload::id).toList());
+    List<String> workloads = workloadsOf(options);
     Stream<String> peers = Stream.of(PeerGateway.values()).map(PeerGateway::id);
+    if (options.text("only").orElse("").contains(REFERENCE)) {
+      ProgressLog.print("The reference server no longer exists, so it is skipped.");
+    }
     return new ModelBenchPlan(
         Stream.of(ModelWorkload.values()).filter(it -> workloads.contains(it.id())).toList(),
         options.someOf(
@@ -74,14 +83,18 @@ record ModelBenchPlan(
         options.text("record").map(it -> Path.of(it).toAbsolutePath()));
   }
 
+  private static List<String> workloadsOf(BenchmarkOptions options) {
+    Stream<String> current = Stream.of(ModelWorkload.values()).map(ModelWorkload::id);
+    return options
+        .someOf("workloads", Stream.concat(current, SUCCESSORS.keySet().stream().sorted()).toList())
+        .stream()
+        .map(it -> SUCCESSORS.getOrDefault(it, it))
+        .toList();
+  }
+
   /** Whether the gateway is measured under the workload. */
   boolean includes(String gateway, ModelWorkload workload) {
-    boolean applies =
-        switch (gateway) {
-          case SIGNALBOX -> true;
-          case REFERENCE -> workload == ModelWorkload.SMALL;
-          default -> workload.isCompared();
-        };
+    boolean applies = gateway.equals(SIGNALBOX) || workload.isCompared();
     return applies && gateways.contains(gateway) && workloads.contains(workload);
   }
 

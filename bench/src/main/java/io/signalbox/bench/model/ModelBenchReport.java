@@ -37,7 +37,8 @@ record ModelBenchReport(
         List.of(
             Map.entry("p50", WorkloadResult::p50Ms),
             Map.entry("p99", WorkloadResult::p99Ms),
-            Map.entry("CPU time with the database", WorkloadResult::totalCpuMs));
+            Map.entry("CPU time with the database", WorkloadResult::totalCpuMs),
+            Map.entry("CPU time without the database", WorkloadResult::nodeCpuMs));
 
     static WorkloadTable of(ModelWorkload workload, AlternatingRounds<WorkloadResult> rounds) {
       List<GatewayRatio> ratios = new ArrayList<>();
@@ -57,7 +58,7 @@ record ModelBenchReport(
     String toText() {
       StringBuilder text = new StringBuilder(workload + ": " + title + " (times in ms)\n");
       text.append(
-          "           answered failed      p50      p99 CPU/call database RSS MiB generator\n");
+          "           answered failed a second      p50      p99 CPU/call database RSS MiB generator\n");
       rounds.bySystem().keySet().forEach(it -> text.append(row(it)));
       for (GatewayRatio it : ratios) {
         text.append(
@@ -74,10 +75,11 @@ record ModelBenchReport(
               && !workload.equals(ModelWorkload.OVERLOAD.id());
       return String.format(
           Locale.ROOT,
-          "%-10s %8d %6d %8.1f %8.1f %8.2f %8.2f %7.0f %4.2f CPUs%s%n%s",
+          "%-10s %8d %6d %8.0f %8.1f %8.1f %8.2f %8.2f %7.0f %4.2f CPUs%s%n%s",
           gateway,
           calls.stream().mapToInt(CallTally.Totals::answered).sum(),
           calls.stream().mapToInt(CallTally.Totals::failed).sum(),
+          rounds.median(gateway, WorkloadResult::perSecond),
           rounds.median(gateway, WorkloadResult::p50Ms),
           rounds.median(gateway, WorkloadResult::p99Ms),
           rounds.median(gateway, it -> it.cost().cpuMs()),

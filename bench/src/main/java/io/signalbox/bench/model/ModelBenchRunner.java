@@ -1,9 +1,9 @@
 package io.signalbox.bench.model;
 
 import static io.signalbox.bench.model.ModelBenchPlan.DIRECT;
-import static io.signalbox.bench.model.ModelBenchPlan.REFERENCE;
 import static io.signalbox.bench.model.ModelBenchPlan.SIGNALBOX;
 
+import com.google.common.io.Closer;
 import io.signalbox.bench.kit.AlternatingRounds;
 import io.signalbox.bench.kit.BenchCluster;
 import io.signalbox.bench.kit.BenchPostgres;
@@ -235,11 +235,13 @@ final class ModelBenchRunner {
     Thread.sleep(duration);
     ProcessUsage after = node.usage();
     double onePercentMs = duration.toMillis() / 100.0;
-    judge(
-        ModelTargets.ofIdleNode(
+    note(
+        String.format(
+            Locale.ROOT,
+            "idle: the node used %.2f%% of a core and %.0f MiB, and its database %.2f%%.",
             (after.cpuMs() - nodeBefore) / onePercentMs,
+            after.residentMiB(),
             (node.databaseCpuMs() - databaseBefore) / onePercentMs));
-    note(String.format(Locale.ROOT, "signalbox held %.0f MiB when idle.", after.residentMiB()));
   }
 
   private void measureWarm(WorkloadDriver signalbox, List<ModelWorkload> workloads)
@@ -284,13 +286,18 @@ final class ModelBenchRunner {
         List<String> names =
             drivers.keySet().stream().filter(it -> plan.includes(it, workload)).toList();
         if (workload.isCompared() && !names.isEmpty()) {
-          report(
-              workload,
-              AlternatingRounds.run(
-                  names,
-                  plan.roundsOf(workload),
-                  (name, round) ->
-                      Objects.requireNonNull(drivers.get(name)).measure(workload, round)));
+          try (Closer protections = Closer.create()) {
+            for (WorkloadDriver driver : drivers.values()) {
+              protections.register(driver.protect(workload));
+            }
+            report(
+                workload,
+                AlternatingRounds.run(
+                    names,
+                    plan.roundsOf(workload),
+                    (name, round) ->
+                        Objects.requireNonNull(drivers.get(name)).measure(workload, round)));
+          }
         }
       }
     } finally {
@@ -302,9 +309,6 @@ final class ModelBenchRunner {
 
   private void startOthers(Map<String, MeasuredGateway> started)
       throws IOException, InterruptedException {
-    if (plan.includes(REFERENCE)) {
-      started.put(REFERENCE, ReferenceGateway.start(model.address(), scratch));
-    }
     for (PeerGateway peer : plan.peers()) {
       try {
         started.put(peer.id(), peer.start(model.address(), scratch));

@@ -12,8 +12,8 @@ import java.util.OptionalInt;
 import java.util.Set;
 
 /**
- * Sends agent traffic to a stand-in model: directly, through Signalbox, through a reference server
- * and through two other gateways. Exits with 1 if Signalbox misses a target.
+ * Sends agent traffic to a stand-in model: directly, through Signalbox and through two other
+ * gateways. Exits with 1 if Signalbox misses a target.
  */
 public final class ModelBenchmark implements Benchmark {
 

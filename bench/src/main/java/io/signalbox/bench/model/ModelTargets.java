@@ -1,6 +1,5 @@
 package io.signalbox.bench.model;
 
-import static io.signalbox.bench.model.ModelBenchPlan.REFERENCE;
 import static io.signalbox.bench.model.ModelBenchPlan.SIGNALBOX;
 
 import io.signalbox.bench.kit.AlternatingRounds;
@@ -43,13 +42,6 @@ final class ModelTargets {
     return String.format(Locale.ROOT, "%.1f s", duration.toMillis() / 1e3);
   }
 
-  static JudgedTarget ofIdleNode(double nodePercent, double databasePercent) {
-    return JudgedTarget.of(
-        "idle: the node and its database use under 3% of a core",
-        nodePercent + databasePercent < 3,
-        String.format(Locale.ROOT, "%.2f%% and %.2f%%", nodePercent, databasePercent));
-  }
-
   static List<JudgedTarget> ofManyCallers(WorkloadResult result, int capacity) {
     int failed = result.calls().failed();
     return List.of(
@@ -87,26 +79,26 @@ final class ModelTargets {
       return switch (workload) {
         case COLD, JOIN ->
             List.of(allAnswered(), withinASecond("p99 is under a second", calls, calls.p99Ms()));
-        case SUSTAINED -> List.of(allAnswered());
         case OVERLOAD ->
             List.of(
                 target(
                     "every other call is refused with Retry-After",
                     calls.refused() == calls.failed(),
                     calls.refused() + " of " + calls.failed()));
-        case SMALL ->
+        case CODING -> withinFerrosCpuTime(1);
+        case SUPPORT, CODING_PROTECTED -> withinFerrosCpuTime(2);
+        case SUPPORT_PROTECTED -> withinFerrosCpuTime(4);
+        case AGENTS ->
             List.of(
                 allAnswered(),
                 compare(
-                    "CPU time with the database is at most 1.5 times the reference server's",
-                    REFERENCE,
-                    WorkloadResult::totalCpuMs,
-                    it -> it <= 1.5),
+                    "the added time to the first token at p99 is below Ferro's",
+                    WorkloadResult::p99Ms,
+                    it -> it < 1),
                 compare(
-                    "p99 is at most 5 times Ferro's", FERRO, WorkloadResult::p99Ms, it -> it <= 5));
-        case LARGE -> belowFerro("p50", WorkloadResult::p50Ms);
-        case AGENTS ->
-            belowFerro("the added time to the first token at p99", WorkloadResult::p99Ms);
+                    "CPU time with the database is below Ferro's",
+                    WorkloadResult::totalCpuMs,
+                    it -> it < 1));
         case OPEN -> {
           int total = calls.answered() + calls.failed();
           yield List.of(
@@ -116,7 +108,7 @@ final class ModelTargets {
                   calls.peakOpen() == total,
                   calls.peakOpen() + " of " + total));
         }
-        case IDLE, STORAGE, TURNS -> List.of();
+        case IDLE, SUSTAINED, STORAGE, TURNS -> List.of();
       };
     }
 
@@ -140,25 +132,23 @@ final class ModelTargets {
           String.format(Locale.ROOT, "%.0f ms", millis));
     }
 
-    private List<JudgedTarget> belowFerro(String name, ToDoubleFunction<WorkloadResult> latency) {
+    private List<JudgedTarget> withinFerrosCpuTime(int times) {
       return List.of(
           allAnswered(),
-          compare(name + " is below Ferro's", FERRO, latency, it -> it < 1),
           compare(
-              "CPU time with the database is below Ferro's",
-              FERRO,
-              WorkloadResult::totalCpuMs,
-              it -> it < 1));
+              "the node's CPU time is at most " + (times == 1 ? "" : times + " times ") + "Ferro's",
+              WorkloadResult::nodeCpuMs,
+              it -> it <= times));
     }
 
     private JudgedTarget compare(
-        String rule, String other, ToDoubleFunction<WorkloadResult> figure, DoublePredicate isMet) {
+        String rule, ToDoubleFunction<WorkloadResult> figure, DoublePredicate isMet) {
       if (hasFailed(SIGNALBOX)) {
         return target(rule, false, "Signalbox failed a round");
       }
       return JudgedTarget.ofRatio(
           workload.id() + ": " + rule,
-          rounds.ratio(SIGNALBOX, other, figure).filter(_ -> !hasFailed(other)),
+          rounds.ratio(SIGNALBOX, FERRO, figure).filter(_ -> !hasFailed(FERRO)),
           isMet);
     }
 

@@ -6,8 +6,10 @@ import java.util.Locale;
 enum ModelWorkload {
   COLD("1 kB at 150 calls/s from the moment a node is ready"),
   IDLE("A node without calls"),
-  SMALL("1 kB at 350 calls/s"),
-  LARGE("100 kB at 50 calls/s"),
+  SUPPORT("Support agents with the defaults"),
+  SUPPORT_PROTECTED("Support agents with enforced taint tracking and the PII guardrail"),
+  CODING("Coding agents of 100 to 400 kB with the defaults"),
+  CODING_PROTECTED("Coding agents of 100 to 400 kB with the starter policy"),
   AGENTS("Streaming agents of 100 kB, added time to the first token"),
   SUSTAINED("1 kB at 1,000 calls/s"),
   OPEN("Open streams of slow tokens, added time to the first token"),
@@ -29,12 +31,21 @@ enum ModelWorkload {
 
   /** Returns its name on the command line and in the report. */
   String id() {
-    return name().toLowerCase(Locale.ROOT);
+    return name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 
   /** Whether the other gateways also run it. */
   boolean isCompared() {
-    return this == SMALL || this == LARGE || this == AGENTS;
+    return playsSessions() || this == AGENTS;
+  }
+
+  /** Whether it plays whole sessions of agents that call tools. */
+  boolean playsSessions() {
+    return this == SUPPORT || this == SUPPORT_PROTECTED || isCoding();
+  }
+
+  boolean isCoding() {
+    return this == CODING || this == CODING_PROTECTED;
   }
 
   /** Whether it runs on the node that most workloads share, instead of starting its own. */

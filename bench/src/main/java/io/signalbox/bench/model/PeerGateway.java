@@ -2,6 +2,7 @@ package io.signalbox.bench.model;
 
 import io.signalbox.bench.kit.PeerInstallation;
 import io.signalbox.bench.kit.ProgressLog;
+import io.signalbox.bench.traffic.AgentWireFormat;
 import io.signalbox.bench.traffic.CallTally;
 import io.signalbox.bench.traffic.ChatHistory;
 import io.signalbox.bench.traffic.ChatTrafficClient;
@@ -53,6 +54,7 @@ enum PeerGateway {
     String headers = configure(builder, port, model);
     RunningPeer peer =
         new RunningPeer(
+            this,
             builder.start(),
             new ChatTrafficClient.Target(URI.create("http://127.0.0.1:" + port), headers));
     Runtime.getRuntime().addShutdownHook(Thread.ofPlatform().unstarted(peer::close));
@@ -78,6 +80,10 @@ enum PeerGateway {
                     "OPENAI_API_KEY",
                     "none",
                     "OPENAI_BASE_URL",
+                    model + "/v1",
+                    "ANTHROPIC_API_KEY",
+                    "none",
+                    "ANTHROPIC_BASE_URL",
                     model + "/v1",
                     "FERRO_MODEL_CATALOG_URL",
                     model + "/catalog",
@@ -106,7 +112,7 @@ enum PeerGateway {
     };
   }
 
-  private record RunningPeer(Process process, ChatTrafficClient.Target target)
+  private record RunningPeer(PeerGateway peer, Process process, ChatTrafficClient.Target target)
       implements MeasuredGateway {
     void awaitAnswer(Path log) throws IOException, InterruptedException {
       long deadline = System.nanoTime() + START_TIMEOUT.toNanos();
@@ -122,6 +128,18 @@ enum PeerGateway {
           Thread.sleep(250);
         }
       }
+    }
+
+    @Override
+    public ChatTrafficClient.Target codingTarget() {
+      String headers = target.headers().replace("provider: openai", "provider: anthropic");
+      return new ChatTrafficClient.Target(target.address(), headers);
+    }
+
+    /** Ferro refuses the Messages API with status 501, but translates chat completions to it. */
+    @Override
+    public AgentWireFormat codingFormat() {
+      return peer == FERRO ? AgentWireFormat.CHAT : AgentWireFormat.MESSAGES;
     }
 
     @Override

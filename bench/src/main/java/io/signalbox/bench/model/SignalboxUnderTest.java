@@ -3,9 +3,11 @@ package io.signalbox.bench.model;
 import io.signalbox.bench.kit.BenchPostgres;
 import io.signalbox.bench.kit.GatewayProcess;
 import io.signalbox.bench.kit.RetryingClusterClient;
+import io.signalbox.bench.traffic.AdvisedProtection;
 import io.signalbox.bench.traffic.BudgetedModelAccess;
 import io.signalbox.bench.traffic.ChatTrafficClient;
 import io.signalbox.boot.postgres.EmbeddedPostgres;
+import java.io.Closeable;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -120,6 +122,15 @@ record SignalboxUnderTest(
   double spent() throws IOException {
     requireAlive();
     return BudgetedModelAccess.spentByTeam(new RetryingClusterClient(() -> List.of(server)));
+  }
+
+  @Override
+  public Closeable protect(ModelWorkload workload) throws IOException {
+    return switch (workload) {
+      case SUPPORT_PROTECTED -> AdvisedProtection.ofSupport(server::connect, List.of());
+      case CODING_PROTECTED -> AdvisedProtection.ofCoding(server::connect);
+      default -> () -> {};
+    };
   }
 
   @Override

@@ -2,14 +2,17 @@ package io.signalbox.bench.model;
 
 import io.signalbox.bench.kit.ProgressLog;
 import io.signalbox.bench.traffic.CallTally;
+import io.signalbox.bench.traffic.ExternalAgentSession;
 import io.signalbox.bench.traffic.StandInModelServer;
 import io.signalbox.bench.traffic.TokenPace;
 import io.signalbox.bench.traffic.TrafficGenerator;
+import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 
 /** Sends the workloads to one gateway and measures their cost. All gateways get the same calls. */
@@ -22,8 +25,8 @@ final class WorkloadDriver {
 
   private static final int SMALL_BYTES = 1_000;
   private static final int LARGE_BYTES = 100_000;
-  private static final int SMALL_RATE = 350;
-  private static final int LARGE_RATE = 50;
+  private static final int SUPPORT_CALLERS = 16;
+  private static final int CODING_CALLERS = 8;
   static final int COLD_RATE = 150;
   private static final int SUSTAINED_RATE = 1_000;
   private static final int WARM_UP_CALLERS = 4;
@@ -36,7 +39,7 @@ final class WorkloadDriver {
   private final MeasuredGateway gateway;
   private final StandInModelServer model;
   private final ModelBenchPlan plan;
-  private final TrafficGenerator warmUpTraffic;
+  private final SplittableRandom warmUpSeeds = new SplittableRandom(0);
 
   private interface TimedLoad {
     CallTally.Totals send(TrafficGenerator traffic) throws IOException, InterruptedException;
@@ -48,22 +51,32 @@ final class WorkloadDriver {
     this.gateway = gateway;
     this.model = model;
     this.plan = plan;
-    this.warmUpTraffic = new TrafficGenerator(gateway.target(), model, 0);
   }
 
   /**
-   * Sends the kinds of call that will be measured, and returns the number of failures. Small calls
-   * follow each other without a pause, because a JIT compiler needs many thousands.
+   * Sends the kinds of call that will be measured, and returns the number of failures. Calls follow
+   * each other without a pause, because a JIT compiler needs many thousands.
    */
   int sendWarmUpPass() throws IOException, InterruptedException {
     Duration part = WARM_UP_PASS.dividedBy(5);
     List<CallTally.Totals> sent = new ArrayList<>();
-    sent.add(warmUpTraffic.saturate(WARM_UP_CALLERS, SMALL_BYTES, part.multipliedBy(2)));
+    List<ModelWorkload> planned =
+        plan.workloads().stream().filter(it -> plan.includes(name, it)).toList();
+    for (ModelWorkload workload : planned) {
+      if (workload.playsSessions()) {
+        TrafficGenerator traffic = trafficFor(workload, warmUpSeeds.nextLong());
+        try (Closeable _ = gateway.protect(workload)) {
+          sent.add(playSessions(workload, traffic, WARM_UP_CALLERS, part));
+        }
+      }
+    }
+    TrafficGenerator warmUpTraffic =
+        new TrafficGenerator(gateway.target(), model, warmUpSeeds.nextLong());
+    if (!planned.stream().allMatch(ModelWorkload::playsSessions)) {
+      sent.add(warmUpTraffic.saturate(WARM_UP_CALLERS, SMALL_BYTES, part.multipliedBy(2)));
+    }
     if (plan.includes(name, ModelWorkload.OVERLOAD)) {
       sent.add(warmUpTraffic.saturate(SATURATING_CALLERS, SMALL_BYTES, part));
-    }
-    if (plan.includes(name, ModelWorkload.LARGE)) {
-      sent.add(warmUpTraffic.fixedRate(LARGE_RATE, LARGE_BYTES, part));
     }
     if (plan.includes(name, ModelWorkload.AGENTS) || plan.includes(name, ModelWorkload.OPEN)) {
       sent.add(warmUpTraffic.agents(WARM_UP_AGENTS, LARGE_BYTES, WARM_UP_PACE, part));
@@ -107,7 +120,7 @@ final class WorkloadDriver {
       throws IOException, InterruptedException {
     // No conversation is repeated, because the seed depends on the workload and the round.
     long seed = (long) workload.id().hashCode() << Integer.SIZE | round;
-    TrafficGenerator traffic = new TrafficGenerator(gateway.target(), model, seed);
+    TrafficGenerator traffic = trafficFor(workload, seed);
     ProcessUsage before = gateway.usage();
     double databaseBefore = gateway.databaseCpuMs();
     Duration ownBefore = ownCpuTime();
@@ -153,8 +166,10 @@ final class WorkloadDriver {
     return switch (workload) {
       case COLD, JOIN -> traffic.fixedRate(COLD_RATE, SMALL_BYTES, rounds(2), oldNodeRuns);
       case SUSTAINED -> traffic.fixedRate(SUSTAINED_RATE, SMALL_BYTES, rounds(12));
-      case SMALL -> traffic.fixedRate(SMALL_RATE, SMALL_BYTES, plan.round());
-      case LARGE -> traffic.fixedRate(LARGE_RATE, LARGE_BYTES, plan.round());
+      case SUPPORT, SUPPORT_PROTECTED ->
+          playSessions(workload, traffic, SUPPORT_CALLERS, plan.round());
+      case CODING, CODING_PROTECTED ->
+          playSessions(workload, traffic, CODING_CALLERS, plan.round());
       case AGENTS ->
           traffic.agents(
               plan.agents(), LARGE_BYTES, TokenPace.AGENT, rounds(2).plus(TokenPace.AGENT.total()));
@@ -167,6 +182,26 @@ final class WorkloadDriver {
       case IDLE, OVERLOAD, STORAGE, TURNS ->
           throw new IllegalArgumentException(workload.id() + " has no fixed load.");
     };
+  }
+
+  private TrafficGenerator trafficFor(ModelWorkload workload, long seed) {
+    return new TrafficGenerator(
+        workload.isCoding() ? gateway.codingTarget() : gateway.target(), model, seed);
+  }
+
+  private CallTally.Totals playSessions(
+      ModelWorkload workload, TrafficGenerator traffic, int callers, Duration duration) {
+    return traffic.sessions(
+        callers,
+        workload.isCoding()
+            ? seed -> ExternalAgentSession.ofCoding(seed, gateway.codingFormat())
+            : ExternalAgentSession::ofSupport,
+        duration);
+  }
+
+  /** Turns on the workload's protections until the result is closed. */
+  Closeable protect(ModelWorkload workload) throws IOException {
+    return gateway.protect(workload);
   }
 
   private Duration rounds(int count) {

@@ -31,6 +31,10 @@ record WorkloadResult(
     return calls.answered() / seconds;
   }
 
+  double nodeCpuMs() {
+    return cost.cpuMs();
+  }
+
   double totalCpuMs() {
     return cost.cpuMs() + cost.databaseCpuMs();
   }

@@ -19,11 +19,12 @@ public final class BudgetedModelAccess {
     return List.of(provider + "base-url=" + model + "/v1", provider + "api-key=none");
   }
 
-  /** Returns a configuration file for the provider, with an explicit price for the model. */
+  /** Returns a configuration file for both providers, with an explicit price for gpt-4o. */
   public static String configuration(URI model) {
     return """
         signalbox.agents.models {
-          openai { base-url = "%s/v1", api-key = none }
+          openai { base-url = "%1$s/v1", api-key = none }
+          anthropic { base-url = "%1$s/v1", api-key = none }
           prices { "openai/gpt-4o" { input = 2.50, output = 10 } }
         }
         """
@@ -37,10 +38,16 @@ public final class BudgetedModelAccess {
         admin.post("/v1/keys", Map.of("principal", "service:bench", "roles", List.of("member"))));
   }
 
-  /** Creates a team with a budget and a key for one model, and returns the key's header. */
+  /** Creates a team with a budget and a key for two models, and returns the key's header. */
   public static String createTeamKey(RetryingClusterClient admin) throws IOException {
-    admin.put("/v1/teams/bench", Map.of("models", List.of("openai/*"), "budget", "100000/month"));
-    List<String> scopes = List.of("mcp:write", "model:openai/gpt-4o:call");
+    admin.put(
+        "/v1/teams/bench",
+        Map.of("models", List.of("openai/*", "anthropic/*"), "budget", "100000/month"));
+    List<String> scopes =
+        List.of(
+            "mcp:write",
+            "model:openai/gpt-4o:call",
+            "model:anthropic/" + StandInModelServer.MESSAGES_MODEL + ":call");
     return header(admin.post("/v1/keys", Map.of("principal", "service:bench", "scopes", scopes)));
   }
 

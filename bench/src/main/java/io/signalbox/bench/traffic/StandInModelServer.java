@@ -1,6 +1,7 @@
 package io.signalbox.bench.traffic;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.bench.conversations.RecordedConversation.Reply;
 import io.signalbox.bench.kit.ProgressLog;
 import io.signalbox.protocol.Json;
 import java.io.ByteArrayOutputStream;
@@ -11,7 +12,9 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -24,8 +27,9 @@ import java.util.concurrent.atomic.DoubleAdder;
 import java.util.function.UnaryOperator;
 
 /**
- * A model on loopback that speaks the Chat Completions API. It answers a plain request at once, and
- * a streaming request at the pace that was last set.
+ * A model on loopback. It gives an {@link ExternalAgentSession} its next reply at once, also in the
+ * Messages API. It answers any other chat completion at once, or streams it at the pace that was
+ * last set. It also serves the {@link SupportAgent}'s tools at {@code /tools/NAME}.
  */
 public final class StandInModelServer implements AutoCloseable {
   /** The text of every token of a stream. */
@@ -35,6 +39,13 @@ public final class StandInModelServer implements AutoCloseable {
   static final String ANSWER = "done";
 
   static final String END_OF_STREAM = "data: [DONE]";
+
+  static final String MESSAGES_MODEL = "claude-sonnet-4-5";
+
+  /** In a transcript, this precedes the id of its conversation, which ends with a full stop. */
+  static final String TICKET = "My ticket is ";
+
+  private static final String TOOL_REQUEST = "POST /tools/";
 
   /** Tokens after the first are sent on a grid, so that many streams share one wake-up. */
   private static final long TICK_NANOS = 2_000_000;
@@ -48,6 +59,8 @@ public final class StandInModelServer implements AutoCloseable {
   private static final byte[] STREAM_HEAD =
       bytes(
           "HTTP/1.1 200 OK\r\nContent-Type: text/event-stream\r\nTransfer-Encoding: chunked\r\n\r\n");
+  private static final byte[] NOT_FOUND =
+      bytes("HTTP/1.1 404 Not Found\r\nContent-Length: 0\r\n\r\n");
   private static final byte[] TOKEN_CHUNK =
       bytes(
           chunk(
@@ -61,6 +74,7 @@ public final class StandInModelServer implements AutoCloseable {
   private final ScheduledExecutorService ticker = Executors.newSingleThreadScheduledExecutor();
   private final AtomicLong calls = new AtomicLong();
   private final DoubleAdder billedMicros = new DoubleAdder();
+  private final Map<String, Reply> expected = new ConcurrentHashMap<>();
   private final Optional<UnaryOperator<JsonNode>> script;
   private volatile TokenPace pace = TokenPace.AGENT;
 
@@ -90,6 +104,15 @@ public final class StandInModelServer implements AutoCloseable {
   /** Sets the pace of the streams that start from now on. */
   public void setPace(TokenPace next) {
     pace = next;
+  }
+
+  /** Sets the reply to the requests of a conversation. */
+  void expect(String ticket, Reply reply) {
+    expected.put(ticket, reply);
+  }
+
+  void forget(String ticket) {
+    expected.remove(ticket);
   }
 
   /** Returns the number of calls received so far. */
@@ -122,17 +145,16 @@ public final class StandInModelServer implements AutoCloseable {
       OutputStream out = socket.getOutputStream();
       while (true) {
         HttpMessageReader.Head head = reader.readHead();
-        if (script.isPresent() && head.line().contains("/chat/completions ")) {
+        if (script.isPresent() || !expected.isEmpty()) {
           ByteArrayOutputStream body = new ByteArrayOutputStream(head.length());
           reader.readBody(head, body::write);
-          JsonNode choice = script.get().apply(Json.MAPPER.readTree(body.toByteArray()));
-          answer(out, body.size(), choice.toString());
+          answerAgent(out, head.line(), body.toString(StandardCharsets.UTF_8));
           continue;
         }
         RequestScanner request = new RequestScanner();
         reader.readBody(head, request);
         if (!head.line().contains("/chat/completions ")) {
-          out.write(bytes("HTTP/1.1 404 Not Found\r\nContent-Length: 0\r\n\r\n"));
+          out.write(NOT_FOUND);
           continue;
         }
         calls.incrementAndGet();
@@ -147,6 +169,32 @@ public final class StandInModelServer implements AutoCloseable {
     } catch (IOException | InterruptedException | RejectedExecutionException _) {
       // The client has closed the connection, or the server is stopping.
     }
+  }
+
+  private void answerAgent(OutputStream out, String line, String body) throws IOException {
+    Optional<Reply> reply = findTicket(body).map(expected::get);
+    if (line.startsWith(TOOL_REQUEST)) {
+      String tool = line.substring(TOOL_REQUEST.length(), line.lastIndexOf(' '));
+      sendJson(out, SupportAgent.result(tool, Json.MAPPER.readTree(body)));
+    } else if (reply.isPresent() && line.contains(AgentWireFormat.MESSAGES.path())) {
+      String events =
+          AgentWireFormat.messageEvents(reply.get(), MESSAGES_MODEL, promptTokens(body.length()));
+      out.write(STREAM_HEAD);
+      out.write(bytes(chunk(events) + chunk("")));
+    } else if (reply.isPresent()) {
+      answer(out, body.length(), AgentWireFormat.chatChoice(reply.get()).toString());
+    } else if (script.isPresent() && line.contains(AgentWireFormat.CHAT.path())) {
+      answer(out, body.length(), script.get().apply(Json.MAPPER.readTree(body)).toString());
+    } else {
+      out.write(NOT_FOUND);
+    }
+  }
+
+  private static Optional<String> findTicket(String body) {
+    int at = body.indexOf(TICKET);
+    return at < 0
+        ? Optional.empty()
+        : Optional.of(body.substring(at + TICKET.length(), body.indexOf('.', at)));
   }
 
   /** Measures a request and finds its stream flag, without keeping it. */
@@ -176,6 +224,10 @@ public final class StandInModelServer implements AutoCloseable {
             + "]"
             + usage(requestBytes, 1)
             + "}";
+    sendJson(out, body);
+  }
+
+  private static void sendJson(OutputStream out, String body) throws IOException {
     out.write(
         bytes(
             "HTTP/1.1 200 OK\r\nContent-Type: application/json\r\nContent-Length: "

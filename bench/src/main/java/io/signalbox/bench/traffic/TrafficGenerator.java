@@ -1,5 +1,6 @@
 package io.signalbox.bench.traffic;
 
+import io.signalbox.bench.kit.BenchHttpConnection;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -9,6 +10,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongFunction;
 import java.util.function.Supplier;
 
 /**
@@ -115,6 +117,41 @@ public final class TrafficGenerator {
                 });
           }
         });
+  }
+
+  /**
+   * Has each caller play new sessions one after another for the given time. A session that has
+   * begun is finished, so that every gateway gets the same mix of short and long transcripts.
+   */
+  public CallTally.Totals sessions(
+      int callers, LongFunction<ExternalAgentSession> sessions, Duration duration) {
+    CallTally tally = new CallTally();
+    long end = System.nanoTime() + duration.toNanos();
+    try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      for (int i = 0; i < callers; i++) {
+        SplittableRandom seeds = random.split();
+        threads.execute(
+            () -> {
+              do {
+                play(sessions.apply(seeds.nextLong()), tally);
+              } while (System.nanoTime() - end < 0);
+            });
+      }
+    }
+    return tally.totals();
+  }
+
+  /** A session ends at its first failure. */
+  private void play(ExternalAgentSession session, CallTally tally) {
+    try (var connection = BenchHttpConnection.open(target.address(), target.headers())) {
+      while (session.hasNext()) {
+        long begin = System.nanoTime();
+        session.call(connection, model);
+        tally.addAnswer(System.nanoTime() - begin);
+      }
+    } catch (IOException e) {
+      tally.addFailure(String.valueOf(e.getMessage()));
+    }
   }
 
   /**

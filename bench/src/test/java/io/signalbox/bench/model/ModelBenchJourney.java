@@ -13,23 +13,20 @@ import org.junit.jupiter.api.Test;
 @Tag("long")
 class ModelBenchJourney {
   @Test
-  void theReportHasTheCostsOfSignalboxAndItsRatioToTheReferenceServer() throws Exception {
+  void everyCallIsAnsweredAndTheReportHasItsCost() throws Exception {
     String arguments =
-        "--quick --only signalbox,reference --workloads small,agents,turns --warmup 0 --rounds 1 --seconds 1 --agents 5";
+        "--quick --only signalbox --workloads support-protected,agents,turns --warmup 0 --rounds 1 --seconds 1 --agents 5";
     ModelBenchReport report =
         ModelBenchmark.measure(
             ModelBenchPlan.of(
                 BenchmarkOptions.parse(
                     List.of(arguments.split(" ")), new ModelBenchmark().options(), Set.of())));
     assertThat(report.results()).as(report.toText()).hasSize(2);
-    // A cold node may refuse some of the small calls, so only the reference server's are checked.
-    assertThat(report.results().getFirst().rounds().of("reference"))
-        .singleElement()
-        .matches(it -> it.calls().failed() == 0);
-    assertThat(report.results().getLast().rounds().of("signalbox"))
-        .singleElement()
-        .matches(it -> it.calls().failed() == 0);
-    assertThat(Json.tree(report).at("/results/0/ratios/2/times/median").asDouble()).isPositive();
+    assertThat(report.results())
+        .flatMap(it -> it.rounds().of("signalbox"))
+        .as(report.toText())
+        .hasSize(2)
+        .allMatch(it -> it.calls().failed() == 0);
     assertThat(Json.tree(report).at("/results/1/rounds/bySystem/signalbox/0/cost/cpuMs").asDouble())
         .isPositive();
     assertThat(report.conversations()).as(report.toText()).hasSize(1);

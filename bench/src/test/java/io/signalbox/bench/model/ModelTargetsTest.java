@@ -6,6 +6,7 @@ import static io.signalbox.bench.kit.JudgedTarget.Verdict.UNDECIDED;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.signalbox.bench.kit.AlternatingRounds;
+import io.signalbox.bench.kit.BenchmarkOptions;
 import io.signalbox.bench.kit.JudgedTarget;
 import io.signalbox.bench.traffic.CallTally;
 import java.time.Duration;
@@ -13,6 +14,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ModelTargetsTest {
   private static final WorkloadResult.CallCost FREE = new WorkloadResult.CallCost(0, 0, 0);
@@ -20,51 +23,48 @@ class ModelTargetsTest {
   private static WorkloadResult round(int failed, double latencyMs, double cpuMs) {
     var calls =
         new CallTally.Totals(1000 - failed, Map.of("500", failed), latencyMs, latencyMs, 0, 0, 0);
-    return new WorkloadResult(calls, 1, 0, new WorkloadResult.CallCost(1, cpuMs - 1, 0), 0);
+    return new WorkloadResult(calls, 1, 0, new WorkloadResult.CallCost(cpuMs, 0, 0), 0);
   }
 
-  /** The reference server takes 2 ms of CPU time for a call. */
   private static List<JudgedTarget.Verdict> verdicts(
       ModelWorkload workload, WorkloadResult ours, WorkloadResult ferro) {
     var rounds =
         new AlternatingRounds<>(
             Map.of(
                 "signalbox", List.of(ours),
-                "ferro", List.of(ferro),
-                "reference", List.of(round(0, 1, 2))));
+                "ferro", List.of(ferro)));
     return ModelTargets.ofCalls(workload, rounds).stream().map(JudgedTarget::verdict).toList();
   }
 
-  @Test
-  void smallCallsAreComparedWithTheReferenceServersCpuTimeAndFerrosLatency() {
-    WorkloadResult ferro = round(0, 4, 1);
-    assertThat(verdicts(ModelWorkload.SMALL, round(0, 20, 3), ferro))
-        .containsExactly(MET, MET, MET);
-    assertThat(verdicts(ModelWorkload.SMALL, round(1, 21, 3.1), ferro))
-        .containsExactly(MISSED, MISSED, MISSED);
+  @ParameterizedTest
+  @CsvSource({"SUPPORT, 2", "SUPPORT_PROTECTED, 4", "CODING, 1", "CODING_PROTECTED, 2"})
+  void anAgentsCallMayTakeAMultipleOfFerrosCpuTime(ModelWorkload workload, int times) {
+    WorkloadResult ferro = round(0, 1, 2);
+    assertThat(verdicts(workload, round(0, 9, 2 * times), ferro)).containsExactly(MET, MET);
+    assertThat(verdicts(workload, round(1, 9, 2.1 * times), ferro)).containsExactly(MISSED, MISSED);
   }
 
   @Test
-  void largeCallsAndStreamsMustBeBelowFerro() {
-    for (ModelWorkload workload : List.of(ModelWorkload.LARGE, ModelWorkload.AGENTS)) {
-      WorkloadResult ferro = round(0, 8, 8);
-      assertThat(verdicts(workload, round(0, 7, 8), ferro)).containsExactly(MET, MET, MISSED);
-      assertThat(verdicts(workload, round(0, 8, 7), ferro)).containsExactly(MET, MISSED, MET);
-    }
+  void streamsMustBeBelowFerro() {
+    WorkloadResult ferro = round(0, 8, 8);
+    assertThat(verdicts(ModelWorkload.AGENTS, round(0, 7, 8), ferro))
+        .containsExactly(MET, MET, MISSED);
+    assertThat(verdicts(ModelWorkload.AGENTS, round(0, 8, 7), ferro))
+        .containsExactly(MET, MISSED, MET);
   }
 
   @Test
   void aPeerThatFailedMoreThanOnePercentIsNotCompared() {
     WorkloadResult ours = round(0, 10, 3);
-    assertThat(verdicts(ModelWorkload.LARGE, ours, round(10, 1, 1)))
+    assertThat(verdicts(ModelWorkload.AGENTS, ours, round(10, 1, 1)))
         .containsExactly(MET, MISSED, MISSED);
-    assertThat(verdicts(ModelWorkload.LARGE, ours, round(11, 1, 1)))
+    assertThat(verdicts(ModelWorkload.AGENTS, ours, round(11, 1, 1)))
         .containsExactly(MET, UNDECIDED, UNDECIDED);
   }
 
   @Test
   void signalboxWinsNoComparisonByRefusingCalls() {
-    assertThat(verdicts(ModelWorkload.SMALL, round(500, 1, 1), round(0, 10, 3)))
+    assertThat(verdicts(ModelWorkload.AGENTS, round(500, 1, 1), round(0, 10, 3)))
         .containsExactly(MISSED, MISSED, MISSED);
   }
 
@@ -109,9 +109,12 @@ class ModelTargetsTest {
   }
 
   @Test
-  void theDatabaseCountsTowardsAnIdleNode() {
-    assertThat(ModelTargets.ofIdleNode(2.5, 0.4).verdict()).isEqualTo(MET);
-    assertThat(ModelTargets.ofIdleNode(2.5, 0.5).verdict()).isEqualTo(MISSED);
+  void theNamesOfReplacedWorkloadsSelectTheirSuccessors() {
+    var options =
+        new BenchmarkOptions(
+            true, false, Map.of("workloads", "large,small", "only", "signalbox,reference"));
+    assertThat(ModelBenchPlan.of(options).workloads())
+        .containsExactly(ModelWorkload.SUPPORT, ModelWorkload.CODING);
   }
 
   @Test

@@ -2,10 +2,14 @@ package io.signalbox.bench.traffic;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.Json;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class TrafficGeneratorTest {
@@ -27,6 +31,66 @@ class TrafficGeneratorTest {
       assertThat(agents.p50Ms()).isGreaterThanOrEqualTo(20);
       assertThat(model.calls()).isEqualTo(5 + 4 + 3 + 2);
     }
+  }
+
+  @Test
+  void sessionsArePlayedToTheirEnd() throws Exception {
+    try (StandInModelServer model = StandInModelServer.start()) {
+      TrafficGenerator traffic = new TrafficGenerator(direct(model), model, 1);
+      CallTally.Totals support =
+          traffic.sessions(2, ExternalAgentSession::ofSupport, Duration.ZERO);
+      assertThat(support.failures()).isEmpty();
+      assertThat(support.answered()).isEqualTo(2 * 20);
+      CallTally.Totals coding = traffic.sessions(1, TrafficGeneratorTest::coding, Duration.ZERO);
+      assertThat(coding.failures()).isEmpty();
+      assertThat(coding.answered()).isBetween(60, 80);
+    }
+  }
+
+  @Test
+  void aReplyThatLacksItsToolCallsFails() throws Exception {
+    try (StandInModelServer model = StandInModelServer.start();
+        StandInModelServer other = StandInModelServer.start()) {
+      CallTally.Totals calls =
+          new TrafficGenerator(direct(other), model, 1)
+              .sessions(1, ExternalAgentSession::ofSupport, Duration.ZERO);
+      assertThat(calls.answered()).isZero();
+      assertThat(calls.failed()).isOne();
+    }
+  }
+
+  @Test
+  void theAgentsSendManyToolsAndGrowingTranscripts() throws Exception {
+    List<JsonNode> support = requests(ExternalAgentSession.ofSupport(1));
+    assertThat(support.getFirst().path("tools")).hasSize(15);
+    assertThat(support.getFirst().toString().length()).isBetween(14_000, 17_000);
+    assertThat(support.getLast().toString().length()).isBetween(25_000, 35_000);
+    List<JsonNode> coding = requests(coding(1));
+    assertThat(coding.getFirst().path("tools")).hasSize(16);
+    assertThat(coding.getFirst().toString().length()).isBetween(100_000, 120_000);
+    assertThat(coding.getLast().toString().length()).isBetween(380_000, 420_000);
+  }
+
+  @Test
+  void twoSessionsShareNoMessageButTheInstructions() throws Exception {
+    JsonNode one = requests(ExternalAgentSession.ofSupport(1)).getLast().path("messages");
+    JsonNode other = requests(ExternalAgentSession.ofSupport(2)).getLast().path("messages");
+    List<JsonNode> texts = other.findValues("content");
+    assertThat(one.findValues("content"))
+        .filteredOn(it -> it.isTextual() && texts.contains(it))
+        .containsExactly(one.at("/0/content"));
+  }
+
+  private static ExternalAgentSession coding(long seed) {
+    return ExternalAgentSession.ofCoding(seed, AgentWireFormat.MESSAGES);
+  }
+
+  private static List<JsonNode> requests(ExternalAgentSession session) throws IOException {
+    List<JsonNode> requests = new ArrayList<>();
+    for (; session.hasNext(); session.skip()) {
+      requests.add(Json.MAPPER.readTree(session.nextRequest()));
+    }
+    return requests;
   }
 
   @Test
