@@ -261,6 +261,7 @@ public record RunStarter(
         Optional.empty(),
         Optional.empty(),
         false,
+        false,
         List.of());
   }
 

@@ -1,5 +1,6 @@
 package io.signalbox.protocol.run;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.definition.CallKind;
@@ -20,6 +21,7 @@ import java.util.Optional;
  * @param eventsSince the time from which the new child gets its correlated events; format level 9
  * @param decisions the votes on its calls; release 0.6 ignores them
  * @param doubted the writes whose tasks ended without an outcome; release 0.6 ignores them
+ * @param retried whether an operator has retried the parent's task; release 0.6 ignores it
  */
 public record InheritedCalls(
     String run,
@@ -28,7 +30,8 @@ public record InheritedCalls(
     Optional<List<CallSummary>> kept,
     Optional<Instant> eventsSince,
     Optional<List<CallDecision>> decisions,
-    Optional<List<TaskWrite>> doubted) {
+    Optional<List<TaskWrite>> doubted,
+    @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean retried) {
   public InheritedCalls {
     tools = List.copyOf(tools);
     calls = List.copyOf(calls);
@@ -37,7 +40,12 @@ public record InheritedCalls(
   }
 
   public InheritedCalls keeping(List<CallSummary> writes, Optional<Instant> since) {
-    return new InheritedCalls(run, tools, calls, Optional.of(writes), since, decisions, doubted);
+    return new InheritedCalls(
+        run, tools, calls, Optional.of(writes), since, decisions, doubted, retried);
+  }
+
+  public InheritedCalls withRetried(boolean isRetried) {
+    return new InheritedCalls(run, tools, calls, kept, eventsSince, decisions, doubted, isRetried);
   }
 
   /**

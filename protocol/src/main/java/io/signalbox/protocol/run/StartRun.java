@@ -28,6 +28,7 @@ import java.util.function.Consumer;
  * @param replay present if the run is part of a replay
  * @param causedBy the people behind the event or the schedule that starts the run
  * @param keepsWrites whether the run takes over the writes of the replaced child's own tasks too
+ * @param followsRetry whether an operator has retried the parent's task; release 0.6 ignores it
  */
 public record StartRun(
     WorkflowRef workflow,
@@ -43,6 +44,7 @@ public record StartRun(
     Optional<List<String>> replaces,
     Optional<ReplayMode> replay,
     @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean keepsWrites,
+    @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean followsRetry,
     @JsonInclude(JsonInclude.Include.NON_EMPTY) List<CausingPerson> causedBy) {
   @JsonCreator
   public StartRun {
@@ -52,10 +54,11 @@ public record StartRun(
   }
 
   /** Returns a copy that starts with the calls of the newest of these runs that has started. */
-  public StartRun replacing(List<String> runs, boolean withWrites) {
+  public StartRun replacing(List<String> runs, boolean withWrites, boolean afterRetry) {
     return copy(
         it -> {
           it.keepsWrites = withWrites;
+          it.followsRetry = afterRetry;
           it.replaces = Optional.of(runs);
         });
   }
@@ -122,6 +125,7 @@ public record StartRun(
         Optional.empty(),
         Optional.empty(),
         false,
+        false,
         List.of());
   }
 
@@ -153,6 +157,7 @@ public record StartRun(
         it.replaces,
         it.replay,
         it.keepsWrites,
+        it.followsRetry,
         it.causedBy);
   }
 
@@ -165,6 +170,7 @@ public record StartRun(
     Optional<List<String>> replaces = replaces();
     Optional<ReplayMode> replay = replay();
     boolean keepsWrites = keepsWrites();
+    boolean followsRetry = followsRetry();
     List<CausingPerson> causedBy = causedBy();
   }
 }

@@ -100,7 +100,7 @@ final class ChildRunEffects {
                 Optional.of(parent),
                 JobCallCaller.of(execution).or(startInfo::caller))
             .withParentSpan(Optional.of(CallTracing.parent(run, state, execution.id())))
-            .replacing(replaced, isRepair);
+            .replacing(replaced, isRepair, ReplacedChildRuns.followsRetry(state, execution));
     int attempt = continues ? work.attempt() : 0;
     return Stream.of(
         new RunEffect.StartChild(childId, work.key(), order, retry, attempt, startInfo.digest()));

@@ -213,7 +213,9 @@ record RunControlHandler(
   private Map<Long, Instant> restartedDeadlines() {
     Map<Long, Instant> deadlines = new HashMap<>();
     for (TaskExecution execution : context.state().live().values()) {
+      // A task that has ended cannot time out, although its child or its call may still be open.
       timeoutOf(execution)
+          .filter(_ -> !(execution.work() instanceof TaskState.Leaving))
           .ifPresent(timeout -> deadlines.put(execution.id(), context.now().plus(timeout)));
     }
     return deadlines;
@@ -313,7 +315,7 @@ record RunControlHandler(
             tag,
             RunCallers.atStart(request, context),
             request.trace(),
-            inherited));
+            inherited.map(it -> it.withRetried(request.followsRetry()))));
     request.replay().ifPresent(it -> context.record(new RunEvent.ReplayStarted(it)));
   }
 }

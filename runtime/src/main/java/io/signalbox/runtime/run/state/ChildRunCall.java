@@ -28,7 +28,8 @@ public record ChildRunCall(
   /** The maximum length of a run id that can be stored. */
   private static final int MAX_ID_LENGTH = 120;
 
-  private static final String REPAIRS = "repairs";
+  /** The argument that names the earlier children whose writes the child takes over. */
+  public static final String REPAIRS = "repairs";
 
   /** Reads the arguments. Erased ones give a call that is not pinned. */
   public static ChildRunCall read(JsonNode arguments) {

@@ -19,7 +19,8 @@ import java.util.stream.Stream;
  * it, and a run that was never repaired has none. All methods are pure.
  *
  * @param permitted the task executions that a person has allowed to write again
- * @param retriedAt the history number of the latest retry that an operator has caused, or 0
+ * @param retriedAt the history number of the latest retry that an operator has caused; -1 if only
+ *     the inherited calls of agents precede it, and 0 if there was none
  */
 public record RepairState(List<Long> permitted, List<ApprovalRenewal> renewals, long retriedAt) {
   /** The rule of the approval that lets a retried task write again. */
@@ -30,6 +31,11 @@ public record RepairState(List<Long> permitted, List<ApprovalRenewal> renewals, 
   public static RepairState of(RunState state) {
     TaskExecution root = state.live().get(RunState.ROOT);
     return root == null ? EMPTY : root.repair().orElse(EMPTY);
+  }
+
+  /** Returns whether an operator has retried the work since this call was made. */
+  public boolean follows(CallRecord call) {
+    return retriedAt != 0 && call.id() <= retriedAt;
   }
 
   /** Returns the data on which an approval or a listen task depends, in place of arguments. */

@@ -51,6 +51,12 @@ public final class ReplacedChildRuns {
     return Stream.concat(repaired.stream(), earlier).distinct().toList();
   }
 
+  /** Returns whether an operator has retried the run since this task started its first child. */
+  public static boolean followsRetry(RunState state, TaskExecution execution) {
+    return AttemptHistory.at(state, execution)
+        .anyMatch(it -> isChild(it) && RepairState.of(state).follows(it));
+  }
+
   /** Records a task's new child in place of the child of the task's earlier attempt. */
   static RunState onPinned(RunState state, TaskExecution execution, RunEvent.ChildPinned event) {
     List<CallRecord> entries = AttemptHistory.at(state, execution).toList();
@@ -132,7 +138,8 @@ public final class ReplacedChildRuns {
         Optional.of(kept).filter(it -> !it.isEmpty()),
         Optional.empty(),
         Optional.of(decisions),
-        Optional.of(doubted));
+        Optional.of(doubted),
+        false);
   }
 
   private static InheritedCalls.TaskWrite exportWrite(CallRecord write) {
@@ -180,10 +187,10 @@ public final class ReplacedChildRuns {
 
   /** Adds the calls as those of an earlier attempt. Negative ids order them before all others. */
   static RunState inherit(RunState started, InheritedCalls inherited) {
-    RunState state = started;
-    if (inherited.kept().isPresent()) {
-      state = RepairState.retriedAt(started, started.nextSeq());
-    }
+    long retriedAt = inherited.retried() ? -1 : 0;
+    RunState state =
+        RepairState.retriedAt(
+            started, inherited.kept().isPresent() ? started.nextSeq() : retriedAt);
     for (ToolDefinition tool : inherited.tools()) {
       state = state.withTool(tool);
     }

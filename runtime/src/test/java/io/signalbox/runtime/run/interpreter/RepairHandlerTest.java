@@ -524,6 +524,37 @@ class RepairHandlerTest {
   }
 
   @Test
+  void aCallThatWasAbandonedBeforeARetryDoesNotTimeOutAgain() {
+    define(
+        """
+        - t: {try: [{pay: {PAY, timeout: {after: PT1S}}}], catch: {}}
+        - book: {set: {a: 1}, BAD}
+        - rest: {wait: PT1H}""");
+    run.start("{}").pass(Duration.ofSeconds(2));
+    served = run.effects.size();
+    repair();
+
+    assertThat(run.pass(Duration.ofMinutes(1)).status()).isEqualTo(RunStatus.WAITING);
+  }
+
+  @Test
+  void aQuestionAboutAChildShowsOnlyTheArgumentsOfItsTask() {
+    start(ASK + "- c: {run: {workflow: {namespace: ns, name: child, version: 1.0.0}}, BAD}");
+    decide("approve");
+    String key = ChildRunsTest.effects(run, RunEffect.FindChild.class).getLast().key();
+    ChildRunsTest.pinned(run, key).succeed(key, 1, "{}");
+    migrate("version: 1.0.0", "version: 9.0.0");
+    repair();
+    assertThat(requests().getLast().details().at("/now/arguments").toString())
+        .contains("9.0.0")
+        .doesNotContain("repairs");
+
+    decide("approve");
+    assertThat(run.facts(RunEvent.CallDispatched.class).getLast().arguments().at("/repairs/runs"))
+        .hasSize(1);
+  }
+
+  @Test
   void deploymentWarnsOnlyWhereTheWorkflowsOwnRetryWouldRepeatAWrite() {
     Map.of(
             "{pay: {PAY}}, {look: {LOOK}}",

@@ -68,24 +68,27 @@ class ReplacedChildRunsTest {
   }
 
   private static RunSimulator child(Optional<InheritedCalls> inherited) {
+    return child(order(parent(TIMED, true)), inherited);
+  }
+
+  private static RunSimulator child(StartRun order, Optional<InheritedCalls> inherited) {
     return RunSimulator.of(
             "- a: {call: agent, with: {agent: clerk, message: Pay}, timeout: {after: PT1H}}")
         .tool("pay", OnUnknownOutcome.ASK)
         .agent("clerk", "pay")
-        .give(new RunInput.Start(order(parent(TIMED, true)), "", Optional.empty(), inherited))
+        .give(new RunInput.Start(order, "", Optional.empty(), inherited))
         .crash();
   }
 
   private static RunSimulator requestPayment(RunSimulator child) {
+    return requestPayment(child, Json.object());
+  }
+
+  private static RunSimulator requestPayment(RunSimulator child, JsonNode arguments) {
     String key = child.facts(RunEvent.CallDispatched.class).getFirst().key();
     return child.give(
         new RunInput.ToolRequested(
-            new SessionId("default", "clerk", "s"),
-            key,
-            "c1",
-            "pay",
-            Json.object(),
-            Optional.empty()));
+            new SessionId("default", "clerk", "s"), key, "c1", "pay", arguments, Optional.empty()));
   }
 
   private static RunSimulator replace(RunSimulator child) {
@@ -168,6 +171,51 @@ class ReplacedChildRunsTest {
       assertThat(requestPayment(child).sent()).isEmpty();
       assertThat(child.facts(RunEvent.CallSettled.class).toString())
           .contains("R-7", "not made again");
+    }
+  }
+
+  private static RunSimulator retryAfterFault(RunSimulator parent) {
+    return parent
+        .give(new RunInput.MemoryExceeded(2, RunInput.MemoryExceeded.Bound.TENANT, 1))
+        .give(
+            new RunInput.Control(
+                RunCommand.Verb.RETRY, "user:ada", Optional.empty(), Optional.empty()));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"never,false", "before the try,false", "in the back-off,true"})
+  void aFreshChildAsksAboutAnAgentsChangedWriteOnlyAfterAnOperatorsRetry(
+      String retried, boolean asks) {
+    RunSimulator parent =
+        RunSimulator.of(
+                """
+                - w: {wait: PT1S}
+                - t: {try: [%s], catch: {retry: {delay: PT1H, limit: {attempt: {count: 3}}}}}"""
+                    .formatted(TIMED))
+            .start("{}");
+    if (retried.equals("before the try")) {
+      retryAfterFault(parent);
+    }
+    pin(parent.pass(Duration.ofSeconds(2)), true).pass(TIMEOUT);
+    if (retried.equals("in the back-off")) {
+      retryAfterFault(parent);
+    }
+    assertThat(parent.facts(RunEvent.RunRetried.class)).hasSize(retried.equals("never") ? 0 : 1);
+    RunSimulator child = answer(requestPayment(child(Optional.empty())), "1");
+
+    // The second fresh child must ask too, because the first one has requested nothing.
+    for (int attempt = 0; attempt < 2; attempt++) {
+      pin(parent.pass(Duration.ofHours(1)), true).pass(TIMEOUT);
+      assertThat(order(parent).replaces().orElseThrow()).hasSize(attempt + 1);
+      var inherited = ReplacedChildRuns.export("r0", child.pass(Duration.ofHours(2)).state);
+      child = child(order(parent), Optional.of(inherited));
+      RunSimulator paying = child(order(parent), Optional.of(inherited));
+      requestPayment(paying, Json.object().put("a", 2)).crash();
+
+      assertThat(paying.sent()).hasSize(asks ? 0 : 1);
+      assertThat(paying.facts(RunEvent.ApprovalRequested.class))
+          .filteredOn(it -> it.terms().orElseThrow().rules().contains("job-changed-effect"))
+          .hasSize(asks ? 1 : 0);
     }
   }
 
@@ -375,6 +423,22 @@ class ReplacedChildRunsTest {
             .edit("r1-2", Optional.of("{\"a\":2}"), Optional.empty(), "user:bob", "boss");
     child.tool("pay", OnUnknownOutcome.ASK).decide("r1-2", "approve", "user:bob", "boss");
     assertThat(child.lastSent().arguments().path("a").asInt()).isEqualTo(2);
+  }
+
+  @Test
+  void anAutomaticRetryStillToleratesTimestampsAfterAnOperatorHasRetriedTheParent() {
+    String pay =
+        "- pay: {call: http, with: {method: post, endpoint: 'https://a.example/', body: '${ now }'}}";
+    RunSimulator old = answerWithStatus(RunSimulator.of(pay).start("{}"), 500);
+    RunSimulator next = RunSimulator.of(pay);
+    next.now = next.now.plusSeconds(5);
+    next.give(
+        new RunInput.Start(
+            order(parent(TIMED, false)).replacing(List.of("r0"), false, true),
+            "",
+            Optional.empty(),
+            Optional.of(ReplacedChildRuns.export("r0", old.state))));
+    assertThat(next.lastSent().arguments()).isEqualTo(old.lastSent().arguments());
   }
 
   @Test

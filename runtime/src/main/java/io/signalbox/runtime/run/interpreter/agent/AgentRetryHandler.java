@@ -123,10 +123,8 @@ public record AgentRetryHandler(DecisionContext context) {
    * the tool declares an identity, only that decides what is a repeat.
    */
   public List<JsonNode> findReworded(TaskExecution agent, RunInput.ToolRequested request) {
-    long retriedAt = RepairState.of(context.state()).retriedAt();
     Optional<ToolDefinition> tool = context.rules().tool(request.tool());
-    if (retriedAt == 0
-        || tool.filter(InternalTools::isInternal).isPresent()
+    if (tool.filter(InternalTools::isInternal).isPresent()
         || tool.flatMap(ToolDefinition::action)
             .filter(it -> !it.identity().isEmpty())
             .isPresent()) {
@@ -142,7 +140,7 @@ public record AgentRetryHandler(DecisionContext context) {
     return writes.stream().anyMatch(it -> it.isRepeatedBy(origin))
         ? List.of()
         : writes.reversed().stream()
-            .filter(it -> it.id() < retriedAt)
+            .filter(RepairState.of(context.state())::follows)
             .map(CallRecord::sentArguments)
             .toList();
   }

@@ -237,8 +237,12 @@ record RepeatMatcher(DecisionContext context, TaskExecution execution, String ta
 
   /** Returns the arguments as an approver may see them. */
   static JsonNode mask(String target, JsonNode arguments) {
+    JsonNode shown =
+        arguments instanceof ObjectNode fields && target.startsWith(CallKind.WORKFLOW.text())
+            ? fields.deepCopy().without(ChildRunCall.REPAIRS)
+            : arguments;
     return CredentialMasker.mask(
-        target.startsWith(CallKind.TOOL.text()) ? arguments : withoutTag(arguments, arguments));
+        target.startsWith(CallKind.TOOL.text()) ? shown : withoutTag(shown, shown));
   }
 
   /** Removes the run's own tag, which the arguments name, from the markers of secrets. */
