@@ -45,6 +45,7 @@ final class DecisionRule {
   private final Map<String, Write> writes = new HashMap<>();
   private final Set<String> everAsked = new HashSet<>();
   private final Set<String> interrupted = new HashSet<>();
+  private final Set<String> running = new HashSet<>();
   private RefundRules rules;
   private Optional<Write> undone = Optional.empty();
   private String newestRun = "";
@@ -108,6 +109,7 @@ final class DecisionRule {
     rules = Objects.requireNonNull(versions.floorEntry(decided.rulesVersion())).getValue();
     fee = workflow.feeOf(decided.workflowVersion());
     decided.events().forEach(it -> read(decided, it));
+    decided.events().forEach(it -> checkRunning(decided.run(), it));
     Ballot ballot =
         ballots.get(
             decided.input() instanceof RunInput.Decided vote
@@ -119,6 +121,15 @@ final class DecisionRule {
       latestBallot()
           .filter(it -> it.isOpen && it.run.equals(decided.run()))
           .ifPresent(votes()::checkTerms);
+    }
+  }
+
+  /** Only a task that is running can fail. */
+  private void checkRunning(String run, RunEvent event) {
+    if (event instanceof RunEvent.TaskStarted it) {
+      running.add(run + "-" + it.id());
+    } else if (event instanceof RunEvent.TaskFaulted it && !running.remove(run + "-" + it.id())) {
+      verdict.miss("ended-task-failed", it);
     }
   }
 

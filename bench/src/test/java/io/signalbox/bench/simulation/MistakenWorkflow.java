@@ -10,17 +10,27 @@ import java.util.Set;
 import java.util.SplittableRandom;
 
 /**
- * A workflow that charges items and has one mistake, which its version 1.0.1 corrects.
+ * A workflow that charges items and has one mistake, which its version 1.0.1 corrects. It notes
+ * each finished item in its context, and ends with a charge that says how many it has noted.
  *
  * @param layers the tasks around the charge, outermost first
  * @param depth the layer that has the mistake; the charge itself is the last
  * @param changesAmount whether the correction also changes the arguments of the charge
+ * @param hasEqualItems whether all items are charged with the same arguments
+ * @param sparesFirstItems whether a mistaken expression fails only for the second of two items
  */
 record MistakenWorkflow(
-    List<Layer> layers, Mistake mistake, int depth, boolean hasApproval, boolean changesAmount) {
+    List<Layer> layers,
+    Mistake mistake,
+    int depth,
+    boolean hasApproval,
+    boolean changesAmount,
+    boolean hasEqualItems,
+    boolean sparesFirstItems) {
 
   static final String NAMESPACE = "shop";
   static final String TOOL = "shop-charge";
+  static final String CLOSING_ITEM = "closing";
 
   enum Layer {
     GROUP,
@@ -42,7 +52,7 @@ record MistakenWorkflow(
   static MistakenWorkflow of(SplittableRandom random) {
     List<Layer> layers =
         random
-            .ints(random.nextInt(3), 0, Layer.values().length)
+            .ints(Math.min(2, random.nextInt(5)), 0, Layer.values().length)
             .mapToObj(it -> Layer.values()[it])
             .toList();
     return new MistakenWorkflow(
@@ -50,12 +60,34 @@ record MistakenWorkflow(
         Mistake.values()[random.nextInt(Mistake.values().length)],
         random.nextInt(layers.size() + 1),
         random.nextInt(4) == 0,
-        random.nextInt(4) == 0);
+        random.nextInt(4) == 0,
+        random.nextInt(3) == 0,
+        random.nextBoolean());
   }
 
-  /** Returns the number of items that a run charges. */
-  int items() {
-    return 1 << layers.stream().filter(Set.of(Layer.LOOP, Layer.MAP, Layer.FORK)::contains).count();
+  /** Returns the number of charges that a run makes, with its closing one. */
+  int charges() {
+    return countItems(layers.size()) + 1;
+  }
+
+  /** Returns how many of them name this item. */
+  int chargesOf(String item) {
+    return hasEqualItems && !item.equals(CLOSING_ITEM) ? countItems(layers.size()) : 1;
+  }
+
+  /** Returns the number of items that the closing charge must have noted. */
+  int notes() {
+    return countItems(notedDepth());
+  }
+
+  /** A child has a context of its own, so its parent notes the child as one item. */
+  private int notedDepth() {
+    return layers.contains(Layer.CHILD) ? layers.indexOf(Layer.CHILD) : layers.size();
+  }
+
+  private int countItems(int outerLayers) {
+    Set<Layer> splitting = Set.of(Layer.LOOP, Layer.MAP, Layer.FORK);
+    return 1 << layers.stream().limit(outerLayers).filter(splitting::contains).count();
   }
 
   /** Returns the pointer of the outermost layer. */
@@ -67,6 +99,8 @@ record MistakenWorkflow(
   List<Definition> definitions(boolean isCorrected) {
     var version = new Version(this, isCorrected, new ArrayList<>());
     ArrayNode tasks = version.tasks(0, "$workflow.input.item");
+    charge(tasks.addObject().putObject("close"), CLOSING_ITEM, 5)
+        .put("noted", "${ $context | length }");
     if (hasApproval) {
       tasks
           .insertObject(0)
@@ -81,10 +115,26 @@ record MistakenWorkflow(
     return version.definitions();
   }
 
+  /** Makes the task a charge, and returns its arguments. */
+  private static ObjectNode charge(ObjectNode task, String item, int amount) {
+    task.put("call", "tool").putObject("with").put("tool", TOOL);
+    return task.withObject("/with/arguments").put("item", item).put("amount", amount);
+  }
+
   private record Version(MistakenWorkflow flow, boolean isCorrected, List<Definition> definitions) {
 
     /** Returns the tasks of a layer. {@code item} is the expression that names their item. */
     ArrayNode tasks(int depth, String item) {
+      ArrayNode tasks = work(depth, item);
+      if (depth == flow.notedDepth()) {
+        ObjectNode note = tasks.addObject().putObject("note");
+        note.putObject("set").put("a", 1);
+        note.putObject("export").put("as", "${ $context + {(%s): true} }".formatted(item));
+      }
+      return tasks;
+    }
+
+    private ArrayNode work(int depth, String item) {
       ArrayNode tasks = Json.object().arrayNode();
       ObjectNode task = tasks.addObject().putObject("task" + depth);
       ObjectNode work = layer(depth, item);
@@ -92,7 +142,11 @@ record MistakenWorkflow(
         task.setAll(work);
         return tasks;
       }
-      String expression = isCorrected ? "${ {} }" : "${ {} + 1 }";
+      String isRight =
+          !isCorrected && flow.sparesFirstItems()
+              ? "(%s | endswith(\"a\"))".formatted(item)
+              : String.valueOf(isCorrected);
+      String expression = "${ if %s then $context else {} + 1 end }".formatted(isRight);
       switch (flow.mistake()) {
         case OUTPUT -> work.putObject("output").put("as", expression);
         case EXPORT -> work.putObject("export").put("as", expression);
@@ -114,12 +168,10 @@ record MistakenWorkflow(
     private ObjectNode layer(int depth, String item) {
       ObjectNode task = Json.object();
       if (depth == flow.layers().size()) {
-        task.put("call", "tool")
-            .putObject("with")
-            .put("tool", TOOL)
-            .putObject("arguments")
-            .put("item", "${ " + item + " }")
-            .put("amount", isCorrected && flow.changesAmount() ? 6 : 5);
+        charge(
+            task,
+            flow.hasEqualItems() ? "equal" : "${ " + item + " }",
+            isCorrected && flow.changesAmount() ? 6 : 5);
         return task;
       }
       String each = "item" + depth;

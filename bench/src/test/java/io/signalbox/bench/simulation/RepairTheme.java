@@ -1,10 +1,8 @@
 package io.signalbox.bench.simulation;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.bench.promise.Evidence;
 import io.signalbox.bench.promise.Evidence.Reply;
 import io.signalbox.bench.promise.History;
-import io.signalbox.bench.promise.HistoryResources.Definition;
 import io.signalbox.bench.promise.OutsideWorld;
 import io.signalbox.bench.promise.Step;
 import io.signalbox.bench.promise.Violation;
@@ -32,14 +30,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
-import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
  * Runs a workflow that has a mistake, and lets an operator retry and migrate it in any order. A
- * task's write must happen once for each item, whatever its keys, and the repair must complete the
- * run.
+ * task's write must happen once for each item, whatever its keys and its service's troubles, and
+ * the repair must complete the run without losing what its tasks have exported.
  */
 record RepairTheme() implements Theme {
 
@@ -49,7 +45,8 @@ record RepairTheme() implements Theme {
 
   sealed interface RepairStep extends Step.Themed {}
 
-  record StartMistaken(MistakenWorkflow workflow) implements RepairStep {}
+  record StartMistaken(MistakenWorkflow workflow, ShopService.Setup service)
+      implements RepairStep {}
 
   record MigrateToCorrection() implements RepairStep {}
 
@@ -61,7 +58,8 @@ record RepairTheme() implements Theme {
   @Override
   public History vary(History base, SplittableRandom random) {
     MistakenWorkflow workflow = MistakenWorkflow.of(random);
-    List<Step> steps = new ArrayList<>(List.of(new StartMistaken(workflow)));
+    List<Step> steps =
+        new ArrayList<>(List.of(new StartMistaken(workflow, ShopService.Setup.of(random))));
     if (workflow.hasApproval()) {
       steps.add(new Step.Decide(0, true, 0));
     }
@@ -86,21 +84,27 @@ record RepairTheme() implements Theme {
 
   @Override
   public Player open(SimulatedCluster cluster, OutsideWorld world, History history) {
-    var shop = new Shop(cluster, world.resources().principal(0));
-    ObjectNode tool = Json.object().put("kind", "http").put("description", "Charges an item.");
-    tool.put("risk", "write").put("onUnknownOutcome", "idempotent");
-    tool.putObject("config").put("method", "post").put("url", world.resources().serviceUrl());
-    cluster.catalog.put(new Definition("tool", MistakenWorkflow.TOOL, tool));
+    // A shrunk history may have lost its start, and then no request reaches the service.
+    var service =
+        new ShopService(
+            cluster.queue,
+            world,
+            history.steps().getFirst() instanceof StartMistaken it
+                ? it.service()
+                : new ShopService.Setup(false, List.of()));
+    var shop = new Shop(cluster, service, world.resources().principal(0));
+    cluster.catalog.put(service.tool());
     cluster.serve(MistakenWorkflow.TOOL, shop::charge);
+    cluster.serveProbes(MistakenWorkflow.TOOL, service::probe);
     return shop;
   }
 
-  /** The operator, and a service that charges once for each key. */
+  /** The operator, and the judge of what the service receives. */
   private static final class Shop implements Player {
     private final SimulatedCluster cluster;
     private final SimulatedRun run;
     private final String owner;
-    private final Map<String, Set<String>> keysByItem = new TreeMap<>();
+    private final ShopService service;
     private final List<Violation> violations = new ArrayList<>();
     private Optional<MistakenWorkflow> workflow = Optional.empty();
     private int repairs;
@@ -108,16 +112,26 @@ record RepairTheme() implements Theme {
     /** The items that a person has looked up without finding a charge, which may be in transit. */
     private final Set<String> notFound = new HashSet<>();
 
-    Shop(SimulatedCluster cluster, String owner) {
+    /** The questions about equal items that a person has rejected, perhaps for the wrong one. */
+    private final Set<String> mistakable = new HashSet<>();
+
+    Shop(SimulatedCluster cluster, ShopService service, String owner) {
+      this.service = service;
       this.cluster = cluster;
       this.run = cluster.run(RUN);
       this.owner = owner;
     }
 
     OutsideWorld.ServiceAnswer charge(Perform call) {
-      keysByItem
-          .computeIfAbsent(call.arguments().path("item").asText(), _ -> new TreeSet<>())
-          .add(call.key());
+      int notes = workflow.orElseThrow().notes();
+      if (call.arguments().path("noted").asInt(notes) != notes) {
+        violations.add(
+            new Violation(
+                Violation.Rule.NOTHING_LOST,
+                "export-lost",
+                "The tasks have noted %d items, but %s sent %s."
+                    .formatted(notes, call.key(), call.arguments())));
+      }
       if (workflow.orElseThrow().hasApproval()
           && call.arguments().path("amount").asInt() != 5
           && !isCorrectionApproved()) {
@@ -127,8 +141,7 @@ record RepairTheme() implements Theme {
                 "approval-used-for-changed-write",
                 call.key() + " charged an amount that a migration changed after the approval."));
       }
-      return new OutsideWorld.ServiceAnswer(
-          200, Json.object().put("receipt", call.key()), Duration.ZERO);
+      return service.answer(call);
     }
 
     private boolean isCorrectionApproved() {
@@ -242,6 +255,9 @@ record RepairTheme() implements Theme {
       for (TaskExecution execution : asking.state().live().values()) {
         if (execution.work() instanceof TaskState.Approving(ApprovalView it)
             && lookUp(it.details().at("/earlier/arguments/item").asText())) {
+          if (workflow.orElseThrow().hasEqualItems()) {
+            mistakable.add(it.id());
+          }
           asking.ask(
               new RunInput.Decided(
                   it.id(), "reject", new SimulatedOperator(cluster).principal(), Optional.empty()),
@@ -251,18 +267,19 @@ record RepairTheme() implements Theme {
     }
 
     private boolean lookUp(String item) {
-      if (!keysByItem.containsKey(item)) {
+      if (!service.charges.containsKey(item)) {
         notFound.add(item);
       }
-      return keysByItem.containsKey(item);
+      return service.charges.containsKey(item);
     }
 
     @Override
     public List<Violation> check(Evidence evidence) {
       checkOneRetryPerFault();
-      keysByItem.forEach(
+      service.charges.forEach(
           (item, keys) -> {
-            if (keys.size() > (notFound.contains(item) ? 2 : 1)) {
+            if (keys.size()
+                > workflow.orElseThrow().chargesOf(item) * (notFound.contains(item) ? 2 : 1)) {
               violations.add(
                   new Violation(
                       Violation.Rule.NOTHING_TWICE,
@@ -272,15 +289,22 @@ record RepairTheme() implements Theme {
           });
       if (run.state().begun().isPresent()
           && (!(run.state().phase() instanceof RunPhase.Completed)
-              || keysByItem.size() != workflow.orElseThrow().items())) {
+              || countCharges() + mistakable.size() < workflow.orElseThrow().charges())) {
         violations.add(
             new Violation(
                 Violation.Rule.NOTHING_LOST,
                 "repair-left-work-undone",
                 "The run has charged %s and is %s."
-                    .formatted(keysByItem.keySet(), run.state().phase())));
+                    .formatted(service.charges, run.state().phase())));
       }
       return violations;
+    }
+
+    private int countCharges() {
+      return service.charges.entrySet().stream()
+          .mapToInt(
+              it -> Math.min(it.getValue().size(), workflow.orElseThrow().chargesOf(it.getKey())))
+          .sum();
     }
   }
 }

@@ -215,6 +215,10 @@ public final class SimulatedCluster {
     executor.services.put(tool, service);
   }
 
+  void serveProbes(String tool, Function<Perform, OutsideWorld.ServiceAnswer> probe) {
+    executor.probes.put(tool, probe);
+  }
+
   public void perform(SimulatedRun run, Perform call) {
     executor.perform(run, call);
   }

@@ -53,6 +53,9 @@ final class SimulatedExecutor {
   /** The services of themes, by the names of their tools. */
   final Map<String, Function<Perform, OutsideWorld.ServiceAnswer>> services = new HashMap<>();
 
+  /** The probes of those services. Any status but 200 means that the call was not found. */
+  final Map<String, Function<Perform, OutsideWorld.ServiceAnswer>> probes = new HashMap<>();
+
   private final SimulatedCluster cluster;
   private final EventQueue queue;
   private final OutsideWorld world;
@@ -185,6 +188,11 @@ final class SimulatedExecutor {
     }
     boolean isMcp = tool.kind().equals("mcp");
     String key = IdempotencyMarker.of(call).text();
+    if (call.mode() == Perform.Mode.PROBE && probes.containsKey(tool.name())) {
+      OutsideWorld.ServiceAnswer found = probes.get(tool.name()).apply(call);
+      answerDelay = found.delay();
+      return found.status() == 200 ? ToolOutcomes.succeeded(found.body()) : ToolOutcomes.absent();
+    }
     if (call.mode() == Perform.Mode.PROBE) {
       return world.find(key).map(ToolOutcomes::succeeded).orElseGet(ToolOutcomes::absent);
     }

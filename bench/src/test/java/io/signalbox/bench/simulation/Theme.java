@@ -33,7 +33,9 @@ interface Theme {
                   new SteeringTheme(),
                   new PermissionTheme(),
                   new PermissionTheme()),
-              Stream.generate(DecisionTheme::new).limit(16))
+              Stream.concat(
+                  Stream.generate(DecisionTheme::new).limit(13),
+                  Stream.generate(RepairTheme::new).limit(3)))
           .toList();
 
   /** Returns the history to play, which may keep, change or replace the plain one of its seed. */
