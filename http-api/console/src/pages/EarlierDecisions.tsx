@@ -7,7 +7,7 @@ import { changes, name, requestDetails, votes, type Approval, type Arguments } f
 
 /** Lists the votes on this request and on earlier attempts of its call, and what an approver has changed. */
 export function EarlierDecisions({ approval }: { approval: Approval }) {
-  const { earlierDecisions = [], requestedArguments, lastEdit } = requestDetails(approval)
+  const { earlierDecisions = [], requestedArguments, lastEdit, retried } = requestDetails(approval)
   const all = [...earlierDecisions, ...approval.decisions]
   const current = (approval.arguments ?? {}) as Arguments
   const edits: (ReturnType<typeof changes>[number] & { by: string })[] = []
@@ -19,11 +19,14 @@ export function EarlierDecisions({ approval }: { approval: Approval }) {
   }
   const unapproved = requestedArguments && approval.arguments ? changes(left, current) : []
   if (lastEdit) edits.push(...changes(lastEdit.before, current).map((it) => ({ ...it, by: lastEdit.by })))
-  if (all.length + edits.length === 0) return null
+  if (all.length + edits.length === 0 && !retried) return null
   return (
     <section>
       <h3>{approval.status === 'open' ? 'Earlier decisions' : 'Decisions'}</h3>
       <ul className={css.why}>
+        {retried && (
+          <li className={css.changed}>The workflow is retrying. An earlier attempt may already have sent this call.</li>
+        )}
         {all.map((vote, i) => (
           <li key={i}>
             <b>

@@ -36,12 +36,12 @@ export function callEffects(approval: Approval): { approve: string; reject: stri
   return { approve: `${approval.tool} is called`, reject: `The ${held ? 'model' : 'tool'} is not called` }
 }
 
-interface RequestDetails { userRequest?: string; userRequestUntrusted?: boolean; argumentErrors?: string; endUser?: string; confirmed?: boolean; fixedArguments?: boolean; reasonWithheld?: boolean; earlierDecisions?: (Approval['decisions'][number] & { arguments?: Arguments })[]; lastEdit?: { by: string; before: Arguments }; requestedArguments?: Arguments; declaredApproval?: { details?: unknown } }
+interface RequestDetails { userRequest?: string; userRequestUntrusted?: boolean; argumentErrors?: string; endUser?: string; confirmed?: boolean; fixedArguments?: boolean; reasonWithheld?: boolean; retried?: boolean; earlierDecisions?: (Approval['decisions'][number] & { arguments?: Arguments })[]; lastEdit?: { by: string; before: Arguments }; requestedArguments?: Arguments; declaredApproval?: { details?: unknown } }
 
 /** Returns what the details of a call say about the request that led to it. A workflow writes the details of its own step, unless the preview has its data. */
 export const requestDetails = ({ tool, details, preview }: Approval): RequestDetails => ((Boolean(tool) || Boolean(preview?.data)) && (details as RequestDetails | null)) || {}
 
-const REQUEST_DETAILS = ['userRequest', 'userRequestIn', 'userRequestUntrusted', 'argumentErrors', 'endUser', 'confirmed', 'fixedArguments', 'reasonWithheld', 'earlierDecisions', 'requestedArguments', 'lastEdit', 'editable', 'declaredApproval']
+const REQUEST_DETAILS = ['userRequest', 'userRequestIn', 'userRequestUntrusted', 'argumentErrors', 'endUser', 'confirmed', 'fixedArguments', 'reasonWithheld', 'retried', 'earlierDecisions', 'requestedArguments', 'lastEdit', 'editable', 'declaredApproval']
 const LOCAL_DETAILS = ['repeatKey', 'repeatSubjects', 'local', 'callId', 'workingDirectory', 'toolNamespace']
 
 /** Returns the details of a request. For a call, it omits internal fields and those that the page shows elsewhere. */

@@ -155,6 +155,9 @@ public final class ApprovalText {
             it ->
                 text.add(
                     "\n" + field("As requested, the arguments do not fit the tool's schema", it)));
+    if (details.path(ApprovalView.RETRIED_FIELD).asBoolean()) {
+      text.add("The workflow is retrying. An earlier attempt may already have sent this call.");
+    }
     for (JsonNode vote : details.path(ApprovalView.EARLIER_DECISIONS_FIELD)) {
       String verb =
           vote.has("arguments")

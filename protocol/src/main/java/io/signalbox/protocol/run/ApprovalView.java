@@ -62,6 +62,12 @@ public record ApprovalView(
   /** The field of a call's details that lists the earlier votes on it. */
   public static final String EARLIER_DECISIONS_FIELD = "earlierDecisions";
 
+  /** The field of a call's details that has the last editor and the replaced arguments. */
+  public static final String LAST_EDIT_FIELD = "lastEdit";
+
+  /** The field of a write's details that says that its workflow is retrying the task. */
+  public static final String RETRIED_FIELD = "retried";
+
   private static final int MAX_EDIT_DETAIL = 6;
 
   /** The field of a call's details that lists the only arguments which approvers may change. */

@@ -161,7 +161,13 @@ final class FailedCallFinder {
     Recorded<WorkflowError> recorded = errorOf(task).orElseThrow();
     WorkflowError error = recorded.event();
     String detail = DiagnosisMessages.describe(error);
-    String rule = error.rule().map(it -> " (rule " + it + ")").orElse("");
+    // Every rejection has the rule tool-approvers, whichever rule has asked.
+    String rule =
+        error
+            .rule()
+            .filter(it -> !it.equals("tool-approvers"))
+            .map(it -> " (rule " + it + ")")
+            .orElse("");
     String why =
         task.isIn(CallState.UNKNOWN)
             ? "it is unknown whether " + task.name() + " took effect: " + detail

@@ -11,8 +11,11 @@ import io.signalbox.protocol.definition.FlowDirective;
 import io.signalbox.protocol.definition.WorkflowDefinition;
 import io.signalbox.protocol.definition.WorkflowStep;
 import io.signalbox.protocol.definition.WorkflowTask;
+import io.signalbox.protocol.run.HoldReason;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunEventBatch;
+import io.signalbox.protocol.run.WriteRule;
+import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.runtime.run.interpreter.task.ControlFlowEvaluator;
 import io.signalbox.runtime.run.interpreter.task.ControlFlowEvaluator.Next;
 import io.signalbox.runtime.run.state.RunPhase;
@@ -95,12 +98,12 @@ public final class MigrationChecker {
 
   /** Returns the first difference after all batches were applied. */
   public Optional<MigrationDifference> difference() {
-    return found.or(this::checkActiveForks).or(() -> renewals.findObstacle(state));
+    return found.or(this::checkActiveTasks).or(() -> renewals.findObstacle(state));
   }
 
   /** Returns the first difference for a fork, which takes no approval over to other tasks. */
   public Optional<MigrationDifference> differenceForFork() {
-    return found.or(this::checkActiveForks).or(this::checkApprovals);
+    return found.or(this::checkActiveTasks).or(this::checkApprovals);
   }
 
   /** Returns the event that migrates a run which has no {@link #difference}. */
@@ -419,12 +422,44 @@ public final class MigrationChecker {
 
   // Active tasks
 
-  /** Checks that the new definition adds no branch to an active fork. */
-  private Optional<MigrationDifference> checkActiveForks() {
+  /** Checks that the new definition adds no branch to a fork, and changes no waiting call. */
+  private Optional<MigrationDifference> checkActiveTasks() {
     return state.live().values().stream()
-        .filter(execution -> execution.work() instanceof TaskState.Forking)
-        .flatMap(this::unstartedBranches)
+        .flatMap(
+            execution ->
+                execution.work() instanceof TaskState.Forking
+                    ? unstartedBranches(execution)
+                    : checkWaitingCall(execution).stream())
         .findFirst();
+  }
+
+  /** A waiting call keeps the arguments and approvers that it has, so a change would be ignored. */
+  private Optional<MigrationDifference> checkWaitingCall(TaskExecution execution) {
+    String task = execution.task();
+    if (execution.asked().isPresent() || findTask(was, task).equals(findTask(now, task))) {
+      return Optional.empty();
+    }
+    return switch (execution.work()) {
+      case TaskState.Approving it
+          when HoldReason.of(it.approval()) == HoldReason.Review.REPAIR
+              || (it.approval().tool().isPresent() && !it.holdsResult()) ->
+          differs(
+              task,
+              "a call that waits for an approval",
+              "another call. Have the request rejected, then retry the run with this version");
+      case TaskState.Held it
+          when it.attempt() == 0
+              && WriteRule.writes(it.kind(), it.target(), it.tool().map(ToolDefinition::risk)) ->
+          differs(
+              task,
+              "a write that waits to be sent",
+              "another call. Cancel the run, then fork it from before this task");
+      default -> Optional.empty(); // The task has no call that has yet to be sent.
+    };
+  }
+
+  private static Optional<WorkflowTask> findTask(WorkflowDefinition definition, String task) {
+    return Optional.ofNullable(definition.steps().get(task)).map(WorkflowStep::task);
   }
 
   private Stream<MigrationDifference> unstartedBranches(TaskExecution execution) {

@@ -96,7 +96,8 @@ public final class ApprovalEventApplier {
             Json.object()
                 .put("by", event.vote().by())
                 .set("before", view.arguments().orElseGet(Json::object));
-        builder.details = Json.object().<ObjectNode>setAll(details).set("lastEdit", edit);
+        builder.details =
+            Json.object().<ObjectNode>setAll(details).set(ApprovalView.LAST_EDIT_FIELD, edit);
       }
       builder.arguments = event.arguments();
       builder.argumentsHash = event.vote().argumentsHash();

@@ -210,6 +210,37 @@ class ApprovalConditionsTest {
         .isPresent();
   }
 
+  @Test
+  void theNextRequestOfACallShowsTheLastEdit() {
+    RunSimulator play =
+        require(paying("approval: {approvers: ['user:cy'], editable: [amount]}"), 1, "user:ann")
+            .start("{}");
+    assertThat(open(play).details().has("lastEdit")).isFalse();
+    ApprovalView next = open(edit(play, "{'order':1,'amount':200}").crash());
+    assertThat(next.approvers()).containsExactly("user:cy");
+    assertThat(next.details().at("/lastEdit/by").asText()).isEqualTo("user:ann");
+    assertThat(next.details().at("/lastEdit/before/amount").asInt()).isEqualTo(900);
+  }
+
+  @Test
+  void aWriteThatItsWorkflowRetriesWarnsOfTheEarlierAttempt() {
+    RunSimulator play =
+        RunSimulator.of(
+                """
+                - attempt:
+                    try:
+                      - pay: {call: tool, with: {tool: pay, approval: {approvers: ['user:ann']}}}
+                      - fail: {raise: {error: {type: 'https://e', status: 400, title: no}}}
+                    catch: {retry: {delay: PT1S, limit: {attempt: {count: 2}}}}
+                """)
+            .tool("pay", OnUnknownOutcome.ASK)
+            .start("{}");
+    assertThat(open(play).details().has("retried")).isFalse();
+    approve(play, "ann").succeed(play.lastSent().key(), 1, "{}");
+    assertThat(open(play.pass(Duration.ofSeconds(2))).details().path("retried").asBoolean())
+        .isTrue();
+  }
+
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void aRejectionOrAnExpirySendsNothing(boolean rejects) {

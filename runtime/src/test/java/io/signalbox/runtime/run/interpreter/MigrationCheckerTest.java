@@ -3,7 +3,9 @@ package io.signalbox.runtime.run.interpreter;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.signalbox.protocol.definition.WorkflowDefinition;
+import io.signalbox.protocol.freeze.Freeze;
 import io.signalbox.protocol.run.RunCommand.Verb;
+import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
 import io.signalbox.runtime.definition.DefinitionReadResult;
 import io.signalbox.runtime.definition.DefinitionReader;
@@ -97,6 +99,32 @@ class MigrationCheckerTest {
 
   private static void fits(String was, String now) {
     assertThat(from(started(was), was, now)).isEmpty();
+  }
+
+  private static final String PAY =
+      "- pay: { call: tool, with: { tool: t, arguments: { amount: 10 }%s } }\n- c: { set: { n: 3 } }";
+
+  @ParameterizedTest
+  @CsvSource({"amount: 10, amount: 11", "user:ann, user:bob", "quorum: 2, quorum: 1"})
+  void aCallThatWaitsForAnApprovalMustStayTheSame(String old, String corrected) {
+    String was = PAY.formatted(", approval: { approvers: ['user:ann', 'user:cy'], quorum: 2 }");
+    differs(was, was.replace(old, corrected), "/do/0/pay");
+    fits(was, was.replace("n: 3", "n: 4"));
+    RunSimulator rejected = started(was);
+    String id = rejected.facts(RunEvent.ApprovalRequested.class).getLast().approvalId();
+    rejected.decide(id, "reject", "user:ann");
+    assertThat(from(rejected, was, was.replace(old, corrected))).isEmpty();
+  }
+
+  @Test
+  void aFrozenWriteMustStayTheSame() {
+    String was = PAY.formatted("");
+    RunSimulator play = RunSimulator.of(was + "\n").tool("t", OnUnknownOutcome.ASK);
+    CallGateTest.freeze(play, Freeze.TOOL, "t");
+    play.start("{}");
+    assertThat(from(play, was, was.replace("10", "11")).map(MigrationDifference::pointer))
+        .contains("/do/0/pay");
+    assertThat(from(play, was, was.replace("n: 3", "n: 4"))).isEmpty();
   }
 
   private static final String HOLD = "\n- hold: { wait: PT1H }";

@@ -15,6 +15,7 @@ import io.signalbox.protocol.run.HoldReason;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.TaskCall;
 import io.signalbox.protocol.tool.ToolDefinition;
+import io.signalbox.protocol.tool.ToolRisk;
 import io.signalbox.runtime.definition.EditableData;
 import io.signalbox.runtime.definition.JsonHashes;
 import io.signalbox.runtime.policy.LocalTarget;
@@ -26,6 +27,7 @@ import io.signalbox.runtime.run.state.JobCallCaller;
 import io.signalbox.runtime.run.state.LocalCallHolds;
 import io.signalbox.runtime.run.state.RepairState;
 import io.signalbox.runtime.run.state.TaskExecution;
+import io.signalbox.runtime.run.state.TaskState;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -289,6 +291,25 @@ public record ApprovalRequester(DecisionContext context) {
     ApprovalPolicy policy = tool.approval().orElse(ApprovalPolicy.PLAIN);
     ObjectNode details = details(tool, agent, approvals).setAll(furtherDetails);
     new UserRequestRecorder(context).recordIn(details, execution, tool);
+    // The approvers of the call's next request must know who changed its arguments.
+    if (execution.work() instanceof TaskState.Approving(ApprovalView previous)) {
+      previous
+          .details()
+          .optional(ApprovalView.LAST_EDIT_FIELD)
+          .ifPresent(it -> details.set(ApprovalView.LAST_EDIT_FIELD, it));
+    }
+    if (execution.asked().isEmpty()
+        && tool.risk() != ToolRisk.READ
+        && context
+            .state()
+            .lineage(execution)
+            .anyMatch(
+                it ->
+                    it.work() instanceof TaskState.Trying trying
+                        && trying.retries() > 0
+                        && trying.handling().isEmpty())) {
+      details.put(ApprovalView.RETRIED_FIELD, true);
+    }
     if (policy.repairArguments()) {
       HeldArgumentCheck.describeErrors(tool.parameters(), arguments)
           .ifPresent(it -> details.put(ApprovalView.ARGUMENT_ERRORS_FIELD, it));

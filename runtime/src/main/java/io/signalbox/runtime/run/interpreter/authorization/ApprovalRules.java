@@ -1,5 +1,6 @@
 package io.signalbox.runtime.run.interpreter.authorization;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.ValidationError;
@@ -164,8 +165,12 @@ public final class ApprovalRules {
             .flatMap(approval::fixedArgumentsChangedIn)
             .map(it -> new ValidationError("/arguments/" + it, "cannot be changed"))
             .toList();
+    JsonNode editable = approval.details().path(ApprovalView.EDITABLE_FIELD);
     return refuseArguments(
-        "Only the arguments that the approval lists as editable can be changed.", errors);
+        editable.isEmpty()
+            ? "This approval allows no change to the arguments."
+            : "Only these arguments can be changed: " + editable + ".",
+        errors);
   }
 
   /** Refuses a decision if its arguments have errors. */
