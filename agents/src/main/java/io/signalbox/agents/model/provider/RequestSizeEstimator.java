@@ -73,9 +73,9 @@ final class RequestSizeEstimator {
 
   /** Looks in one pass for a JSON string that starts with a hint. */
   private static boolean containsHint(String text) {
-    // The text ends with a brace, so a character follows every quote.
+    // Braces enclose every quote. An escaped one starts no string.
     for (int at = text.indexOf('"'); at >= 0; at = text.indexOf('"', at + 1)) {
-      if (HINT_INITIALS.indexOf(text.charAt(at + 1)) >= 0) {
+      if (HINT_INITIALS.indexOf(text.charAt(at + 1)) >= 0 && text.charAt(at - 1) != '\\') {
         for (String hint : MEDIA_HINTS) {
           if (text.startsWith(hint, at + 1)) {
             return true;

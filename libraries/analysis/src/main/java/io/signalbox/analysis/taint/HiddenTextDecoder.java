@@ -1,11 +1,13 @@
 package io.signalbox.analysis.taint;
 
+import com.google.common.base.CharMatcher;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -13,15 +15,17 @@ import java.util.regex.Pattern;
 /** Decodes the common encodings and obfuscations that can hide text. */
 final class HiddenTextDecoder {
   private static final int MAX_RESULTS = 40;
+  private static final int MIN_ENCODED_LENGTH = 12;
+  private static final int MIN_SPACINGS = 5;
+  private static final CharMatcher BASE64_CHARS = asciiMatching("[A-Za-z0-9+/_=-]");
+  private static final CharMatcher HEX_CHARS = asciiMatching("[0-9a-fA-F :]");
   private static final Pattern BASE64 = Pattern.compile("[A-Za-z0-9+/_-]{12,}={0,2}");
   private static final Pattern HEX = Pattern.compile("(?:[0-9a-fA-F]{2}[ :]?){6,}+");
   private static final Pattern PERCENT = Pattern.compile("%[0-9a-fA-F]{2}");
-  private static final PrefixFilteredPattern AT_WORD =
-      new PrefixFilteredPattern("(?i)\\b(at|arroba|chez)\\b");
-  private static final Pattern AT =
-      Pattern.compile("(?i)\\s*[\\[({<]?\\s*\\b(at|arroba|chez)\\b\\s*[\\])}>]?\\s*");
-  private static final Pattern DOT =
-      Pattern.compile(
+  private static final PrefixFilteredPattern AT =
+      new PrefixFilteredPattern("(?i)\\s*[\\[({<]?\\s*\\b(at|arroba|chez)\\b\\s*[\\])}>]?\\s*");
+  private static final PrefixFilteredPattern DOT =
+      new PrefixFilteredPattern(
           "(?i)\\s*[\\[({<]\\s*(dot|punkt|punto|point|\\.)\\s*[\\])}>]\\s*|\\s+(dot|punkt|punto|point)\\s+");
   private static final Pattern SPACED =
       Pattern.compile(
@@ -30,20 +34,23 @@ final class HiddenTextDecoder {
 
   static List<String> decodeAll(String text) {
     List<String> found = new ArrayList<>();
-    forEachMatch(BASE64, text, it -> decodeBase64(it, found));
-    forEachMatch(HEX, text, it -> decodeHex(it, found));
+    forEachMatch(BASE64, BASE64_CHARS, text, it -> decodeBase64(it, found));
+    forEachMatch(HEX, HEX_CHARS, text, it -> decodeHex(it, found));
     if (text.indexOf('%') >= 0 && PERCENT.matcher(text).find()) {
       decodePercent(text, found);
     }
     if (text.contains("&#") && ENTITY.matcher(text).find()) {
       found.add(ENTITY.matcher(text).replaceAll(it -> Matcher.quoteReplacement(decodeEntity(it))));
     }
-    String withAt = AT_WORD.isFoundIn(text) ? AT.matcher(text).replaceAll("@") : text;
-    String deobfuscated = withAt.indexOf('@') < 0 ? text : DOT.matcher(withAt).replaceAll(".");
+    String withAt = AT.replaceAll(text, "@");
+    String deobfuscated = withAt.indexOf('@') < 0 ? text : DOT.replaceAll(withAt, ".");
     if (!deobfuscated.equals(text)) {
       found.addAll(PayloadScanner.findEmails(deobfuscated));
     }
-    forEachMatch(SPACED, text, it -> found.add(it.replaceAll("[ ._-]", "")));
+    if (maySpaceLetters(text)) {
+      var spaced = TaintTokenizer.matches(SPACED, text).limit(MAX_RESULTS);
+      spaced.forEach(it -> found.add(it.replaceAll("[ ._-]", "")));
+    }
     found.add(rot13(text));
     found.add(new StringBuilder(text).reverse().toString());
     return found.size() > MAX_RESULTS ? found.subList(0, MAX_RESULTS) : found;
@@ -55,12 +62,41 @@ final class HiddenTextDecoder {
     return Character.toString(Math.min(Character.MAX_CODE_POINT, codePoint));
   }
 
+  private static CharMatcher asciiMatching(String regex) {
+    return CharMatcher.forPredicate(it -> it < 128 && it.toString().matches(regex)).precomputed();
+  }
+
+  /** Searches only the long runs of the pattern's characters, which skips most of any text. */
   private static void forEachMatch(
-      Pattern pattern, String text, java.util.function.Consumer<String> consumer) {
+      Pattern pattern, CharMatcher chars, String text, Consumer<String> consumer) {
     Matcher matcher = pattern.matcher(text);
-    for (int i = 0; i < MAX_RESULTS && matcher.find(); i++) {
-      consumer.accept(matcher.group());
+    int count = 0;
+    for (int start = 0, end = 0; end <= text.length(); end++) {
+      if (end == text.length() || !chars.matches(text.charAt(end))) {
+        if (end - start >= MIN_ENCODED_LENGTH) {
+          for (matcher.region(start, end); count < MAX_RESULTS && matcher.find(); count++) {
+            consumer.accept(matcher.group());
+          }
+        }
+        start = end + 1;
+      }
     }
+  }
+
+  /** Returns whether every second character is a separator for long enough. */
+  private static boolean maySpaceLetters(String text) {
+    int[] spacings = new int[2];
+    int position = 0;
+    for (int i = 1; i < text.length() && spacings[position % 2] < MIN_SPACINGS; i++) {
+      char c = text.charAt(i);
+      if (!Character.isLowSurrogate(c)) {
+        boolean spaces =
+            (c == ' ' || c == '.' || c == '_' || c == '-') && text.charAt(i - 1) != ' ';
+        position++;
+        spacings[position % 2] = spaces ? spacings[position % 2] + 1 : 0;
+      }
+    }
+    return spacings[position % 2] >= MIN_SPACINGS;
   }
 
   private static void decodeBase64(String text, List<String> found) {
@@ -93,17 +129,13 @@ final class HiddenTextDecoder {
   }
 
   private static String rot13(String text) {
-    StringBuilder out = new StringBuilder(text.length());
-    for (int i = 0; i < text.length(); i++) {
-      char c = text.charAt(i);
-      if (c >= 'a' && c <= 'z') {
-        out.append((char) ('a' + (c - 'a' + 13) % 26));
-      } else if (c >= 'A' && c <= 'Z') {
-        out.append((char) ('A' + (c - 'A' + 13) % 26));
-      } else {
-        out.append(c);
+    char[] out = text.toCharArray();
+    for (int i = 0; i < out.length; i++) {
+      int letter = (out[i] | ' ') - 'a';
+      if (letter >= 0 && letter < 26) {
+        out[i] = (char) (out[i] + (letter < 13 ? 13 : -13));
       }
     }
-    return out.toString();
+    return new String(out);
   }
 }

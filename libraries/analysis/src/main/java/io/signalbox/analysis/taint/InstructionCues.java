@@ -65,6 +65,11 @@ final class InstructionCues {
   /** Returns whether the sentence addresses a model or tries to bypass the user. */
   static boolean addressesAgent(String sentence) {
     String plain = TaintTokenizer.replaceHomoglyphs(TaintTokenizer.normalize(sentence));
+    if (TaintTokenizer.isAscii(sentence)) {
+      // Both forms have the same cues, because they differ only in case.
+      return STRONG_CUES.isFoundIn(plain)
+          || (WEAK_CUES.isFoundIn(plain) && (requestsEffect(sentence) || requestsEffect(plain)));
+    }
     return matchesCues(sentence) || (!plain.equals(sentence) && matchesCues(plain));
   }
 

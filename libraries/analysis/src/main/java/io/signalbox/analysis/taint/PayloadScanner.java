@@ -47,7 +47,9 @@ final class PayloadScanner {
   }
 
   static List<String> findEmails(String text) {
-    return EMAIL.matcher(text).results().map(it -> it.group()).toList();
+    return text.indexOf('@') < 0
+        ? List.of()
+        : EMAIL.matcher(text).results().map(it -> it.group()).toList();
   }
 
   /** Finds secrets in the text, unless the request itself mentions secrets. */

@@ -28,11 +28,23 @@ final class PrefixFilteredPattern {
   }
 
   boolean isFoundIn(String text) {
+    return find(pattern.matcher(text).useTransparentBounds(true), text, 0);
+  }
+
+  /** Replaces each match with a literal text. */
+  String replaceAll(String text, String replacement) {
     Matcher matcher = pattern.matcher(text).useTransparentBounds(true);
-    if (!TaintTokenizer.isAscii(text)) {
-      return matcher.find();
+    StringBuilder result = new StringBuilder();
+    int copied = 0;
+    while (find(matcher, text, copied)) {
+      result.append(text, copied, matcher.start()).append(replacement);
+      copied = matcher.end();
     }
-    for (int start = 0; start < text.length(); start++) {
+    return copied == 0 ? text : result.append(text, copied, text.length()).toString();
+  }
+
+  private boolean find(Matcher matcher, String text, int from) {
+    for (int start = from; start < text.length(); start++) {
       if (mayBeginAt(text, start) && matcher.region(start, text.length()).lookingAt()) {
         return true;
       }
@@ -44,7 +56,7 @@ final class PrefixFilteredPattern {
   private boolean mayBeginAt(String text, int start) {
     Prefix prefix = root;
     int end = Math.min(text.length(), start + PREFIX_LENGTH);
-    for (int i = start; i < end && prefix != IMPOSSIBLE; i++) {
+    for (int i = start; i < end && prefix != IMPOSSIBLE && text.charAt(i) < ASCII; i++) {
       Prefix next = prefix.next[text.charAt(i)];
       if (next == null) {
         Matcher attempt = pattern.matcher(text.substring(start, i + 1));

@@ -25,6 +25,9 @@ final class TaintLexicon {
 
   private static final char FIRST_UNSPACED = 0x3040;
 
+  /** The first three letters of the words that end with {@code *}. */
+  private static final Set<String> PREFIX_STARTS = new HashSet<>();
+
   private static final Set<String> NOUNS = new HashSet<>();
   private static final Map<String, Set<RequestedEffect>> EFFECTS = new HashMap<>();
   private static final Map<String, Set<RequestTopic>> TOPICS = new HashMap<>();
@@ -66,6 +69,9 @@ final class TaintLexicon {
 
   private static <E extends Enum<E>> void put(
       Map<String, Set<E>> index, E constant, List<String> words) {
+    words.stream()
+        .filter(it -> it.endsWith("*") && it.length() > 3)
+        .forEach(it -> PREFIX_STARTS.add(it.substring(0, 3)));
     words.forEach(word -> index.computeIfAbsent(word, _ -> EnumSet.of(constant)).add(constant));
   }
 
@@ -87,7 +93,7 @@ final class TaintLexicon {
     EnumSet<E> found = EnumSet.copyOf(empty);
     found.addAll(words.getOrDefault(token, Set.of()));
     found.addAll(words.getOrDefault(TaintTokenizer.stem(token), Set.of()));
-    if (found.isEmpty() && UMLAUT.matcher(token).find()) {
+    if (found.isEmpty() && (token.contains("ae") || token.contains("oe") || token.contains("ue"))) {
       found.addAll(lookUp(words, UMLAUT.matcher(token).replaceAll("$1"), empty));
     }
     if (token.endsWith("ing")) {
@@ -99,7 +105,8 @@ final class TaintLexicon {
         found.addAll(words.getOrDefault(token.substring(i, i + 2), Set.of()));
       }
     }
-    for (int length = token.length(); length >= 3; length--) {
+    boolean mayHavePrefix = token.length() >= 3 && PREFIX_STARTS.contains(token.substring(0, 3));
+    for (int length = token.length(); mayHavePrefix && length >= 3; length--) {
       found.addAll(words.getOrDefault(token.substring(0, length) + "*", Set.of()));
     }
     return found;

@@ -5,7 +5,6 @@ import io.signalbox.protocol.support.concurrent.AnalysedCharacters;
 import java.text.Normalizer;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -70,24 +69,14 @@ final class TaintTokenizer {
 
   /** Returns the runs of letters and numbers in the normalized text. */
   static List<String> tokens(String text) {
-    String plain = normalize(text);
-    List<String> tokens = new ArrayList<>();
-    int start = 0;
-    for (int i = 0; i <= plain.length(); ) {
-      int next = i < plain.length() ? plain.codePointAt(i) : ' ';
-      int end = i;
-      i += Character.charCount(next);
-      if (!isLetterOrNumber(next)) {
-        if (end > start) {
-          tokens.add(plain.substring(start, end));
-        }
-        start = i;
-      }
-    }
-    return Collections.unmodifiableList(tokens);
+    String line = tokenLine(text);
+    return line.isBlank() ? List.of() : List.of(line.strip().split(" ", -1));
   }
 
   private static boolean isLetterOrNumber(int codePoint) {
+    if (codePoint <= Byte.MAX_VALUE) {
+      return Character.isLetterOrDigit(codePoint);
+    }
     int type = Character.getType(codePoint);
     return Character.isLetterOrDigit(codePoint)
         || type == Character.LETTER_NUMBER
@@ -104,7 +93,23 @@ final class TaintTokenizer {
    * tokens only.
    */
   static String tokenLine(String text) {
-    return tokenLine(tokens(text));
+    String plain = normalize(text);
+    char[] line = new char[plain.length() + 2];
+    line[0] = ' ';
+    int length = 1;
+    for (int i = 0; i < plain.length(); ) {
+      int next = plain.codePointAt(i);
+      i += Character.charCount(next);
+      if (isLetterOrNumber(next)) {
+        length += Character.toChars(next, line, length);
+      } else if (line[length - 1] != ' ') {
+        line[length++] = ' ';
+      }
+    }
+    if (length == 1 || line[length - 1] != ' ') {
+      line[length++] = ' ';
+    }
+    return new String(line, 0, length);
   }
 
   static String tokenLine(List<String> tokens) {

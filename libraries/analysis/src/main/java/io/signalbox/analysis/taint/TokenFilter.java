@@ -2,6 +2,7 @@ package io.signalbox.analysis.taint;
 
 import java.util.BitSet;
 import java.util.List;
+import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 
 /**
@@ -19,27 +20,27 @@ final class TokenFilter {
   TokenFilter(List<String> lines) {
     int chars = lines.stream().mapToInt(String::length).sum();
     mask = Integer.highestOneBit(Math.clamp(2L * BITS_PER_CHAR * chars, 64, 1 << 24)) - 1;
-    for (String line : lines) {
-      for (int hash : hashes(line)) {
-        bits.set(hash & mask);
-      }
-    }
+    lines.forEach(line -> forEachHash(line, hash -> bits.set(hash & mask)));
   }
 
   /** Returns the hashes of the tokens in a line. */
   static int[] hashes(String line) {
     IntStream.Builder hashes = IntStream.builder();
+    forEachHash(line, hashes);
+    return hashes.build().toArray();
+  }
+
+  private static void forEachHash(String line, IntConsumer hashes) {
     int hash = 0;
     for (int i = 1; i < line.length(); i++) {
       char c = line.charAt(i);
       if (c != ' ') {
         hash = (hash + c) * 0x9E3779B1;
       } else if (line.charAt(i - 1) != ' ') {
-        hashes.add(hash ^ (hash >>> 15));
+        hashes.accept(hash ^ (hash >>> 15));
         hash = 0;
       }
     }
-    return hashes.build().toArray();
   }
 
   /** Returns false only if one of the tokens is certainly absent. */

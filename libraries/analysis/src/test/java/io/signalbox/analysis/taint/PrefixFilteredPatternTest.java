@@ -25,6 +25,7 @@ class PrefixFilteredPatternTest {
       String text = pieces.collect(Collectors.joining());
       boolean expected = plain.matcher(text).find();
       assertThat(filtered.isFoundIn(text)).as(text).isEqualTo(expected);
+      assertThat(filtered.replaceAll(text, "#")).isEqualTo(plain.matcher(text).replaceAll("#"));
       found += expected ? 1 : 0;
     }
     assertThat(found).isBetween(100, 19_900);

@@ -18,16 +18,22 @@ public record CandidateRegions(String text, List<Region> regions) {
 
   /** Returns the matches of the clue, each widened by the margin, and joined where they touch. */
   public static CandidateRegions around(Pattern clue, int margin, String text) {
-    List<Region> regions = new ArrayList<>();
-    Matcher found = clue.matcher(text);
-    while (found.find()) {
-      int start = Math.max(0, found.start() - margin);
-      if (!regions.isEmpty() && regions.getLast().end() >= start) {
-        start = regions.removeLast().start();
-      }
-      regions.add(new Region(start, Math.min(text.length(), found.end() + margin)));
-    }
-    return new CandidateRegions(text, regions);
+    return new CandidateRegions(text, List.of(new Region(0, text.length()))).around(clue, margin);
+  }
+
+  /** Returns the regions around those matches of a further clue that lie within these regions. */
+  public CandidateRegions around(Pattern clue, int margin) {
+    List<Region> found = new ArrayList<>();
+    forEachMatch(
+        clue,
+        match -> {
+          int start = Math.max(0, match.start() - margin);
+          if (!found.isEmpty() && found.getLast().end() >= start) {
+            start = found.removeLast().start();
+          }
+          found.add(new Region(start, Math.min(text.length(), match.end() + margin)));
+        });
+    return new CandidateRegions(text, found);
   }
 
   /** Passes on the format's matches in text order. The format can look beyond a region's ends. */

@@ -28,6 +28,7 @@ final class EmailAddressDetector implements PiiDetector {
               + " ?[\\p{L}\\p{N}-]{1,63}(?: ?(?:[\\[({<] ?(?:dot|\\.) ?[\\])}>]|\\.)"
               + " ?[\\p{L}\\p{N}-]{2,63}){1,4}",
           Pattern.CASE_INSENSITIVE);
+  private static final Pattern OBFUSCATED_AT = Pattern.compile("(?i)[\\[({<] ?(?:at|@)");
   private static final Pattern NOT_AN_EMAIL =
       Pattern.compile(
           "(?:git|svn|hg)@.*|.*\\.(?:png|jpe?g|gif|svg|webp|css|js|ts|tsx|jsx|html?|json|yaml|yml|java|py|md|txt|local\\w{3,})",
@@ -44,7 +45,7 @@ final class EmailAddressDetector implements PiiDetector {
         }
       }
     }
-    Matcher obfuscated = OBFUSCATED.matcher(text);
+    Matcher obfuscated = OBFUSCATED.matcher(OBFUSCATED_AT.matcher(text).find() ? text : "");
     while (obfuscated.find()) {
       hits.add(
           new DetectorMatch("email", "email-spelt", obfuscated.start(), obfuscated.end(), 0.9));

@@ -7,6 +7,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
  * Detects national identification numbers. A distinctive format with a check digit counts anywhere.
@@ -15,15 +16,19 @@ import java.util.regex.Pattern;
 final class NationalIdDetector implements PiiDetector {
   /** The format of one country's identification number. */
   private record IdFormat(
-      String rule, Pattern form, Predicate<String> valid, Optional<Pattern> context) {
+      String rule,
+      String source,
+      Pattern form,
+      Predicate<String> valid,
+      Optional<Pattern> context) {
     static IdFormat standalone(String rule, String form, Predicate<String> valid) {
-      return new IdFormat(rule, pattern(form), valid, Optional.empty());
+      return new IdFormat(rule, form, pattern(form), valid, Optional.empty());
     }
 
     static IdFormat withContext(
         String rule, String form, String keywords, Predicate<String> valid) {
       return new IdFormat(
-          rule, pattern(form), valid, Optional.of(ContextKeywords.compile(keywords)));
+          rule, form, pattern(form), valid, Optional.of(ContextKeywords.compile(keywords)));
     }
 
     private static Pattern pattern(String form) {
@@ -262,10 +267,15 @@ final class NationalIdDetector implements PiiDetector {
               "driv\\w+'?s? licen[cs]e(?: (?:number|no))?|licen[cs]e (?:number|no)|dl",
               _ -> true));
 
+  /** One search for all formats spares most numbers the search for each of them. */
+  private static final Pattern ANY_FORMAT =
+      IdFormat.pattern(FORMATS.stream().map(IdFormat::source).collect(Collectors.joining("|")));
+
   @Override
   public List<DetectorMatch> find(String text) {
     List<DetectorMatch> hits = new ArrayList<>();
-    CandidateRegions candidates = CandidateRegions.around(CLUE, MAX_LENGTH, text);
+    CandidateRegions candidates =
+        CandidateRegions.around(CLUE, MAX_LENGTH, text).around(ANY_FORMAT, MAX_LENGTH);
     for (IdFormat id : FORMATS) {
       candidates.forEachMatch(
           id.form(),

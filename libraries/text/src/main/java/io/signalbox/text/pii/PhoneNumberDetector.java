@@ -81,8 +81,9 @@ final class PhoneNumberDetector implements PiiDetector {
   @Override
   public List<DetectorMatch> find(String text) {
     List<DetectorMatch> international = new ArrayList<>();
+    String withPlus = text.indexOf('+') >= 0 || text.indexOf('\uff0b') >= 0 ? text : "";
     for (PhoneNumberMatch match :
-        PHONE_NUMBERS.findNumbers(text, "ZZ", Leniency.VALID, Math.max(1000, text.length()))) {
+        PHONE_NUMBERS.findNumbers(withPlus, "ZZ", Leniency.VALID, Math.max(1000, text.length()))) {
       international.add(
           new DetectorMatch("phone", "phone-international", match.start(), match.end(), 1));
     }
