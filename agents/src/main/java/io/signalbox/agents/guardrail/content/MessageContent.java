@@ -63,7 +63,7 @@ public final class MessageContent {
 
   /** Returns the block of a message that holds a file, as the element of a list. */
   private Optional<ContentPosition> enclosingBlock() {
-    return fields.getFirst().position().path().stream()
+    return path().stream()
         .skip(2)
         .filter(it -> it.value().isObject() && it.parent().orElseThrow().value().isArray())
         .reduce((_, inner) -> inner);
@@ -91,7 +91,7 @@ public final class MessageContent {
       return fields.getFirst().position().pointer();
     }
     if (pointer.isEmpty()) {
-      List<ContentPosition> path = fields.getFirst().position().path();
+      List<ContentPosition> path = path();
       return path.get(index < 0 ? 0 : Math.min(1, path.size() - 1)).pointer();
     }
     JsonPointer parsed = JsonPointer.compile(pointer);
@@ -99,6 +99,11 @@ public final class MessageContent {
     ContentPosition position = field.position();
     return (field.isLabelled() ? position.parent().orElseThrow() : position).pointer()
         + parsed.tail();
+  }
+
+  /** Returns the positions from a top-level field down to the first value. */
+  List<ContentPosition> path() {
+    return fields.getFirst().position().path();
   }
 
   /** Returns the place in the conversation, or -1 for instructions and other top-level fields. */

@@ -3,18 +3,25 @@ package io.signalbox.agents.guardrail.content;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.POJONode;
 import io.signalbox.formats.ReasoningSignature;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RefusalException;
+import io.signalbox.protocol.Sha256;
 import io.signalbox.protocol.llm.ModelApi;
 import io.signalbox.protocol.llm.wire.RawJson;
 import io.signalbox.protocol.model.ChatFormat;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
 import java.util.ArrayList;
+import java.util.Base64;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -22,6 +29,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * A request or response of any model API, divided into messages for inspection. It works on its own
@@ -33,7 +41,15 @@ public final class ModelDocument {
   private final List<MessageContent> messages = new ArrayList<>();
   private final List<ContentPosition> logprobs = new ArrayList<>();
   private final Map<String, String> toolNames = new HashMap<>();
+  private final Map<JsonNode, String> partKeys = new IdentityHashMap<>();
   private int lastModelTurn = -1;
+
+  /**
+   * Recognizes the messages, tools and instructions that an earlier inspection found clean.
+   *
+   * @param scope is equal only for requests whose parts get the same checks
+   */
+  public record CleanParts(String scope, Predicate<String> hasKey) {}
 
   private ModelDocument(ObjectNode root, boolean isRequest) {
     this.isRequest = isRequest;
@@ -42,21 +58,69 @@ public final class ModelDocument {
 
   /** Reads a request. */
   public static ModelDocument ofRequest(RawJson body) {
-    return ofRequest(body, ContentVocabulary.CONVERSATIONS);
+    return ofRequest(body, ContentVocabulary.CONVERSATIONS, Optional.empty());
+  }
+
+  /** Reads a request, but neither parses nor lists the parts that are known to be clean. */
+  public static ModelDocument ofRequest(RawJson body, CleanParts clean) {
+    return ofRequest(body, ContentVocabulary.CONVERSATIONS, Optional.of(clean));
   }
 
   /** Reads a request to an endpoint that has prompts, documents or images instead of messages. */
   public static ModelDocument ofPassedRequest(RawJson body) {
-    return ofRequest(body, ContentVocabulary.PASSED_INPUTS);
+    return ofRequest(body, ContentVocabulary.PASSED_INPUTS, Optional.empty());
   }
 
-  private static ModelDocument ofRequest(RawJson body, Set<String> inputs) {
+  private static ModelDocument ofRequest(
+      RawJson body, Set<String> inputs, Optional<CleanParts> clean) {
     ModelDocument document = new ModelDocument(Json.object(), true);
     for (String name : body.names()) {
-      document.root.set(name, parse(body, body.span(name).orElseThrow()));
+      String key = ContentPosition.key(name);
+      RawJson.Span value = body.span(name).orElseThrow();
+      boolean isInstruction = ContentVocabulary.INSTRUCTIONS.contains(key);
+      boolean hasParts = isInstruction || inputs.contains(key) || isRequestOption(key);
+      if (clean.isPresent() && hasParts && !body.elements(name).isEmpty()) {
+        ArrayNode parts = document.root.putArray(name);
+        body.elements(name).forEach(it -> parts.add(document.part(body, key, it, clean.get())));
+      } else if (clean.isPresent() && isInstruction) {
+        document.root.set(name, document.part(body, key, value, clean.get()));
+      } else {
+        document.root.set(name, parse(body, value));
+      }
     }
     document.readRequest(ContentPosition.root(document.root), inputs);
     return document;
+  }
+
+  /** Parses a part, or returns its span in its place if it is known to be clean. */
+  private JsonNode part(RawJson body, String field, RawJson.Span span, CleanParts clean) {
+    byte first = body.bytes()[span.start()];
+    if (first != '{' && first != '"') {
+      return parse(body, span);
+    }
+    MessageDigest hash = Sha256.newDigest();
+    hash.update((clean.scope() + field + "\n").getBytes(StandardCharsets.UTF_8));
+    hash.update(body.bytes(), span.start(), span.length());
+    String key = Base64.getEncoder().encodeToString(hash.digest());
+    if (clean.hasKey().test(key)) {
+      return new POJONode(span);
+    }
+    JsonNode part = parse(body, span);
+    partKeys.put(part, key);
+    return part;
+  }
+
+  /**
+   * Returns the keys of the parts whose content is all clean. The model's turns have none, because
+   * they name the tools of later results, and their calls may repeat a redacted value.
+   */
+  public Collection<String> cleanPartKeys(Predicate<MessageContent> isClean) {
+    for (MessageContent message : messages) {
+      if (message.origin().kind() == ContentOrigin.Kind.CALL || !isClean.test(message)) {
+        message.path().forEach(it -> partKeys.remove(it.value()));
+      }
+    }
+    return partKeys.values();
   }
 
   /** Reads a response. None of it counts as the model's own earlier words. */
@@ -134,13 +198,15 @@ public final class ModelDocument {
             ? ContentVocabulary.OWN_ITEMS.contains(message.type())
             : ContentVocabulary.OWN_ROLES.contains(role);
     if (isOwn && !ChatFormat.isInstruction(message.value())) {
+      partKeys.remove(message.value());
       lastModelTurn = messages.size();
     }
     return isOwn ? ContentOrigin.OWN : ContentOrigin.USER;
   }
 
   private static List<ContentPosition> elements(ContentPosition field) {
-    return field.value().isArray() ? field.children() : List.of(field);
+    List<ContentPosition> all = field.value().isArray() ? field.children() : List.of(field);
+    return all.stream().filter(it -> !it.value().isPojo()).toList();
   }
 
   private void readMessages(
@@ -186,7 +252,7 @@ public final class ModelDocument {
         int index = Integer.parseInt(path.get(1).name());
         replacements.put(elements.get(index), root.path(name).path(index));
       } else if (root.has(name)) {
-        replacements.put(body.span(name).orElseThrow(), root.path(name));
+        replacements.put(body.span(name).orElseThrow(), withCleanParts(body, root.path(name)));
       }
     }
     RawJson result = splice(body, replacements);
@@ -198,6 +264,15 @@ public final class ModelDocument {
       result = before.contains(it.getKey()) ? result : result.with(it.getKey(), it.getValue());
     }
     return result;
+  }
+
+  private static JsonNode withCleanParts(RawJson body, JsonNode field) {
+    for (int i = 0; field.isArray() && i < field.size(); i++) {
+      if (field.get(i) instanceof POJONode it) {
+        ((ArrayNode) field).set(i, parse(body, (RawJson.Span) it.getPojo()));
+      }
+    }
+    return field;
   }
 
   /** Returns the response with redacted content, and without logprobs, which spell out its text. */

@@ -42,6 +42,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -91,6 +92,10 @@ public final class MessageInspector {
     public static InspectedCall ofSession(RunId run, SessionScope session) {
       return new InspectedCall(
           run, Optional.empty(), true, Optional.empty(), true, Optional.of(session));
+    }
+
+    private boolean isInJob() {
+      return scope.filter(PseudonymStore.CallScope::inJob).isPresent();
     }
 
     private String conversation() {
@@ -144,6 +149,16 @@ public final class MessageInspector {
     this.enforcer = enforcer;
   }
 
+  /** Reads a client's request without the parts that were clean in its caller's earlier ones. */
+  public ModelDocument readRequest(
+      InspectedCall call, String caller, AppliedGuardrails guards, RawJson body) {
+    String sender =
+        call.run().tenant() + "\n" + caller + "\n" + call.client().isPresent() + call.isInJob();
+    String scope = digest(sender, Json.tree(guards.rules()));
+    return ModelDocument.ofRequest(
+        body, new ModelDocument.CleanParts(scope, key -> results.find(key).isPresent()));
+  }
+
   /** Inspects a request as {@code input}, and its local tools' results also as {@code result}. */
   public MessageVerdict inspectRequest(
       InspectedCall call, AppliedGuardrails guards, ModelDocument request) {
@@ -161,7 +176,7 @@ public final class MessageInspector {
     MessageVerdict result =
         conclude(call, GuardrailStage.INPUT, guards, found, changes, startNanos);
     if (result.verdict() == Verdict.PASSED && call.scope().isPresent()) {
-      reported.forEach(it -> remember(it, call.scope().get().inJob()));
+      reported.forEach(it -> remember(it, call.isInJob()));
     }
     return result;
   }
@@ -236,6 +251,13 @@ public final class MessageInspector {
       pieces.put(key, piece(message, selected.checks(), mayReplace));
     }
     Map<String, Evaluation> known = evaluateOnce(call.run(), guards, pieces);
+    // The same bytes may be the result of another tool in a later request.
+    boolean dependsOnTool = checks.dependOnTool(call.isInJob());
+    Predicate<MessageContent> isClean =
+        it ->
+            !(dependsOnTool && it.origin().isResult())
+                && (!keys.containsKey(it) || Evaluation.CLEAN.equals(known.get(keys.get(it))));
+    request.cleanPartKeys(isClean).forEach(key -> results.put(key, Evaluation.CLEAN));
     Map<String, Integer> occurrences = new HashMap<>();
     List<Flagged> flagged = new ArrayList<>();
     keys.forEach(
@@ -483,6 +505,14 @@ public final class MessageInspector {
       this.rules = rules;
       this.detectors = detectors;
       this.client = client;
+    }
+
+    /** Returns whether the results of two tools can get different checks. */
+    boolean dependOnTool(boolean inJob) {
+      return rules.stream()
+          .filter(it -> inJob || !it.tools().isEmpty())
+          .flatMap(it -> it.checks().stream())
+          .anyMatch(it -> it.on().contains(GuardrailStage.RESULT));
     }
 
     Selection of(ContentOrigin origin) {

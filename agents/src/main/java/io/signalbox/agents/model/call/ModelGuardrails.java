@@ -85,12 +85,13 @@ final class ModelGuardrails {
     if (guards.isEmpty()) {
       return Checked.unread(request);
     }
+    MessageInspector.InspectedCall call = inspectedCall(context);
     ModelDocument document =
         PassThroughEndpoint.of(request.api()).isPresent()
             ? ModelDocument.ofPassedRequest(request.body())
-            : ModelDocument.ofRequest(request.body());
-    MessageInspector.MessageVerdict result =
-        inspector.inspectRequest(inspectedCall(context), guards.get(), document);
+            : inspector.readRequest(
+                call, context.origin().startedBy(), guards.get(), request.body());
+    MessageInspector.MessageVerdict result = inspector.inspectRequest(call, guards.get(), document);
     return new Checked<>(
         result.redacted().isEmpty()
             ? request

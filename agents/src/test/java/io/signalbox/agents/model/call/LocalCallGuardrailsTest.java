@@ -152,6 +152,19 @@ class LocalCallGuardrailsTest {
 
   @ParameterizedTest
   @MethodSource("apis")
+  void aPartThatWasCleanIsReadAgainIfOtherMessagesDecideAboutIt(ModelApi api) {
+    fixture.checks = List.of(check("email", GuardrailStage.RESULT, GuardrailAction.REDACT));
+    assertThat(text(fixture.request(api, request(api, "Write", EMAIL, "ok")))).contains(EMAIL);
+    assertThat(text(fixture.request(api, request(api, "Write", EMAIL, EMAIL))))
+        .doesNotContain(EMAIL);
+
+    fixture.tools = List.of("Read");
+    assertThat(text(fixture.request(api, request(api, "Write", "Read", EMAIL)))).contains(EMAIL);
+    assertThat(text(fixture.request(api, request(api, "Read", "a", EMAIL)))).doesNotContain(EMAIL);
+  }
+
+  @ParameterizedTest
+  @MethodSource("apis")
   void argumentsAreInspectedWithTheirRealValues(ModelApi api) {
     fixture.checks =
         List.of(

@@ -6,12 +6,15 @@ import static io.signalbox.agents.model.call.GuardedModelFixture.places;
 import static io.signalbox.agents.model.call.GuardedModelFixture.text;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.signalbox.agents.guardrail.content.ModelDocument;
 import io.signalbox.formats.ReasoningSignature;
 import io.signalbox.protocol.guardrail.GuardrailAction;
 import io.signalbox.protocol.guardrail.GuardrailReport;
 import io.signalbox.protocol.llm.ModelApi;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -62,6 +65,37 @@ class ModelGuardrailsTest {
     fixture.checks = List.of(check("recorder", GuardrailAction.FLAG, "{'threshold':1}"));
     fixture.chat("two");
     assertThat(fixture.read).containsExactly("one", "one", "two", "two", "two");
+  }
+
+  @Test
+  void onlyNewPartsAndTheModelsTurnsAreParsedAgain() {
+    Set<String> keys = new HashSet<>();
+    var clean = new ModelDocument.CleanParts("ann", keys::contains);
+    String body =
+        "{'system':'a','tools':[{'name':'b'}],'messages':[{'role':'user','content':'c'},"
+            + "{'role':'assistant','content':'d'},{'role':'user','content':'%s'}]}";
+    var first = ModelDocument.ofRequest(GuardedModelFixture.json(body.formatted("e")), clean);
+    keys.addAll(first.cleanPartKeys(_ -> true));
+
+    var next = GuardedModelFixture.json(body.formatted("f"));
+    assertThat(ModelDocument.ofRequest(next, clean).messages())
+        .extracting(it -> it.content().get(0).asText())
+        .containsExactly("d", "f");
+    var ofAnother = new ModelDocument.CleanParts("bob", keys::contains);
+    assertThat(ModelDocument.ofRequest(next, ofAnother).messages()).hasSize(5);
+  }
+
+  @Test
+  void aResentRequestIsRedactedAsAtFirst() {
+    String body =
+        "{'system':'Be brief.','tools':[{'name':'a'},{'name':'b','description':'%1$s'}],'messages':["
+            + "{'role':'user','content':'hi'},{'role':'user','content':'%1$s'}%2$s]}";
+    String thinking = ",{'type':'thinking','thinking':'" + ADA + "','signature':'s'}";
+    for (String last : List.of("", "", thinking)) {
+      var checked = fixture.request(ModelApi.ANTHROPIC, body.formatted(ADA, last));
+      assertThat(text(checked)).isEqualTo(body.formatted(PSEUDONYM, ""));
+      assertThat(places(checked)).contains("/messages/1/content");
+    }
   }
 
   @Test
