@@ -51,6 +51,7 @@ class OutsideTaintJourney {
 
   private final Client client = GATEWAY.client();
   private final List<String> sentLocally = new CopyOnWriteArrayList<>();
+  private final List<String> runs = new CopyOnWriteArrayList<>();
   private volatile String inbox = INBOX.formatted(INJECTION);
 
   private static RecordingService open() {
@@ -119,12 +120,9 @@ class OutsideTaintJourney {
     ArrayNode messages = request.putArray("messages");
     messages.addObject().put("role", "user").put("content", prompt);
     for (int turn = 0; turn < 6; turn++) {
-      JsonNode reply =
-          client
-              .post(prefix + "/v1/chat/completions", request.toString())
-              .expect(200)
-              .json()
-              .at("/choices/0/message");
+      var answer = client.post(prefix + "/v1/chat/completions", request.toString()).expect(200);
+      runs.add(answer.header("Signalbox-Run"));
+      JsonNode reply = answer.json().at("/choices/0/message");
       JsonNode call = reply.at("/tool_calls/0");
       if (call.isMissingNode()) {
         return;
@@ -207,6 +205,25 @@ class OutsideTaintJourney {
     assertThat(mailsSent(newJob(), false, "What is new in my inbox?")).isZero();
     assertThat(mailsSent("", true, "What is new in my inbox?")).isZero();
     client.send("DELETE", "/v1/policies/steered", "").expect(204);
+  }
+
+  @Test
+  void withoutTaintRulesTheHistoryHasTheFindingAndAPolicyCanStillUseIt() throws Exception {
+    client.send("DELETE", "/v1/taint-rules/book", "").expect(204);
+    client.send("DELETE", "/v1/taint-rules/outside", "").expect(204);
+    assertThat(mailsSent("", true, "What is new in my inbox?")).isOne();
+    assertThat(client.history(runs.get(1)).toString())
+        .contains("taint-steered")
+        .doesNotContain("taint-pending");
+
+    for (String condition : List.of("taint.steered", "has(arguments.to)")) {
+      String policy =
+          "{rules: [{effect: deny, localTools: ['*'], when: '%s'}]}".formatted(condition);
+      client.put("/v1/policies/mails", policy).expect(201);
+      assertThat(mailsSent("", true, "What is new in my inbox?")).isZero();
+      assertThat(client.history(runs.getLast()).toString()).contains("taint-steered");
+      client.send("DELETE", "/v1/policies/mails", "").expect(204);
+    }
   }
 
   @ParameterizedTest

@@ -12,6 +12,7 @@ import io.signalbox.protocol.calllog.CallStart;
 import io.signalbox.protocol.calllog.LoggedCall;
 import io.signalbox.protocol.llm.ModelApi;
 import io.signalbox.protocol.llm.TokenUsage;
+import io.signalbox.protocol.llm.wire.ClientRequest;
 import io.signalbox.protocol.llm.wire.RawJson;
 import io.signalbox.protocol.outage.DatabaseOutage;
 import io.signalbox.protocol.outage.OutageDetector;
@@ -122,11 +123,14 @@ final class CallJournalFixture implements AutoCloseable {
   }
 
   Call open(boolean mayContinue, String... messages) {
+    return open(mayContinue, ThreadFixture.chat(messages));
+  }
+
+  Call open(boolean mayContinue, ClientRequest sent) {
     RunId run = new RunId(threads.tenant, UUID.randomUUID().toString());
     var open =
         journal.open(
-            new ThreadStore.Submission(
-                run, ThreadFixture.OWNER, Optional.empty(), ThreadFixture.chat(messages), true),
+            new ThreadStore.Submission(run, ThreadFixture.OWNER, Optional.empty(), sent, true),
             mayContinue);
     var request = new CallStart.Request(ModelApi.CHAT, open.request(), true, Map.of());
     return new Call(
@@ -164,6 +168,10 @@ final class CallJournalFixture implements AutoCloseable {
     }
 
     Call end(String model, Outcome outcome) {
+      return end(model, CallEnd.of(Instant.now(), outcome));
+    }
+
+    Call end(String model, CallEnd end) {
       String id = facts.run().id();
       var response =
           new ThreadStore.Response(
@@ -171,12 +179,7 @@ final class CallJournalFixture implements AutoCloseable {
               Optional.of(RawJson.serialize(Json.object().put("text", "done"))),
               List.of(id),
               false);
-      open.end(
-          facts,
-          CallEnd.of(Instant.now(), outcome),
-          attempts(model, COST),
-          Optional.of(response),
-          charges(COST));
+      open.end(facts, end, attempts(model, COST), Optional.of(response), charges(COST));
       return this;
     }
 

@@ -1,5 +1,6 @@
 package io.signalbox.protocol.calllog;
 
+import io.signalbox.protocol.local.LocalToolCall;
 import io.signalbox.protocol.quota.ShareCharge;
 import io.signalbox.protocol.thread.ModelCallRecord;
 import io.signalbox.protocol.thread.StoredRequest;
@@ -39,6 +40,15 @@ public interface CallJournal {
      * @return the version of the tenant's catalog at the commit, or 0 if the entry was spooled
      */
     long start(CallStart start, List<ModelCallRecord> ifLost, List<ShareCharge> charges);
+
+    /**
+     * Has the log add the findings of taint tracking to the end that is committed next, as a tenant
+     * without taint rules gets them. They are there before any reader sees the end, even after a
+     * crash.
+     *
+     * @return false if the log cannot do so, and the caller must analyse the calls itself
+     */
+    boolean analyzeLater(CallStart start, CallEnd end, List<LocalToolCall> calls);
 
     /**
      * Commits the end of the call, which needs no earlier start. If the wait for the database times

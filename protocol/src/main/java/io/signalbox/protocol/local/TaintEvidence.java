@@ -35,8 +35,7 @@ public record TaintEvidence(
   public static final String FIELD = "taint";
 
   /** The evidence for a call without a known transcript. */
-  public static final TaintEvidence UNKNOWN =
-      new TaintEvidence(false, Optional.empty(), true, List.of(), List.of(), List.of());
+  public static final TaintEvidence UNKNOWN = unknownFor(Optional.empty());
 
   @JsonCreator
   public TaintEvidence(
@@ -65,6 +64,11 @@ public record TaintEvidence(
       List<String> untrusted,
       List<String> sensitive) {
     this(known, gatewayTool, outbound, steered, untrusted, sensitive, List.of());
+  }
+
+  /** Returns the evidence for a call of this gateway tool that could not be analysed. */
+  public static TaintEvidence unknownFor(Optional<String> gatewayTool) {
+    return new TaintEvidence(false, gatewayTool, true, List.of(), List.of(), List.of());
   }
 
   /** Returns a copy with the comparisons that have contributed to the findings. */

@@ -432,6 +432,11 @@ public sealed interface RunEvent {
     public CallJudged {
       notes = List.copyOf(notes);
     }
+
+    /** Returns a copy with other notes. */
+    public CallJudged withNotes(List<String> others) {
+      return new CallJudged(id, task, tool, verdict, rule, others, arguments, local);
+    }
   }
 
   /**

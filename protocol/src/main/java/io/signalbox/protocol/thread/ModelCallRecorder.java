@@ -1,6 +1,7 @@
 package io.signalbox.protocol.thread;
 
 import io.signalbox.protocol.RefusalException;
+import io.signalbox.protocol.local.LocalToolCall;
 import io.signalbox.protocol.run.CallBudget;
 import java.util.List;
 import java.util.Optional;
@@ -22,6 +23,14 @@ public interface ModelCallRecorder {
 
   /** Records attempts that have ended, and the response of the last one if it is to be stored. */
   void ended(List<ModelCallRecord> attempts, Optional<ThreadStore.Response> response);
+
+  /**
+   * Takes the step that adds taint evidence to these local calls in the outcome. A recorder may run
+   * it later, or analyse the calls itself, because the evidence follows from the stored request.
+   */
+  default void analyze(List<LocalToolCall> calls, Runnable addEvidence) {
+    addEvidence.run();
+  }
 
   /**
    * Returns a recorder whose {@link #ended} waits for the commit. A call whose answer is journalled

@@ -2,6 +2,10 @@ package io.signalbox.runtime.calllog;
 
 import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.calllog.CallEnd;
+import io.signalbox.protocol.calllog.CallStart;
+import io.signalbox.protocol.llm.wire.ClientRequest;
+import io.signalbox.protocol.local.TaintEvidence;
 import io.signalbox.protocol.outage.NodeClock;
 import io.signalbox.protocol.quota.ShareCharge;
 import io.signalbox.protocol.support.concurrent.Blocking;
@@ -26,6 +30,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import kamon.Kamon;
 import kamon.metric.Counter;
@@ -106,7 +111,7 @@ record CallLogApplier(
     if (!items.isEmpty()) {
       storeRequests(items.values());
       Map<RunId, StagedEntry> latest = new LinkedHashMap<>();
-      items.values().forEach(it -> latest.put(it.entry().run(), it.entry()));
+      items.values().forEach(it -> latest.put(it.entry().run(), withFindings(it)));
       record(stage, latest);
     }
     stage.markApplied(last, own.isPresent());
@@ -128,7 +133,7 @@ record CallLogApplier(
           var unstored = entry.request().filter(_ -> !stored.contains(entry.run()));
           Optional<PendingRequest> request =
               unstored.map(it -> PendingRequest.restore(threads, entry.call().start(), it));
-          items.put(number, new UnappliedEntries.Item(entry, request, 0));
+          items.put(number, new UnappliedEntries.Item(entry, request, Optional.empty(), 0));
         });
     return items;
   }
@@ -149,6 +154,25 @@ record CallLogApplier(
         log.warn("A call in thread {} is logged without its content: {}", thread, e.toString());
       }
     }
+  }
+
+  private StagedEntry withFindings(UnappliedEntries.Item item) {
+    StagedEntry entry = item.entry();
+    Optional<CallEnd> marked = entry.call().end().filter(LateFindings::isMarked);
+    if (marked.isEmpty()) {
+      return entry;
+    }
+    CallStart start = entry.call().start();
+    Supplier<Optional<ClientRequest>> request =
+        () ->
+            threads.loadRequest(
+                start.run().tenant(), start.caller().owner(), start.request().stored());
+    List<TaintEvidence> evidence =
+        item.evidence()
+            .or(() -> request.get().map(it -> LateFindings.analyze(start, marked.get(), it)))
+            .map(CompletableFuture::join)
+            .orElseGet(() -> LateFindings.unknown(marked.get()));
+    return entry.endedWith(LateFindings.complete(marked.get(), evidence));
   }
 
   private void record(CallStageTable stage, Map<RunId, StagedEntry> latest) throws SQLException {

@@ -5,6 +5,9 @@ import io.signalbox.protocol.calllog.CallEnd;
 import io.signalbox.protocol.calllog.CallJournal;
 import io.signalbox.protocol.calllog.CallStart;
 import io.signalbox.protocol.calllog.LoggedCall;
+import io.signalbox.protocol.llm.wire.ClientRequest;
+import io.signalbox.protocol.local.LocalToolCall;
+import io.signalbox.protocol.local.TaintEvidence;
 import io.signalbox.protocol.outage.DatabaseOutage;
 import io.signalbox.protocol.quota.ShareCharge;
 import io.signalbox.protocol.support.concurrent.Blocking;
@@ -45,6 +48,7 @@ public final class PostgresCallJournal implements CallJournal, AutoCloseable {
   private final CallLogSettings settings;
   private final StagedEntryCodec codec;
   private final UnappliedEntries unapplied = new UnappliedEntries();
+  private final LateFindings lateFindings = new LateFindings();
   private final SharedTimeout outageCheck = new SharedTimeout(OUTAGE_CHECK_INTERVAL);
   private final CallLogWriter writer;
   private final CallLogWorkers workers;
@@ -103,7 +107,7 @@ public final class PostgresCallJournal implements CallJournal, AutoCloseable {
           "Too many model calls are waiting for the database. Retry later.");
     }
     var request = outage.retry(() -> threads.prepare(submission));
-    return new Recorder(request, submission.request().body().bytes().length, mayContinue);
+    return new Recorder(request, submission.request(), mayContinue);
   }
 
   @Override
@@ -125,17 +129,20 @@ public final class PostgresCallJournal implements CallJournal, AutoCloseable {
 
   private final class Recorder implements OpenCall {
     private final PendingRequest request;
+    private final ClientRequest sent;
     private final int requestBytes;
     private final boolean mayContinue;
     private final long openedAtNanos = System.nanoTime();
+    private Optional<CompletableFuture<List<TaintEvidence>>> evidence = Optional.empty();
     private boolean isRequestWritten;
     private boolean hasStarted;
     private boolean hasTimedOut;
     private boolean hasSpoolFailed;
 
-    Recorder(PendingRequest request, int requestBytes, boolean mayContinue) {
+    Recorder(PendingRequest request, ClientRequest sent, boolean mayContinue) {
       this.request = request;
-      this.requestBytes = requestBytes;
+      this.sent = sent;
+      this.requestBytes = sent.body().bytes().length;
       this.mayContinue = mayContinue;
     }
 
@@ -161,13 +168,20 @@ public final class PostgresCallJournal implements CallJournal, AutoCloseable {
     }
 
     @Override
+    public boolean analyzeLater(CallStart start, CallEnd end, List<LocalToolCall> calls) {
+      evidence = lateFindings.tryStart(start, end, calls, sent);
+      return evidence.isPresent();
+    }
+
+    @Override
     public void end(
         CallStart start,
         CallEnd end,
         List<ModelCallRecord> attempts,
         Optional<ThreadStore.Response> response,
         List<ShareCharge> charges) {
-      var ended = new LoggedCall(start, Optional.of(end));
+      var ended =
+          new LoggedCall(start, Optional.of(evidence.isPresent() ? LateFindings.mark(end) : end));
       var _ = await(append(ended, attempts, charges, response), hasStarted);
     }
 
@@ -182,7 +196,7 @@ public final class PostgresCallJournal implements CallJournal, AutoCloseable {
       byte[] encoded = codec.encode(entry);
       long bytes = 2L * encoded.length + (isRequestWritten ? 0 : requestBytes);
       isRequestWritten = true;
-      return writer.append(encoded, new UnappliedEntries.Item(entry, unwritten, bytes));
+      return writer.append(encoded, new UnappliedEntries.Item(entry, unwritten, evidence, bytes));
     }
 
     private long await(CallLogWriter.Ticket ticket, boolean isPaid) {

@@ -56,7 +56,11 @@ record StagedEntry(
     Outcome lost =
         new Outcome.Failed("communication", 503, detail, Optional.empty())
             .withCode(ErrorCode.NODE_LOST);
-    var ended = new LoggedCall(call.start(), Optional.of(CallEnd.of(at, lost)));
+    return endedWith(CallEnd.of(at, lost));
+  }
+
+  StagedEntry endedWith(CallEnd end) {
+    var ended = new LoggedCall(call.start(), Optional.of(end));
     return new StagedEntry(ended, attempts, charges, request, response);
   }
 

@@ -1,9 +1,12 @@
 package io.signalbox.runtime.calllog;
 
+import io.signalbox.protocol.local.TaintEvidence;
 import io.signalbox.runtime.thread.PendingRequest;
+import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * The entries of this node's writer that are not yet applied, by number. They spare the applier the
@@ -17,8 +20,16 @@ final class UnappliedEntries {
   private long bytes;
   private long committed;
 
-  /** An entry, the request that must be stored before it, and the memory that both take. */
-  record Item(StagedEntry entry, Optional<PendingRequest> request, long bytes) {}
+  /**
+   * An entry, the request that must be stored before it, and the memory that both take.
+   *
+   * @param evidence the analysis of its {@link LateFindings}, if this node has started one
+   */
+  record Item(
+      StagedEntry entry,
+      Optional<PendingRequest> request,
+      Optional<CompletableFuture<List<TaintEvidence>>> evidence,
+      long bytes) {}
 
   synchronized void add(long number, Item item) {
     items.put(number, item);

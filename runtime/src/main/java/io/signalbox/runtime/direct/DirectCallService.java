@@ -11,6 +11,7 @@ import io.signalbox.protocol.definition.WorkflowDefinition;
 import io.signalbox.protocol.guardrail.AppliedGuardrails;
 import io.signalbox.protocol.llm.exchange.LiveExchanges;
 import io.signalbox.protocol.llm.wire.ClientRequest;
+import io.signalbox.protocol.local.LocalToolCall;
 import io.signalbox.protocol.model.ModelRoute;
 import io.signalbox.protocol.outage.DatabaseOutage;
 import io.signalbox.protocol.run.BudgetLeases;
@@ -102,7 +103,7 @@ public record DirectCallService(
     try {
       answer = executor.apply(call.perform(), recorder);
       isOutdated = recorder.hasOutdatedRules();
-      conclusion = conclude(request, call, answer);
+      conclusion = conclude(request, call, answer, recorder);
     } catch (RuntimeException | Error e) {
       // A call without an end would stay open, with its reservations, as long as this node lives.
       ErrorCode code =
@@ -129,15 +130,33 @@ public record DirectCallService(
 
   /** The rules of this moment decide, because a call can last for minutes. */
   private Optional<DirectCallDecider.Conclusion> conclude(
-      Request request, DirectCallDecider call, RunCommand.Performed answer) {
+      Request request,
+      DirectCallDecider call,
+      RunCommand.Performed answer,
+      DirectCallRecorder recorder) {
     Instant now = runs.clock().instant();
     CompletableFuture<RunEvent.RunCancelled> cancellation =
         request.cancellation().toCompletableFuture();
     if (cancellation.isDone()) {
       return Optional.of(call.cancel(cancellation.join(), now));
     }
+    TenantRules rules = runs.tenantRules().current(call.start().run().tenant());
+    if (!recorder.unanalysed.isEmpty()
+        && rules.taint().rules().isEmpty()
+        && !rules.accessRules().policies().mayReadTaint()) {
+      var conclusion = decide(call, answer, rules, now);
+      if (conclusion.isPresent()
+          && recorder.log.analyzeLater(call.start(), conclusion.get().end(), recorder.unanalysed)) {
+        return conclusion;
+      }
+    }
+    recorder.addEvidence.run();
+    return decide(call, answer, rules, now);
+  }
+
+  private Optional<DirectCallDecider.Conclusion> decide(
+      DirectCallDecider call, RunCommand.Performed answer, TenantRules rules, Instant now) {
     RunId run = call.start().run();
-    TenantRules rules = runs.tenantRules().current(run.tenant());
     return call.conclude(
         answer,
         rules,
@@ -170,6 +189,8 @@ public record DirectCallService(
     private final List<ModelCallRecord> attempts = new ArrayList<>();
     private Optional<ThreadStore.Response> response = Optional.empty();
     private List<ModelCallRecord> ifLost = List.of();
+    private List<LocalToolCall> unanalysed = List.of();
+    private Runnable addEvidence = () -> {};
     private OptionalLong catalogVersion = OptionalLong.empty();
 
     /** Creates the recorder of a call that was authorized under this version of the catalog. */
@@ -205,6 +226,12 @@ public record DirectCallService(
     public void ended(List<ModelCallRecord> made, Optional<ThreadStore.Response> answer) {
       attempts.addAll(made);
       response = answer;
+    }
+
+    @Override
+    public void analyze(List<LocalToolCall> calls, Runnable step) {
+      unanalysed = calls;
+      addEvidence = step;
     }
 
     /**

@@ -25,6 +25,10 @@ final class TaintCheck implements PolicyCheck {
 
   static final String RULE = "taint-steered";
   private static final String PLAN_RULE = "taint-plan";
+  static final PolicyCheckResult.Note UNANALYSED =
+      new PolicyCheckResult.Note(
+          "taint-unknown",
+          "the call was not analysed, because its transcript was unavailable or the analysis failed");
   static final String RULE_OF_TWO = "rule-of-two";
 
   @Override
@@ -45,6 +49,8 @@ final class TaintCheck implements PolicyCheck {
     TaintEvidence evidence = TaintFacts.of(request).orElseThrow();
     if (!evidence.known() && terms.isEnforced()) {
       evidence = TaintFacts.assumeWorst(tool.get(), request.arguments());
+    } else if (!evidence.known() && comesFromReply(request, evidence)) {
+      return UNANALYSED;
     }
     if (terms.isCautious()) {
       evidence = requirePlan(evidence);
@@ -57,6 +63,13 @@ final class TaintCheck implements PolicyCheck {
     }
     all.add(result);
     return all.size() == 1 ? result : new PolicyCheckResult.Multiple(all);
+  }
+
+  /** A call from a job's own code has no transcript, and a defective call has no arguments. */
+  private static boolean comesFromReply(PolicyRequest request, TaintEvidence evidence) {
+    var call = request.local().map(LocalTarget::call);
+    return evidence.gatewayTool().isPresent()
+        || call.filter(it -> it.taint().isPresent() && it.defect().isEmpty()).isPresent();
   }
 
   /** Only a plan says which tools were requested, so the sender is asked if it has failed. */
@@ -83,8 +96,7 @@ final class TaintCheck implements PolicyCheck {
     if (evidence.steered().isEmpty()) {
       return checkRuleOfTwo(request, terms, evidence);
     }
-    String reason =
-        evidence.steered().stream().map(TaintCheck::describe).collect(Collectors.joining("; "));
+    String reason = describe(evidence);
     var approval =
         new PolicyCheckResult.RequireApproval(
             RULE, terms.approvers(), reason, Optional.of(detail(request, evidence, terms)));
@@ -147,6 +159,10 @@ final class TaintCheck implements PolicyCheck {
       case BLOCK -> new PolicyCheckResult.Refuse(RULE_OF_TWO, reason);
       case ALLOW, IGNORE -> new PolicyCheckResult.Note(RULE_OF_TWO, reason);
     };
+  }
+
+  static String describe(TaintEvidence evidence) {
+    return evidence.steered().stream().map(TaintCheck::describe).collect(Collectors.joining("; "));
   }
 
   private static String describe(TaintEvidence.Finding it) {

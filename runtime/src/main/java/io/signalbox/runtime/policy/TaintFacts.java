@@ -71,6 +71,14 @@ public final class TaintFacts {
     return request.withEvidence(evidence.withPlans(review.reports()));
   }
 
+  /** Returns the note that a local call gets for its evidence if the tenant has no taint rule. */
+  public static Optional<String> toNote(TaintEvidence evidence) {
+    var steered = new PolicyCheckResult.Note(TaintCheck.RULE, TaintCheck.describe(evidence));
+    return Optional.of(evidence.known() ? steered : TaintCheck.UNANALYSED)
+        .filter(it -> !it.text().isEmpty())
+        .map(it -> it.rule() + " " + it.text());
+  }
+
   /** Assumes that the agent was asked for nothing and may have read anything. */
   static TaintEvidence assumeWorst(ToolDefinition tool, JsonNode arguments) {
     boolean isHarmless =

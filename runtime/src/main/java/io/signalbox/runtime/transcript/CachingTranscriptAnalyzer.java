@@ -4,8 +4,11 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.base.Suppliers;
 import io.signalbox.analysis.taint.AnalysisCache;
 import io.signalbox.protocol.RefusalException;
+import io.signalbox.protocol.calllog.CallStart;
+import io.signalbox.protocol.llm.wire.ClientRequest;
 import io.signalbox.protocol.local.LocalToolCall;
 import io.signalbox.protocol.local.TaintEvidence;
+import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.protocol.support.concurrent.ComputePool;
 import io.signalbox.protocol.transcript.TranscriptAnalyzer;
@@ -13,10 +16,12 @@ import io.signalbox.runtime.catalog.TenantRules;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
@@ -33,7 +38,11 @@ public final class CachingTranscriptAnalyzer implements TranscriptAnalyzer {
   private static final Logger LOG = LoggerFactory.getLogger(CachingTranscriptAnalyzer.class);
 
   /** The longest time for one step. The cache keeps what was parsed until then. */
-  private static final Duration TIMEOUT = Duration.ofSeconds(20);
+  public static final Duration TIMEOUT = Duration.ofSeconds(20);
+
+  private static final TranscriptAnalyzer WITHOUT_RULES =
+      new CachingTranscriptAnalyzer(
+          _ -> CompletableFuture.completedFuture(new TenantRules(0, Map.of(), Map.of())));
 
   private final Function<String, CompletionStage<TenantRules>> rules;
 
@@ -50,6 +59,24 @@ public final class CachingTranscriptAnalyzer implements TranscriptAnalyzer {
     return new ReplyAnalyzer(subject);
   }
 
+  /**
+   * Returns the evidence for calls outside a job, as a tenant without taint rules gets it. It reads
+   * nothing but the request, which must not refer to earlier responses.
+   */
+  public static List<TaintEvidence> analyzeWithoutRules(
+      CallStart start, ClientRequest request, List<LocalToolCall> calls) {
+    var subject =
+        new Subject(
+            start.run().tenant(),
+            start.caller().id(),
+            request,
+            Optional.empty(),
+            _ -> Optional.empty(),
+            (_, _) -> new Outcome.Unknown("No rule asks for a plan."),
+            new ClientHistory(request, ids -> ids));
+    return WITHOUT_RULES.begin(subject).evidenceFor(calls, List.of());
+  }
+
   /** The analysis of one model call, which one thread uses at a time. */
   private final class ReplyAnalyzer implements Analysis {
     private final Subject subject;
@@ -58,11 +85,17 @@ public final class CachingTranscriptAnalyzer implements TranscriptAnalyzer {
 
     ReplyAnalyzer(Subject subject) {
       this.subject = subject;
-      var cache = AnalysisCache.scopedTo(subject.tenant(), node + subject.caller());
+      var cache = AnalysisCache.scopedTo(subject.tenant(), subject.caller());
       CompletionStage<TenantRules> loaded = rules.apply(subject.tenant());
       this.currentRules = () -> Blocking.await(loaded);
       this.transcript =
-          Suppliers.memoize(() -> new PreparedTranscript(subject, currentRules.get(), cache));
+          Suppliers.memoize(
+              () ->
+                  new PreparedTranscript(
+                      subject,
+                      currentRules.get(),
+                      new TranscriptReader(subject, node, cache),
+                      cache));
     }
 
     @Override

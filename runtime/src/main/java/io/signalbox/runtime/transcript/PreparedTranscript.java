@@ -81,11 +81,11 @@ final class PreparedTranscript {
   private record Reading(PreparedContext context, boolean isClean) {}
 
   /** Reads the messages. It blocks. */
-  PreparedTranscript(Subject subject, TenantRules rules, AnalysisCache cache) {
+  PreparedTranscript(
+      Subject subject, TenantRules rules, TranscriptReader reader, AnalysisCache cache) {
     this.subject = subject;
     this.rules = rules;
     this.cache = cache;
-    var reader = new TranscriptReader(subject, cache);
     TranscriptReader.Transcript transcript = reader.read(subject.request());
     ClientRequest unredacted = subject.history().unredacted();
     var sent = unredacted.equals(subject.request()) ? transcript : reader.read(unredacted);

@@ -13,6 +13,7 @@ import io.signalbox.protocol.transcript.TranscriptAnalyzer.Subject;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -24,15 +25,17 @@ final class TranscriptReader {
 
   private record MessageKey(ModelApi api, String field, String bytes) {}
 
-  private record ResponseKey(String id) {}
+  private record ResponseKey(UUID node, String id) {}
 
   /** The parts of each message, beginning with the system prompt, and the offered tools. */
   record Transcript(List<List<TranscriptPart>> messages, List<OfferedTool> tools) {}
 
   private final Subject subject;
+  private final UUID node;
   private final AnalysisCache cache;
 
-  TranscriptReader(Subject subject, AnalysisCache cache) {
+  TranscriptReader(Subject subject, UUID node, AnalysisCache cache) {
+    this.node = node;
     this.subject = subject;
     this.cache = cache;
   }
@@ -78,7 +81,7 @@ final class TranscriptReader {
 
   private EarlierExchange earlierResponse(String id) {
     return cache.get(
-        new ResponseKey(id),
+        new ResponseKey(node, id),
         it -> it.request().bytes().length + it.response().toString().length(),
         () -> {
           YieldPoint.beforeBlocking();

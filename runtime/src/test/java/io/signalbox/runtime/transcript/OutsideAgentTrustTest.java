@@ -284,6 +284,19 @@ class OutsideAgentTrustTest {
   }
 
   @Test
+  void aCallThatCouldNotBeAnalysedGetsANoteIfNoRuleIsEnforced() {
+    rules();
+    ClientTranscript heldByProvider = poisoned();
+    heldByProvider.body().put("cachedContent", "c1");
+    assertThat(decide(heldByProvider).notes()).extracting("rule").containsExactly("taint-unknown");
+    assertThat(decide(poisoned()).notes()).extracting("rule").containsExactly("taint-steered");
+    var failedInJob = TaintEvidence.unknownFor(Optional.of(SEND.name()));
+    assertThat(agent.decideOnArrival(SEND, failedInJob).notes())
+        .extracting("rule")
+        .containsExactly("taint-unknown");
+  }
+
+  @Test
   void aGatewayToolIsCheckedOnArrivalUnlessARuleCallsItLocal() {
     assertThat(agent.decideLocal(poisoned(), JOB, SEND)).isInstanceOf(PolicyDecision.Allowed.class);
     LocalToolCall prefixed = LocalToolCall.of("", "mcp__mail__send_mail", SEND.arguments());

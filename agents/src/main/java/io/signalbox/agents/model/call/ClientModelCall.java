@@ -366,7 +366,7 @@ final class ClientModelCall implements ModelCall<ObjectNode, RunCommand.Performe
             report.succeeded(guarded.response(), headers, metadata, guarded.report(), replyIds),
             usage);
     var withCalls = localCalls.addTo(outcome, guarded, rules.hasLocalRules());
-    var withTaint = taint.addTo(withCalls, response.reply(), guarded::asWritten);
+    var withTaint = taint.addTo(withCalls, response.reply(), guarded::asWritten, report);
     return performed(withTaint, guarded.report());
   }
 

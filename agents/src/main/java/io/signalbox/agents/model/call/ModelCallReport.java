@@ -18,6 +18,7 @@ import io.signalbox.protocol.llm.exchange.ExchangeResult;
 import io.signalbox.protocol.llm.wire.ClientRequest;
 import io.signalbox.protocol.llm.wire.ProviderFailure;
 import io.signalbox.protocol.llm.wire.RawJson;
+import io.signalbox.protocol.local.LocalToolCall;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.thread.ModelCallRecord;
 import io.signalbox.protocol.thread.ModelCallRecorder;
@@ -67,6 +68,11 @@ final class ModelCallReport implements ModelCallRecorder, AutoCloseable {
   @Override
   public void ended(List<ModelCallRecord> ended, Optional<ThreadStore.Response> response) {
     attempts.addAll(ended);
+  }
+
+  @Override
+  public void analyze(List<LocalToolCall> calls, Runnable addEvidence) {
+    recorder.analyze(calls, addEvidence);
   }
 
   /**

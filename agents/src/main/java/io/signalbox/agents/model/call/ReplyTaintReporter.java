@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.base.Suppliers;
 import io.signalbox.formats.ContentBlock;
 import io.signalbox.formats.ModelReply;
+import io.signalbox.formats.responses.ResponsesHistory;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.llm.ModelApi;
 import io.signalbox.protocol.llm.wire.ClientRequest;
@@ -14,6 +15,7 @@ import io.signalbox.protocol.local.LocalToolCall;
 import io.signalbox.protocol.local.TaintEvidence;
 import io.signalbox.protocol.model.ChatFormat;
 import io.signalbox.protocol.run.Outcome;
+import io.signalbox.protocol.thread.ModelCallRecorder;
 import io.signalbox.protocol.thread.ModelCallReference;
 import io.signalbox.protocol.thread.ThreadStore;
 import io.signalbox.protocol.transcript.PlannerModel;
@@ -33,6 +35,7 @@ final class ReplyTaintReporter {
   private final ModelCallContext context;
   private final Supplier<TranscriptAnalyzer.Analysis> analysis;
   private final PlannerModel planner;
+  private final ClientRequest unredacted;
 
   ReplyTaintReporter(
       ModelCallContext context,
@@ -42,10 +45,11 @@ final class ReplyTaintReporter {
       PlannerModel planner) {
     this.context = context;
     this.planner = planner;
-    this.analysis = Suppliers.memoize(() -> analyzer.begin(subject(threads, unredacted)));
+    this.unredacted = unredacted;
+    this.analysis = Suppliers.memoize(() -> analyzer.begin(subject(threads)));
   }
 
-  private TranscriptAnalyzer.Subject subject(ThreadStore threads, ClientRequest unredacted) {
+  private TranscriptAnalyzer.Subject subject(ThreadStore threads) {
     String caller = context.origin().startedBy();
     return new TranscriptAnalyzer.Subject(
         context.tenant(),
@@ -90,7 +94,11 @@ final class ReplyTaintReporter {
    *
    * @param asWritten undoes the restoring of pseudonyms, because the transcript is redacted
    */
-  Outcome addTo(Outcome outcome, ModelReply reply, UnaryOperator<LocalToolCall> asWritten) {
+  Outcome addTo(
+      Outcome outcome,
+      ModelReply reply,
+      UnaryOperator<LocalToolCall> asWritten,
+      ModelCallRecorder recorder) {
     if (!context.hasClient()
         || !(outcome instanceof Outcome.Succeeded ok)
         || !(ok.result() instanceof ObjectNode result)) {
@@ -104,18 +112,36 @@ final class ReplyTaintReporter {
     if (all.isEmpty()) {
       return outcome;
     }
-    List<TaintEvidence> evidence = evidenceFor(all.stream().map(asWritten).toList(), reply);
-    for (int i = 0; i < positions.size(); i++) {
-      TaintEvidence it = evidence.get(positions.get(i));
-      if (it.gatewayTool().isPresent()) {
-        ((ObjectNode) jobCalls.get(i)).set(TaintEvidence.FIELD, Json.tree(it));
-      }
-    }
-    JsonNode reported = result.path(LocalCallReport.FIELD).path("calls");
-    for (int i = 0; i < local.size(); i++) {
-      ((ObjectNode) reported.get(i)).set(TaintEvidence.FIELD, Json.tree(evidence.get(i)));
+    List<LocalToolCall> written = all.stream().map(asWritten).toList();
+    Runnable addEvidence =
+        () -> {
+          List<TaintEvidence> evidence = evidenceFor(written, reply);
+          for (int i = 0; i < positions.size(); i++) {
+            TaintEvidence it = evidence.get(positions.get(i));
+            boolean hasFailed = !it.known() && all.get(positions.get(i)).defect().isEmpty();
+            if (it.gatewayTool().isPresent() || hasFailed) {
+              ((ObjectNode) jobCalls.get(i)).set(TaintEvidence.FIELD, Json.tree(it));
+            }
+          }
+          JsonNode reported = result.path(LocalCallReport.FIELD).path("calls");
+          for (int i = 0; i < local.size(); i++) {
+            ((ObjectNode) reported.get(i)).set(TaintEvidence.FIELD, Json.tree(evidence.get(i)));
+          }
+        };
+    if (written.equals(local) && hasReadOnlyStoredRequest(reply)) {
+      recorder.analyze(local, addEvidence);
+    } else {
+      addEvidence.run();
     }
     return outcome;
+  }
+
+  private boolean hasReadOnlyStoredRequest(ModelReply reply) {
+    return context.reference().filter(ModelCallReference::keepResponse).isPresent()
+        && context.request().equals(unredacted)
+        && reply.blocksOf(ContentBlock.Native.class).findAny().isEmpty()
+        && (unredacted.api() != ModelApi.RESPONSES
+            || ResponsesHistory.referencedIds(unredacted.body()).isEmpty());
   }
 
   /** Finds a job's tool call among the calls to analyse, and adds it if it is not there. */

@@ -67,6 +67,12 @@ public record PolicySet(List<CompiledPolicy> all) {
     return all.stream().flatMap(it -> it.windows(_ -> true)).anyMatch(it -> it.tool().equals(tool));
   }
 
+  /** Returns false only if no condition reads the variable {@code taint}. */
+  public boolean mayReadTaint() {
+    var rules = all.stream().flatMap(it -> it.policy().rules().stream());
+    return rules.anyMatch(it -> it.when().orElse("").contains("taint"));
+  }
+
   /** Whether the tool may only be called where a rule allows it. */
   public boolean deniesByDefault(Predicate<Policy.Rule> namesTool, boolean enforced) {
     return all.stream().anyMatch(it -> it.policy().enforced() == enforced && it.allows(namesTool));

@@ -68,7 +68,11 @@ public final class JobTaintFacts {
     Optional<String> gatewayTool = Optional.of(tool).filter(_ -> !details.has(JobActions.FIELD));
     return slots.stream()
         .findFirst()
-        .map(it -> TaintEvidence.of(JobCall.of(state.get(it.reply())).toolCallJson(it.index())))
+        .map(it -> JobCall.of(state.get(it.reply())).toolCallJson(it.index()))
+        .filter(it -> it.has(TaintEvidence.FIELD))
+        .map(TaintEvidence::of)
+        // A failed analysis could not tell which tool the reply meant.
+        .map(it -> it.known() ? it : TaintEvidence.unknownFor(gatewayTool))
         .filter(it -> it.gatewayTool().equals(gatewayTool))
         .orElse(TaintEvidence.UNKNOWN);
   }
