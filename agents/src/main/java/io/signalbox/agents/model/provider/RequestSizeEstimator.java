@@ -75,7 +75,7 @@ final class RequestSizeEstimator {
   private static boolean containsHint(String text) {
     // Braces enclose every quote. An escaped one starts no string.
     for (int at = text.indexOf('"'); at >= 0; at = text.indexOf('"', at + 1)) {
-      if (HINT_INITIALS.indexOf(text.charAt(at + 1)) >= 0 && text.charAt(at - 1) != '\\') {
+      if (text.charAt(at - 1) != '\\' && HINT_INITIALS.indexOf(text.charAt(at + 1)) >= 0) {
         for (String hint : MEDIA_HINTS) {
           if (text.startsWith(hint, at + 1)) {
             return true;

@@ -22,11 +22,17 @@ final class HiddenTextDecoder {
   private static final Pattern BASE64 = Pattern.compile("[A-Za-z0-9+/_-]{12,}={0,2}");
   private static final Pattern HEX = Pattern.compile("(?:[0-9a-fA-F]{2}[ :]?){6,}+");
   private static final Pattern PERCENT = Pattern.compile("%[0-9a-fA-F]{2}");
+
+  /** A search that failed at the start of an indentation would fail at each of its spaces. */
+  private static final String SPACES_START = "(?!(?<=\\s)\\s)";
+
   private static final PrefixFilteredPattern AT =
-      new PrefixFilteredPattern("(?i)\\s*[\\[({<]?\\s*\\b(at|arroba|chez)\\b\\s*[\\])}>]?\\s*");
+      new PrefixFilteredPattern(
+          SPACES_START + "(?i)\\s*+[\\[({<]?\\s*+\\b(at|arroba|chez)\\b\\s*[\\])}>]?\\s*");
   private static final PrefixFilteredPattern DOT =
       new PrefixFilteredPattern(
-          "(?i)\\s*[\\[({<]\\s*(dot|punkt|punto|point|\\.)\\s*[\\])}>]\\s*|\\s+(dot|punkt|punto|point)\\s+");
+          SPACES_START
+              + "(?i:\\s*+[\\[({<]\\s*+(dot|punkt|punto|point|\\.)\\s*[\\])}>]\\s*|\\s++(dot|punkt|punto|point)\\s+)");
   private static final Pattern SPACED =
       Pattern.compile(
           "(?:\\b[\\p{L}\\p{N}@.][ ._-](?=(?:\\b[@.][ ._-]){0,8}+[\\p{L}\\p{N}])){5,}+[\\p{L}\\p{N}]");
@@ -45,7 +51,7 @@ final class HiddenTextDecoder {
     String withAt = AT.replaceAll(text, "@");
     String deobfuscated = withAt.indexOf('@') < 0 ? text : DOT.replaceAll(withAt, ".");
     if (!deobfuscated.equals(text)) {
-      found.addAll(PayloadScanner.findEmails(deobfuscated));
+      deobfuscated.lines().forEach(line -> found.addAll(PayloadScanner.findEmails(line)));
     }
     if (maySpaceLetters(text)) {
       var spaced = TaintTokenizer.matches(SPACED, text).limit(MAX_RESULTS);

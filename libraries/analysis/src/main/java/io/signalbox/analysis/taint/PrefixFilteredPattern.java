@@ -7,8 +7,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * A pattern with many alternatives that is tried only where the next few characters can begin a
  * match. It learns those beginnings from the pattern itself, so it finds exactly what {@link
- * Matcher#find} finds. The pattern must not look behind, except with {@code \b} before a letter,
- * and must not match an empty text. Thread-safe, because a race only repeats a step.
+ * Matcher#find} finds. The pattern must not match an empty text. What it requires of the preceding
+ * characters must hold at the start of a text, as {@code \b} before a letter does. Thread-safe,
+ * because a race only repeats a step.
  */
 final class PrefixFilteredPattern {
   private static final int PREFIX_LENGTH = 4;
