@@ -28,8 +28,9 @@ export const approvalJourneys = {
     const page = await open(`/approvals/${run.waitingFor[0].id}`, env.carol)
     await user.write(page, /^Reply/, 'No')
     await user.press(page, 'button', /^Approve$/)
-    await page.getByText(/Body: must be at least 5/).waitFor()
+    await page.getByRole('form', { name: 'Data' }).getByText(/“Reply” must be at least 5/).waitFor()
     await user.write(page, /^Reply/, 'It ships today.')
+    await page.getByText(/must be at least 5/).waitFor({ state: 'hidden' })
     await user.press(page, 'button', /^Approve$/)
     assert.deepEqual((await env.ended(run.id)).output.data, { to: 'ada', body: 'It ships today.' })
   },

@@ -44,20 +44,27 @@ export const editorJourneys = {
   },
 
   async 'a tool call gets an approval, and its test sends the edit'({ env, user, open, name }) {
-    await env.workflow(name, ['pay: { call: tool, with: { tool: echo, arguments: { amount: 900 } } }'])
+    await env.workflow(name, ['pay: { call: tool, with: { tool: echo, arguments: { amount: 900, account: 9007199254740993123 } } }'])
     const page = await open(`/workflows/default/${name}`)
     await user.press(page, 'button', /^Pay/)
-    for (const [label, value] of [[/^Approvers/, 'role:admin'], [/^Arguments that the approver/, 'amount']]) {
+    assert.equal(await page.getByRole('textbox', { name: 'Account' }).inputValue(), '9007199254740993123')
+    await page.getByRole('textbox', { name: 'Account' }).fill('9007199254740993124')
+    // A value that is pasted and confirmed at once is reported more than once.
+    for (const [label, value, key] of [[/^Approvers/, 'role:admin', 'Tab'], [/^Arguments that the approver/, 'amount', 'Enter']]) {
       await page.getByRole('combobox', { name: label }).fill(value)
-      await page.keyboard.press('Tab')
+      await page.keyboard.press(key)
     }
+    await page.getByRole('button', { name: 'Remove amount', exact: true }).waitFor()
     await page.getByText(/^Call echo after approval from/).first().waitFor()
     await page.getByRole('tab', { name: 'Test' }).click()
     await user.press(page, 'button', 'Run test')
     await user.choose(page, /^Decision at “Pay”/, 'Approved')
-    await user.write(page, /^Edits at “Pay”/, '{"amount": 200}')
+    await user.write(page, /^Edits at “Pay”/, '{"amount": 200, "account": 9007199254740993124}')
     const [answer] = await Promise.all([page.waitForResponse('**/try'), user.press(page, 'button', 'Run test again')])
-    assert.deepEqual((await answer.json()).asked.at(-1).with, { amount: 200 })
+    assert.equal((await answer.json()).asked.at(-1).with.amount, 200)
+    const { definition } = answer.request().postDataJSON()
+    assert.deepEqual(definition.match(/account: \d+|editable: [^\]]*\]/g), ['account: 9007199254740993124', 'editable: [amount]'])
+    await page.getByText('9007199254740993124', { exact: true }).first().waitFor({ state: 'attached' })
   },
 
   async 'a step is moved, and the move is undone'({ env, user, open, name }) {

@@ -43,6 +43,7 @@ async function lowerRefund({ env, user, open, name }, steps, rejectsFirst) {
       kind: 'http',
       description: 'Refunds',
       risk: 'write',
+      parameters: { type: 'object', ...SCHEMA },
       config: { method: 'post', url: `${url}/pay` },
     })
     await env.workflow(name, steps)
@@ -62,18 +63,32 @@ async function lowerRefund({ env, user, open, name }, steps, rejectsFirst) {
     assert.ok((await page.getByRole('article').innerText()).includes(EMAIL))
     assert.equal(await page.getByLabel(/^Email/).count(), 0)
     assert.equal(await page.getByLabel(/^Account/).inputValue(), ACCOUNT)
+    const amount = page.getByLabel(/^Amount/)
+    assert.equal(await amount.inputValue(), '900.10')
     await user.write(page, /^Amount/, '200,50')
     await page.getByText(/^Enter a number without commas/).waitFor()
-    await assertAccessible(page, `link-${name}`, { strict: true })
-    await user.write(page, /^Amount/, '200.000000000000000001')
+    await user.write(page, /^Amount/, '5000')
     await user.write(page, /^Account/, OTHER_ACCOUNT)
+    await user.press(page, 'button', 'Approve')
+    const refusal = page.getByRole('alert').getByText(/^The field “Amount” must .*1000/)
+    await refusal.waitFor()
+    await amount.and(page.locator('[aria-invalid=true]:focus')).waitFor()
+    const { y, height } = await refusal.boundingBox()
+    assert.ok(y >= 0 && y + height <= PHONE.height, 'The refusal is outside the window.')
+    // Both edits survive the refusal. The account is not typed again.
+    assert.equal(await amount.inputValue(), '5000')
+    assert.equal(await page.getByLabel(/^Account/).inputValue(), OTHER_ACCOUNT)
+    await assertAccessible(page, `link-${name}`, { strict: true })
+    await user.write(page, /^Amount/, '200.50')
+    await refusal.waitFor({ state: 'hidden' })
+    assert.equal(await page.getByRole('article').locator('[role=alert], [aria-invalid=true]').count(), 0)
     await user.press(page, 'button', 'Approve')
     await page.getByRole('status').getByText('Approved.').waitFor()
     await env.ended(run.id)
     assert.equal(paid.length, 1)
     assert.ok(!('note' in JSON.parse(paid[0])))
     assert.match(paid[0], new RegExp(`"account":${OTHER_ACCOUNT}[,}]`))
-    assert.match(paid[0], /"amount":200\.000000000000000001[,}]/)
+    assert.match(paid[0], /"amount":200\.50[,}]/)
     assert.equal(JSON.parse(paid[0]).email, EMAIL)
     assert.equal((await page.reload()).status(), 410)
   } finally {
@@ -81,8 +96,12 @@ async function lowerRefund({ env, user, open, name }, steps, rejectsFirst) {
   }
 }
 
-const VALUES = `{ email: '\${ .email }', account: ${ACCOUNT}, amount: 900 }`
-const SCHEMA = '{ required: [account, amount], properties: { account: { type: integer }, amount: { type: number } } }'
+const VALUES = `{ email: '\${ .email }', account: ${ACCOUNT}, amount: 900.10 }`
+/** The form does not check `exclusiveMaximum`, so the gateway refuses a larger amount. */
+const SCHEMA = {
+  required: ['account', 'amount'],
+  properties: { account: { type: 'integer' }, amount: { type: 'number', exclusiveMaximum: 1000 } },
+}
 
 /** @type {Record<string, (context: Context) => Promise<void>>} */
 export const linkJourneys = {
@@ -98,7 +117,7 @@ export const linkJourneys = {
     lowerRefund(
       context,
       [
-        `ask: { call: approval, with: { title: Refund the boards, approvers: ['user:carol'], data: ${VALUES}, schema: ${SCHEMA}, notify: [${context.name}], onReject: fail } }`,
+        `ask: { call: approval, with: { title: Refund the boards, approvers: ['user:carol'], data: ${VALUES}, schema: ${JSON.stringify(SCHEMA)}, notify: [${context.name}], onReject: fail } }`,
         `pay: { call: tool, with: { tool: ${context.name}, arguments: '\${ .data }' } }`,
       ],
       false,

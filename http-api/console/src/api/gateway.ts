@@ -1,6 +1,6 @@
 import { queryOptions } from '@tanstack/react-query'
 import createClient from 'openapi-fetch'
-import { formatExactJson, parseExactJson } from './exactJson'
+import { formatExactJson, parseExactJson, parseVerbatimJson } from './exactJson'
 import { PREFIX } from './prefix'
 import type { components, paths } from './schema'
 
@@ -59,7 +59,7 @@ export function read<P extends Reads>(path: P, params: RequestParams<P> = {}) {
     queryFn: async ({ signal }): Promise<ResponseBody<P>> => {
       if (!HOLDS_ARGUMENTS.test(path)) return unwrap(gateway.GET(path as never, { params, signal } as never) as never)
       const text = await unwrap<string>(gateway.GET(path as never, { params, signal, parseAs: 'text' } as never) as never)
-      return parseExactJson(text) as ResponseBody<P>
+      return (path.startsWith('/v1/approvals') ? parseVerbatimJson : parseExactJson)(text) as ResponseBody<P>
     },
   })
 }

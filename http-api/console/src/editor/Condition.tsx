@@ -1,7 +1,9 @@
 import { useState } from 'react'
 import { Button } from 'react-aria-components'
+import { ExactNumber, parseNumber } from '../api/exactJson'
 import { Add, Close, Formula } from '../ui/icons'
 import { COMPARISONS, expression, rows, formatPath, type Comparison, type Condition as Rows } from '../workflow/condition'
+import type { Plain } from '../workflow/scalar'
 import type { Suggestion } from '../workflow/suggestions'
 import { Field } from './Field'
 import css from './Form.module.css'
@@ -26,7 +28,7 @@ export function Condition({ label, when, seen, save }: Props) {
   const change = (i: number, part: Partial<Rows['rows'][number]>) => write({ ...found, rows: found.rows.map((row, k) => (k === i ? { ...row, ...part } : row)) })
   const sample = (path: string) => paths.find((one) => one.path === path)?.value
   const choices = (path: string) => paths.find((one) => one.path === path)?.choices
-  const typed = (value: unknown) => (['string', 'number', 'boolean'].includes(typeof value) ? (value as string | number | boolean) : true)
+  const typed = (value: unknown) => (['string', 'number', 'boolean'].includes(typeof value) || value instanceof ExactNumber ? (value as Plain) : true)
   const more = () => {
     const path = paths.find((one) => !found.rows.some(({ left }) => left === one.path))?.path
     if (!path) return setAsFormula(true)
@@ -76,8 +78,8 @@ function Left({ left, label, paths, save }: { left: string; label: string; paths
 }
 
 /** Converts typed text to the type of the value that it is compared with. */
-function parseOperand(word: string, like: unknown): string | number | boolean | null {
+function parseOperand(word: string, like: unknown): Plain {
   if (word === 'nothing' || word === 'null') return null
   if (typeof like !== 'string' && (word === 'true' || word === 'false')) return word === 'true'
-  return (typeof like !== 'string' || like === '') && word.trim() !== '' && !Number.isNaN(Number(word)) ? Number(word) : word
+  return typeof like !== 'string' || like === '' ? (parseNumber(word) ?? word) : word
 }

@@ -1,5 +1,5 @@
 import { useQuery, useQueryClient } from '@tanstack/react-query'
-import { lazy, Suspense, useEffect, useMemo, useReducer, useRef, useState } from 'react'
+import { lazy, Suspense, useEffect, useMemo, useReducer, useRef, useState, useSyncExternalStore } from 'react'
 import { Tab, TabList, TabPanel, Tabs } from 'react-aria-components'
 import { Blocks, key } from '../blocks/Blocks'
 import { ownModels } from '../models/ownModels'
@@ -12,7 +12,8 @@ import { check } from '../workflow/check'
 import { dataFlow } from '../workflow/dataFlow'
 import { put, EditError, rename, unset } from '../workflow/edit'
 import { fieldWarnings } from '../workflow/fieldWarnings'
-import { begin, record, redo, TYPING, undo, whole, type History } from '../workflow/history'
+import { record, redo, TYPING, undo, whole } from '../workflow/history'
+import { HistoryStore } from '../workflow/historyStore'
 import { beside, deleteStep, inLane, moveStep, thenOf, type Spot } from '../workflow/lanes'
 import { heading } from '../workflow/names'
 import type { Changes } from '../workflow/text'
@@ -37,16 +38,11 @@ const Publish = lazy(async () => ({ default: (await import('./Publish')).Publish
 const TestPanel = lazy(() => import('./TestPanel'))
 const TextView = lazy(() => import('./TextView'))
 
-type Act = { label: string; changes: Changes } | 'undo' | 'redo'
-
-function next(history: History, act: Act): History {
-  return act === 'undo' ? undo(history) : act === 'redo' ? redo(history) : record(history, act.changes, act.label)
-}
-
 interface Props { namespace: string; name: string; /** The version that the draft is based on. */ published: Version | null; /** The latest published version. */ newest: string | null; begun: string }
 
 export function Editor({ namespace, name, published, newest, begun }: Props) {
-  const [history, act] = useReducer(next, begun, begin)
+  const [store] = useState(() => new HistoryStore(begun))
+  const history = useSyncExternalStore(store.subscribe, store.current)
   const { text } = history
   const [base, setBase] = useState(published)
   const [selected, setSelected] = useState('')
@@ -89,8 +85,7 @@ export function Editor({ namespace, name, published, newest, begun }: Props) {
   /** Applies an edit from the diagram or the form as one entry in the shared undo history. */
   function edit(label: string, changes: (workflow: Workflow) => Changes): boolean {
     try {
-      if (now.faults.length > 0) throw new EditError('The YAML is invalid. Correct it in the YAML tab first.')
-      act({ label, changes: changes(good) })
+      store.edit(label, changes)
       setSaid(label)
       return true
     } catch (refusal) {
@@ -102,7 +97,7 @@ export function Editor({ namespace, name, published, newest, begun }: Props) {
   function back(way: 'undo' | 'redo') {
     const step = way === 'undo' ? history.past.at(-1) : history.future.at(-1)
     if (!step) return
-    act(way)
+    store.update(way === 'undo' ? undo : redo)
     setSaid(`${way === 'undo' ? 'Undone' : 'Redone'}: ${step.label}`)
   }
   const latest = useRef<{ back: typeof back; nudge: (by: -1 | 1) => void }>({ back, nudge: () => {} })
@@ -137,7 +132,7 @@ export function Editor({ namespace, name, published, newest, begun }: Props) {
   useEffect(() => void (latest.current = { back, nudge }))
   /** Replaces the whole text as one undoable edit. */
   function replace(label: string, text: string, by: Version) {
-    act({ label, changes: whole(history.text, text) })
+    store.update((old) => record(old, whole(old.text, text), label))
     setBase(by)
     setSaid(label)
     setDialog(null)
@@ -201,7 +196,7 @@ export function Editor({ namespace, name, published, newest, begun }: Props) {
           <TabPanel id="trigger" className={css.panel!}>{problems}<Suspense fallback={<p className="quiet">Loading …</p>}><TriggerForm workflow={good} edit={edit} /></Suspense></TabPanel>
           <TabPanel id="text" className={css.panel!} data-text>
             <Suspense fallback={<p className="quiet">Loading …</p>}>
-              <TextView text={text} step={now.faults.length === 0 ? (block?.body ?? null) : null} change={(changes) => act({ label: TYPING, changes })} undo={() => back('undo')} redo={() => back('redo')} />
+              <TextView text={text} step={now.faults.length === 0 ? (block?.body ?? null) : null} change={(changes) => store.update((old) => record(old, changes, TYPING))} undo={() => back('undo')} redo={() => back('redo')} />
             </Suspense>
           </TabPanel>
           <TabPanel id="try" className={css.panel!}>

@@ -1,5 +1,6 @@
 import { isMap, isScalar, isSeq, type Node, type Scalar } from 'yaml'
 import { useState } from 'react'
+import { parseNumber } from '../api/exactJson'
 import { Button } from '../ui/Button'
 import { Add, Delete } from '../ui/icons'
 import { simplified } from '../workflow/arguments'
@@ -80,8 +81,8 @@ function StepField({ field, of, text, seen, catalog, change }: StepFieldProps) {
   const { keys, label, as, choices, hint } = field
   const node = nodeAt(of, keys)
   const old = node && isScalar(node) ? source(text, node as Scalar) : ''
-  const set = (value: Plain) => change((now) => (value === '' && !field.keepsEmpty ? (node ? clear(now, of.path, keys) : []) : put(now, of.path, keys, value)))
-  const setParts = (yaml: string) => change((now) => (yaml.trim() === '' ? (node ? clear(now, of.path, keys) : []) : rewrite(now, of.path, keys, yaml)))
+  const set = (value: Plain) => change((now) => (value === '' && !field.keepsEmpty ? clear(now, of.path, keys) : put(now, of.path, keys, value)))
+  const setParts = (yaml: string) => change((now) => (yaml.trim() === '' ? clear(now, of.path, keys) : rewrite(now, of.path, keys, yaml)))
   const plain = !node || isScalar(node)
   const formula = plain && old.trim().startsWith('${')
 
@@ -90,7 +91,7 @@ function StepField({ field, of, text, seen, catalog, change }: StepFieldProps) {
     if (now || !node) return <Time label={label} value={now} save={(next) => (next === null ? setParts('') : plain ? set(iso(next)) : setParts(isMap(node) && node.flow ? flow({ [next.unit]: next.amount }) : `${next.unit}: ${next.amount}`))} />
   }
   if ((as === 'people' || as === 'channels' || as === 'arguments') && (!node || (isSeq(node) && node.items.every((item) => isScalar(item))))) {
-    const picker = { label, values: ((json(node) ?? []) as unknown[]).map(String), onChange: (next: string[]) => setParts(next.length === 0 ? '' : flow(next)) }
+    const picker = { label, values: isSeq(node) ? node.items.map((item) => source(text, item as Scalar)) : [], onChange: (next: string[]) => setParts(next.length === 0 ? '' : flow(next)) }
     if (as !== 'arguments') return as === 'people' ? <ApproverPicker {...picker} /> : <ChannelPicker {...picker} />
     const given = nodeAt(of, ['with', 'arguments'])
     return <ArgumentPicker {...picker} names={isMap(given) ? given.items.map(({ key }) => String(key)) : []} />
@@ -110,13 +111,12 @@ function StepField({ field, of, text, seen, catalog, change }: StepFieldProps) {
     return <Values label={label} keys={keys} of={of} text={text} seen={seen} change={change} schema={simplified(root, root)} root={root} />
   }
   if (!plain || as === 'parts') return <Field label={label} value={node ? (plain ? old : partsSource(text, node)) : ''} hint={hint} code long seen={seen} save={plain && node ? (next) => (next.includes('\n') || /^[[{]/.test(next) ? setParts(next) : set(next)) : setParts} />
-  return <Field label={label} value={old} hint={hint} seen={seen} long={field.keepsEmpty || (as === 'long' && old.length > 40)} save={(next) => set(numeric(next, node, as) ? Number(next) : next)} />
+  return <Field label={label} value={old} hint={hint} seen={seen} long={field.keepsEmpty || (as === 'long' && old.length > 40)} save={(next) => set(isNumeric(node, as) ? (parseNumber(next) ?? next) : next)} />
 }
 
 const json = (node: Node | undefined): unknown => (node as Scalar | undefined)?.toJSON()
 
-const numeric = (next: string, node: Node | undefined, as?: string) =>
-  (as === 'number' || (isScalar(node) && typeof node.value === 'number')) && next.trim() !== '' && !Number.isNaN(Number(next))
+const isNumeric = (node: Node | undefined, as?: string) => as === 'number' || (isScalar(node) && typeof node.value === 'number')
 
 /** Edits the cases of a switch: the condition of each, and its target unless the diagram draws it as a branch. */
 function SwitchCases({ workflow, block, seen, change }: { workflow: Workflow; block: Block; seen: RunSample | null; change: StepFieldProps['change'] }) {

@@ -1,5 +1,6 @@
 import { useMutation } from '@tanstack/react-query'
 import { useState } from 'react'
+import { parseExactJson } from '../api/exactJson'
 import { gateway, unwrap, ApiError, type Schemas } from '../api/gateway'
 import { named } from '../run/compare'
 import type { HistoryEvent } from '../run/history'
@@ -8,6 +9,7 @@ import { StatusBadge } from '../ui/StatusBadge'
 import { Button } from '../ui/Button'
 import { Value } from '../ui/Value'
 import { heading } from '../workflow/names'
+import { restoreDigits } from '../workflow/scalar'
 import type { Block, Workflow } from '../workflow/tree'
 import form from '../workflows/Lists.module.css'
 import { initialValue, type Schema } from '../workflows/schema'
@@ -26,7 +28,7 @@ async function readHistory(id: string): Promise<HistoryEvent[]> {
   const events: HistoryEvent[] = []
   while (events.length < MAX_EVENTS) {
     const query = { after: events.at(-1)?.seq ?? 0, limit: 500 }
-    const { items } = await unwrap(gateway.GET('/v1/runs/{id}/history', { params: { path: { id }, query } })) as { items: HistoryEvent[] }
+    const { items } = parseExactJson(await unwrap(gateway.GET('/v1/runs/{id}/history', { params: { path: { id }, query }, parseAs: 'text' }))) as { items: HistoryEvent[] }
     if (items.length === 0) break
     events.push(...items)
   }
@@ -35,7 +37,7 @@ async function readHistory(id: string): Promise<HistoryEvent[]> {
 
 /** Tests the draft in a dry run. The run proceeds until it needs a mock result, and then asks for it. */
 export default function TestPanel({ trial: { given, give, played, current, play, isPending, error }, workflow, block, run }: Props) {
-  const schema = (workflow.document.toJS() as { input?: { schema?: { document?: Schema } } } | null)?.input?.schema?.document
+  const schema = (restoreDigits(workflow.document.clone()).toJS() as { input?: { schema?: { document?: Schema } } } | null)?.input?.schema?.document
   const input = given.input ?? (schema && initialValue(schema))
   // The fields keep their own state, so they are remounted when results are loaded from a run.
   const [taken, setTaken] = useState(0)

@@ -1,5 +1,6 @@
 import { useState } from 'react'
 import { isMap, isScalar, type Node, type Scalar } from 'yaml'
+import { parseNumber } from '../api/exactJson'
 import { Button } from '../ui/Button'
 import { Add, Formula } from '../ui/icons'
 import { describeArgument, isExpression, simplified, textYaml, typedYaml, typeOf } from '../workflow/arguments'
@@ -74,7 +75,7 @@ function Value({ isRequired, ...props }: Props & { isRequired: boolean }) {
   const old = !node ? '' : plain ? source(text, node as Scalar) : partsSource(text, node)
   const hint = describeArgument(schema, isRequired)
   const type = typeOf(schema)
-  const remove = () => { setAsText(false); change((now) => (node ? clear(now, of.path, keys) : [])) }
+  const remove = () => { setAsText(false); change((now) => clear(now, of.path, keys)) }
   const setYaml = (yaml: string) => change((now) => rewrite(now, of.path, keys, yaml))
 
   if (schema.properties && keys.length < MAX_KEYS && !asText && (!node || isMap(node))) return <Values {...props} toExpression={() => setAsText(true)} />
@@ -105,6 +106,6 @@ function Value({ isRequired, ...props }: Props & { isRequired: boolean }) {
 /** Without a schema, a number stays a number and a truth value stays one. */
 function likeBefore(next: string, node: Node | undefined): Plain {
   const before = isScalar(node) ? typeof node.value : undefined
-  if (before === 'number' && next.trim() !== '' && !Number.isNaN(Number(next))) return Number(next)
+  if (before === 'number') return parseNumber(next) ?? next
   return before === 'boolean' && (next === 'true' || next === 'false') ? next === 'true' : next
 }

@@ -1,5 +1,6 @@
 import { useMutation } from '@tanstack/react-query'
 import { useState } from 'react'
+import { parseExactJson } from '../api/exactJson'
 import { gateway, unwrap, type Schemas } from '../api/gateway'
 import { named } from '../run/compare'
 import { summarize, type HistoryEvent } from '../run/history'
@@ -15,7 +16,7 @@ export function useTestRun(text: string, workflow: Workflow) {
     mutationFn: async ({ input, standIns, recorded = [] }: TestInput) => {
       const tasks = new Set([...[...every(workflow.main)].map(pointer), ...recorded, ...(played?.asked ?? []).map(({ task }) => task)])
       const body = { definition: text, input, standIns: [...tasks].filter((task) => standIns[named(task)]).map((task) => ({ task, ...standIns[named(task)] })) }
-      const answer = await unwrap(gateway.POST('/v1/workflows/try', { body }))
+      const answer = parseExactJson(await unwrap(gateway.POST('/v1/workflows/try', { body, parseAs: 'text' }))) as Schemas['Rehearsed']
       return { ...answer, ...summarize(answer.history as HistoryEvent[]), text }
     },
     onSuccess: setPlayed,

@@ -45,7 +45,7 @@ export function ActionTable({ label, actions, empty, more, control }: { control?
       { name: 'Tool', show: ({ tool, agent }) => <>{tool}{agent && <span className="quiet"> by {agent}</span>}</> },
       { name: 'For', wraps: true, show: ({ endUser, owner }) => endUser ?? owner },
       ...(actions.some((it) => it.arguments !== undefined) ? [{ name: 'Arguments', wraps: true, show: showArguments }] : []),
-      { name: 'Amount', figures: true, show: ({ amount, unit }) => amount !== undefined && <>{amount}{unit && ` ${unit}`}</> },
+      { name: 'Amount', figures: true, show: ({ amount, unit }) => amount !== undefined && <>{String(amount)}{unit && ` ${unit}`}</> },
       { name: 'State', wraps: true, show: ({ state, unreported, correction }) => <><StatusBadge small state={ACTION_STATES[state][0]} word={ACTION_STATES[state][1]} />{unreported && <div className="quiet">Not reported to the requester</div>}{correction && <div className="quiet">{correction.outcome === 'compensated' ? 'Compensated, but still counted' : `Recorded by ${correction.by.startsWith('run:') ? 'a compensation' : correction.by}`}{correction.reason && `: ${correction.reason}`}</div>}</> },
       ...(control ? [{ name: 'Correction', acts: true, show: control }] : []),
     ]} />

@@ -12,12 +12,17 @@ interface Props {
   values: Arguments
   /** Without it, all values are only shown. */
   onChange?: (values: Arguments) => void
+  /** The gateway's reason for refusing each value. */
+  errors?: Map<string, string>
   ref: Ref<HTMLFormElement>
 }
 
+export const editableFields = (schema: Schema) =>
+  Object.entries(schema.properties ?? {}).filter(([, field]) => !field.readOnly)
+
 /** Shows the data of an approval step, with a control for each field that its schema lets the approver edit. */
-export function ApprovalData({ schema, values, onChange, ref }: Props) {
-  const editable = Object.entries(schema.properties ?? {}).filter(([, field]) => onChange && !field.readOnly)
+export function ApprovalData({ schema, values, onChange, errors, ref }: Props) {
+  const editable = onChange ? editableFields(schema) : []
   const properties = Object.fromEntries(editable.map(([name, field]) => [name, withType(field, values[name])]))
   const fixed = Object.entries(values).filter(([name]) => !Object.hasOwn(properties, name))
   return (
@@ -35,6 +40,7 @@ export function ApprovalData({ schema, values, onChange, ref }: Props) {
         needed
         prose
         value={values}
+        errors={errors}
         change={(next) => onChange?.(next as Arguments)}
       />
       <InvisibleCharacterWarning value={values} repeat />

@@ -1,6 +1,6 @@
 import { useMutation } from '@tanstack/react-query'
 import { Link } from '@tanstack/react-router'
-import { useRef, useState, type ReactNode } from 'react'
+import { useEffect, useRef, useState, type ReactNode } from 'react'
 import { Input, Label, TextField } from 'react-aria-components'
 import { ApiError, type Schemas } from '../api/gateway'
 import dialog from '../forms/Forms.module.css'
@@ -14,7 +14,7 @@ import { moment } from '../ui/time'
 import { Fields, Value } from '../ui/Value'
 import { heading, formatApprovers, joinWords } from '../workflow/names'
 import { ActionTable, describeHiddenActions } from './ActionTable'
-import { ApprovalData, isReadable } from './ApprovalData'
+import { ApprovalData, editableFields, isReadable } from './ApprovalData'
 import css from './ApprovalsPage.module.css'
 import { CallArguments } from './CallArguments'
 import {
@@ -40,6 +40,7 @@ import { EarlierDecisions } from './EarlierDecisions'
 import { HoldAdvice } from './HoldAdvice'
 import { LocalCallArguments } from './LocalCallArguments'
 import { PlanDifferences } from './PlanDifferences'
+import { placeRefusal } from './refusal'
 
 interface Props {
   approval: Approval
@@ -55,13 +56,7 @@ interface Props {
   }
 }
 
-/** Adds the fields that the gateway has refused to its message. */
-function describeRefusal({ message, problem }: ApiError): string {
-  const fields = (problem.errors ?? []).map(
-    (error) => `${heading(error.pointer.replace(/^\/(arguments\/?)?/, '') || 'data')}: ${error.message}.`,
-  )
-  return [message, ...fields].join(' ')
-}
+const FIRST_INVALID = '[aria-invalid=true], [data-refused] :is(input, textarea, select)'
 
 /** Shows a request and takes a decision on it, in the console and behind a personal link. It reads nothing from the gateway. */
 export function ApprovalForm({ approval, submit, session }: Props) {
@@ -70,6 +65,7 @@ export function ApprovalForm({ approval, submit, session }: Props) {
   const [seen, look] = useState(approval)
   const [draft, write] = useState<Record<string, string> | null>(approval.editable?.length ? {} : null)
   const [data, setData] = useState<Arguments | null>(null)
+  const article = useRef<HTMLElement>(null)
   const form = useRef<HTMLFormElement>(null)
   const [reason, setReason] = useState('')
   const [asked, ask] = useState(false)
@@ -103,13 +99,13 @@ export function ApprovalForm({ approval, submit, session }: Props) {
     approval.argumentsHash === seen.argumentsHash ? [] : changes(given, (approval.arguments ?? {}) as Arguments)
 
   const decide = useMutation({
-    mutationFn: (decision: 'approve' | 'reject') =>
+    mutationFn: ({ decision, sent }: { decision: 'approve' | 'reject'; sent: Arguments }) =>
       submit({
         decision,
         requestedAt: approval.requestedAt,
         ...(reason.trim() && { reason: reason.trim() }),
         ...(seen.argumentsHash && { argumentsHash: seen.argumentsHash }),
-        ...(decision === 'approve' && edited.length > 0 && { arguments: values as never }),
+        ...(decision === 'approve' && edited.length > 0 && { arguments: sent as never }),
         ...(decision === 'approve' && repeatable && repeats && { repeats }),
       }),
     onSuccess: (after) => {
@@ -121,10 +117,34 @@ export function ApprovalForm({ approval, submit, session }: Props) {
   function send(decision: 'approve' | 'reject') {
     if (decision === 'approve' && !isReadable(form.current)) return
     const needed = decision === 'reject' || approval.terms?.reasonRequired
-    if (!needed || reason.trim() !== '') return decide.mutate(decision)
+    if (!needed || reason.trim() !== '') return decide.mutate({ decision, sent: values })
     ask(true)
     field.current?.focus()
   }
+
+  const names = (!repairs && approval.editable) || Object.keys(editable)
+  const labels = new Map(
+    seen.schema
+      ? editableFields(seen.schema).map(([key, { title }]) => [key, title ?? heading(key)])
+      : (repairs ? Object.keys(values) : names).filter(() => draft).map((key) => [key, heading(key)]),
+  )
+  const refusal =
+    decide.error instanceof ApiError && decide.variables
+      ? placeRefusal(decide.error.problem, decide.variables.sent, values, labels)
+      : undefined
+  // A repair has one control for all arguments.
+  const errors =
+    repairs && refusal?.fields.size ? new Map([['arguments', [...refusal.fields.values()].join(' ')]]) : refusal?.fields
+  const failure =
+    moved.length > 0
+      ? 'Your decision was not recorded, because the arguments have changed.'
+      : refusal
+        ? refusal.summary
+        : 'The gateway did not respond. Try again.'
+  // On a phone, the refused field is far above the button that was pressed.
+  useEffect(() => {
+    if (decide.error) article.current?.querySelector<HTMLElement>(FIRST_INVALID)?.focus()
+  }, [decide.error])
 
   const open = approval.status === 'open'
   const voted = decide.isSuccess
@@ -146,7 +166,7 @@ export function ApprovalForm({ approval, submit, session }: Props) {
         ? steps
         : ['The run continues']
   return (
-    <article className={css.question}>
+    <article ref={article} className={css.question}>
       <header>
         <h2>{approval.title}</h2>
         <p>{describeRequest(approval)}</p>
@@ -188,11 +208,7 @@ export function ApprovalForm({ approval, submit, session }: Props) {
           {approval.local && !draft ? (
             <LocalCallArguments approval={seen} />
           ) : open && draft ? (
-            <CallArguments
-              approval={seen}
-              values={editable}
-              edit={{ names: (!repairs && approval.editable) || Object.keys(editable), draft, faulty, write }}
-            />
+            <CallArguments approval={seen} values={editable} edit={{ names, draft, faulty, errors, write }} />
           ) : (
             <CallArguments approval={seen} values={open ? given : ((approval.arguments ?? {}) as Arguments)} />
           )}
@@ -265,6 +281,7 @@ export function ApprovalForm({ approval, submit, session }: Props) {
           ref={form}
           schema={seen.schema}
           values={open ? values : (approval.arguments as Arguments)}
+          errors={errors}
           onChange={open && !voted ? setData : undefined}
         />
       )}
@@ -410,13 +427,9 @@ export function ApprovalForm({ approval, submit, session }: Props) {
                 </Button>
               </p>
             )}
-            {decide.error && (
+            {decide.error && failure && (
               <p role="alert" className={css.refused}>
-                {moved.length > 0
-                  ? 'Your decision was not recorded, because the arguments have changed.'
-                  : decide.error instanceof ApiError
-                    ? describeRefusal(decide.error)
-                    : 'The gateway did not respond. Try again.'}
+                {failure}
               </p>
             )}
           </>

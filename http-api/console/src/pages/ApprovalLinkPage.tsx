@@ -1,5 +1,5 @@
 import { useState } from 'react'
-import { parseExactJson } from '../api/exactJson'
+import { parseVerbatimJson } from '../api/exactJson'
 import { gateway, unwrap, type Schemas } from '../api/gateway'
 import { Logo } from '../ui/Logo'
 import { ApprovalForm } from './ApprovalForm'
@@ -7,7 +7,10 @@ import css from './ApprovalsPage.module.css'
 import { name, type Approval } from './decision'
 
 /** The gateway writes everything that the link may show into the page. */
-const link = parseExactJson(document.getElementById('root')!.dataset.link!) as { recipient: string; approval: Approval }
+const link = parseVerbatimJson(document.getElementById('root')!.dataset.link!) as {
+  recipient: string
+  approval: Approval
+}
 
 /** The page behind a personal link. The token in its address is its only credential. */
 export default function ApprovalLinkPage() {

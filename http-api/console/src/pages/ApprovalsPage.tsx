@@ -1,6 +1,6 @@
 import { useQuery, useQueryClient, useSuspenseQuery } from '@tanstack/react-query'
 import { Link, Navigate, useParams, useSearch } from '@tanstack/react-router'
-import { parseExactJson } from '../api/exactJson'
+import { parseVerbatimJson } from '../api/exactJson'
 import { gateway, unwrap, read, type Schemas } from '../api/gateway'
 import { usePermissions } from '../api/permissions'
 import { definition, diagnosis, myApprovals } from '../api/reads'
@@ -74,7 +74,7 @@ function ApprovalDetails({ id }: { id: string }) {
 
   async function submit(body: Schemas['Decision']): Promise<Approval> {
     try {
-      const after = parseExactJson(await unwrap(gateway.POST('/v1/approvals/{id}/decisions', { params: { path: { id } }, body, parseAs: 'text' }))) as Approval
+      const after = parseVerbatimJson(await unwrap(gateway.POST('/v1/approvals/{id}/decisions', { params: { path: { id } }, body, parseAs: 'text' }))) as Approval
       cache.setQueryData(question.queryKey, after)
       return after
     } catch (refusal) {

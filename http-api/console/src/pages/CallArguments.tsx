@@ -11,6 +11,8 @@ interface Edit {
   names: string[]
   draft: Record<string, string>
   faulty: string[]
+  /** The gateway's reason for refusing each value. */
+  errors?: Map<string, string>
   write: (draft: Record<string, string>) => void
 }
 
@@ -34,6 +36,7 @@ export function CallArguments({ approval, values, edit }: { approval: Approval; 
       {Object.entries(values).map(([key, value]) => {
         const doubt = untrustedReason(approval, key)
         const text = edit?.draft[key] ?? formatArgument(value)
+        const error = edit?.faulty.includes(key) ? advice(value) : edit?.errors?.get(key)
         return (
           <div key={key} data-doubt={doubt !== '' || undefined}>
             <dt>{heading(key)}</dt>
@@ -43,11 +46,11 @@ export function CallArguments({ approval, values, edit }: { approval: Approval; 
                   aria-label={heading(key)}
                   value={text}
                   onChange={(next) => edit.write({ ...edit.draft, [key]: next })}
-                  isInvalid={edit.faulty.includes(key)}
+                  isInvalid={error !== undefined}
                 >
                   <TextArea rows={countRows(text)} />
-                  <FieldError className={css.changed!}>
-                    <span role="alert">{advice(value)}</span>
+                  <FieldError className={css.invalid!}>
+                    <span role="alert">{error}</span>
                   </FieldError>
                 </TextField>
               ) : (

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { callEffects, changes, describeOutcome, describeReasonReader, describeRequest, isGrantable, next, otherDetails, parseArgument, reasons, summarizeArguments, type Approval } from './decision'
+import { callEffects, changes, describeOutcome, describeReasonReader, describeRequest, formatArgument, isGrantable, next, otherDetails, parseArgument, reasons, summarizeArguments, type Approval } from './decision'
 
 describe('an edited argument', () => {
   it('keeps its type', () => {
@@ -9,6 +9,12 @@ describe('an edited argument', () => {
     expect(parseArgument([1], '[1, 2]')).toEqual([1, 2])
     expect(parseArgument([1], '{"a": 1}')).toBeUndefined()
     expect(parseArgument(true, 'No')).toBe(false)
+  })
+
+  it('keeps its trailing zeros', () => {
+    expect(formatArgument(parseArgument(12, '12.50'))).toBe('12.50')
+    expect(formatArgument(parseArgument([1], '[100.10]'))).toBe('[\n  100.10\n]')
+    expect(parseArgument({ amount: 1 }, '12.50')).toBeUndefined()
   })
 
   it('is reported when it is changed, added or removed', () => {

@@ -1,4 +1,4 @@
-import { ExactNumber, formatExactJson, parseExactJson, parseNumber } from '../api/exactJson'
+import { ExactNumber, formatExactJson, parseNumber, parseVerbatimJson } from '../api/exactJson'
 import type { Schemas } from '../api/gateway'
 import { summarizeCommand } from '../conversation/command'
 import type { SteeredFinding } from '../incidents/SteeringPassages'
@@ -177,8 +177,8 @@ export function parseArgument(former: unknown, text: string): unknown {
   if (typeof former === 'number' || former instanceof ExactNumber) return parseNumber(text)
   if (typeof former === 'boolean') return { yes: true, true: true, no: false, false: false }[text.trim().toLowerCase()]
   try {
-    const value = parseExactJson(text)
-    return Array.isArray(value) === Array.isArray(former) && typeof value === 'object' && value !== null ? value : undefined
+    const value = parseVerbatimJson(text)
+    return (Array.isArray(former) ? Array.isArray(value) : isPlainObject(value)) ? value : undefined
   } catch {
     return undefined
   }

@@ -30,7 +30,7 @@ function Nested({ value, label }: { value: unknown; label?: string }) {
 }
 
 /** Whether a value needs most of a row, so that it moves below its name in a narrow place. */
-const isWide = (value: unknown): boolean => (typeof value === 'string' ? value.length > 14 : typeof value === 'object' && value !== null)
+const isWide = (value: unknown): boolean => (typeof value === 'string' || value instanceof ExactNumber ? String(value).length > 14 : typeof value === 'object' && value !== null)
 
 export function Fields({ value, depth = 0, whole, links }: { value: object; whole?: boolean; depth?: number; /** Links the web address in each field named `url`. */ links?: boolean }) {
   const entries = Object.entries(value)

@@ -1,9 +1,11 @@
 import { heading } from './names'
+import { restoreDigits } from './scalar'
 import { every, read, type Block } from './tree'
 
 /** Describes which steps were added, deleted, moved, renamed or changed between two versions. */
 export function changes(before: string, after: string): string[] {
   const [old, now] = [read(before), read(after)]
+  for (const { document } of [old, now]) restoreDigits(document)
   const [was, is] = [[...every(old.main)], [...every(now.main)]]
   const own = (block: Block) => JSON.stringify(bare(block))
   const found = (block: Block, among: Block[]) => among.find((other) => other.name === block.name && other.path.length === block.path.length) ?? among.find((other) => other.name === block.name)
