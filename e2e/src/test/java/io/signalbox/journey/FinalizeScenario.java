@@ -47,13 +47,13 @@ record FinalizeScenario(Client client, TestDatabase database, Path data) {
     client.put("/v1/agents/researcher", researcher.formatted(100)).expect(201);
     client.put("/v1/agents/researcher", researcher.formatted(101)).problem(409);
 
-    assertThat(finalizeWithAnswer(cli, "y\n").expect(0)).contains("is at format level 11");
-    assertThat(storedLevel()).isEqualTo(11);
+    assertThat(finalizeWithAnswer(cli, "y\n").expect(0)).contains("is at format level 12");
+    assertThat(storedLevel()).isEqualTo(12);
     client.put("/v1/agents/researcher", researcher.formatted(1_000)).expect(201);
     client.put("/v1/agents/researcher", researcher.formatted(1_001)).problem(422);
     client.post(UPGRADE + "/finalize", "{}").expect(200);
     assertThat(Client.yaml(cli.run("upgrade", "finalize", "--yes", "--json").expect(0)))
-        .isEqualTo(Client.yaml("{level: 11, newestLevel: 11, finalized: true, olderNodes: []}"));
+        .isEqualTo(Client.yaml("{level: 12, newestLevel: 12, finalized: true, olderNodes: []}"));
     assertThat(cli.run("status").expect(0)).doesNotContain("finalize");
     awaitMetric("signalbox_upgrade_pending 0");
     JsonNode audited =
@@ -66,12 +66,12 @@ record FinalizeScenario(Client client, TestDatabase database, Path data) {
 
     try (Connection connection = JournalChainReader.open(database)) {
       assertThatThrownBy(() -> registerLikeThePreviousRelease(connection))
-          .hasMessageContaining("format level 11");
+          .hasMessageContaining("format level 12");
       // A failover to a standby that lags has the same effect.
       Sql.update(connection, "update format_level set level = 7");
     }
     assertThat(client.get(UPGRADE).expect(200).json().path("finalized").asBoolean()).isTrue();
-    assertThat(storedLevel()).isEqualTo(11);
+    assertThat(storedLevel()).isEqualTo(12);
   }
 
   /** A stand-in for a node of release 0.4, which executes the same statements. */

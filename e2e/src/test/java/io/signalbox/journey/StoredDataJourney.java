@@ -53,7 +53,8 @@ class StoredDataJourney {
     "release-0.4, 7",
     "format-8, 8",
     "format-9, 9",
-    "format-10, 10"
+    "format-10, 10",
+    "format-11, 11"
   })
   void aDatabaseOfAnEarlierReleaseOpensAndItsWorkContinues(
       String dump, int format, @TempDir Path data) throws Exception {
@@ -130,6 +131,12 @@ class StoredDataJourney {
       if (format >= 11) {
         aRetryShowsBothRejectionsAndSendsTheEdit(client);
         assertThat(client.history("acted.job").toString()).contains("parcel 7");
+      }
+      if (format >= 12) {
+        MODEL.answers(_ -> StubOpenAiModel.says("Done."));
+        assertThat(new Crews(client).reply("terse", "twice", "third")).isEqualTo("Done.");
+        JsonNode events = new Crews(client).items("agents/terse/sessions/twice/export");
+        assertThat(events.findValuesAsText("instructions")).hasSize(3).containsOnly("Be terse.");
       }
       assertThat(client.get("/v1/cluster/upgrade").expect(200).json().path("level").asInt())
           .isEqualTo(Math.max(format, FormatLevel.PREVIOUS));
@@ -258,7 +265,7 @@ class StoredDataJourney {
       statement.execute("drop schema public cascade; create schema public");
       statement.execute(new String(sql.readAllBytes(), StandardCharsets.UTF_8));
       statement.execute("set search_path = public");
-      if (List.of("format-9", "format-10", "format-11").contains(name)) {
+      if (name.matches("format-(9|1\\d)")) {
         // The kept event would otherwise expire as the dump ages.
         statement.execute("update inbox set received_at = now()");
       }

@@ -140,7 +140,9 @@ public final class SessionEntity
     this.writer =
         new SessionJournalWriter(
             cipher,
-            new SessionEffectExecutor(context, dependencies, models, new PendingWithdrawals()));
+            new SessionEffectExecutor(context, dependencies, models, new PendingWithdrawals()),
+            level,
+            () -> lastSequenceNumber(context));
     this.inputs = new SessionInputHandler(context, dependencies, writer, decider);
     this.recovery =
         new RecoveryGuard<>(

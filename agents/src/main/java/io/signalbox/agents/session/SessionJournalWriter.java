@@ -6,12 +6,14 @@ import io.signalbox.protocol.agent.SessionEvent;
 import io.signalbox.protocol.agent.SessionEventBatch;
 import io.signalbox.protocol.blob.BlobExternalizer;
 import io.signalbox.protocol.blob.BlobReference;
+import io.signalbox.protocol.cluster.FormatLevel;
 import io.signalbox.protocol.journal.JournalRow;
 import io.signalbox.protocol.support.crypto.EntityEncryption;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.persistence.typed.javadsl.EffectBuilder;
@@ -24,9 +26,17 @@ final class SessionJournalWriter {
       new EffectFactories<>();
   final SessionEffectExecutor executor;
   private final EntityEncryption cipher;
+  private final FormatLevel level;
+  private final LongSupplier lastRow;
   private Optional<SessionState> decided = Optional.empty();
 
-  SessionJournalWriter(EntityEncryption cipher, SessionEffectExecutor executor) {
+  SessionJournalWriter(
+      EntityEncryption cipher,
+      SessionEffectExecutor executor,
+      FormatLevel level,
+      LongSupplier lastRow) {
+    this.level = level;
+    this.lastRow = lastRow;
     this.cipher = cipher;
     this.executor = executor;
   }
@@ -54,10 +64,14 @@ final class SessionJournalWriter {
     SessionState after = decision.after().orElseThrow();
     List<JournalRow<SessionEventBatch>> rows = new ArrayList<>();
     for (List<SessionEvent> events : byRow(decision.events())) {
-      String previous = rows.isEmpty() ? state.digest() : rows.getLast().digest();
-      rows.add(cipher.encrypt(batch(events, previous, after, now), previous.isEmpty()));
+      SessionEventBatch batch = batch(events, after, now);
+      if (level.atLeast(12)) {
+        batch = after.withDefinitionOnce(batch, lastRow.getAsLong() + rows.size() + 1);
+      }
+      rows.add(cipher.encrypt(batch, after.digest().isEmpty()));
+      after = after.withLastRow(rows.getLast());
     }
-    decided = Optional.of(after.withDigest(rows.getLast().digest()));
+    decided = Optional.of(after);
     return effects.persist(rows).thenRun(stored -> executor.onStored(stored, decision.effects()));
   }
 
@@ -84,8 +98,8 @@ final class SessionJournalWriter {
     return rows;
   }
 
-  static SessionEventBatch batch(
-      List<SessionEvent> events, String previous, SessionState after, Instant now) {
+  /** Returns the next batch. The state has its events, and the digest of the row before it. */
+  static SessionEventBatch batch(List<SessionEvent> events, SessionState after, Instant now) {
     List<String> blobs =
         BlobExternalizer.findReferences(events).stream()
             .map(BlobReference::digest)
@@ -93,6 +107,7 @@ final class SessionJournalWriter {
             .toList();
     boolean isBusy = after.inProgress().findAny().isPresent();
     var references = Optional.of(blobs).filter(it -> !it.isEmpty());
-    return new SessionEventBatch(now, previous, events, isBusy, references, after.haltReason());
+    return new SessionEventBatch(
+        now, after.digest(), events, isBusy, references, after.haltReason(), Optional.empty());
   }
 }

@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
+import io.signalbox.protocol.agent.MessageDefinition;
 import java.util.stream.Stream;
 
 /**
@@ -45,6 +46,7 @@ import java.util.stream.Stream;
  * @param paused whether the session starts no further messages
  * @param owner absent before the first message, and after a snapshot of an earlier version
  * @param audience absent in the same cases
+ * @param definition the definition to which later messages may refer; absent below format level 12
  */
 record SessionState(
     SessionId id,
@@ -59,7 +61,8 @@ record SessionState(
     Optional<CompactedHistory> earlier,
     boolean paused,
     Optional<Owner> owner,
-    Optional<Audience> audience) {
+    Optional<Audience> audience,
+    Optional<StoredDefinition> definition) {
   static final int MAX_ANSWERED = 256;
 
   SessionState {
@@ -87,6 +90,9 @@ record SessionState(
       Outcome outcome,
       Optional<String> replay,
       Optional<List<SessionEvent.WaitEnded>> waits) {}
+
+  /** A definition and the number of the row that holds it. */
+  record StoredDefinition(MessageDefinition value, long row) {}
 
   CompactedHistory history() {
     return earlier.orElse(CompactedHistory.EMPTY);
@@ -116,6 +122,7 @@ record SessionState(
         Optional.empty(),
         Optional.empty(),
         false,
+        Optional.empty(),
         Optional.empty(),
         Optional.empty());
   }
@@ -159,14 +166,40 @@ record SessionState(
 
   SessionState after(JournalRow<SessionEventBatch> row) {
     SessionState state = this;
-    for (SessionEvent event : row.batch().facts()) {
-      state = state.after(event, row.batch().at());
+    SessionEventBatch batch = row.batch();
+    if (batch.findReference().isPresent()) {
+      long number = batch.findReference().get();
+      batch = batch.with(definition.filter(it -> it.row() == number).orElseThrow().value(), number);
     }
-    return state.withDigest(row.digest());
+    for (SessionEvent event : batch.facts()) {
+      state = state.after(event, batch.at());
+    }
+    return state.withLastRow(row);
   }
 
-  SessionState withDigest(String ofLastRow) {
-    return with(it -> it.digest = ofLastRow);
+  /** Returns the state that follows a row whose events it already has. */
+  SessionState withLastRow(JournalRow<SessionEventBatch> row) {
+    var copy = new Draft();
+    copy.digest = row.digest();
+    copy.definition =
+        row.batch()
+            .definedIn()
+            .flatMap(
+                number -> row.batch().findDefinition().map(it -> new StoredDefinition(it, number)))
+            .or(() -> definition);
+    return copy.build();
+  }
+
+  /** Returns what the row with this number stores of a batch at format level 12. */
+  SessionEventBatch withDefinitionOnce(SessionEventBatch batch, long row) {
+    Optional<MessageDefinition> given = batch.findDefinition();
+    if (given.isEmpty()) {
+      return batch;
+    }
+    return definition
+        .filter(it -> it.value().isSameAs(given.get()))
+        .map(it -> batch.with(MessageDefinition.OMITTED, it.row()))
+        .orElseGet(() -> batch.with(given.get(), row));
   }
 
   /** Applies one event. An event about a message that is not open changes nothing. */
@@ -213,6 +246,7 @@ record SessionState(
     copy.memory = List.of();
     copy.transcript = List.of();
     copy.erased = true;
+    copy.definition = Optional.empty();
     copy.earlier = Optional.empty();
     copy.paused = false;
     return copy.build();
@@ -327,6 +361,7 @@ record SessionState(
     Optional<List<String>> home = SessionState.this.home;
     Optional<CompactedHistory> earlier = SessionState.this.earlier;
     boolean paused = SessionState.this.paused;
+    Optional<StoredDefinition> definition = SessionState.this.definition;
 
     SessionState build() {
       return new SessionState(
@@ -342,7 +377,8 @@ record SessionState(
           earlier,
           paused,
           owner,
-          audience);
+          audience,
+          definition);
     }
   }
 

@@ -36,16 +36,17 @@ class RemoteReplyFinderTest {
     }
 
     @Override
-    public List<SessionEventBatch> readAfter(SessionId session, long rows) {
+    public List<SessionEventBatch> readStored(SessionId session, long rows, int limit) {
       return of(session).stream()
           .skip(rows)
+          .limit(limit)
           .map(it -> new SessionEventBatch(Instant.EPOCH, "", List.of(it), false))
           .toList();
     }
 
     @Override
-    public List<SessionEvent> eventsOf(MessageRef message) {
-      return of(message.session()).stream().filter(it -> it.key().equals(message.key())).toList();
+    public List<SessionEventBatch> readStored(MessageRef message) {
+      return readAfter(message.session(), 0);
     }
 
     @Override

@@ -16,11 +16,13 @@ import io.signalbox.protocol.agent.SessionCommand;
 import io.signalbox.protocol.agent.SessionEvent;
 import io.signalbox.protocol.agent.SessionEventBatch;
 import io.signalbox.protocol.agent.SessionView;
+import io.signalbox.protocol.cluster.FormatLevel;
 import io.signalbox.protocol.journal.JournalRow;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.testing.TestTime;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
@@ -66,6 +68,28 @@ class SessionEntityTest {
     SessionView view = session.<SessionView>runCommand(SessionCommand.Get::new).reply();
     assertThat(view.status()).isEqualTo("idle");
     assertThat(view.transcript()).hasSize(4);
+  }
+
+  @Test
+  void onlyAFinalizedClusterRefersToAnEarlierDefinition() {
+    var session = stand.session();
+    List<SessionEventBatch> rows = new ArrayList<>();
+    for (int level : List.of(11, 11, 12, 12)) {
+      FormatLevel.of(stand.kit.system()).raiseTo(level);
+      var message = converse("k" + rows.size(), scripted("[{'reply':'hi'}]"));
+      rows.add(session.runCommand(message).events().getFirst().batch());
+      stand.outcome();
+    }
+    assertThat(rows)
+        .map(it -> it.findDefinition().isPresent())
+        .containsExactly(true, true, true, false);
+    assertThat(rows).map(it -> it.definedIn().orElse(0L)).containsExactly(0L, 0L, 5L, 5L);
+
+    session.runCommand(converse("open", scripted(READS_A_DIFF)));
+    run.expectMessageClass(RunCommand.RequestTool.class);
+    var recovered = session.restart().state().open().getFirst().received();
+    assertThat(recovered.agent().instructions()).isEqualTo("Be brief.");
+    assertThat(recovered.tools()).containsExactly(SessionFixtures.DIFF);
   }
 
   @Test

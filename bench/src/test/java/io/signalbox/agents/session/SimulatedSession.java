@@ -252,10 +252,13 @@ public final class SimulatedSession extends SimulatedEntity<SessionState, Sessio
     List<JournalRow<SessionEventBatch>> written = new ArrayList<>();
     SessionState after = state();
     for (List<SessionEvent> events : SessionJournalWriter.byRow(decision.events())) {
-      written.add(JournalRow.of(SessionJournalWriter.batch(events, after.digest(), decided, now)));
+      SessionEventBatch batch = SessionJournalWriter.batch(events, decided, now);
+      written.add(
+          JournalRow.of(decided.withDefinitionOnce(batch, rows().size() + written.size() + 1)));
+      decided = decided.withLastRow(written.getLast());
       after = after.after(written.getLast());
     }
-    if (!after.equals(decided.withDigest(after.digest()))) {
+    if (!after.equals(decided)) {
       throw new AssertionError("The decided state of " + this + " differs from that of its rows.");
     }
     persist(

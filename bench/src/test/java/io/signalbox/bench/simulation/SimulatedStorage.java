@@ -5,7 +5,6 @@ import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.access.Visibility;
 import io.signalbox.protocol.agent.MessageContext;
-import io.signalbox.protocol.agent.SessionEvent;
 import io.signalbox.protocol.agent.SessionEventBatch;
 import io.signalbox.protocol.agent.SessionJournalReader;
 import io.signalbox.protocol.blob.BlobReference;
@@ -21,16 +20,13 @@ import java.util.concurrent.CompletionStage;
 /** Stands in for the database from which sessions read. No value is large enough for a blob. */
 record SimulatedStorage(SimulatedCluster cluster) implements SessionJournalReader, BlobStore {
   @Override
-  public List<SessionEventBatch> readAfter(SessionId session, long rows) {
-    return cluster.session(session).batches().stream().skip(rows).toList();
+  public List<SessionEventBatch> readStored(SessionId session, long rows, int limit) {
+    return cluster.session(session).batches().stream().skip(rows).limit(limit).toList();
   }
 
   @Override
-  public List<SessionEvent> eventsOf(MessageContext.MessageRef message) {
-    return readAfter(message.session(), 0).stream()
-        .flatMap(it -> it.facts().stream())
-        .filter(it -> it.key().equals(message.key()))
-        .toList();
+  public List<SessionEventBatch> readStored(MessageContext.MessageRef message) {
+    return cluster.session(message.session()).batches();
   }
 
   @Override

@@ -111,6 +111,23 @@ public sealed interface SessionEvent {
       return !replacedTurns().isEmpty() && replacedTurns().contains(ChatContext.turnId(turn));
     }
 
+    /** Returns a copy with these instructions and tools. */
+    MessageReceived with(MessageDefinition definition) {
+      return new MessageReceived(
+          key,
+          run,
+          attempt,
+          agent.withInstructions(definition.instructions()),
+          definition.tools(),
+          message,
+          data,
+          claimed,
+          vouched,
+          guards,
+          origin,
+          brief);
+    }
+
     /** Returns a copy with another message text. */
     public MessageReceived withMessage(String newMessage) {
       return new MessageReceived(

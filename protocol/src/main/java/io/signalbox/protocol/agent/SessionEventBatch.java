@@ -1,5 +1,6 @@
 package io.signalbox.protocol.agent;
 
+import com.google.common.collect.Lists;
 import io.signalbox.protocol.Stored;
 import java.time.Instant;
 import java.util.List;
@@ -13,6 +14,8 @@ import java.util.Optional;
  * @param claims digests of the blobs that the events refer to (decision 11); absent if there are
  *     none
  * @param halted the reason that the mailbox needs an operator, if it does
+ * @param definedIn the number of the row that holds the {@link MessageDefinition} of this row's
+ *     message, which is this row or an earlier one; format level 12
  */
 public record SessionEventBatch(
     Instant at,
@@ -20,7 +23,8 @@ public record SessionEventBatch(
     List<SessionEvent> facts,
     boolean busy,
     Optional<List<String>> claims,
-    Optional<String> halted)
+    Optional<String> halted,
+    Optional<Long> definedIn)
     implements Stored {
   public SessionEventBatch {
     facts = List.copyOf(facts);
@@ -29,6 +33,32 @@ public record SessionEventBatch(
 
   /** Creates a batch whose events hold all their values inline. */
   public SessionEventBatch(Instant at, String previous, List<SessionEvent> facts, boolean busy) {
-    this(at, previous, facts, busy, Optional.empty(), Optional.empty());
+    this(at, previous, facts, busy, Optional.empty(), Optional.empty(), Optional.empty());
+  }
+
+  /** Returns the definition in this row, unless it is empty. A row has at most one message. */
+  public Optional<MessageDefinition> findDefinition() {
+    for (SessionEvent event : facts) {
+      if (event instanceof SessionEvent.MessageReceived it) {
+        return Optional.of(new MessageDefinition(it.agent().instructions(), it.tools()))
+            .filter(found -> !found.equals(MessageDefinition.OMITTED));
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** Returns the earlier row whose definition this row's message omits, if it does. */
+  public Optional<Long> findReference() {
+    return definedIn.filter(_ -> findDefinition().isEmpty());
+  }
+
+  /** Returns the batch whose message has this definition, which that row holds. */
+  public SessionEventBatch with(MessageDefinition definition, long row) {
+    List<SessionEvent> changed =
+        Lists.transform(
+            facts,
+            event ->
+                event instanceof SessionEvent.MessageReceived it ? it.with(definition) : event);
+    return new SessionEventBatch(at, previous, changed, busy, claims, halted, Optional.of(row));
   }
 }

@@ -18,7 +18,7 @@ public final class FormatLevel implements Extension {
   public static final int PREVIOUS = 7;
 
   /** The level of a new database and of a finalized upgrade. */
-  public static final int NEWEST = 11;
+  public static final int NEWEST = 12;
 
   /**
    * A node of release 0.4 turns a feature off unless every member has the feature's cluster role,

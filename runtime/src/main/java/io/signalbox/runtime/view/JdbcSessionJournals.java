@@ -8,7 +8,6 @@ import io.signalbox.protocol.access.OwnedNames;
 import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.access.Visibility;
 import io.signalbox.protocol.agent.MessageContext;
-import io.signalbox.protocol.agent.SessionEvent;
 import io.signalbox.protocol.agent.SessionEventBatch;
 import io.signalbox.protocol.agent.SessionJournalReader;
 import io.signalbox.protocol.agent.SessionOwners;
@@ -23,7 +22,6 @@ import io.signalbox.runtime.storage.StatementBatcher;
 import io.signalbox.runtime.storage.VisibilitySql;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -41,9 +39,9 @@ public record JdbcSessionJournals(
     StatementBatcher<List<SessionId>, Map<SessionId, Owner>> owners)
     implements SessionJournalReader {
   private static final int PAGE_SIZE = 200;
+
+  /** A turn has two rows for most of its model calls, and one more for each further tool call. */
   private static final int MAX_ROWS_OF_TURN = 10_000;
-  private static final SessionEventBatch DELETED_ROW =
-      new SessionEventBatch(Instant.EPOCH, "", List.of(), false);
 
   private static final StatementBatcher.Limits LIMITS =
       new StatementBatcher.Limits(2, 256, 100_000);
@@ -72,18 +70,16 @@ public record JdbcSessionJournals(
   }
 
   @Override
-  public List<SessionEventBatch> readAfter(SessionId session, long rows) {
+  public List<SessionEventBatch> readStored(SessionId session, long rows, int limit) {
     String id = "session|" + session.text();
     return database.readOrRefuse(
         connection -> {
           DecryptingRowReader reader = new DecryptingRowReader(keys, connection);
-          // Callers count rows, so each deleted row is returned as an empty batch.
           long deleted = countDeleted(connection, id);
           List<SessionEventBatch> batches =
               new ArrayList<>(Collections.nCopies((int) Math.max(0, deleted - rows), DELETED_ROW));
           for (byte[] row :
-              EntityJournalReader.readFrom(
-                  connection, id, Math.max(rows, deleted) + 1, PAGE_SIZE)) {
+              EntityJournalReader.readFrom(connection, id, Math.max(rows, deleted) + 1, limit)) {
             batches.add(reader.readBatch(id, row, SessionEventBatch.class));
           }
           return batches;
@@ -91,19 +87,14 @@ public record JdbcSessionJournals(
   }
 
   @Override
-  public List<SessionEvent> eventsOf(MessageContext.MessageRef message) {
+  public List<SessionEventBatch> readStored(MessageContext.MessageRef message) {
     RunId run =
         new RunId(
             message.session().tenant(), message.key().substring(0, message.key().lastIndexOf('-')));
-    return database
-        .callOrRefuse(
-            connection ->
-                new RunHistoryQuery(connection, keys, run)
-                    .sessionBatches(message.session(), message.key(), MAX_ROWS_OF_TURN))
-        .stream()
-        .flatMap(it -> it.facts().stream())
-        .filter(it -> it.key().equals(message.key()))
-        .toList();
+    return database.callOrRefuse(
+        connection ->
+            new RunHistoryQuery(connection, keys, run)
+                .sessionBatches(message.session(), message.key(), MAX_ROWS_OF_TURN));
   }
 
   @Override
