@@ -1,13 +1,18 @@
 package io.signalbox.protocol.llm.wire;
 
 import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonLocation;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadFeature;
+import com.fasterxml.jackson.core.StreamWriteConstraints;
+import com.fasterxml.jackson.core.exc.StreamConstraintsException;
+import com.fasterxml.jackson.core.util.ByteArrayBuilder;
 import com.fasterxml.jackson.core.util.JsonRecyclerPools;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.SerializerProvider;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
@@ -28,6 +33,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.IntSupplier;
 import java.util.function.UnaryOperator;
 
 /**
@@ -85,6 +91,7 @@ public final class RawJson {
   private static JsonFactory factory(int maxTokens) {
     return JsonFactory.builder()
         .streamReadConstraints(UntrustedJson.limits(MAX_DEPTH, maxTokens, Integer.MAX_VALUE))
+        .streamWriteConstraints(StreamWriteConstraints.builder().maxNestingDepth(MAX_DEPTH).build())
         .recyclerPool(JsonRecyclerPools.sharedConcurrentDequePool())
         .disable(JsonFactory.Feature.CHARSET_DETECTION)
         .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
@@ -113,9 +120,66 @@ public final class RawJson {
     }
   }
 
-  /** Serializes a tree. */
+  /**
+   * Serializes a tree. It notes the ranges while it writes, and has the limits of {@link #scan}.
+   */
   public static RawJson of(JsonNode object) {
-    return scan(serialize(object));
+    if (!object.isObject() || object.valueStream().anyMatch(it -> it.size() > MAX_ELEMENTS)) {
+      return scan(serialize(object));
+    }
+    try (var bytes = new ByteArrayBuilder();
+        JsonGenerator out = FACTORY.createGenerator(bytes)) {
+      Map<String, Field> fields =
+          writeFields(object, out, () -> bytes.size() + out.getOutputBuffered());
+      out.flush();
+      return new RawJson(bytes.toByteArray(), fields);
+    } catch (StreamConstraintsException _) {
+      return scan(serialize(object)); // Its refusal names the limit.
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** The generator writes a comma or a colon only together with the token that follows it. */
+  private static Map<String, Field> writeFields(
+      JsonNode object, JsonGenerator out, IntSupplier position) throws IOException {
+    SerializerProvider provider = Json.MAPPER.getSerializerProviderInstance();
+    Map<String, Field> fields = new LinkedHashMap<>();
+    Set<String> namesInAnyCase = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
+    out.writeStartObject();
+    for (Map.Entry<String, JsonNode> field : object.properties()) {
+      addName(namesInAnyCase, field.getKey());
+      int nameStart = position.getAsInt() + (fields.isEmpty() ? 0 : 1);
+      out.writeFieldName(field.getKey());
+      int start = position.getAsInt() + 1;
+      List<Span> elements = new ArrayList<>();
+      if (field.getValue().isArray()) {
+        out.writeStartArray();
+        for (JsonNode element : field.getValue()) {
+          int elementStart = position.getAsInt() + (elements.isEmpty() ? 0 : 1);
+          element.serialize(out, provider);
+          elements.add(new Span(elementStart, position.getAsInt()));
+        }
+        out.writeEndArray();
+      } else {
+        field.getValue().serialize(out, provider);
+      }
+      fields.put(
+          field.getKey(),
+          new Field(nameStart, new Span(start, position.getAsInt()), List.copyOf(elements)));
+    }
+    out.writeEndObject();
+    return fields;
+  }
+
+  /** Servers written in Go match names in any case. */
+  private static void addName(Set<String> namesInAnyCase, String name) {
+    if (!namesInAnyCase.add(name)) {
+      throw RefusalException.invalid("The field '" + name + "' is repeated in another case.");
+    }
+    if (namesInAnyCase.size() > MAX_FIELDS) {
+      throw RefusalException.invalid("The body may have at most " + MAX_FIELDS + " fields.");
+    }
   }
 
   private static boolean startsWithByteOrderMark(byte[] bytes) {
@@ -127,17 +191,11 @@ public final class RawJson {
 
   private static Map<String, Field> scanFields(JsonParser parser) throws IOException {
     Map<String, Field> fields = new LinkedHashMap<>();
-    // Servers written in Go match names in any case.
     Set<String> namesInAnyCase = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
     while (parser.nextToken() == JsonToken.FIELD_NAME) {
       String name = parser.currentName();
       int nameStart = tokenStart(parser);
-      if (!namesInAnyCase.add(name)) {
-        throw RefusalException.invalid("The field '" + name + "' is repeated in another case.");
-      }
-      if (fields.size() == MAX_FIELDS) {
-        throw RefusalException.invalid("The body may have at most " + MAX_FIELDS + " fields.");
-      }
+      addName(namesInAnyCase, name);
       boolean isArray = parser.nextToken() == JsonToken.START_ARRAY;
       int start = tokenStart(parser);
       List<Span> elements = isArray ? scanElements(parser, name) : List.of();

@@ -95,4 +95,43 @@ class RawJsonTest {
                       .toList());
     };
   }
+
+  @Test
+  void aWrittenTreeHasTheRangesOfItsScannedBytes() {
+    var tree = Json.object().put("é\"", 1.5).putNull("none");
+    tree.putArray("empty");
+    tree.putArray("messages")
+        .add("ü\n😀".repeat(50_000))
+        .add(-7)
+        .addObject()
+        .putArray("a")
+        .add(true);
+    tree.put("last", "x");
+
+    RawJson written = RawJson.of(tree);
+    RawJson scanned = RawJson.scan(RawJson.serialize(tree));
+
+    assertThat(written.bytes()).isEqualTo(scanned.bytes());
+    assertThat(written.names()).containsExactlyElementsOf(scanned.names());
+    for (String name : scanned.names()) {
+      assertThat(written.span(name)).isEqualTo(scanned.span(name));
+      assertThat(written.elements(name)).isEqualTo(scanned.elements(name));
+      assertThat(written.without(name).bytes()).isEqualTo(scanned.without(name).bytes());
+    }
+  }
+
+  @Test
+  void aWrittenTreeHasTheLimitsOfAScan() {
+    var deep = Json.object();
+    var innermost = deep;
+    for (int depth = 1; depth < 200; depth++) {
+      innermost = innermost.putObject("a");
+    }
+    assertThat(RawJson.of(deep).tree()).isEqualTo(deep);
+    innermost.putObject("a");
+
+    for (var tree : List.of(deep, Json.object().put("model", 1).put("Model", 2))) {
+      assertThatThrownBy(() -> RawJson.of(tree)).isInstanceOf(RefusalException.class);
+    }
+  }
 }
