@@ -1,5 +1,6 @@
 package io.signalbox.agents.session;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.collect.Iterables;
@@ -29,6 +30,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.IntFunction;
@@ -50,16 +52,22 @@ record AgentExchange(
     List<SessionEvent> steps,
     @JsonInclude(JsonInclude.Include.NON_DEFAULT) int setAsideAt,
     @JsonInclude(JsonInclude.Include.NON_DEFAULT) int number,
-    Optional<LocalDate> resumedOn) {
+    Optional<LocalDate> resumedOn,
+    @JsonIgnore CallCache.OfTurn caches) {
   /** How many malformed tool calls of a turn are asked for again before one counts as a failure. */
   private static final int MALFORMED_CALL_RETRIES = 2;
 
   AgentExchange {
     steps = List.copyOf(steps);
+    caches = Objects.requireNonNullElseGet(caches, CallCache.OfTurn::new);
   }
 
   static AgentExchange of(MessageReceived received) {
-    return new AgentExchange(received, 0, List.of(), 0, 0, Optional.empty());
+    return of(received, List.of());
+  }
+
+  static AgentExchange of(MessageReceived received, List<SessionEvent> steps) {
+    return new AgentExchange(received, 0, steps, 0, 0, Optional.empty(), new CallCache.OfTurn());
   }
 
   String key() {
@@ -72,17 +80,17 @@ record AgentExchange(
   }
 
   AgentExchange withMessage(MessageReceived other) {
-    return new AgentExchange(other, asked, steps, setAsideAt, number, resumedOn);
+    return new AgentExchange(other, asked, steps, setAsideAt, number, resumedOn, caches);
   }
 
   AgentExchange withModelCall(int call) {
-    return new AgentExchange(received, call, steps, setAsideAt, number, resumedOn);
+    return new AgentExchange(received, call, steps, setAsideAt, number, resumedOn, caches);
   }
 
   AgentExchange with(SessionEvent step) {
     List<SessionEvent> extended = new ArrayList<>(steps);
     extended.add(step);
-    return new AgentExchange(received, asked, extended, setAsideAt, number, resumedOn);
+    return new AgentExchange(received, asked, extended, setAsideAt, number, resumedOn, caches);
   }
 
   /** A replay keeps the day of its recording. */
@@ -90,11 +98,11 @@ record AgentExchange(
     var day = Optional.of(LocalDate.ofInstant(at, ZoneOffset.UTC));
     return received.origin().flatMap(MessageOrigin::replay).isPresent()
         ? this
-        : new AgentExchange(received, asked, steps, setAsideAt, number, day);
+        : new AgentExchange(received, asked, steps, setAsideAt, number, day, caches);
   }
 
   AgentExchange setAside(int position) {
-    return new AgentExchange(received, asked, steps, asked, position, resumedOn);
+    return new AgentExchange(received, asked, steps, asked, position, resumedOn, caches);
   }
 
   TurnPhase phase() {

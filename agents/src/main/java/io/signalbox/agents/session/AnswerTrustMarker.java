@@ -8,7 +8,6 @@ import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.agent.CrewAgent;
 import io.signalbox.protocol.agent.ModelAnswer;
-import io.signalbox.protocol.support.concurrent.Blocking;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -52,7 +51,7 @@ record AnswerTrustMarker(
     if (!state.history().showsOnlyTrusted() || new TurnTrust(exchange).hasUntrustedAnswer()) {
       return false;
     }
-    var turn = new TurnTrust(resolve(exchange).withResolvedMessage());
+    var turn = new TurnTrust(dependencies.resolve(state, exchange).withResolvedMessage());
     return (turn.hasAnswer() || isInputTrusted(turn))
         && turn.unreadResults().allMatch(it -> turn.isTrustedResult(it) || isOfTrustedCrew(it))
         && dependencies.contextLoader().isTrusted(exchange);
@@ -78,9 +77,5 @@ record AnswerTrustMarker(
             .filter(it -> it.has(CrewAgent.RUN))
             .map(it -> new RunId(state.id().tenant(), it.get(CrewAgent.RUN).asText()))
             .anyMatch(dependencies.contextLoader()::isCrewTrusted);
-  }
-
-  private AgentExchange resolve(AgentExchange stored) {
-    return Blocking.await(dependencies.blobs().resolve(state.id().tenant(), stored));
   }
 }

@@ -179,8 +179,7 @@ record HandoffLoader(
       HandoffFilter own = received.agent().abilities().handoffFilter().orElse(HandoffFilter.NONE);
       var limits = Stream.concat(filter.turns().stream(), own.turns().stream());
       filter = new HandoffFilter(filter.tools() && own.tools(), limits.min(Integer::compare));
-      var exchange =
-          new AgentExchange(received.withResolvedMessage(), 0, events, 0, 0, Optional.empty());
+      var exchange = AgentExchange.of(received.withResolvedMessage(), events);
       links.addFirst(new Link(session, exchange, filter));
       next = source(links.getFirst().exchange());
     }

@@ -1,14 +1,17 @@
 package io.signalbox.agents.session;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.TextNode;
+import io.signalbox.agents.session.CallCache.Kind;
 import io.signalbox.formats.file.EmbeddedFile;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.blob.BlobExternalizer;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Usage;
 import io.signalbox.protocol.tool.InternalTools;
+import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -23,20 +26,17 @@ record RecordedCall(
     JsonNode arguments,
     Optional<JsonNode> edited,
     Outcome outcome,
-    @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean trimmed) {
+    @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean trimmed,
+    @JsonIgnore CallCache cache) {
 
   /** Short results, such as ids and confirmations, survive trimming whole. */
   private static final int TRIMMED_TOKENS = 120;
 
   private static final int TRIMMED_ARGUMENT_TOKENS = 250;
 
-  private static final IdentityCache<JsonNode, Integer> SIZES = new IdentityCache<>(_ -> 0);
-
-  private static final IdentityCache<JsonNode, JsonNode> TRIMMED_RESULTS =
-      new IdentityCache<>(_ -> 4 * TRIMMED_TOKENS);
-
-  private static final IdentityCache<JsonNode, JsonNode> TRIMMED_ARGUMENTS =
-      new IdentityCache<>(_ -> 4 * TRIMMED_ARGUMENT_TOKENS);
+  RecordedCall {
+    cache = Objects.requireNonNullElseGet(cache, CallCache::new);
+  }
 
   /** Returns whether the call holds the agent's reply. */
   boolean endsTurn() {
@@ -54,8 +54,8 @@ record RecordedCall(
         + Math.min(result, maxResultTokens);
   }
 
-  private static int size(JsonNode value) {
-    return SIZES.get(value, PromptTokens::of);
+  private int size(JsonNode value) {
+    return cache.get(Kind.SIZE, value, PromptTokens::of);
   }
 
   /** Returns the call with excerpts in place of long arguments and a long result. */
@@ -68,7 +68,7 @@ record RecordedCall(
             ? new Outcome.Succeeded(trimResult(it.result()), Usage.NONE).withEdits(it.edits())
             : outcome.mapMessages(it -> PromptTokens.shorten(it, TRIMMED_TOKENS));
     return new RecordedCall(
-        id, tool, trimArguments(arguments), edited.map(RecordedCall::trimArguments), excerpt, true);
+        id, tool, trimArguments(arguments), edited.map(this::trimArguments), excerpt, true, cache);
   }
 
   /** A search keeps no excerpt, because a memory could not be deleted from it. */
@@ -78,7 +78,8 @@ record RecordedCall(
     }
     return size(result) <= TRIMMED_TOKENS || isAttribution(result)
         ? result
-        : TRIMMED_RESULTS.get(
+        : cache.get(
+            Kind.EXCERPT,
             result,
             it -> TextNode.valueOf("Trimmed to save space: " + excerpt(it, TRIMMED_TOKENS)));
   }
@@ -88,11 +89,13 @@ record RecordedCall(
     return isHandoffWith(HandoffResults.ANSWERED_BY) && !result.has("message");
   }
 
-  private static JsonNode trimArguments(JsonNode arguments) {
-    return size(arguments) <= TRIMMED_ARGUMENT_TOKENS
-        ? arguments
-        : TRIMMED_ARGUMENTS.get(
-            arguments, it -> Json.object().put("trimmed", excerpt(it, TRIMMED_ARGUMENT_TOKENS)));
+  private JsonNode trimArguments(JsonNode given) {
+    return size(given) <= TRIMMED_ARGUMENT_TOKENS
+        ? given
+        : cache.get(
+            Kind.ARGUMENT_EXCERPT,
+            given,
+            it -> Json.object().put("trimmed", excerpt(it, TRIMMED_ARGUMENT_TOKENS)));
   }
 
   static String excerpt(JsonNode value, int maxTokens) {
@@ -115,7 +118,7 @@ record RecordedCall(
   }
 
   RecordedCall withOutcome(Outcome other) {
-    return new RecordedCall(id, tool, arguments, edited, other, trimmed);
+    return new RecordedCall(id, tool, arguments, edited, other, trimmed, new CallCache());
   }
 
   boolean isHandoff() {

@@ -8,6 +8,7 @@ import io.signalbox.agents.tool.RunCommandSender;
 import io.signalbox.protocol.agent.ModelAnswer;
 import io.signalbox.protocol.agent.SharedAgentServices;
 import io.signalbox.protocol.blob.BlobStore;
+import io.signalbox.protocol.support.concurrent.Blocking;
 import java.util.function.Function;
 
 /** The dependencies that all sessions on a node share. */
@@ -20,6 +21,11 @@ public record SessionDependencies(
     BlobStore blobs,
     SharedAgentServices services,
     SessionReplayCache sessions) {
+
+  /** Returns a part of a session's state with its blobs loaded. It blocks. */
+  <T> T resolve(SessionState state, T part) {
+    return state.inline() ? part : Blocking.await(blobs.resolve(state.id().tenant(), part));
+  }
 
   ConversationContextLoader contextLoader() {
     return new ConversationContextLoader(

@@ -3,10 +3,12 @@ package io.signalbox.agents.session;
 import io.signalbox.agents.guardrail.Redactor;
 import io.signalbox.protocol.agent.ModelAnswer;
 import io.signalbox.protocol.agent.SessionCommand;
+import io.signalbox.protocol.cluster.FormatLevel;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.protocol.run.ShownContent;
 import io.signalbox.protocol.support.concurrent.Blocking;
+import io.signalbox.protocol.transport.NodeMessageSerializer;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -17,6 +19,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.pekko.Done;
+import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 
 /**
@@ -28,6 +31,8 @@ record SessionEffectExecutor(
     SessionDependencies dependencies,
     SessionModelCaller models,
     PendingWithdrawals withdrawals) {
+
+  private static final long MAX_INLINE_BYTES = 1 << 20;
 
   /** An attempt to store a reply has ended. {@code outcome} is empty if it must be retried. */
   record ReplyStored(String key, Optional<Outcome> outcome) implements SessionCommand {}
@@ -94,7 +99,7 @@ record SessionEffectExecutor(
    */
   private CompletionStage<?> requestTool(
       SessionState state, SessionEffect.RequestTool request, CompletionStage<?> earlier) {
-    var builder = new ToolRequestBuilder(dependencies, state, request);
+    var builder = new ToolRequestBuilder(dependencies, state, request, maxInlineBytes());
     CompletionStage<RunCommand.RequestTool> built =
         builder.blocks()
             ? Blocking.runOnVirtualThread(builder::build)
@@ -105,13 +110,25 @@ record SessionEffectExecutor(
     return logFailure("request a tool for " + request.key(), sent).handle((_, _) -> Done.done());
   }
 
+  /** The margin covers escapes, and the error of the estimate. */
+  private long maxInlineBytes() {
+    ActorSystem<Void> system = context.getSystem();
+    return FormatLevel.of(system).atLeast(9)
+        ? Math.min(MAX_INLINE_BYTES, NodeMessageSerializer.maxBytes(system.settings().config()) / 8)
+        : 0;
+  }
+
   /**
    * Builds the request for a tool call. The run evaluates its policies against everything that the
    * agent has read.
+   *
+   * @param maxInlineBytes the size up to which that content travels in the request itself
    */
   record ToolRequestBuilder(
-      SessionDependencies dependencies, SessionState state, SessionEffect.RequestTool request) {
-
+      SessionDependencies dependencies,
+      SessionState state,
+      SessionEffect.RequestTool request,
+      long maxInlineBytes) {
     /**
      * Returns whether the agent has read something that its run does not know, and that must be
      * loaded.
@@ -133,7 +150,11 @@ record SessionEffectExecutor(
           blocks()
               ? Optional.of(withPseudonyms(shownContents())).filter(it -> !it.isEmpty())
               : Optional.empty();
-      var packed = shown.map(it -> ShownContent.pack(it, dependencies.blobs().limit()));
+      var packed =
+          shown.map(
+              it ->
+                  ShownContent.inline(it, maxInlineBytes)
+                      .orElseGet(() -> ShownContent.pack(it, dependencies.blobs().limit())));
       return new RunCommand.RequestTool(
           state.id(),
           request.key(),
@@ -207,7 +228,7 @@ record SessionEffectExecutor(
     }
 
     private <T> T resolve(T value) {
-      return Blocking.await(dependencies.blobs().resolve(state.id().tenant(), value));
+      return dependencies.resolve(state, value);
     }
   }
 

@@ -8,7 +8,6 @@ import io.signalbox.agents.trace.SpanContentGate;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.agent.ModelAnswer;
 import io.signalbox.protocol.agent.SessionCommand;
-import io.signalbox.protocol.blob.BlobStore;
 import io.signalbox.protocol.guardrail.GuardrailStage;
 import io.signalbox.protocol.quota.LimitExceeded;
 import io.signalbox.protocol.recording.RecordedHistory;
@@ -261,9 +260,8 @@ final class SessionModelCaller {
       AgentExchange exchange,
       Optional<StreamedOutput> live) {
     PromptRedactor.RedactedPrompt load() {
-      String tenant = state.id().tenant();
-      BlobStore blobs = dependencies.blobs();
-      AgentExchange loaded = Blocking.await(blobs.resolve(tenant, exchange)).withResolvedMessage();
+
+      AgentExchange loaded = dependencies.resolve(state, exchange).withResolvedMessage();
       boolean summarises =
           exchange.purpose(exchange.asked()).equals(Optional.of(SessionStepPlanner.SUMMARY));
       ConversationContext given =
@@ -272,7 +270,7 @@ final class SessionModelCaller {
           summarises
               ? ConversationContext.EMPTY
               : dependencies.sessionGuardrails().checkContext(exchange.received(), given);
-      SessionHistory stored = Blocking.await(blobs.resolve(tenant, state.shownHistory()));
+      SessionHistory stored = dependencies.resolve(state, state.shownHistory());
       var history =
           new SessionHistory(
               dependencies.deletedMemories().apply(exchange, stored.turns()), stored.earlier());

@@ -11,12 +11,14 @@ import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.agent.AgentDefinition;
 import io.signalbox.protocol.agent.ContextCompaction;
 import io.signalbox.protocol.agent.Mailbox;
+import io.signalbox.protocol.agent.MessageDefinition;
 import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.agent.SessionEvent;
 import io.signalbox.protocol.agent.SessionEventBatch;
 import io.signalbox.protocol.agent.SessionOwners;
 import io.signalbox.protocol.agent.SessionView;
 import io.signalbox.protocol.agent.SessionWait;
+import io.signalbox.protocol.blob.BlobExternalizer;
 import io.signalbox.protocol.journal.JournalRow;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Usage;
@@ -28,7 +30,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
-import io.signalbox.protocol.agent.MessageDefinition;
 import java.util.stream.Stream;
 
 /**
@@ -47,6 +48,7 @@ import java.util.stream.Stream;
  * @param owner absent before the first message, and after a snapshot of an earlier version
  * @param audience absent in the same cases
  * @param definition the definition to which later messages may refer; absent below format level 12
+ * @param inline whether it is certain that no part of the state refers to a blob
  */
 record SessionState(
     SessionId id,
@@ -62,7 +64,8 @@ record SessionState(
     boolean paused,
     Optional<Owner> owner,
     Optional<Audience> audience,
-    Optional<StoredDefinition> definition) {
+    Optional<StoredDefinition> definition,
+    boolean inline) {
   static final int MAX_ANSWERED = 256;
 
   SessionState {
@@ -124,7 +127,8 @@ record SessionState(
         false,
         Optional.empty(),
         Optional.empty(),
-        Optional.empty());
+        Optional.empty(),
+        true);
   }
 
   /** Returns the turn that may use the model. There is none while all started turns only wait. */
@@ -204,7 +208,13 @@ record SessionState(
 
   /** Applies one event. An event about a message that is not open changes nothing. */
   SessionState after(SessionEvent event, Instant at) {
-    return SessionEventApplier.apply(withOwnerOf(event), event, at);
+    SessionState after = SessionEventApplier.apply(withOwnerOf(event), event, at);
+    return after.inline && mayReferToBlobs(event) ? after.with(it -> it.inline = false) : after;
+  }
+
+  private static boolean mayReferToBlobs(SessionEvent event) {
+    return event instanceof SessionEvent.Continued
+        || !BlobExternalizer.findReferences(event).isEmpty();
   }
 
   /** Returns the state without the exchange, and with its answer. */
@@ -361,6 +371,7 @@ record SessionState(
     Optional<List<String>> home = SessionState.this.home;
     Optional<CompactedHistory> earlier = SessionState.this.earlier;
     boolean paused = SessionState.this.paused;
+    boolean inline = SessionState.this.inline;
     Optional<StoredDefinition> definition = SessionState.this.definition;
 
     SessionState build() {
@@ -378,7 +389,8 @@ record SessionState(
           paused,
           owner,
           audience,
-          definition);
+          definition,
+          inline);
     }
   }
 

@@ -24,22 +24,13 @@ record ShownValue(JsonNode value, String fileText, List<Attachment> media) {
   private static final Pattern DOWNLOADABLE_TYPE =
       Pattern.compile("(image|audio|video)/.*|application/pdf");
 
-  private static final IdentityCache<JsonNode, Division> DIVISIONS =
-      new IdentityCache<>(Division::length);
-
   /**
    * How a result is shown within a size.
    *
    * @param changed absent if the result itself is shown
    */
   private record Division(
-      int maxTokens, Optional<JsonNode> changed, String fileText, List<Attachment> media) {
-    int length() {
-      return changed.map(it -> it.toString().length()).orElse(0)
-          + fileText.length()
-          + media.stream().mapToInt(it -> it.data().orElse("").length()).sum();
-    }
-  }
+      int maxTokens, Optional<JsonNode> changed, String fileText, List<Attachment> media) {}
 
   /** Divides a tool's result. Its links stay text, so that a tool cannot make a provider fetch. */
   static ShownValue ofResult(RecordedCall call, int maxTokens) {
@@ -49,10 +40,12 @@ record ShownValue(JsonNode value, String fileText, List<Attachment> media) {
       return new ShownValue(TextNode.valueOf(text), "", List.of());
     }
     Division it =
-        DIVISIONS.get(
-            ok.result(),
-            known -> known.maxTokens == maxTokens,
-            result -> divide(result, maxTokens));
+        call.cache()
+            .<Division>get(
+                CallCache.Kind.DIVISION,
+                ok.result(),
+                known -> known.maxTokens == maxTokens,
+                result -> divide(result, maxTokens));
     return new ShownValue(it.changed.orElse(ok.result()), it.fileText, it.media);
   }
 

@@ -14,7 +14,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.IntFunction;
@@ -56,9 +55,18 @@ record TurnRecord(
     int maxTokens = ContextWindow.maxValueTokens(exchange.received().agent());
     Map<String, AgentExchange.Settled> settled = new HashMap<>();
     exchange.settled().forEach(it -> settled.put(it.call().id(), it));
-    for (ModelAnswer.Call it : exchange.pending()) {
-      settled.put(it.id(), new AgentExchange.Settled(it, open.apply(it), Optional.empty()));
-    }
+    Function<ModelAnswer.Call, RecordedCall> recorded =
+        call -> {
+          AgentExchange.Settled end = settled.get(call.id());
+          return new RecordedCall(
+              call.id(),
+              call.tool(),
+              call.arguments(),
+              end == null ? Optional.empty() : end.edited(),
+              end == null ? open.apply(call) : end.outcome(),
+              false,
+              exchange.caches().get(call.id()));
+        };
     TurnRecord turn =
         new TurnRecord(
             exchange.key(),
@@ -85,7 +93,7 @@ record TurnRecord(
           rounds.clear();
         }
         String purpose = purposes.getOrDefault(it.call(), "");
-        round(it, purpose, models.apply(it.call()).orElse(""), settled, maxTokens)
+        round(it, purpose, models.apply(it.call()).orElse(""), recorded, maxTokens)
             .ifPresent(rounds::add);
       }
     }
@@ -96,11 +104,11 @@ record TurnRecord(
       SessionEvent.ModelReplied reply,
       String purpose,
       String model,
-      Map<String, AgentExchange.Settled> settled,
+      Function<ModelAnswer.Call, RecordedCall> recorded,
       int maxTokens) {
     boolean plans = purpose.equals(SessionStepPlanner.PLAN);
     if (reply.answer() instanceof ModelAnswer.ToolCalls it) {
-      List<RecordedCall> calls = Lists.transform(it.calls(), call -> recorded(call, settled));
+      List<RecordedCall> calls = Lists.transform(it.calls(), recorded::apply);
       String text = ThinkBlock.restore(it.content(), it.metadata());
       return Optional.of(
           new ModelRound(
@@ -113,13 +121,6 @@ record TurnRecord(
               reply.call(), kind, model, it.content(), it.attached(), List.of(), maxTokens));
     }
     return Optional.empty();
-  }
-
-  private static RecordedCall recorded(
-      ModelAnswer.Call call, Map<String, AgentExchange.Settled> settled) {
-    AgentExchange.Settled end = Objects.requireNonNull(settled.get(call.id()));
-    return new RecordedCall(
-        call.id(), call.tool(), call.arguments(), end.edited(), end.outcome(), false);
   }
 
   /** Returns the turn in progress after a compaction. */

@@ -25,9 +25,6 @@ final class TurnRenderer {
   private static final DateTimeFormatter DATE_FORMAT =
       DateTimeFormatter.ofPattern("EEEE, uuuu-MM-dd", Locale.ENGLISH);
 
-  private static final IdentityCache<JsonNode, Enclosed> RESULTS =
-      new IdentityCache<>(it -> it.text().length());
-
   /** A result between the delimiters of a scope. */
   private record Enclosed(String scope, int maxTokens, String text) {}
 
@@ -176,7 +173,7 @@ final class TurnRenderer {
             : "";
     String enclosed =
         call.outcome() instanceof Outcome.Succeeded ok && note.isEmpty()
-            ? delimitOnce(ok.result(), result, round.maxTokens())
+            ? delimitOnce(call.cache(), ok.result(), result, round.maxTokens())
             : delimit(result.text() + note);
     String text = editBelow.isEmpty() && edit.isEmpty() ? enclosed : editBelow + edit + enclosed;
     boolean failed = !(call.outcome() instanceof Outcome.Succeeded);
@@ -184,9 +181,10 @@ final class TurnRenderer {
         new PromptMessage.Tool(id(round, call), call.tool(), text, failed, result.media()));
   }
 
-  private String delimitOnce(JsonNode result, ShownValue shown, int maxTokens) {
-    return RESULTS
-        .get(
+  private String delimitOnce(CallCache cache, JsonNode result, ShownValue shown, int maxTokens) {
+    return cache
+        .<Enclosed>get(
+            CallCache.Kind.TEXT,
             result,
             it -> it.maxTokens() == maxTokens && it.scope().equals(scope),
             _ -> new Enclosed(scope, maxTokens, delimit(shown.text())))

@@ -27,6 +27,7 @@ import io.signalbox.protocol.conversation.Remark;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Usage;
 import java.io.NotSerializableException;
+import java.lang.ref.WeakReference;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
@@ -106,6 +107,19 @@ class CompactionPlannerTest {
     callTool(RESULT);
 
     assertThat(((PromptMessage.Tool) prompt().messages().get(2)).text()).isSameAs(first);
+  }
+
+  @Test
+  void aCachedResultGoesWithTheStateOfItsSession() {
+    session.converse(converse("k", AGENT));
+    callTool(RESULT);
+    var text = new WeakReference<>(((PromptMessage.Tool) prompt().messages().get(2)).text());
+    System.gc();
+    assertThat(text.refersTo(null)).isFalse();
+
+    session.restart();
+    System.gc();
+    assertThat(text.refersTo(null)).isTrue();
   }
 
   /** A restart creates the state anew, so nothing that was cached for it is found. */

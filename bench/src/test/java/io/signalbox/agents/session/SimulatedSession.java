@@ -289,7 +289,7 @@ public final class SimulatedSession extends SimulatedEntity<SessionState, Sessio
       case SessionEffect.RequestTool it ->
           cluster.tell(
               it.run(),
-              new SessionEffectExecutor.ToolRequestBuilder(dependencies, state, it).build());
+              new SessionEffectExecutor.ToolRequestBuilder(dependencies, state, it, 512).build());
       case SessionEffect.SendReply it -> cluster.tell(it.run(), SessionGuardrails.toPerformed(it));
       case SessionEffect.Withdraw it ->
           cluster.tell(it.run(), new RunCommand.Withdraw(it.waitId(), it.by()));

@@ -28,6 +28,9 @@ public final class JournalRow<T> {
   private final int size;
   private final boolean contentMissing;
 
+  /** It is computed on first use. A race only computes it twice. */
+  private @Nullable String digest;
+
   private JournalRow(T batch, byte[] bytes, boolean contentMissing) {
     this(batch, null, bytes, bytes.length, contentMissing);
   }
@@ -161,7 +164,12 @@ public final class JournalRow<T> {
    * previous}.
    */
   public String digest() {
-    return Sha256.hex(bytes);
+    String known = digest;
+    if (known == null) {
+      known = Sha256.hex(bytes);
+      digest = known;
+    }
+    return known;
   }
 
   /**

@@ -2,10 +2,17 @@ package io.signalbox.protocol.run;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.JsonSerializable;
+import com.fasterxml.jackson.databind.SerializerProvider;
+import com.fasterxml.jackson.databind.jsontype.TypeSerializer;
+import com.fasterxml.jackson.databind.node.POJONode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.blob.JsonSizeEstimator;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -26,6 +33,9 @@ public record ShownContent(
     @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean trusted) {
   /** Stands for the reply that requests the call, if that reply is trusted. */
   public static final ShownContent TRUSTED_REQUEST = reply("", false, true);
+
+  /** The size of a line without its values. */
+  private static final int LINE_BYTES = 100;
 
   @JsonCreator
   public ShownContent {}
@@ -85,8 +95,43 @@ public record ShownContent(
     return chunks;
   }
 
+  /**
+   * Returns the contents as one chunk that is written only if it leaves the node, unless they
+   * exceed about this size. A run on the same node neither parses them nor needs blobs.
+   */
+  public static Optional<List<JsonNode>> inline(List<ShownContent> contents, long maxBytes) {
+    long left = maxBytes;
+    for (ShownContent it : contents) {
+      left -= LINE_BYTES + JsonSizeEstimator.estimate(it.value, left);
+      left -= it.call.isEmpty() ? 0 : JsonSizeEstimator.estimate(it.call.get().arguments, left);
+      if (left < 0) {
+        return Optional.empty();
+      }
+    }
+    return Optional.of(List.of(new POJONode(new UnwrittenChunk(List.copyOf(contents)))));
+  }
+
+  /** Another node receives it as the text of {@link #pack}. */
+  private record UnwrittenChunk(List<ShownContent> contents) implements JsonSerializable {
+    @Override
+    public void serialize(JsonGenerator out, SerializerProvider provider) throws IOException {
+      out.writeString(pack(contents, Integer.MAX_VALUE).getFirst().textValue());
+    }
+
+    @Override
+    public void serializeWithType(
+        JsonGenerator out, SerializerProvider provider, TypeSerializer types) throws IOException {
+      serialize(out, provider);
+    }
+  }
+
   /** Reads chunks whose blobs are loaded. */
   public static List<ShownContent> unpack(List<JsonNode> chunks) {
+    if (chunks.size() == 1
+        && chunks.getFirst() instanceof POJONode node
+        && node.getPojo() instanceof UnwrittenChunk it) {
+      return it.contents;
+    }
     List<ShownContent> contents = new ArrayList<>();
     for (String line : chunks.stream().flatMap(it -> it.asText().lines()).toList()) {
       try {

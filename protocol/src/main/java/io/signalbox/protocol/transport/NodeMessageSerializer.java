@@ -3,6 +3,7 @@ package io.signalbox.protocol.transport;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.dataformat.cbor.CBORFactory;
 import com.fasterxml.jackson.dataformat.cbor.CBORGenerator;
+import com.typesafe.config.Config;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.Sent;
@@ -48,9 +49,12 @@ public final class NodeMessageSerializer extends SerializerWithStringManifest {
     mapper =
         JacksonObjectMapperProvider.get(system)
             .getOrCreate("signalbox-message", Optional.of(format));
-    maxBytes =
-        system.settings().config().getBytes("pekko.remote.artery.advanced.maximum-frame-size")
-            - HEADER_BYTES;
+    maxBytes = maxBytes(system.settings().config());
+  }
+
+  /** Returns the size of the largest message. */
+  public static long maxBytes(Config config) {
+    return config.getBytes("pekko.remote.artery.advanced.maximum-frame-size") - HEADER_BYTES;
   }
 
   @Override

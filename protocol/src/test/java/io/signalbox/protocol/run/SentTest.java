@@ -58,6 +58,36 @@ class SentTest {
   }
 
   @Test
+  void inlineContentsReachAnotherNodeAsTheTextThatEveryReleaseReads() {
+    var call = new ShownContent.Call("t", Json.object().put("id", 7));
+    var result = Json.object().put("~claim", "a\nb");
+    var contents =
+        List.of(
+            ShownContent.TRUSTED_REQUEST,
+            new ShownContent(ShownContent.Kind.RESULT, result, true, Optional.of(call)));
+    var inline = ShownContent.inline(contents, 1_000);
+    var request =
+        new RunCommand.RequestTool(
+            new SessionId("default", "a", "s"), "r1-4", "c", "t", Json.object(), inline);
+    var serialization = SerializationExtension.get(SYSTEM);
+    var serializer = serialization.findSerializerFor(request);
+
+    var received =
+        (RunCommand.RequestTool)
+            serialization
+                .deserialize(
+                    serialization.serialize(request).get(),
+                    serializer.identifier(),
+                    Serializers.manifestFor(serializer, request))
+                .get();
+
+    assertThat(received.shown()).contains(ShownContent.pack(contents, 1_000));
+    assertThat(ShownContent.unpack(received.shown().orElseThrow())).isEqualTo(contents);
+    assertThat(ShownContent.unpack(inline.orElseThrow())).isEqualTo(contents);
+    assertThat(ShownContent.inline(contents, 200)).isEmpty();
+  }
+
+  @Test
   void aHeldCallReachesItsRunOnAnotherNode() {
     var request =
         new CallStart.Request(ModelApi.CHAT, new StoredRequest("t", "d"), true, Map.of("a", "b"));

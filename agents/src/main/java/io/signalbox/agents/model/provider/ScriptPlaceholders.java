@@ -24,6 +24,9 @@ public record ScriptPlaceholders(JsonNode values, ExpansionBudget budget) {
    * Fills the placeholders in instructions from the message's data. All other text is unchanged.
    */
   public static String fillInstructions(JsonNode data, String text) {
+    if (!text.contains("{{")) {
+      return text;
+    }
     ScriptPlaceholders placeholders = new ScriptPlaceholders(Json.object().set("data", data));
     return PLACEHOLDER
         .matcher(text)

@@ -81,10 +81,12 @@ public final class WaitNotices {
     return calls(state, id).flatMap(it -> RunWaits.below(state, it));
   }
 
+  /** Leaves out the ended calls that have nothing below them, which are most in a long turn. */
   private static Stream<TaskExecution> calls(RunState state, long id) {
     return Optional.ofNullable(state.live().get(id)).stream()
         .flatMap(it -> it.children().stream())
         .map(state::get)
+        .filter(it -> !(it.work() instanceof TaskState.Returned && it.children().isEmpty()))
         .filter(it -> it.asked().isPresent() && !RunWaits.isOneWay(it));
   }
 
