@@ -172,7 +172,7 @@ final class NodeWarmUp implements AutoCloseable {
                 Map.entry("signalbox.database.password", postgres.password()),
                 Map.entry("signalbox.http.port", 0),
                 // A short queue overflows, which warms the refusals of an overload.
-                Map.entry("signalbox.http.admission.max-queued", 4),
+                Map.entry("signalbox.http.admission.max-queued", 8),
                 Map.entry("signalbox.cluster.bind-host", LOOPBACK),
                 Map.entry("signalbox.stop-timeout", "10s"),
                 Map.entry(EntityKeyExchange.KEY_FILE, contentKey.toString()),

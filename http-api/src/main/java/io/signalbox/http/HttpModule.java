@@ -6,8 +6,8 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import io.signalbox.http.admission.AcceptBacklog;
 import io.signalbox.http.admission.AdmissionController;
+import io.signalbox.http.admission.SharedPort;
 import io.signalbox.http.connector.ConnectorEndpoint;
 import io.signalbox.http.core.ApiResponse;
 import io.signalbox.http.core.ClientConnections;
@@ -56,7 +56,6 @@ public final class HttpModule {
   private final List<HttpEndpoint> siteEndpoints = new ArrayList<>();
   private final RequestRouter site;
   private final ConsoleRoute console;
-  private final AcceptBacklog backlog = new AcceptBacklog();
   private final AtomicBoolean ready = new AtomicBoolean();
   private final AtomicReference<ServingMode> serving;
   private final CompletableFuture<List<HttpEndpoint>> routes = new CompletableFuture<>();
@@ -160,7 +159,7 @@ public final class HttpModule {
 
   private CompletionStage<Listening> bind() {
     PathPrefixFilter prefixFilter = PathPrefixFilter.forPublicUrl(settings.publicUrl());
-    int listeners = AcceptBacklog.countListeners(settings.connections());
+    int listeners = SharedPort.countListeners(settings.connections());
     ServerSettings server = serverSettings(settings.connections() / listeners);
     IntFunction<CompletionStage<ServerBinding>> listen =
         port ->
@@ -213,7 +212,7 @@ public final class HttpModule {
         new RequestRouter(endpoints, console::find),
         dependencies.moduleClients(system, settings),
         AdmissionController.start(
-            system, settings.admission(), dependencies.journalLatency(), backlog));
+            system, settings.admission(), settings.bodyBudget(), dependencies.journalLatency()));
   }
 
   private CompletionStage<HttpResponse> handle(HttpRequest received) {
@@ -262,7 +261,7 @@ public final class HttpModule {
     List<Inet.SocketOption> options = new ArrayList<>();
     server.getSocketOptions().forEach(options::add);
     options.add(ClientConnections.of(system).registration());
-    options.add(backlog);
+    options.add(new SharedPort());
     return server.withSocketOptions(options);
   }
 

@@ -44,9 +44,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.http.javadsl.model.AttributeKey;
 import org.apache.pekko.http.javadsl.model.HttpMethods;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
@@ -61,6 +64,13 @@ import org.apache.pekko.util.ByteString;
 final class RequestPipeline {
   private static final Duration RETRY_AFTER = Duration.ofSeconds(2);
   private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(5);
+
+  /** After this time in the queue, a request's caller may have gone. The check is not free. */
+  private static final Duration LONG_WAIT = Duration.ofSeconds(1);
+
+  /** Tells whether a request has its response, as when its caller has lost access. */
+  private static final AttributeKey<AtomicBoolean> ANSWERED =
+      AttributeKey.create("answered", AtomicBoolean.class);
 
   private final ActorSystem<?> system;
   private final HttpSettings settings;
@@ -195,13 +205,17 @@ final class RequestPipeline {
       return serve(routed, isModelCall);
     }
     Principal caller = local.principal().get();
-    ApiCall known = routed.withPrincipal(caller);
+    AtomicBoolean isAnswered = new AtomicBoolean();
+    ApiCall known = routed.withPrincipal(caller).withAttribute(ANSWERED, isAnswered);
     ApiCall call = isModelCall ? outageAuthenticator.withGate(known, local.isRecalled()) : known;
-    return watcher.watch(call.request(), local.credential(), caller, serve(call, isModelCall));
+    return watcher
+        .watch(call.request(), local.credential(), caller, serve(call, isModelCall))
+        .whenComplete((_, _) -> isAnswered.set(true));
   }
 
   private CompletionStage<HttpResponse> serve(ApiCall call, boolean isModelCall) {
-    Kind ordinary = isModelCall && !needsRun(call) ? Kind.MODEL_CALL : Kind.ORDINARY;
+    Kind other = call.endpoint().method().equals("GET") ? Kind.READ : Kind.ORDINARY;
+    Kind ordinary = isModelCall && !needsRun(call) ? Kind.MODEL_CALL : other;
     CompletionStage<ApiResponse> response =
         switch (call.endpoint().urgency()) {
           case Urgency.Fixed.ORDINARY -> serveUnread(call, ordinary);
@@ -221,7 +235,8 @@ final class RequestPipeline {
     return admit(
         call,
         kind,
-        () -> budget.withReservation(bytes, kind == Kind.URGENT, it -> execute(call, it)));
+        waited ->
+            budget.withReservation(bytes, kind == Kind.URGENT, it -> execute(call, it, waited)));
   }
 
   /** Reads the body before the request is admitted, because only the body shows its urgency. */
@@ -235,7 +250,9 @@ final class RequestPipeline {
               HttpRequest strict = request.withEntity(request.entity().getContentType(), body);
               ApiCall read = call.withRequest(strict).withAttribute(Urgency.KEY, isUrgent);
               return admit(
-                  read, isUrgent ? Kind.URGENT : Kind.ORDINARY, () -> execute(read, reservation));
+                  read,
+                  isUrgent ? Kind.URGENT : Kind.ORDINARY,
+                  waited -> execute(read, reservation, waited));
             });
   }
 
@@ -244,22 +261,24 @@ final class RequestPipeline {
    * documents never wait.
    */
   private CompletionStage<ApiResponse> admit(
-      ApiCall call, Kind kind, Supplier<CompletionStage<ApiResponse>> work) {
+      ApiCall call, Kind kind, Function<Duration, CompletionStage<ApiResponse>> work) {
     if (call.principal().isEmpty() && !call.endpoint().isOfTheApi()) {
-      return work.get();
+      return work.apply(Duration.ZERO);
     }
     var known = call.principal().map(it -> AdmissionParty.of(call.request(), it));
     AdmissionParty party = known.orElse(AdmissionParty.ANONYMOUS);
     return browserGuard.limit(
         call.principal(),
         kind == Kind.URGENT,
-        () -> admission.admit(party, kind).thenCompose(_ -> work.get()));
+        () -> admission.admit(party, kind, reservedBodySize(call.request())).thenCompose(work));
   }
 
-  private CompletionStage<ApiResponse> execute(ApiCall admitted, Reservation reservation) {
+  private CompletionStage<ApiResponse> execute(
+      ApiCall admitted, Reservation reservation, Duration waited) {
     return completedStage(admitted)
         .thenApply(call -> call.principal().isEmpty() ? call : RequestAuthenticator.authorize(call))
         .thenCompose(call -> read(call, reservation))
+        .thenApply(call -> waited.compareTo(LONG_WAIT) < 0 ? call : requireCaller(call))
         .thenCompose(scopeGuard::check)
         .thenCompose(
             call ->
@@ -267,6 +286,16 @@ final class RequestPipeline {
                     ? anonymousUrgent.run(call.endpoint().pattern(), () -> callHandler(call))
                     : auditor.recordChange(call, () -> callHandler(call)))
         .whenComplete((_, failure) -> auditor.recordRejection(admitted, failure));
+  }
+
+  /** Drops a request that nobody waits for. A closed connection shows only behind the body. */
+  private ApiCall requireCaller(ApiCall call) {
+    if (call.request().getAttribute(ANSWERED).filter(AtomicBoolean::get).isPresent()
+        || ClientConnections.of(system).hasClosed(call.request())) {
+      throw AdmissionController.reject(
+          "The client left while its request waited for admission.", Duration.ofSeconds(1));
+    }
+    return call;
   }
 
   private CompletionStage<ApiCall> read(ApiCall call, Reservation reservation) {

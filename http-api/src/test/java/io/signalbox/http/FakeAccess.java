@@ -40,6 +40,9 @@ final class FakeAccess
         CredentialStore,
         IdempotencyStore,
         PolicyAdvisor {
+  /** An administrator's key that is revoked as soon as its request is open. */
+  static final String EXPIRING_KEY = "expiring-key";
+
   private final Map<String, ClaimResult> responses = new ConcurrentHashMap<>();
   private final Map<String, String> hashes = new ConcurrentHashMap<>();
 
@@ -67,13 +70,15 @@ final class FakeAccess
 
   @Override
   public CompletionStage<AuthenticationResult> authenticate(String bearer) {
-    Principal holder = Fakes.KEYS.get(bearer);
+    Principal holder = Fakes.KEYS.get(bearer.equals(EXPIRING_KEY) ? "admin-key" : bearer);
     return completedStage(holder == null ? new Unknown() : new Authenticated(holder));
   }
 
   @Override
   public CompletionStage<AuthenticationResult> recheck(String bearer) {
-    return authenticate(bearer);
+    return bearer.equals(EXPIRING_KEY)
+        ? completedStage(new AuthenticationResult.Unknown(true))
+        : authenticate(bearer);
   }
 
   @Override

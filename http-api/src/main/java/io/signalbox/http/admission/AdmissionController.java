@@ -3,19 +3,20 @@ package io.signalbox.http.admission;
 import com.sun.management.GarbageCollectorMXBean;
 import com.sun.management.GcInfo;
 import com.sun.management.OperatingSystemMXBean;
+import io.signalbox.http.admission.FairShareQueues.TeamQueue;
+import io.signalbox.http.admission.FairShareQueues.Waiter;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.protocol.ErrorCode;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryUsage;
 import java.time.Duration;
 import java.util.Arrays;
-import java.util.List;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.DoubleSupplier;
@@ -23,25 +24,31 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import kamon.Kamon;
 import kamon.metric.Metric;
-import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorSystem;
 import scala.concurrent.ExecutionContext;
 
 /**
- * Admission control for HTTP requests. While the node keeps up, every request starts immediately.
- * When work queues up inside the node, requests are admitted at the rate it can sustain, with a
- * fair share for each tenant and team, and the rest wait in bounded queues. Excess requests get a
- * 503 with Retry-After before memory runs out.
+ * Admission control for HTTP requests. A request that the node cannot start yet waits in {@link
+ * FairShareQueues}, where it costs little. It gets a 503 with Retry-After only if it could not
+ * start within its timeout, or if its queue or the memory is full.
  *
- * <p>Model calls without a run must not queue up inside the node at all, so they start in rounds. A
- * round admits a few calls, and ends when a marker has followed them through the node's threads.
- * That takes microseconds on an idle node, and as long as the calls need on a busy one. The rounds
- * pause during an {@link AcceptBacklog}, so that the node accepts those connections first.
+ * <p>Requests start in rounds. A round admits a few, and ends when a marker has followed them
+ * through the node's threads. That takes microseconds on an idle node, and as long as the requests
+ * compute on a busy one. The processors therefore stay busy while little work queues up inside the
+ * node, and a request that waits for a model or a person does not count.
+ *
+ * <p>Where the settings ask for idle processors or a faster journal, an {@link AdmissionRate} holds
+ * requests back further.
  */
 public final class AdmissionController {
   private static final Duration TICK = Duration.ofMillis(10);
   static final int TICKS_PER_WINDOW = 10;
-  static final int CALLS_PER_ROUND = 8 * Runtime.getRuntime().availableProcessors();
+
+  /** New connections and urgent requests wait for the round in progress, so rounds are small. */
+  static final int ROUND_SIZE = 2 * Runtime.getRuntime().availableProcessors();
+
+  /** The server reads up to this much of a body by itself. The rest stays in the socket. */
+  static final long READ_AHEAD_BYTES = 64 * 1024;
 
   /**
    * The number of windows of {@code TICKS_PER_WINDOW} ticks after which an idle tenant is
@@ -51,6 +58,8 @@ public final class AdmissionController {
 
   private static final int WINDOWS_BETWEEN_GCS = 50;
   private static final Duration LOW_MEMORY_RETRY_AFTER = Duration.ofSeconds(5);
+  private static final CompletionStage<Duration> AT_ONCE =
+      CompletableFuture.completedStage(Duration.ZERO);
 
   private static final Metric.Counter REJECTED =
       Kamon.counter(
@@ -68,69 +77,84 @@ public final class AdmissionController {
   private final BooleanSupplier heapFull;
   private final LongSupplier nanoTime;
   private final DoubleSupplier cpuLoad = new CpuLoadMonitor();
-  private final FairShareQueues<Waiter> queues;
+  private final FairShareQueues queues;
   private final AtomicLong timerTicks = new AtomicLong();
   private volatile boolean isIdle;
 
   // All fields below are guarded by the lock of {@code queues}.
-  private final FloodDetector flood;
   private final long[] delays = new long[TICKS_PER_WINDOW];
-  private AdmissionRate rate = AdmissionRate.UNLIMITED;
+  private final RateLimit processors = new RateLimit();
+  private final RateLimit journal = new RateLimit();
+  private int roundPermits = ROUND_SIZE;
+  private boolean isInRound;
   private int tick;
   private int nextSample;
   private int admitted;
   private double perSecond;
   private int heapFullWindows;
-  private long lastDistributionNanos;
-  private boolean isInRound;
-  private boolean hasBacklog;
+  private long lastTickNanos;
 
-  /** Whether the processors, and not only the journal, have caused the current limit. */
-  private boolean isShortOfCpu;
-
-  /** How a request is treated under load. */
+  /** How a request is treated under load. The kinds of one team do not wait behind each other. */
   public enum Kind {
     /** It never waits, like a decision or a cancellation. */
     URGENT,
-    /** It needs no run, so a slow journal does not hold it back. It waits only briefly. */
+    /** It needs no run, so a slow journal does not hold it back. */
     MODEL_CALL,
+    /** It only reads, like most of the console's requests. */
+    READ,
     ORDINARY
   }
 
-  private record Waiter(CompletableFuture<Done> admitted, long enqueuedNanos, Kind kind) {}
+  /** A rate and its permits. While the rate is unlimited, they are those of the minimum rate. */
+  private final class RateLimit {
+    AdmissionRate rate = AdmissionRate.UNLIMITED;
+    double permits;
+
+    void adjust(boolean isLate, double load) {
+      var window = new AdmissionRate.Window(isLate, load, perSecond, queues.waiting() > 0);
+      rate = rate.adjust(window, settings.minRate());
+    }
+
+    /** A request that starts without a permit leaves a debt. */
+    void charge() {
+      permits = Math.max(-settings.burst(), permits - 1);
+    }
+  }
 
   AdmissionController(
       AdmissionSettings settings,
+      long maxQueuedBytes,
       Executor dispatcher,
       Executor callThreads,
       Supplier<Duration> journalLatency,
       BooleanSupplier heapFull,
       LongSupplier nanoTime) {
     this.nanoTime = nanoTime;
-    this.lastDistributionNanos = nanoTime.getAsLong();
+    this.lastTickNanos = nanoTime.getAsLong();
     this.settings = settings;
-    this.flood = new FloodDetector(settings, lastDistributionNanos);
     this.dispatcher = dispatcher;
     this.callThreads = callThreads;
     this.journalLatency = journalLatency;
     this.heapFull = heapFull;
-    this.queues = new FairShareQueues<>(settings.burst(), settings.maxQueued());
+    this.queues = new FairShareQueues(settings.burst(), settings.maxQueued(), maxQueuedBytes);
   }
 
   /**
    * Creates a controller and starts sampling the delay of the system's dispatcher.
    *
+   * @param maxQueuedBytes the memory that waiting requests may hold
    * @param journalLatency supplies the current latency of journal writes
    */
   public static AdmissionController start(
       ActorSystem<?> system,
       AdmissionSettings settings,
-      Supplier<Duration> journalLatency,
-      AcceptBacklog backlog) {
+      long maxQueuedBytes,
+      Supplier<Duration> journalLatency) {
     ExecutionContext dispatcher = system.executionContext();
     AdmissionController admission =
         new AdmissionController(
             settings,
+            maxQueuedBytes,
             dispatcher::execute,
             Thread::startVirtualThread,
             journalLatency,
@@ -148,7 +172,7 @@ public final class AdmissionController {
           dispatcher.execute(
               () -> {
                 admission.recordDelay(System.nanoTime() - submittedNanos);
-                admission.onTick(backlog.sample(System.nanoTime()));
+                admission.onTick();
                 scheduleNext.run();
               });
         };
@@ -158,61 +182,81 @@ public final class AdmissionController {
   }
 
   /**
-   * Completes when the party's request may start.
+   * Completes when the party's request may start, with the time that it has waited.
    *
-   * @throws ProblemException with status 503 if the queue is full or memory is low
+   * @throws ProblemException with status 503 if the request is not worth queueing
    */
-  public CompletionStage<Done> admit(AdmissionParty party, Kind kind) {
+  public CompletionStage<Duration> admit(AdmissionParty party, Kind kind, long bodyBytes) {
     synchronized (queues) {
       isIdle = false;
-      flood.recordRequest(kind == Kind.MODEL_CALL);
-      boolean isLimited =
-          kind == Kind.MODEL_CALL ? rate.isUnlimited() || isShortOfCpu : !rate.isUnlimited();
-      if (kind == Kind.URGENT || (!isLimited && heapFullWindows == 0)) {
-        queues.recordAdmission(party);
+      TeamQueue team = queues.arrive(party);
+      if (kind == Kind.URGENT) {
         admitted++;
-        return Admitted.IMMEDIATELY;
+        return AT_ONCE;
       }
       if (heapFullWindows > 0) {
         throw reject("The gateway is short of memory. Retry later.", LOW_MEMORY_RETRY_AFTER);
       }
-      if (queues.tryAcquire(party)) {
-        admitted++;
-        return Admitted.IMMEDIATELY;
+      if (!mayStart(kind) && !team.takePermit()) {
+        long now = nanoTime.getAsLong();
+        long timeout = timeoutNanos(kind);
+        // The minimum rate empties all queues within this time, however slow their pace has been.
+        long longest = TimeUnit.SECONDS.toNanos(queues.waiting()) / settings.minRate();
+        long wait = Math.min(longest, team.predictWaitNanos(kind, now, timeout / 10));
+        long bytes = Math.min(bodyBytes, READ_AHEAD_BYTES);
+        if (wait <= timeout && team.hasRoom(bytes)) {
+          return team.add(kind, bytes, now).turn();
+        }
+        if (mayRefuse(kind, team.longestWaitNanos(now))) {
+          throw reject(
+              "Too many requests are waiting for admission. Retry later.",
+              Duration.ofSeconds(Math.clamp(TimeUnit.NANOSECONDS.toSeconds(wait), 1, 60)));
+        }
       }
-      Waiter waiter = new Waiter(new CompletableFuture<>(), nanoTime.getAsLong(), kind);
-      if (!isFlooding(party) && queues.enqueue(party, waiter)) {
-        startRound();
-        return waiter.admitted();
-      }
-      throw reject(
-          "Too many requests are waiting for admission. Retry later.", estimatedDrainTime(party));
+      charge(kind);
+      sendMarker();
+      return AT_ONCE;
     }
   }
 
-  private static final class Admitted {
-    static final CompletionStage<Done> IMMEDIATELY =
-        CompletableFuture.completedStage(Done.getInstance());
+  /**
+   * A short queue or timeout does not make a node overloaded. Until requests wait longer than the
+   * tolerated delay, one that cannot wait starts instead, unless it is a model call.
+   */
+  private boolean mayRefuse(Kind kind, long waitedNanos) {
+    return kind == Kind.MODEL_CALL || isLimited() || waitedNanos > toleratedDelay().toNanos();
   }
 
-  private Duration estimatedDrainTime(AdmissionParty party) {
-    double share = rate.perSecond() / Math.max(1, queues.parties());
-    return Duration.ofSeconds(Math.clamp((long) (queues.waiting(party) / share), 1, 60));
+  private boolean isLimited() {
+    return !processors.rate.isUnlimited() || !journal.rate.isUnlimited();
   }
 
-  static ProblemException reject(String reason, Duration retryAfter) {
+  /** Counts a refusal that is due to overload, and returns its problem. */
+  public static ProblemException reject(String reason, Duration retryAfter) {
     REJECTED.withoutTags().increment();
     return ProblemException.notReady(reason, retryAfter).withCode(ErrorCode.OVERLOADED);
   }
 
-  private boolean isFlooding(AdmissionParty party) {
-    return rate.isUnlimited()
-        && queues.waiting(party) >= 2 * CALLS_PER_ROUND
-        && flood.refuses(nanoTime.getAsLong(), queues.oldest(party).enqueuedNanos(), hasBacklog);
+  private boolean mayStart(Kind kind) {
+    return hasProcessor()
+        && (kind == Kind.MODEL_CALL || journal.rate.isUnlimited() || journal.permits >= 1);
   }
 
-  private void startRound() {
-    if (!isInRound && !hasBacklog && rate.isUnlimited() && queues.waiting() > 0) {
+  private boolean hasProcessor() {
+    return processors.permits >= 1 || (processors.rate.isUnlimited() && roundPermits > 0);
+  }
+
+  private void charge(Kind kind) {
+    admitted++;
+    roundPermits = Math.max(0, roundPermits - 1);
+    processors.charge();
+    if (kind != Kind.MODEL_CALL) {
+      journal.charge();
+    }
+  }
+
+  private void sendMarker() {
+    if (roundPermits == 0 && !isInRound) {
       isInRound = true;
       dispatcher.execute(() -> callThreads.execute(this::endRound));
     }
@@ -221,16 +265,26 @@ public final class AdmissionController {
   private void endRound() {
     synchronized (queues) {
       isInRound = false;
-      release(CALLS_PER_ROUND);
-      startRound();
+      roundPermits = ROUND_SIZE;
+      release(nanoTime.getAsLong());
     }
   }
 
-  private void release(double permits) {
-    for (Waiter waiter : queues.distribute(permits)) {
-      admitted++;
-      dispatcher.execute(() -> waiter.admitted().complete(Done.getInstance()));
+  private void release(long nowNanos) {
+    while (hasProcessor()) {
+      Optional<Waiter> next = queues.poll(it -> mayStart(it.kind()));
+      if (next.isEmpty()) {
+        break;
+      }
+      resume(next.get(), nowNanos);
     }
+    sendMarker();
+  }
+
+  private void resume(Waiter waiter, long nowNanos) {
+    charge(waiter.kind());
+    Duration waited = Duration.ofNanos(nowNanos - waiter.sinceNanos());
+    dispatcher.execute(() -> waiter.turn().complete(waited));
   }
 
   /** An idle node needs only one tick a second. This method takes no lock. */
@@ -246,67 +300,66 @@ public final class AdmissionController {
     }
   }
 
-  void onTick(OptionalInt acceptedFromBacklog) {
-    List<Waiter> overdue;
-    long now = nanoTime.getAsLong();
+  void onTick() {
     synchronized (queues) {
       if (++tick % TICKS_PER_WINDOW == 0) {
-        adjustRate();
+        adjustRates();
       }
-      hasBacklog = acceptedFromBacklog.isPresent() && rate.isUnlimited();
-      // Many clients that connect at once are no flood, so their calls start as they are accepted.
-      int accepted = hasBacklog && !flood.isRefusing(now) ? acceptedFromBacklog.orElseThrow() : 0;
-      release(accepted + assuredRate() * Math.min(1, (now - lastDistributionNanos) / 1e9));
-      startRound();
-      lastDistributionNanos = now;
-      // A few waiting requests are no excess, however slow the machine is.
-      boolean isCrowded = queues.waiting() > settings.minRate();
-      overdue =
-          queues.removeExpired(it -> now - it.enqueuedNanos() > timeout(it, isCrowded).toNanos());
-    }
-    for (var it : overdue) {
-      String detail = "The gateway is busy. Retry later.";
-      dispatcher.execute(
-          () -> it.admitted().completeExceptionally(reject(detail, Duration.ofSeconds(1))));
+      long now = nanoTime.getAsLong();
+      double seconds = Math.min(1, (now - lastTickNanos) / 1e9);
+      lastTickNanos = now;
+      processors.permits += seconds * assured(processors.rate.perSecond());
+      journal.permits += seconds * assured(journal.rate.perSecond());
+      queues.refill(
+          seconds * assured(Math.min(processors.rate.perSecond(), journal.rate.perSecond())));
+      release(now);
+      // Only teams save permits for later.
+      processors.permits = Math.min(1, processors.permits);
+      journal.permits = Math.min(1, journal.permits);
+      queues
+          .removeExpired(it -> now - it.sinceNanos() > timeoutNanos(it.kind()))
+          .forEach(it -> expire(it, now));
     }
   }
 
-  /** While the rate is unlimited, only model calls wait, and their rounds add to the minimum. */
-  private double assuredRate() {
-    return rate.isUnlimited() ? settings.minRate() : rate.perSecond();
+  private void expire(Waiter waiter, long nowNanos) {
+    if (mayRefuse(waiter.kind(), nowNanos - waiter.sinceNanos())) {
+      ProblemException busy = reject("The gateway is busy. Retry later.", Duration.ofSeconds(1));
+      dispatcher.execute(() -> waiter.turn().completeExceptionally(busy));
+    } else {
+      resume(waiter, nowNanos);
+    }
   }
 
-  private Duration timeout(Waiter waiter, boolean isCrowded) {
-    return isCrowded && waiter.kind() == Kind.MODEL_CALL
-        ? settings.modelQueueTimeout()
-        : settings.queueTimeout();
+  private double assured(double rate) {
+    return Double.isInfinite(rate) ? settings.minRate() : rate;
+  }
+
+  private long timeoutNanos(Kind kind) {
+    return settings
+        .modelQueueTimeout()
+        .filter(_ -> kind == Kind.MODEL_CALL && queues.waiting() > settings.minRate())
+        .orElse(settings.queueTimeout())
+        .toNanos();
   }
 
   private Duration toleratedDelay() {
     return queues.tenants() > 1 ? settings.delay() : settings.singleTenantDelay();
   }
 
-  /** Adjusts the admission rate from the measurements of the last window. */
-  private void adjustRate() {
+  /** Adjusts the rates from the measurements of the last window. */
+  private void adjustRates() {
     double now = admitted / (TICKS_PER_WINDOW * TICK.toMillis() / 1e3);
     perSecond = perSecond == 0 ? now : 0.8 * perSecond + 0.2 * now;
     admitted = 0;
-    boolean threadsAreLate = medianDelay() > toleratedDelay().toNanos();
-    boolean journalIsLate = journalLatency.get().compareTo(settings.journalDelay()) > 0;
-    // A database outage must not lower the limit of a node that serves model calls.
-    boolean overdue = threadsAreLate || (journalIsLate && !flood.servesMostlyModelCalls());
     double busy = cpuLoad.getAsDouble() / settings.targetCpu();
-    int waiting = queues.waiting();
-    WAITING.withoutTags().update(waiting);
-    double load = queues.isDemandUneven() ? busy : 0;
-    rate =
-        rate.adjust(
-            new AdmissionRate.Window(overdue, load, perSecond, waiting > 0), settings.minRate());
-    isShortOfCpu = !rate.isUnlimited() && (isShortOfCpu || threadsAreLate || load > 1);
-    flood.decay();
+    processors.adjust(
+        medianDelay() > toleratedDelay().toNanos(), queues.isDemandUneven() ? busy : 0);
+    journal.adjust(journalLatency.get().compareTo(settings.journalDelay()) > 0, 0);
+    WAITING.withoutTags().update(queues.waiting());
     queues.decay(IDLE_WINDOWS);
     checkMemory();
-    isIdle = queues.parties() == 0 && rate.isUnlimited() && heapFullWindows == 0;
+    isIdle = queues.tenants() == 0 && !isLimited() && heapFullWindows == 0;
   }
 
   private void checkMemory() {
@@ -438,60 +491,6 @@ public final class AdmissionController {
       return calmWindows + 1 >= CALM_WINDOWS_TO_RESET
           ? UNLIMITED
           : new AdmissionRate(perSecond, calmWindows + 1);
-    }
-  }
-
-  /**
-   * Decides when model calls arrive so much faster than they are served that waiting is of no use.
-   * A waiting call holds its connection, so its client opens more, which adds to the load. This
-   * class is not thread-safe.
-   */
-  private static final class FloodDetector {
-    private static final double DECAY_FACTOR = 0.8;
-
-    private final double minCalls;
-    private final long timeoutNanos;
-
-    /** The recent model calls less the other recent requests. */
-    private double modelCallLead;
-
-    private long refusingUntilNanos;
-
-    FloodDetector(AdmissionSettings settings, long nowNanos) {
-      this.minCalls = settings.minRate();
-      this.timeoutNanos = settings.modelQueueTimeout().toNanos();
-      this.refusingUntilNanos = nowNanos;
-    }
-
-    void recordRequest(boolean isModelCall) {
-      modelCallLead += isModelCall ? 1 : -1;
-    }
-
-    void decay() {
-      modelCallLead *= DECAY_FACTOR;
-    }
-
-    boolean servesMostlyModelCalls() {
-      return modelCallLead >= 1;
-    }
-
-    /** A flood lasts while it causes refusals, even if the queues clear for a moment. */
-    boolean isRefusing(long nowNanos) {
-      return refusingUntilNanos - nowNanos > 0;
-    }
-
-    /**
-     * Decides whether to refuse a call whose team already has a long queue. The burst after a pause
-     * of the process is no flood, because its calls wait no longer than the pause lasted.
-     */
-    boolean refuses(long nowNanos, long waitingSinceNanos, boolean hasBacklog) {
-      boolean isNearTimeout = nowNanos - waitingSinceNanos > timeoutNanos * 3 / 4;
-      boolean isFlood =
-          modelCallLead > minCalls && (hasBacklog || isRefusing(nowNanos) || isNearTimeout);
-      if (isFlood) {
-        refusingUntilNanos = nowNanos + timeoutNanos;
-      }
-      return isFlood;
     }
   }
 }

@@ -5,6 +5,8 @@ import static com.google.common.base.Preconditions.checkArgument;
 import com.typesafe.config.Config;
 import io.signalbox.protocol.support.settings.SettingsBinder;
 import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
 
 /**
  * The settings of admission control. reference.conf describes each key.
@@ -30,11 +32,11 @@ public record AdmissionSettings(
     Duration queueTimeout,
     double heap,
     double longRequestShare,
-    Duration modelQueueTimeout) {
+    Optional<Duration> modelQueueTimeout) {
 
   public AdmissionSettings {
-    for (Duration it :
-        new Duration[] {delay, singleTenantDelay, journalDelay, queueTimeout, modelQueueTimeout}) {
+    Duration ofModels = modelQueueTimeout.orElse(queueTimeout);
+    for (Duration it : List.of(delay, singleTenantDelay, journalDelay, queueTimeout, ofModels)) {
       require(it.isPositive(), "every duration must be positive");
     }
     require(
@@ -50,7 +52,13 @@ public record AdmissionSettings(
   /** Reads the settings from the {@code signalbox.http.admission} section. */
   public static AdmissionSettings from(Config config) {
     SettingsBinder.requireKnownKeys(config, "signalbox.http.admission");
-    return SettingsBinder.bind(config, AdmissionSettings.class);
+    Optional<Duration> modelQueueTimeout =
+        Optional.of("model-queue-timeout")
+            .filter(key -> !config.getString(key).isBlank())
+            .map(config::getDuration);
+    return new SettingsBinder(config)
+        .with("modelQueueTimeout", modelQueueTimeout)
+        .bind(AdmissionSettings.class);
   }
 
   private static void require(boolean condition, String message) {

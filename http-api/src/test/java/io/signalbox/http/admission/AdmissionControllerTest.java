@@ -1,63 +1,300 @@
 package io.signalbox.http.admission;
 
+import static io.signalbox.http.admission.AdmissionController.READ_AHEAD_BYTES;
+import static io.signalbox.http.admission.AdmissionController.ROUND_SIZE;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.ConfigFactory;
 import io.signalbox.http.admission.AdmissionController.Kind;
 import io.signalbox.http.core.ProblemException;
 import java.time.Duration;
-import java.util.OptionalInt;
-import java.util.concurrent.atomic.AtomicBoolean;
-import org.junit.jupiter.api.BeforeEach;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.Future.State;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
+/** The tests move the clock and end the rounds. A node whose rounds do not end is fully busy. */
 class AdmissionControllerTest {
-  private static final AdmissionParty ACME = new AdmissionParty("acme", "");
+  private final Queue<Runnable> markers = new ArrayDeque<>();
+  private long nanos;
+  private boolean isHeapFull;
+  private Duration threadDelay = Duration.ZERO;
+  private Duration journalDelay = Duration.ZERO;
+  private long bodyBytes;
+  private AdmissionController admission = create("");
 
-  private final AtomicBoolean full = new AtomicBoolean();
-  private final AdmissionController admission =
-      new AdmissionController(
-          AdmissionSettings.from(ConfigFactory.load().getConfig("signalbox.http.admission")),
-          Runnable::run,
-          Runnable::run,
-          () -> Duration.ZERO,
-          full::get,
-          System::nanoTime);
-
-  @BeforeEach
-  void memoryRunsShort() {
-    full.set(true);
-    look();
+  @Test
+  void aBurstStartsAsFastAsTheThreadsWorkItOff() {
+    List<Future<?>> calls = send("acme", Kind.ORDINARY, 2 * ROUND_SIZE + 11);
+    assertThat(count(calls, State.SUCCESS)).isEqualTo(ROUND_SIZE + 10);
+    markers.remove().run();
+    assertThat(count(calls, State.RUNNING)).isOne();
+    markers.remove().run();
+    assertThat(count(calls, State.RUNNING)).isZero();
+    assertThat(markers).isEmpty();
   }
 
-  private void look() {
-    for (int i = 0; i < AdmissionController.TICKS_PER_WINDOW; i++) {
-      admission.onTick(OptionalInt.empty());
+  @Test
+  void requestsThatLeaveTheThreadsIdleNeverWait() {
+    for (int i = 0; i < 5_000; i++) {
+      assertThat(sendOne("acme", Kind.MODEL_CALL).state()).isEqualTo(State.SUCCESS);
+      endRound();
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"MODEL_CALL", "ORDINARY"})
+  void aThousandCallersOfASlowNodeGetNoRefusal(Kind kind) {
+    List<Future<?>> calls = new ArrayList<>();
+    for (int second = 0; second < 30; second++) {
+      calls.addAll(send("acme", kind, 990 - count(calls, State.RUNNING)));
+      pass(1_000);
+    }
+    assertThat(count(calls, State.FAILED)).isZero();
+    assertThat(count(calls, State.SUCCESS)).isGreaterThan(2_900);
+  }
+
+  @Test
+  void aRequestThatCouldNotStartInTimeIsRefusedAtOnce() {
+    admission = create("queue-timeout = 2s");
+    int refusedAtOnce = 0;
+    List<Future<?>> calls = new ArrayList<>();
+    for (int tenth = 0; tenth < 200; tenth++) {
+      List<Future<?>> sent = send("acme", Kind.ORDINARY, 20);
+      refusedAtOnce += count(sent, State.FAILED);
+      calls.addAll(sent);
+      pass(100);
+    }
+    assertThat(count(calls, State.SUCCESS)).isGreaterThan(1_990);
+    assertThat(refusedAtOnce).isGreaterThan(count(calls, State.FAILED) * 9 / 10);
+    assertThat(retryAfter(send("acme", Kind.ORDINARY, 100).getLast())).isEqualTo("2");
+  }
+
+  @Test
+  void aLongQueueThatMovesFastRefusesNothing() {
+    admission = create("min-rate = 1");
+    List<Future<?>> calls = send("acme", Kind.ORDINARY, 1_500);
+    for (int tick = 0; tick < 1_000; tick++) {
+      pass(10);
+      endRound();
+      calls.addAll(send("acme", Kind.ORDINARY, ROUND_SIZE));
+    }
+    assertThat(count(calls, State.FAILED)).isZero();
+  }
+
+  @Test
+  void aRequestIsRefusedWhenItsTimeoutEnds() {
+    admission = create("min-rate = 1, queue-timeout = 3s");
+    Future<?> last = crowd("acme", Kind.MODEL_CALL, 50).getLast();
+    pass(3_000);
+    assertThat(last).isNotDone();
+    pass(10);
+    assertThat(retryAfter(last)).isEqualTo("1");
+  }
+
+  @Test
+  void aModelQueueTimeoutAppliesOnlyToModelCallsInACrowd() {
+    admission = create("model-queue-timeout = 400ms");
+    List<Future<?>> few = crowd("acme", Kind.MODEL_CALL, 80);
+    pass(1_000);
+    assertThat(count(few, State.SUCCESS)).isEqualTo(80);
+
+    List<Future<?>> ordinary = crowd("acme", Kind.ORDINARY, 200);
+    Future<?> modelCall = send("acme", Kind.MODEL_CALL, 200).getLast();
+    pass(410);
+    assertThat(modelCall.state()).isEqualTo(State.FAILED);
+    assertThat(count(ordinary, State.FAILED)).isZero();
+  }
+
+  @Test
+  void aFullQueueRefusesOnlyItsOwnTeam() {
+    admission = create("max-queued = 5");
+    assertThat(count(crowd("acme/flood", Kind.MODEL_CALL, 6), State.RUNNING)).isEqualTo(5);
+    assertThat(retryAfter(sendOne("acme/flood", Kind.MODEL_CALL))).isEqualTo("1");
+    assertThat(sendOne("acme/flood", Kind.URGENT).state()).isEqualTo(State.SUCCESS);
+    assertThat(count(crowd("acme/search", Kind.MODEL_CALL, 5), State.RUNNING)).isEqualTo(5);
+  }
+
+  @Test
+  void aShortQueueRefusesOrdinaryRequestsOnlyAfterTheToleratedDelay() {
+    admission = create("max-queued = 5, min-rate = 1");
+    assertThat(count(crowd("acme", Kind.ORDINARY, 50), State.SUCCESS)).isEqualTo(45);
+    pass(510);
+    assertThat(sendOne("acme", Kind.ORDINARY).state()).isEqualTo(State.FAILED);
+  }
+
+  @Test
+  void aShortTimeoutRefusesOrdinaryRequestsOnlyWhileTheRateIsLimited() {
+    admission = create("queue-timeout = 50ms, min-rate = 1");
+    List<Future<?>> calls = crowd("acme", Kind.ORDINARY, 5);
+    pass(60);
+    assertThat(count(calls, State.SUCCESS)).isEqualTo(5);
+    journalDelay = Duration.ofSeconds(1);
+    pass(5_000);
+    calls = crowd("acme", Kind.ORDINARY, 5);
+    pass(60);
+    assertThat(calls.getLast().state()).isEqualTo(State.FAILED);
+  }
+
+  @Test
+  void aTeamsWaitingBodiesLeaveMemoryToTheOthers() {
+    bodyBytes = 400_000;
+    assertThat(count(crowd("a", Kind.MODEL_CALL, 1_100), State.RUNNING)).isEqualTo(1_024);
+    assertThat(count(crowd("b", Kind.MODEL_CALL, 1_100), State.RUNNING)).isEqualTo(512);
+    pass(11_000);
+    assertThat(count(crowd("a", Kind.MODEL_CALL, 1_100), State.RUNNING)).isEqualTo(1_024);
+  }
+
+  @Test
+  void tenantsTakeTurnsAndSoDoTheirTeamsAndKindsOfRequest() {
+    List<Future<?>> flood = crowd("acme/flood", Kind.ORDINARY, 300);
+    List<Future<?>> reads = send("acme/flood", Kind.READ, 50);
+    List<Future<?>> search = crowd("acme/search", Kind.ORDINARY, 100);
+    List<Future<?>> other = crowd("other", Kind.ORDINARY, 200);
+    pass(900); // The first ten permits pay for the bursts.
+    assertThat(Stream.of(flood, reads, search, other).map(it -> count(it, State.SUCCESS)))
+        .containsExactly(10, 10, 20, 40);
+  }
+
+  @Test
+  void aTeamBelowItsShareNeverWaits() {
+    crowd("acme/flood", Kind.ORDINARY, 1_000);
+    for (int i = 0; i < 100; i++) {
+      assertThat(sendOne("acme/search", Kind.ORDINARY).state()).isEqualTo(State.SUCCESS);
+      pass(30);
     }
   }
 
   @Test
-  void newWorkIsRefusedWithRetryAfterWhileMemoryIsLow() {
-    assertThatThrownBy(() -> admission.admit(ACME, Kind.ORDINARY))
-        .isInstanceOfSatisfying(
-            ProblemException.class,
-            refused -> {
-              assertThat(refused.status()).isEqualTo(503);
-              assertThat(refused.detail()).contains("short of memory");
-              assertThat(refused.toResponse("").headers()).containsKey("Retry-After");
-            });
+  void lateThreadsLimitTheRateSoonerWhileSeveralTenantsAreActive() {
+    threadDelay = Duration.ofMillis(50);
+    assertThat(startsWithoutLimit("acme/shop", Kind.MODEL_CALL)).isTrue();
+    assertThat(startsWithoutLimit("acme/search", Kind.MODEL_CALL)).isTrue();
+    assertThat(startsWithoutLimit("other", Kind.MODEL_CALL)).isFalse();
+    threadDelay = Duration.ZERO;
+    pass(20_000);
+    assertThat(startsWithoutLimit("other", Kind.MODEL_CALL)).isTrue();
   }
 
   @Test
-  void urgentRequestsAreStillAdmitted() {
-    assertThat(admission.admit(ACME, Kind.URGENT)).isCompleted();
+  void aStalledJournalHoldsBackEverythingButModelCalls() {
+    journalDelay = Duration.ofSeconds(30);
+    assertThat(startsWithoutLimit("acme", Kind.ORDINARY)).isFalse();
+    assertThat(startsWithoutLimit("acme", Kind.MODEL_CALL)).isTrue();
   }
 
   @Test
-  void requestsAreAdmittedAgainOnceThereIsCapacity() {
-    full.set(false);
-    look();
-    assertThat(admission.admit(ACME, Kind.ORDINARY)).isCompleted();
+  void loadIsUnevenWhileOneTenantIsHeavyAndAnotherLight() {
+    FairShareQueues queues = new FairShareQueues(1, 1, 0);
+    for (int i = 0; i < 50; i++) {
+      Stream.of("a/flood", "b").forEach(it -> queues.arrive(party(it)));
+    }
+    queues.arrive(party("a/quiet"));
+    assertThat(queues.isDemandUneven()).isFalse();
+    queues.arrive(party("quiet"));
+    assertThat(queues.isDemandUneven()).isTrue();
+  }
+
+  @Test
+  void onlyUrgentRequestsAreAdmittedWhileMemoryIsLow() {
+    isHeapFull = true;
+    pass(100);
+    assertThat(retryAfter(sendOne("acme", Kind.ORDINARY))).isEqualTo("5");
+    assertThat(sendOne("acme", Kind.URGENT).state()).isEqualTo(State.SUCCESS);
+    isHeapFull = false;
+    pass(100);
+    assertThat(sendOne("acme", Kind.ORDINARY).state()).isEqualTo(State.SUCCESS);
+  }
+
+  @Test
+  void anIdleNodeSkipsTicksUntilARequestArrives() {
+    pass(100);
+    assertThat(Stream.generate(admission::skipsTick).limit(200)).filteredOn(it -> !it).hasSize(2);
+    assertThat(sendOne("acme", Kind.READ)).isDone();
+    pass(100);
+    assertThat(Stream.generate(admission::skipsTick).limit(20)).containsOnly(false);
+  }
+
+  private AdmissionController create(String settings) {
+    // The machine's real load must not limit the rate.
+    var defaults =
+        ConfigFactory.parseString("target-cpu = 1")
+            .withFallback(ConfigFactory.load().getConfig("signalbox.http.admission"));
+    return new AdmissionController(
+        AdmissionSettings.from(ConfigFactory.parseString(settings).withFallback(defaults)),
+        2_048 * READ_AHEAD_BYTES,
+        Runnable::run,
+        markers::add,
+        () -> journalDelay,
+        () -> isHeapFull,
+        () -> nanos);
+  }
+
+  /** Returns whether the rounds alone, without the passing of time, start a burst. */
+  private boolean startsWithoutLimit(String party, Kind kind) {
+    assertThat(sendOne(party, Kind.URGENT)).isDone();
+    pass(100);
+    List<Future<?>> calls = send(party, kind, 100);
+    while (!markers.isEmpty()) {
+      endRound();
+    }
+    return count(calls, State.SUCCESS) == calls.size();
+  }
+
+  /** Uses up the permits of the round and of the party, and returns the requests after those. */
+  private List<Future<?>> crowd(String party, Kind kind, int calls) {
+    Future<?> first;
+    do {
+      first = sendOne(party, kind);
+    } while (first.state() == State.SUCCESS);
+    List<Future<?>> sent = send(party, kind, calls - 1);
+    sent.addFirst(first);
+    return sent;
+  }
+
+  private List<Future<?>> send(String party, Kind kind, int calls) {
+    return new ArrayList<>(
+        Stream.<Future<?>>generate(() -> sendOne(party, kind)).limit(calls).toList());
+  }
+
+  private Future<?> sendOne(String party, Kind kind) {
+    return CompletableFuture.completedFuture(party(party))
+        .thenCompose(it -> admission.admit(it, kind, bodyBytes));
+  }
+
+  private static AdmissionParty party(String name) {
+    return new AdmissionParty(name.replaceAll("/.*", ""), name.replaceAll("^[^/]*/?", ""));
+  }
+
+  private static int count(List<Future<?>> calls, State state) {
+    return (int) calls.stream().filter(it -> it.state() == state).count();
+  }
+
+  private static String retryAfter(Future<?> call) {
+    ProblemException problem = (ProblemException) call.exceptionNow();
+    assertThat(problem.status()).isEqualTo(503);
+    assertThat(problem.errorCodeId()).isEqualTo("overloaded");
+    return problem.toResponse("").headers().getOrDefault("Retry-After", "");
+  }
+
+  private void endRound() {
+    if (!markers.isEmpty()) {
+      markers.remove().run();
+    }
+  }
+
+  private void pass(int millis) {
+    for (int i = 0; i < millis; i += 10) {
+      nanos += 10_000_000;
+      admission.recordDelay(threadDelay.toNanos());
+      admission.onTick();
+    }
   }
 }
