@@ -4,7 +4,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.signalbox.bench</groupId>
   <artifactId>dbos-java</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <version>0.2.0-SNAPSHOT</version> <!-- Raise it when the sources change, so that the benchmark builds them again. -->
   <name>Bench peer: DBOS Transact for Java</name>
 
   <properties>

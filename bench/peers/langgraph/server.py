@@ -1,6 +1,6 @@
 """Serves the benchmark's agents with LangGraph and its PostgreSQL checkpointer.
 
-Usage: server.py DATABASE_URL MODEL_URL WINDOW
+Usage: server.py DATABASE_URL AGENT_FILE
 
 It starts one worker process for each core, prints `ready` with their addresses,
 and runs until its standard input closes.
@@ -14,13 +14,14 @@ import os
 import socket
 import sys
 from multiprocessing.connection import Connection
+from pathlib import Path
 from typing import Any
 
 import aiohttp
 import uvloop
 from aiohttp import web
 from langchain_core.messages import AnyMessage, RemoveMessage, convert_to_openai_messages
-from langchain_core.tools import BaseTool, tool
+from langchain_core.tools import BaseTool, StructuredTool, tool
 from langchain_core.utils.function_calling import convert_to_openai_tool
 from langgraph.checkpoint.postgres import PostgresSaver
 from langgraph.checkpoint.postgres.aio import AsyncPostgresSaver
@@ -31,25 +32,25 @@ from psycopg import AsyncConnection
 from psycopg.rows import DictRow, dict_row
 from psycopg_pool import AsyncConnectionPool
 
-DATABASE_URL, MODEL_URL, WINDOW = sys.argv[1], sys.argv[2], int(sys.argv[3])
+DATABASE_URL, AGENT = sys.argv[1], json.loads(Path(sys.argv[2]).read_text())
 CONNECTIONS_PER_WORKER = 10
-INSTRUCTIONS = {"role": "system", "content": "Answer questions about orders."}
+INSTRUCTIONS = {"role": "system", "content": AGENT["instructions"]}
 
 
 def window_start(messages: list[AnyMessage]) -> int:
     """Returns the index of the first message that the model still sees."""
     questions = [i for i, message in enumerate(messages) if message.type == "human"]
-    return questions[max(0, len(questions) - 1 - WINDOW)]
+    return questions[max(0, len(questions) - 1 - AGENT["window"])]
 
 
 def build_agent(http: aiohttp.ClientSession, tools: list[BaseTool]) -> StateGraph[MessagesState, None, Any]:
-    offer = {"tools": [convert_to_openai_tool(it) for it in tools]} if tools else {}
+    offer = [convert_to_openai_tool(it) for it in tools]
 
     async def call_model(state: MessagesState) -> dict[str, Any]:
         start = window_start(state["messages"])
         prompt = [INSTRUCTIONS, *convert_to_openai_messages(state["messages"][start:])]
-        request = {"model": "gpt-4o", "messages": prompt, **offer}
-        async with http.post(MODEL_URL, json=request) as response:
+        request = {"model": "gpt-4o", "messages": prompt, "tools": offer}
+        async with http.post(AGENT["modelUrl"], json=request) as response:
             reply = (await response.json())["choices"][0]["message"]
         # Old messages also leave the state, so that checkpoints do not grow.
         removals = [RemoveMessage(id=it.id) for it in state["messages"][:start] if it.id]
@@ -60,20 +61,22 @@ def build_agent(http: aiohttp.ClientSession, tools: list[BaseTool]) -> StateGrap
         return tools_condition(state["messages"])
 
     graph = StateGraph(MessagesState).add_node("model", call_model).add_edge(START, "model")
-    if tools:
-        graph.add_node("tools", ToolNode(tools))
-        graph.add_conditional_edges("model", route).add_edge("tools", "model")
-    return graph
+    graph.add_node("tools", ToolNode(tools))
+    return graph.add_conditional_edges("model", route).add_edge("tools", "model")
+
+
+def build_tool(http: aiohttp.ClientSession, function: dict[str, Any]) -> BaseTool:
+    async def call(**arguments: str) -> str:
+        async with http.post(AGENT["toolUrl"] + function["name"], json=arguments) as response:
+            return await response.text()
+
+    return StructuredTool(name=function["name"], description=function["description"], args_schema=function["parameters"], coroutine=call)
 
 
 def build_agents(http: aiohttp.ClientSession, saver: AsyncPostgresSaver) -> dict[str, CompiledStateGraph[MessagesState, None, Any]]:
+    tools = [build_tool(http, it["function"]) for it in AGENT["tools"]]
     # A subgraph inherits its caller's checkpointer, and begins afresh at each call.
-    subagents = {"expert": build_agent(http, []).compile()}
-
-    @tool
-    async def echo(order: str) -> str:
-        """Returns its arguments."""
-        return json.dumps({"order": order})
+    subagents = {"expert": build_agent(http, tools).compile()}
 
     @tool
     async def ask(to: str, message: str) -> str:
@@ -82,8 +85,8 @@ def build_agents(http: aiohttp.ClientSession, saver: AsyncPostgresSaver) -> dict
         return str(state["messages"][-1].content)
 
     return {
-        "clerk": build_agent(http, [echo]).compile(checkpointer=saver),
-        "asker": build_agent(http, [ask]).compile(checkpointer=saver),
+        "clerk": build_agent(http, tools).compile(checkpointer=saver),
+        "asker": build_agent(http, [*tools, ask]).compile(checkpointer=saver),
     }
 
 

@@ -10,6 +10,7 @@ import io.signalbox.bench.kit.CompilerWarmUp;
 import io.signalbox.bench.kit.JudgedTarget;
 import io.signalbox.bench.kit.ProgressLog;
 import io.signalbox.bench.traffic.StandInModelServer;
+import java.io.Closeable;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
@@ -36,7 +37,12 @@ final class AgentComparison {
   private final Map<String, SystemLoads> systems = new LinkedHashMap<>();
 
   private record SystemLoads(
-      SessionLoad turns, SessionLoad messages, SessionLoad old, SessionLoad young) {}
+      AgentSystem system,
+      SessionLoad turns,
+      SessionLoad guarded,
+      SessionLoad messages,
+      SessionLoad old,
+      SessionLoad young) {}
 
   private interface SystemRound {
     TurnFigures run(SystemLoads loads, int round) throws IOException, InterruptedException;
@@ -57,6 +63,14 @@ final class AgentComparison {
         }
       }
       compareShortSessions("turns", SystemLoads::turns);
+      if (plan.parts().contains("protected")) {
+        try (Closer protections = Closer.create()) {
+          for (SystemLoads loads : systems.values()) {
+            protections.register(loads.system().protection().turnOn());
+          }
+          compareShortSessions("protected", SystemLoads::guarded);
+        }
+      }
       compareShortSessions("messages", SystemLoads::messages);
       if (plan.parts().contains("long")) {
         compareLongSessions();
@@ -86,6 +100,8 @@ final class AgentComparison {
   private SystemLoads warmUp(AgentSystem system) throws IOException, InterruptedException {
     SystemLoads loads =
         new SystemLoads(
+            system,
+            new SessionLoad(system, AgentScript.TURN, plan.callers(), SHORT_SESSION_TURNS),
             new SessionLoad(system, AgentScript.TURN, plan.callers(), SHORT_SESSION_TURNS),
             new SessionLoad(system, AgentScript.MESSAGE, plan.callers(), SHORT_SESSION_TURNS),
             new SessionLoad(system, AgentScript.TURN, LONG_SESSIONS, ENDLESS),
@@ -97,6 +113,11 @@ final class AgentComparison {
         () -> {
           for (SessionLoad load : List.of(lone, loads.turns(), loads.messages())) {
             load.runFor(Duration.ZERO, part);
+          }
+          if (plan.parts().contains("protected")) {
+            try (Closeable _ = system.protection().turnOn()) {
+              loads.guarded().runFor(Duration.ZERO, part);
+            }
           }
         };
     if (!system.name().equals(LANGGRAPH)) {
@@ -124,7 +145,9 @@ final class AgentComparison {
   private void compareLongSessions() throws IOException, InterruptedException {
     int half = plan.turns() / 20;
     int before = plan.turns() - half;
-    compare("long", (it, round) -> it.old().runTurns((before + round - 1) / plan.rounds()));
+    report.judgeThroughput(
+        "long",
+        compare("long", (it, round) -> it.old().runTurns((before + round - 1) / plan.rounds())));
     for (var system : systems.entrySet()) {
       SystemLoads loads = system.getValue();
       loads.young().runTurns(half);

@@ -11,6 +11,7 @@ import io.signalbox.runtime.storage.Sql;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -25,6 +26,7 @@ import java.util.stream.Stream;
  * that all of that server's CPU time is its cost.
  *
  * @param addresses one for each of its worker processes
+ * @param protection turns on the advised protections, which only Signalbox has
  * @param stop ends its processes
  */
 record AgentSystem(
@@ -33,8 +35,14 @@ record AgentSystem(
     List<URI> addresses,
     String headers,
     BenchPostgres postgres,
+    ProtectionSwitch protection,
     Closeable stop)
     implements Closeable {
+  /** Turns protections on until the result is closed. */
+  interface ProtectionSwitch {
+    Closeable turnOn() throws IOException;
+  }
+
   static final String SIGNALBOX = "signalbox";
   static final String LANGGRAPH = "langgraph";
   static final String DBOS = "dbos-java";
@@ -59,7 +67,7 @@ record AgentSystem(
     try {
       return name.equals(SIGNALBOX)
           ? startSignalbox(scratch.resolve(name), postgres, model, recording)
-          : startPeer(name, postgres, model);
+          : startPeer(name, postgres, writeDefinition(scratch, model));
     } catch (IOException e) {
       postgres.close();
       throw e;
@@ -72,13 +80,24 @@ record AgentSystem(
     flags.addAll(GatewayProcess.flightRecorderFlags(recording));
     GatewayProcess server = GatewayProcess.start(data, postgres.createDatabase(DATABASE), flags);
     try (BenchHttpConnection admin = server.connect()) {
-      String key = AgentScript.deploy(admin);
+      String key = AgentScript.deploy(admin, model);
       return new AgentSystem(
-          SIGNALBOX, server.pid(), List.of(server.address()), key, postgres, server::close);
+          SIGNALBOX,
+          server.pid(),
+          List.of(server.address()),
+          key,
+          postgres,
+          () -> AgentScript.protect(server::connect),
+          server::close);
     }
   }
 
-  private static AgentSystem startPeer(String name, BenchPostgres postgres, URI model)
+  private static Path writeDefinition(Path scratch, URI model) throws IOException {
+    return Files.writeString(
+        scratch.resolve("agent.json"), AgentScript.definitionForPeers(model).toString());
+  }
+
+  private static AgentSystem startPeer(String name, BenchPostgres postgres, Path definition)
       throws IOException {
     PeerInstallation peer = installationOf(name);
     ProcessBuilder builder = peer.isolatedProcess().directory(peer.folder().toFile());
@@ -98,13 +117,19 @@ record AgentSystem(
       builder.environment().put("PYTHONPATH", peer.packages().toString());
       command.addAll(List.of("python3", "-S", "server.py", database.gatewayUrl()));
     }
-    command.addAll(List.of(model + "/v1/chat/completions", Integer.toString(AgentScript.WINDOW)));
+    command.add(definition.toAbsolutePath().toString());
     Process process =
         builder.command(command).redirectError(ProcessBuilder.Redirect.INHERIT).start();
     List<URI> addresses =
         Stream.of(ServerProcess.awaitReady(process).split(" ")).map(URI::create).toList();
     return new AgentSystem(
-        name, process.pid(), addresses, "", postgres, () -> ServerProcess.stop(process));
+        name,
+        process.pid(),
+        addresses,
+        "",
+        postgres,
+        () -> () -> {},
+        () -> ServerProcess.stop(process));
   }
 
   /** Spreads the callers evenly over the workers. */

@@ -46,7 +46,8 @@ public final class AgentsBenchmark implements Benchmark {
     static AgentsPlan of(BenchmarkOptions options) {
       boolean quick = options.quick();
       List<String> parts =
-          options.someOf("parts", List.of("turns", "messages", "long", "hops", "memory"));
+          options.someOf(
+              "parts", List.of("turns", "protected", "messages", "long", "hops", "memory"));
       List<String> systems = options.someOf("only", List.of(SIGNALBOX, LANGGRAPH, DBOS));
       int rounds = options.atLeast(1, "rounds", 3);
       return new AgentsPlan(

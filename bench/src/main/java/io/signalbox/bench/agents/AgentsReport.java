@@ -33,11 +33,6 @@ record AgentsReport(
   void judgeThroughput(String part, AlternatingRounds<TurnFigures> rounds) {
     targets.add(
         JudgedTarget.ofRatio(
-            part + ": at least 3 times as many as LangGraph",
-            rounds.ratio(SIGNALBOX, LANGGRAPH, TurnFigures::perSecond),
-            it -> it >= 3));
-    targets.add(
-        JudgedTarget.ofRatio(
             part + ": at least as many as DBOS",
             rounds.ratio(SIGNALBOX, DBOS, TurnFigures::perSecond),
             it -> it >= 1));

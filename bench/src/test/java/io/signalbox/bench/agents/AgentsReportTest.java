@@ -16,13 +16,11 @@ class AgentsReportTest {
   private final AgentsReport report = AgentsReport.empty();
 
   @Test
-  void throughputIsComparedWithEachPeerThatWasMeasured() {
+  void throughputIsComparedWithThatOfDbosIfItWasMeasured() {
     judge(Map.of("signalbox", 300, "langgraph", 100, "dbos-java", 301));
     judge(Map.of("signalbox", 300, "langgraph", 101, "dbos-java", 300));
     judge(Map.of("signalbox", 300, "langgraph", 100));
-    assertThat(report.targets())
-        .map(JudgedTarget::verdict)
-        .containsExactly(MET, MISSED, MISSED, MET, MET, UNDECIDED);
+    assertThat(report.targets()).map(JudgedTarget::verdict).containsExactly(MISSED, MET, UNDECIDED);
   }
 
   @Test

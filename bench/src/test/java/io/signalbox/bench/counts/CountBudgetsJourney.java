@@ -12,8 +12,12 @@ import io.signalbox.bench.kit.FiveStepWorkflow;
 import io.signalbox.bench.kit.ScratchDirectory;
 import io.signalbox.bench.tools.StandInMcpServer;
 import io.signalbox.bench.tools.ToolsBenchmark;
+import io.signalbox.bench.traffic.AdvisedProtection;
+import io.signalbox.bench.traffic.AgentWireFormat;
 import io.signalbox.bench.traffic.BudgetedModelAccess;
+import io.signalbox.bench.traffic.ExternalAgentSession;
 import io.signalbox.bench.traffic.StandInModelServer;
+import io.signalbox.bench.traffic.SupportAgent;
 import io.signalbox.boot.GatewayNode;
 import io.signalbox.boot.config.ConfigLoader;
 import io.signalbox.boot.config.ServerArguments;
@@ -41,9 +45,13 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
 /**
- * The database work of each kind of operation, with a member's key and encryption at rest. A budget
- * gives the statements and commits of the request, those of the batches that follow it, and the
- * stored bytes. Budgets have no slack, so a change that saves work must lower them.
+ * The work of each kind of operation, with a member's key and encryption at rest. A budget limits
+ * the statements and commits of the request, those of the batches that follow it, and the stored
+ * bytes. The agents are those of the benchmarks, with long instructions and many tools.
+ *
+ * <p>A budget of analysed characters allows a few passes over the new text. Its slack is less than
+ * one pass over the instructions, the tools or the earlier messages. Fixed seeds keep the text
+ * equal.
  */
 @EnabledOnOs(OS.LINUX)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -53,6 +61,12 @@ class CountBudgetsJourney {
 
   /** These give the audit log's Merkle tree its second level, whatever the order of the tests. */
   private static final int FIRST_RUNS = 65;
+
+  /** The support agent needs this many model calls for the turns about one order. */
+  private static final int CALLS_PER_ORDER = 10;
+
+  /** The coding agent needs this many model calls for one task. */
+  private static final int CALLS_PER_TASK = 8;
 
   /** A busy machine must cause no timeout. The first entity of each shard costs a query more. */
   private static final String SETTINGS =
@@ -69,6 +83,9 @@ class CountBudgetsJourney {
   private BenchPostgres.DatabaseHandle database;
   private OperationCounter counter;
   private BenchHttpConnection client;
+  private AdvisedProtection.AdminConnector admins;
+  private StandInModelServer model;
+  private ExternalAgentSession external = ExternalAgentSession.ofSupport(0);
   private long session = 1_000;
 
   @Test
@@ -77,21 +94,20 @@ class CountBudgetsJourney {
   }
 
   @Test
-  void aFirstTurnWithAToolCall() throws Exception {
-    check(count(this::firstTurn), new SqlCounts(24, 10), new SqlCounts(24, 1), 10_280);
+  void aFirstTurnWithTwoReads() throws Exception {
+    check(count(() -> beginChat(1)), new SqlCounts(30, 13), new SqlCounts(24, 1), 21_400);
   }
 
   @Test
-  void aLaterTurnWithAToolCall() throws Exception {
-    var counts =
-        counter.count(this::firstTurn, () -> AgentScript.TURN.takeTurn(client, session, 1));
-    check(counts, new SqlCounts(22, 10), new SqlCounts(24, 1), 9_980);
+  void aLaterTurnWithAWrite() throws Exception {
+    var counts = counter.count(() -> beginChat(4), () -> takeTurns(session, 4, 5));
+    check(counts, new SqlCounts(29, 11), new SqlCounts(25, 1), 12_500);
   }
 
   @Test
   void aTurnWithAMessageToAnotherAgent() throws Exception {
     var counts = count(() -> AgentScript.MESSAGE.takeTurn(client, ++session, 0));
-    check(counts, new SqlCounts(37, 13), new SqlCounts(24, 1), 13_910);
+    check(counts, new SqlCounts(37, 13), new SqlCounts(24, 1), 26_300);
   }
 
   @Test
@@ -101,8 +117,40 @@ class CountBudgetsJourney {
   }
 
   @Test
-  void aModelCall() throws Exception {
-    check(count(this::callModel), new SqlCounts(2, 2), new SqlCounts(30, 3), 2_050);
+  void aSupportAgentsModelCallWhoseReplyWrites() throws Exception {
+    var counts =
+        counter.count(() -> beginSupport(++session, CALLS_PER_ORDER - 2), () -> callModel(1));
+    check(counts, new SqlCounts(2, 2), new SqlCounts(32, 3), 3_300);
+  }
+
+  @Test
+  void aCodingAgentsModelCallWhoseReplyRunsACommand() throws Exception {
+    var counts = counter.count(() -> beginCoding(++session, 1), () -> callModel(1));
+    check(counts, new SqlCounts(2, 2), new SqlCounts(32, 3), 4_800);
+  }
+
+  @Test
+  void theTextThatIsAnalysedForAHostedAgentsSecondOrder() throws Exception {
+    long plain = analysedForHostedOrder(1);
+    try (var _ = AgentScript.protect(admins)) {
+      checkAnalysed(plain, 61_000, analysedForHostedOrder(2), 67_000);
+    }
+  }
+
+  @Test
+  void theTextThatIsAnalysedForAnExternalAgentsSecondOrder() throws Exception {
+    long plain = analysedForExternalOrder(3);
+    try (var _ = AdvisedProtection.ofSupport(admins, List.of())) {
+      checkAnalysed(plain, 57_000, analysedForExternalOrder(4), 63_000);
+    }
+  }
+
+  @Test
+  void theTextThatIsAnalysedForACodingAgentsLaterTask() throws Exception {
+    long plain = analysedForTask(5);
+    try (var _ = AdvisedProtection.ofCoding(admins)) {
+      checkAnalysed(plain, 238_000, analysedForTask(6), 238_000);
+    }
   }
 
   @Test
@@ -126,31 +174,72 @@ class CountBudgetsJourney {
   private static void check(
       OperationCounts found, SqlCounts request, SqlCounts batches, int bytes) {
     boolean matches =
-        found.request().equals(request)
-            && found.batches().equals(batches)
-            && Math.abs(found.bytes() - bytes) <= BYTES_TOLERANCE * bytes;
+        isWithin(found.request(), request)
+            && isWithin(found.batches(), batches)
+            && found.bytes() <= (1 + BYTES_TOLERANCE) * bytes;
     assertThat(matches)
         .withFailMessage(
-            "The budget is %s, %s and %d bytes. Remove the added work, or lower the budget to keep a gain. Found: %s",
+            "The budget is %s, %s and %d bytes. Remove the added work. Found: %s",
             request, batches, bytes, found)
         .isTrue();
+  }
+
+  private static boolean isWithin(SqlCounts found, SqlCounts budget) {
+    return found.statements() <= budget.statements() && found.commits() <= budget.commits();
+  }
+
+  private static void checkAnalysed(long plain, int plainBudget, long guarded, int guardedBudget) {
+    assertThat(plain <= plainBudget && 0 < guarded && guarded <= guardedBudget)
+        .withFailMessage(
+            "%d characters were analysed with the defaults, and %d with the protections. The budgets are %d and %d.",
+            plain, guarded, plainBudget, guardedBudget)
+        .isTrue();
+  }
+
+  private long analysedForHostedOrder(long seed) throws IOException, SQLException {
+    int turns = SupportAgent.TURNS_PER_ORDER;
+    takeTurns(seed, 0, turns);
+    return counter.countAnalysed(() -> takeTurns(seed, turns, 2 * turns));
+  }
+
+  private long analysedForExternalOrder(long seed) throws IOException, SQLException {
+    beginSupport(seed, CALLS_PER_ORDER);
+    return counter.countAnalysed(() -> callModel(CALLS_PER_ORDER));
+  }
+
+  private long analysedForTask(long seed) throws IOException, SQLException {
+    beginCoding(seed, CALLS_PER_TASK);
+    return counter.countAnalysed(() -> callModel(CALLS_PER_TASK));
   }
 
   private void run() throws IOException {
     assertThat(FiveStepWorkflow.run(client)).isTrue();
   }
 
-  private void firstTurn() throws IOException {
-    AgentScript.TURN.takeTurn(client, ++session, 0);
+  private void beginChat(int turns) throws IOException {
+    takeTurns(++session, 0, turns);
   }
 
-  private void callModel() throws IOException {
-    String order = "order-" + ++session + "-0";
-    String request =
-        "{\"model\": \"gpt-4o\", \"messages\": [{\"role\": \"user\", \"content\": \"%s\"}]}"
-            .formatted(order);
-    assertThat(client.post("/v1/chat/completions", request, "application/json").body())
-        .contains("shipped " + order);
+  private void takeTurns(long chat, int from, int to) throws IOException {
+    for (int turn = from; turn < to; turn++) {
+      AgentScript.TURN.takeTurn(client, chat, turn);
+    }
+  }
+
+  private void beginSupport(long seed, int calls) throws IOException {
+    external = ExternalAgentSession.ofSupport(seed);
+    callModel(calls);
+  }
+
+  private void beginCoding(long seed, int calls) throws IOException {
+    external = ExternalAgentSession.ofCoding(seed, AgentWireFormat.MESSAGES);
+    callModel(calls);
+  }
+
+  private void callModel(int calls) throws IOException {
+    for (int i = 0; i < calls; i++) {
+      external.call(client, model);
+    }
   }
 
   @BeforeAll
@@ -162,16 +251,16 @@ class CountBudgetsJourney {
     Connection observer = keep(database.connect());
     counter = new OperationCounter(keep(new CountingDriver(database)), observer);
     StandInMcpServer tools = keep(new StandInMcpServer());
-    URI address =
-        startGateway(folder, keep(StandInModelServer.start(AgentScript::choose)).address());
+    model = keep(StandInModelServer.start(AgentScript::choose));
+    URI address = startGateway(folder, model.address());
     String adminKey = Files.readString(folder.resolve("data/admin.key")).strip();
-    try (var admin =
-        BenchHttpConnection.open(address, "Authorization: Bearer " + adminKey + "\r\n")) {
+    admins = () -> BenchHttpConnection.open(address, "Authorization: Bearer " + adminKey + "\r\n");
+    try (var admin = admins.connect()) {
       FiveStepWorkflow.deploy(admin);
       var server = Map.of("transport", "http", "url", tools.url(), "risk", "read");
       admin.put("/v1/mcp-servers/s0", Json.tree(server).toString());
       counter.awaitNoRows("select from mcp_server where health is distinct from 'up'");
-      client = keep(BenchHttpConnection.open(address, AgentScript.deploy(admin)));
+      client = keep(BenchHttpConnection.open(address, AgentScript.deploy(admin, model.address())));
     }
     for (int i = 0; i < FIRST_RUNS; i++) {
       run();

@@ -2,6 +2,7 @@ package io.signalbox.bench.counts;
 
 import io.signalbox.bench.counts.CountingDriver.SentTransaction;
 import io.signalbox.bench.counts.CountingDriver.WorkStage;
+import io.signalbox.protocol.support.concurrent.AnalysedCharacters;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.runtime.storage.Sql;
 import io.signalbox.testing.TestTime;
@@ -87,6 +88,17 @@ record OperationCounter(CountingDriver driver, Connection observer) {
     }
     throw new AssertionError(
         "The counts vary. CountingDriver.PERIODIC may lack a task: " + samples);
+  }
+
+  /** Returns the characters that are analysed for an operation, also after its answer. */
+  long countAnalysed(CountedOperation operation) throws IOException, SQLException {
+    awaitBatches();
+    long before = AnalysedCharacters.total();
+    operation.run();
+    awaitBatches();
+    long analysed = AnalysedCharacters.total() - before;
+    System.out.println("ANALYSED " + analysed);
+    return analysed;
   }
 
   private OperationCounts sample(CountedOperation operation) throws IOException, SQLException {

@@ -5,10 +5,10 @@ import dev.dbos.transact.workflow.Workflow;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.net.URL;
+import java.net.URI;
 import java.net.URLConnection;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.Map;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
@@ -31,18 +31,17 @@ public interface Agents {
   /** The workflows, which call each other through their proxy. */
   final class Durable implements Agents {
     private static final int TIMEOUT_MILLIS = 60_000;
-    private static final Map<String, JsonNode> TOOLS =
-        Map.of("clerk", tool("echo", "order"), "asker", tool("ask", "to", "message"));
+    private static final JsonNode ASK = tool("ask", "to", "message");
 
     private final DBOS dbos;
     private final TurnTable turns;
-    private final URL model;
+    private final JsonNode definition;
     private Agents proxy;
 
-    Durable(DBOS dbos, TurnTable turns, URL model) {
+    Durable(DBOS dbos, TurnTable turns, JsonNode definition) {
       this.dbos = dbos;
       this.turns = turns;
-      this.model = model;
+      this.definition = definition;
     }
 
     Agents register() {
@@ -84,20 +83,28 @@ public interface Agents {
 
     private String callTool(JsonNode function) throws Exception {
       JsonNode arguments = JSON.readTree(function.get("arguments").asString());
-      if (function.get("name").asString().equals("ask")) {
+      String name = function.get("name").asString();
+      if (name.equals("ask")) {
         return proxy.answer(arguments.get("to").asString(), arguments.get("message").asString());
       }
-      return dbos.runStep(() -> arguments.toString(), "echo");
+      String url = definition.get("toolUrl").asString() + name;
+      return dbos.runStep(() -> new String(post(url, arguments), StandardCharsets.UTF_8), name);
     }
 
     private String callModel(String agent, ArrayNode history, ArrayNode turn) throws IOException {
       ObjectNode request = JSON.createObjectNode().put("model", "gpt-4o");
-      ObjectNode instructions = message("system", "Answer questions about orders.");
+      ObjectNode instructions = message("system", definition.get("instructions").asString());
       request.putArray("messages").add(instructions).addAll(history).addAll(turn);
-      if (TOOLS.containsKey(agent)) {
-        request.putArray("tools").add(TOOLS.get(agent));
+      ArrayNode tools = request.putArray("tools").addAll((ArrayNode) definition.get("tools"));
+      if (agent.equals("asker")) {
+        tools.add(ASK);
       }
-      URLConnection connection = model.openConnection();
+      byte[] response = post(definition.get("modelUrl").asString(), request);
+      return JSON.readTree(response).at("/choices/0/message").toString();
+    }
+
+    private static byte[] post(String url, JsonNode request) throws IOException {
+      URLConnection connection = URI.create(url).toURL().openConnection();
       connection.setDoOutput(true);
       connection.setReadTimeout(TIMEOUT_MILLIS);
       connection.setRequestProperty("Content-Type", "application/json");
@@ -105,7 +112,7 @@ public interface Agents {
         out.write(JSON.writeValueAsBytes(request));
       }
       try (InputStream in = connection.getInputStream()) {
-        return JSON.readTree(in.readAllBytes()).at("/choices/0/message").toString();
+        return in.readAllBytes();
       }
     }
 

@@ -7,14 +7,15 @@ import dev.dbos.transact.DBOS;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.URI;
+import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.Executors;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Serves the agents at {@code /v1/agents/AGENT/sessions/SESSION/messages} until standard input
- * closes. It takes the URL, user and password of an empty database, the model's URL and the window
- * in turns, and prints {@code ready URL}.
+ * closes. It takes the URL, user and password of an empty database and the file that defines the
+ * agent, and prints {@code ready URL}.
  */
 public record DbosAgentServer(Agents agents, TurnTable turns) {
   private static final int MAX_CONNECTIONS = 4_096;
@@ -26,11 +27,12 @@ public record DbosAgentServer(Agents agents, TurnTable turns) {
     System.setProperty("http.maxConnections", "" + MAX_CONNECTIONS);
     Options options =
         Options.parse("--db-url", arguments[0], "--user", arguments[1], "--password", arguments[2]);
+    JsonNode definition = Agents.JSON.readTree(Path.of(arguments[3]));
     try (HikariDataSource pool = Dbos.pool(options);
         DBOS dbos = new DBOS(Dbos.config(options, pool))) {
-      TurnTable turns = new TurnTable(pool, Integer.parseInt(arguments[4]));
+      TurnTable turns = new TurnTable(pool, definition.get("window").asInt());
       turns.create();
-      Agents agents = new Agents.Durable(dbos, turns, URI.create(arguments[3]).toURL()).register();
+      Agents agents = new Agents.Durable(dbos, turns, definition).register();
       dbos.launch();
       new DbosAgentServer(agents, turns).serve();
     }
