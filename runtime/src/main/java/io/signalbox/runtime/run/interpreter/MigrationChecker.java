@@ -453,7 +453,7 @@ public final class MigrationChecker {
           differs(
               task,
               "a write that waits to be sent",
-              "another call. Cancel the run, then fork it from before this task");
+              "another call. Deny the write with a policy until its wait has ended, then retry the faulted run with this version");
       default -> Optional.empty(); // The task has no call that has yet to be sent.
     };
   }

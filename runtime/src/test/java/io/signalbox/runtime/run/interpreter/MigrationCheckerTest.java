@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.signalbox.protocol.definition.WorkflowDefinition;
 import io.signalbox.protocol.freeze.Freeze;
+import io.signalbox.protocol.policy.Policy;
 import io.signalbox.protocol.run.RunCommand.Verb;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
@@ -117,7 +118,7 @@ class MigrationCheckerTest {
   }
 
   @Test
-  void aFrozenWriteMustStayTheSame() {
+  void aFrozenWriteMustStayTheSameUntilItIsDenied() {
     String was = PAY.formatted("");
     RunSimulator play = RunSimulator.of(was + "\n").tool("t", OnUnknownOutcome.ASK);
     CallGateTest.freeze(play, Freeze.TOOL, "t");
@@ -125,6 +126,9 @@ class MigrationCheckerTest {
     assertThat(from(play, was, was.replace("10", "11")).map(MigrationDifference::pointer))
         .contains("/do/0/pay");
     assertThat(from(play, was, was.replace("n: 3", "n: 4"))).isEmpty();
+    CallGateTest.thaw(play.policies(CallGateTest.rule(Policy.Effect.DENY, "true", "t")));
+    assertThat(play.sent()).isEmpty();
+    assertThat(from(play, was, was.replace("10", "11"))).isEmpty();
   }
 
   private static final String HOLD = "\n- hold: { wait: PT1H }";
