@@ -41,7 +41,9 @@ record RepairTheme() implements Theme {
 
   private static final String RUN = "shop-order";
   private static final String REPAIRER = "service:repair-of-";
-  private static final int MAX_REPAIRS = 12;
+
+  /** Five charges may each be declined three times, and each decline can take two repairs. */
+  private static final int MAX_REPAIRS = 12 + 5 * 3 * 2;
 
   sealed interface RepairStep extends Step.Themed {}
 

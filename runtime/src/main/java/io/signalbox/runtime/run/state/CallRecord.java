@@ -167,7 +167,7 @@ public record CallRecord(
     return new CallRecord(id, parent, call, origin, writes, outcome, open, isRetried);
   }
 
-  CallRecord with(Outcome next, Optional<TaskState.Calling> stillOpen) {
+  public CallRecord with(Outcome next, Optional<TaskState.Calling> stillOpen) {
     CallSummary settled =
         next instanceof Outcome.Succeeded it ? call.withResult(Optional.of(it.result())) : call;
     return new CallRecord(id, parent, settled, origin, writes, next, stillOpen, retried);

@@ -218,20 +218,23 @@ public final class RunViews {
         : nextTimer;
   }
 
-  /** A batch can end between the outcome of an agent's write and the release of its next one. */
+  /** A batch can end between a change of an agent's write and its effect on the next one. */
   private static boolean hasWriteInTurn(RunState state) {
     return state.phase() instanceof RunPhase.Running
         && state.index().agents() > 0
         && state.index().runnable().stream()
             .map(state::get)
             .filter(it -> it.work().awaitsEarlierWrite())
-            .anyMatch(
-                it ->
-                    state.get(it.parent()).children().stream()
-                        .allMatch(
-                            id ->
-                                id >= it.id()
-                                    || state.get(id).work() instanceof TaskState.Returned));
+            .anyMatch(it -> !awaitsOpenCall(state, it));
+  }
+
+  /** Returns whether a queued write already shows a long wait for a call that is still open. */
+  private static boolean awaitsOpenCall(RunState state, TaskExecution write) {
+    return ((TaskState.Held) write.work()).rule().equals(HoldReason.ORDER_WAIT_RULE)
+        && state.get(write.parent()).children().stream()
+            .filter(id -> id < write.id())
+            .map(id -> state.get(id).work())
+            .anyMatch(it -> !(it instanceof TaskState.Returned) && !it.holdsResult());
   }
 
   /** Returns whether the run would continue if an account were connected. */

@@ -375,6 +375,34 @@ class ReplacedChildRunsTest {
         .isEqualTo(Optional.of(7).filter(_ -> hasSucceeded));
   }
 
+  @ParameterizedTest
+  @CsvSource({"5,false,false", "6,false,false", "6,false,true", "5,true,false"})
+  void anInheritedWriteWhoseTaskHasMovedIsNotSentAgainUnasked(
+      int amount, boolean hasSucceeded, boolean isRetried) {
+    String pay =
+        "- pay: {call: tool, with: {tool: pay, arguments: {a: %d}}, timeout: {after: PT1S}}";
+    RunSimulator old = RunSimulator.of(pay.formatted(5)).tool("pay", OnUnknownOutcome.ASK);
+    old.start("{}").pass(Duration.ofSeconds(2));
+    if (hasSucceeded) {
+      answer(old, "7");
+    }
+    RunSimulator next = RunSimulator.of("- added: {set: {a: 1}}\n" + pay.formatted(amount));
+    startAfresh(next.tool("pay", OnUnknownOutcome.ASK), old);
+    if (isRetried) {
+      next.pass(Duration.ofSeconds(2))
+          .give(
+              new RunInput.Control(
+                  RunCommand.Verb.RETRY, "user:ada", Optional.empty(), Optional.empty()));
+    }
+    assertThat(next.crash().sent()).isEmpty();
+    if (!hasSucceeded) {
+      String question = next.facts(RunEvent.ApprovalRequested.class).getLast().approvalId();
+      assertThat(next.decide(question, "approve", "user:bob", "approver").sent()).hasSize(1);
+      answer(next, "7");
+    }
+    assertThat(next.view().output().map(JsonNode::asInt)).contains(7);
+  }
+
   /** Returns a child that asks for approval to resume its predecessor's write in doubt. */
   private RunSimulator heirOfWriteInDoubt(String time) {
     String pay =

@@ -15,6 +15,8 @@ import io.signalbox.protocol.tool.OnUnknownOutcome;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.protocol.tool.ToolRisk;
 import io.signalbox.runtime.run.interpreter.decision.RunInput;
+import io.signalbox.runtime.run.state.RunState;
+import io.signalbox.runtime.run.state.RunViews;
 import io.signalbox.runtime.run.state.RunWaits;
 import java.time.Duration;
 import java.util.List;
@@ -85,6 +87,23 @@ class WriteOrderTest {
     run.give(new RunInput.Resolved("/do/0/ask", key, "retry", Optional.empty(), "no", "user:ada"));
     succeed("address");
     assertThat(sent()).containsExactly("address", "address", "items");
+  }
+
+  @Test
+  void aRunIsWokenSoonUntilItsQueuedWriteHasFollowedTheEarlierOne() {
+    request("address", "items");
+    List<RunEvent> events = run.crash().facts(RunEvent.class);
+    assertThat(events.getLast()).isInstanceOf(RunEvent.CallHeld.class);
+    RunState split = RunState.UNSTARTED;
+    for (RunEvent event : events.subList(0, events.size() - 1)) {
+      split = split.after(event, run.now);
+    }
+
+    Duration soon = Duration.ofSeconds(30);
+    assertThat(RunViews.status(split)).isEqualTo(RunStatus.WAITING);
+    assertThat(RunViews.nextWakeUp(split, run.now, soon)).contains(run.now.plus(soon));
+    assertThat(RunViews.nextWakeUp(run.state, run.now, soon).orElseThrow())
+        .isAfter(run.now.plus(soon));
   }
 
   @Test

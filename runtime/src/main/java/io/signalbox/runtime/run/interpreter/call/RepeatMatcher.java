@@ -77,7 +77,7 @@ record RepeatMatcher(DecisionContext context, TaskExecution execution, String ta
   private Optional<CallRecord> findMoved(Predicate<CallRecord> isSame, JsonNode arguments) {
     String task = withoutIndexes(execution.task());
     List<CallRecord> calls =
-        planned()
+        Stream.concat(planned(), stranded())
             .filter(it -> !it.call().onlyReceived())
             .filter(
                 it ->
@@ -114,6 +114,15 @@ record RepeatMatcher(DecisionContext context, TaskExecution execution, String ta
     return AttemptHistory.of(context.state())
         .all()
         .filter(it -> it.isPlanned() && path.startsWith(it.call().scope()));
+  }
+
+  /** Returns the inherited open writes that no task can resume, because theirs has moved. */
+  private Stream<CallRecord> stranded() {
+    return AttemptHistory.of(context.state())
+        .all()
+        .filter(it -> it.id() == RunState.ROOT)
+        .filter(it -> !context.definition().steps().containsKey(it.call().task()))
+        .map(it -> it.with(it.outcome(), Optional.empty()));
   }
 
   /** Returns whether the workflow no longer has the call's task. */
