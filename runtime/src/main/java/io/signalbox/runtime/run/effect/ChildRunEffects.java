@@ -174,7 +174,13 @@ final class ChildRunEffects {
             pinned.workflow(),
             pinned.digest(),
             Json.object(),
-            Map.of(PARENT_LABEL, run.id()),
+            child.attempt() == 0
+                ? Map.of(PARENT_LABEL, run.id())
+                : Map.of(
+                    PARENT_LABEL,
+                    run.id(),
+                    ReservedLabels.PARENT_ATTEMPT,
+                    String.valueOf(child.attempt())),
             startInfo.startedBy(),
             false,
             Optional.of(parent),

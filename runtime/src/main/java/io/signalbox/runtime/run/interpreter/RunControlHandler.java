@@ -44,6 +44,18 @@ record RunControlHandler(
   /** A parent's retry takes effect once. A child that is already running only notes the attempt. */
   Optional<Refusal> decide(RunInput.Control control) {
     int attempt = control.parentAttempt();
+    int cancelled =
+        control
+            .unstarted()
+            .map(it -> it.labels().get(ReservedLabels.PARENT_ATTEMPT))
+            .map(Integer::parseInt)
+            .orElse(0);
+    // A cancellation that has overtaken the parent's retry must keep it from taking effect.
+    if (context.state().phase() instanceof RunPhase.Faulted
+        && cancelled > context.state().startInfo().parentAttempt()) {
+      noteAttempt(cancelled);
+      return Optional.empty();
+    }
     if (attempt == 0 || context.state().begun().isEmpty()) {
       return execute(control);
     }
@@ -53,10 +65,14 @@ record RunControlHandler(
     Optional<Refusal> refusal =
         RunViews.status(context.state()).ended() ? execute(control) : Optional.empty();
     if (refusal.isEmpty()) {
-      var label = Map.of(ReservedLabels.PARENT_ATTEMPT, String.valueOf(attempt));
-      context.record(new RunEvent.RunLabelled("", label, List.of()));
+      noteAttempt(attempt);
     }
     return refusal;
+  }
+
+  private void noteAttempt(int attempt) {
+    var label = Map.of(ReservedLabels.PARENT_ATTEMPT, String.valueOf(attempt));
+    context.record(new RunEvent.RunLabelled("", label, List.of()));
   }
 
   private Optional<Refusal> execute(RunInput.Control control) {

@@ -90,7 +90,10 @@ public final class ChildRunEventApplier {
   public static TaskState.CancellingChild cancelling(TaskState.Calling work, String child) {
     ChildRunCall call = ChildRunCall.read(work.arguments());
     return new TaskState.CancellingChild(
-        work.key(), child, new TaskState.CancellingChild.Pinned(call.workflow(), call.digest()));
+        work.key(),
+        child,
+        new TaskState.CancellingChild.Pinned(call.workflow(), call.digest()),
+        ChildRunCall.continuesChild(work) ? work.attempt() : 0);
   }
 
   /** Returns whether messages to or from a child run may have to be resent. */

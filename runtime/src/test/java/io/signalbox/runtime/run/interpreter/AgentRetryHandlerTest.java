@@ -210,6 +210,42 @@ class AgentRetryHandlerTest {
   }
 
   @Test
+  void aParentsRetryThatItsCancellationHasOvertakenTakesNoEffect() {
+    RunSimulator parent =
+        start("- c: {run: {workflow: {namespace: ns, name: child, version: latest}}}");
+    String key = effects(parent, RunEffect.FindChild.class).getFirst().key();
+    StartRun order =
+        effects(ChildRunsTest.pinned(parent, key), RunEffect.StartChild.class).getFirst().order();
+    RunSimulator child = RunSimulator.of(PLAIN).agent("clerk").give(new RunInput.Start(order, ""));
+    Outcome outcome = effects(fail(child), RunEffect.ReportToParent.class).getFirst().outcome();
+    retry(parent.give(new RunInput.Performed(key, 1, outcome)));
+    RunEffect.StartChild delayed = effects(parent, RunEffect.StartChild.class).getLast();
+    parent.give(new RunInput.MemoryExceeded(2, RunInput.MemoryExceeded.Bound.RUN, 1)).crash();
+    var cancel = effects(parent, RunEffect.CancelChild.class).getLast();
+    child.give(
+        new RunInput.Control(
+            RunCommand.Verb.CANCEL,
+            "run:r0",
+            Optional.empty(),
+            Optional.empty(),
+            cancel.unstarted()));
+
+    for (int later = 0; later < 2; later++) {
+      child.give(
+          new RunInput.Control(
+              RunCommand.Verb.RETRY,
+              delayed.retriedBy(),
+              Optional.empty(),
+              Optional.empty(),
+              Optional.empty(),
+              delayed.attempt() + later,
+              Optional.empty(),
+              Optional.empty()));
+      assertThat(child.facts(RunEvent.RunRetried.class)).hasSize(later);
+    }
+  }
+
+  @Test
   void aTryContinuesAfterAFailureOfTheAgentOrOfALaterTask() {
     assertContinuesAfterThePayment(fail(pay(start("- t: {try: [" + TASK + "], " + RETRY + "}"))));
     String later = "{b: {raise: {error: {type: 'https://example.com/e', status: 500}}}}";
