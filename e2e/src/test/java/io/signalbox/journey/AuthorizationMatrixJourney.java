@@ -10,10 +10,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
@@ -176,6 +178,7 @@ class AuthorizationMatrixJourney {
   }
 
   @Test
+  @Timeout(value = 12, unit = TimeUnit.MINUTES) // It sends thousands of requests, one at a time.
   void aTenantsDataIsNeverDisclosedToOthers() throws Exception {
     try (RecordingService outside = RecordingService.open()) {
       Client owner = anybody.as(ACME.token("ada", "ops"));

@@ -174,13 +174,13 @@ final class ChildRunEffects {
             pinned.workflow(),
             pinned.digest(),
             Json.object(),
-            child.attempt() == 0
+            child.attempt().isEmpty()
                 ? Map.of(PARENT_LABEL, run.id())
                 : Map.of(
                     PARENT_LABEL,
                     run.id(),
                     ReservedLabels.PARENT_ATTEMPT,
-                    String.valueOf(child.attempt())),
+                    String.valueOf(child.attempt().get())),
             startInfo.startedBy(),
             false,
             Optional.of(parent),

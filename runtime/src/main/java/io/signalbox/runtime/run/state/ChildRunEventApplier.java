@@ -93,7 +93,7 @@ public final class ChildRunEventApplier {
         work.key(),
         child,
         new TaskState.CancellingChild.Pinned(call.workflow(), call.digest()),
-        ChildRunCall.continuesChild(work) ? work.attempt() : 0);
+        Optional.of(work.attempt()).filter(_ -> ChildRunCall.continuesChild(work)));
   }
 
   /** Returns whether messages to or from a child run may have to be resent. */

@@ -1,6 +1,5 @@
 package io.signalbox.runtime.run.state;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.WorkflowRef;
 import io.signalbox.protocol.access.Caller;
@@ -335,13 +334,9 @@ public sealed interface TaskState {
    *
    * @param run the child's id
    * @param pinned the child's workflow
-   * @param attempt the call's attempt if it has retried the child, and otherwise 0
+   * @param attempt the call's attempt if it has retried the child
    */
-  record CancellingChild(
-      String key,
-      String run,
-      Pinned pinned,
-      @JsonInclude(JsonInclude.Include.NON_DEFAULT) int attempt)
+  record CancellingChild(String key, String run, Pinned pinned, Optional<Integer> attempt)
       implements Leaving {
     /** A version of a workflow. */
     public record Pinned(WorkflowRef workflow, String digest) {}
