@@ -57,7 +57,7 @@ final class FairShareQueues {
       return true;
     }
 
-    /** A team never holds more memory than remains free, so that the other teams find room. */
+    /** A team never holds more memory than remains free, so that other teams can still queue. */
     boolean hasRoom(long bytes) {
       return size < maxWaiting && heldBytes + bytes <= freeBytes;
     }
