@@ -58,7 +58,7 @@ public final class DictionaryCompressor {
     return Arrays.copyOf(out.array(), out.position());
   }
 
-  /** Reverses {@link #compress}. */
+  /** Reverses {@link #compress}, and ignores any bytes that follow. */
   public static byte[] decompress(byte[] compressed) {
     ByteBuffer in = ByteBuffer.wrap(compressed);
     byte[] bytes = new byte[in.getInt()];

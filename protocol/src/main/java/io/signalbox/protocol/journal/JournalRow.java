@@ -182,16 +182,26 @@ public final class JournalRow<T> {
 
     private static final int MIN_COMPRESSED_BYTES = 256;
 
-    /** Readers limit their memory by the stored size, so a row must not hide much content. */
-    private static final int MAX_COMPRESSED_BYTES = 8 << 10;
+    /** Longer content would hold up its entity's thread. */
+    private static final int MAX_COMPRESSED_BYTES = 256 << 10;
 
-    /** Compresses content before it is encrypted, because the database cannot do so afterwards. */
+    /**
+     * Readers limit their memory by the stored size. Beyond this many bytes, content is therefore
+     * padded so that it shrinks to no less than a third.
+     */
+    private static final int UNPADDED_BYTES = 8 << 10;
+
+    /**
+     * Compresses content before it is encrypted, because the database cannot do so afterwards. A
+     * text that several events of the row repeat, such as a reply, is thereby stored once.
+     */
     static byte[] compress(byte[] content) {
       if (content.length < MIN_COMPRESSED_BYTES || content.length > MAX_COMPRESSED_BYTES) {
         return content;
       }
       byte[] compressed = DictionaryCompressor.compress(content);
-      return compressed.length < content.length ? compressed : content;
+      int length = Math.max(compressed.length, (content.length - UNPADDED_BYTES) / 3);
+      return length < content.length ? Arrays.copyOf(compressed, length) : content;
     }
 
     /** Plain content is a JSON array, whereas compressed content begins with a zero byte. */

@@ -5,10 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.TextNode;
+import io.signalbox.protocol.Json;
 import io.signalbox.protocol.encryption.ContentCipher;
 import io.signalbox.protocol.encryption.ContentRestorer;
+import java.math.BigInteger;
 import java.util.Optional;
+import java.util.Random;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class CompressedRowTest {
   private static final ContentCipher KEY = ContentCipher.of(new byte[32]);
@@ -28,9 +33,21 @@ class CompressedRowTest {
   @Test
   void compressionHidesNoLargeValueFromTheLimits() {
     assertThat(JournalRow.compressed(words(200), KEY).size()).isGreaterThan(1_000);
-    byte[] large = JournalRow.compressed(words(2_000), KEY).bytes();
-    assertThat(large).hasSizeGreaterThan(10_000);
-    assertThat(read(large)).isEqualTo(words(2_000));
+    byte[] large = JournalRow.compressed(words(20_000), KEY).bytes();
+    assertThat(large).hasSizeBetween(40_000, 45_000);
+    assertThat(read(large)).isEqualTo(words(20_000));
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1_000, 6_000, 28_000})
+  void aTextThatARowRepeatsIsStoredOnce(int length) {
+    String reply = new BigInteger(5 * length, new Random(1)).toString(32);
+    var once = new TextBatch(1, Json.object().put("content", reply));
+    var twice = new TextBatch(1, Json.object().put("content", reply).put("reply", reply));
+    byte[] stored = JournalRow.compressed(twice, KEY).bytes();
+
+    assertThat(stored).hasSizeLessThan(JournalRow.compressed(once, KEY).bytes().length * 11 / 10);
+    assertThat(read(stored)).isEqualTo(twice);
   }
 
   @Test
