@@ -4,6 +4,7 @@ import static io.signalbox.agents.session.SessionFixtures.agent;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.analysis.taint.AnalysisCache;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.SessionId;
@@ -130,5 +131,18 @@ class RemoteReplyFinderTest {
     turn("ada", "r1", "t1");
     turn("bob", "r1", "t2");
     assertThat(turn("ada", "r2", "t3")).hasValue("t1");
+  }
+
+  @Test
+  void aReplayedSessionIsKeptUntilAnErasureInItsTenant() {
+    SessionId session = receive("front", "ada", "r1", Optional.empty()).session();
+    var cache = new SessionReplayCache();
+    cache.load(journals, session);
+    journals.of(session).clear();
+
+    AnalysisCache.invalidate("other");
+    assertThat(cache.load(journals, session).open()).hasSize(1);
+    AnalysisCache.invalidate(session.tenant());
+    assertThat(cache.load(journals, session).open()).isEmpty();
   }
 }
