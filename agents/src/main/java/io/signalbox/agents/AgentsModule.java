@@ -62,6 +62,7 @@ import io.signalbox.protocol.tool.InternalTools;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.protocol.tool.ToolHealth;
 import io.signalbox.protocol.transcript.TranscriptAnalyzer;
+import io.signalbox.protocol.transport.NodeMessageSerializer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -207,7 +208,8 @@ public final class AgentsModule {
             guardrails,
             blobs,
             sharedServices,
-            new SessionReplayCache());
+            new SessionReplayCache(),
+            NodeMessageSerializer.maxBytes(system.settings().config()));
     sharding.init(
         Entity.of(
                 SessionCommand.KEY,

@@ -24,6 +24,9 @@ record CompactionPlanner(SessionState state, AgentExchange exchange) {
   private static final int MIN_VALUE_TOKENS = 200;
   private static final int RULES_TOKENS = 150;
 
+  /** Turns may take at least the limit divided by this. */
+  private static final int MIN_SHARE = 4;
+
   /** Returns the compaction that must precede the next model call, if there is one. */
   Optional<ContextCompaction> beforeCall() {
     int limit = ContextWindow.limit(state, exchange);
@@ -36,8 +39,11 @@ record CompactionPlanner(SessionState state, AgentExchange exchange) {
     if (messageTokens() > ContextWindow.modelLimit(state, exchange).orElse(Integer.MAX_VALUE)) {
       return Optional.empty();
     }
-    int budget = turnBudget(limit, ContextWindow.contextTokens(state, exchange));
     int size = variableTokens();
+    if (size <= limit / MIN_SHARE) {
+      return Optional.empty(); // The instructions and tools need not be counted.
+    }
+    int budget = turnBudget(limit, ContextWindow.contextTokens(state, exchange));
     return size <= budget || (hasFailedSummary() && size <= budget + budget / 5)
         ? Optional.empty()
         : shrink(budget, limit, Optional.empty(), Optional.empty());
@@ -219,7 +225,7 @@ record CompactionPlanner(SessionState state, AgentExchange exchange) {
 
   /** Returns the size that turns may take. Long instructions and many tools leave a quarter. */
   private int turnBudget(int limit, int contextTokens) {
-    return Math.max(limit / 4, limit - fixedTokens() - contextTokens);
+    return Math.max(limit / MIN_SHARE, limit - fixedTokens() - contextTokens);
   }
 
   private int variableTokens() {

@@ -20,7 +20,8 @@ public record SessionDependencies(
     GuardrailEnforcer guardrails,
     BlobStore blobs,
     SharedAgentServices services,
-    SessionReplayCache sessions) {
+    SessionReplayCache sessions,
+    long maxMessageBytes) {
 
   /** Returns a part of a session's state with its blobs loaded. It blocks. */
   <T> T resolve(SessionState state, T part) {

@@ -8,7 +8,6 @@ import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.protocol.run.ShownContent;
 import io.signalbox.protocol.support.concurrent.Blocking;
-import io.signalbox.protocol.transport.NodeMessageSerializer;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -19,7 +18,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.pekko.Done;
-import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 
 /**
@@ -112,9 +110,8 @@ record SessionEffectExecutor(
 
   /** The margin covers escapes, and the error of the estimate. */
   private long maxInlineBytes() {
-    ActorSystem<Void> system = context.getSystem();
-    return FormatLevel.of(system).atLeast(9)
-        ? Math.min(MAX_INLINE_BYTES, NodeMessageSerializer.maxBytes(system.settings().config()) / 8)
+    return FormatLevel.of(context.getSystem()).atLeast(9)
+        ? Math.min(MAX_INLINE_BYTES, dependencies.maxMessageBytes() / 8)
         : 0;
   }
 

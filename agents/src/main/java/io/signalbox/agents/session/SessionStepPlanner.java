@@ -315,6 +315,9 @@ record SessionStepPlanner(SessionState state, AgentExchange exchange) {
 
     /** Returns the text before the first call. Markup that is quoted as code is no call. */
     static String textBefore(String text) {
+      if (text.indexOf('<') < 0 && text.indexOf('[') < 0) {
+        return text;
+      }
       boolean inFence = false;
       for (Matcher found = FENCE_OR_CALL.matcher(text); found.find(); ) {
         if (found.group().equals("```")) {

@@ -1,9 +1,11 @@
 package io.signalbox.agents.session;
 
 import io.signalbox.protocol.Sha256;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
@@ -44,7 +46,7 @@ final class UntrustedText {
   static String map(
       String scope, String text, UnaryOperator<String> plain, UnaryOperator<String> enclosed) {
     StringBuilder result = new StringBuilder();
-    List<MatchResult> tags = TAG.matcher(text).results().toList();
+    List<MatchResult> tags = findTags(text);
     int position = 0;
     for (int i = 1; i < tags.size(); i++) {
       MatchResult open = tags.get(i - 1);
@@ -61,5 +63,20 @@ final class UntrustedText {
       }
     }
     return result.append(plain.apply(text.substring(position))).toString();
+  }
+
+  /** Tries only the places of a bracket, because every request has its whole history searched. */
+  private static List<MatchResult> findTags(String text) {
+    List<MatchResult> tags = new ArrayList<>();
+    Matcher tag = TAG.matcher(text);
+    int end = 0;
+    for (int at = text.indexOf('<'); at >= 0; at = text.indexOf('<', at + 1)) {
+      int start = text.startsWith("</", at) ? at - 1 : at;
+      if (start >= end && tag.region(start, text.length()).lookingAt()) {
+        tags.add(tag.toMatchResult());
+        end = tag.end();
+      }
+    }
+    return tags;
   }
 }

@@ -108,7 +108,8 @@ final class SessionEntityHarness implements AutoCloseable {
             TestGuardrails.standard(),
             new InMemoryBlobStore(),
             services,
-            new SessionReplayCache()),
+            new SessionReplayCache(),
+            32 << 20),
         shard.getRef());
   }
 

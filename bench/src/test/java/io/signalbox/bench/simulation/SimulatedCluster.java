@@ -133,7 +133,8 @@ public final class SimulatedCluster {
                 null,
                 null,
                 actions),
-            new SessionReplayCache());
+            new SessionReplayCache(),
+            32 << 20);
     this.executor = new SimulatedExecutor(this, world, quotas, conversations);
   }
 
