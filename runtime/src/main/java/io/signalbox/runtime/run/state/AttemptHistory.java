@@ -11,6 +11,7 @@ import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunEvent;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -41,6 +42,9 @@ public record AttemptHistory(
 
   /** The limit for the agents of one task. The oldest calls without an effect are dropped first. */
   private static final int MAX_CALLS = 2_000;
+
+  /** Only this many rejections of approval tasks outlast their tasks. */
+  private static final int MAX_REJECTIONS = 20;
 
   public AttemptHistory {
     calls = calls instanceof TreePMap ? calls : TreePMap.from(calls);
@@ -95,6 +99,26 @@ public record AttemptHistory(
   /** Returns the calls that plans have kept, and that no task has taken over yet. */
   public Stream<CallSummary> planned() {
     return all().filter(CallRecord::isPlanned).map(CallRecord::call);
+  }
+
+  /**
+   * Returns the latest rejections of approval tasks that have not been granted since. They bind
+   * nothing, but a task that a jump reaches again shows them.
+   */
+  public List<CallDecision> lastRejections() {
+    Set<String> granted = new HashSet<>();
+    List<CallDecision> rejections = new ArrayList<>();
+    for (CallDecision it : decisions.reversed()) {
+      if (it.permits()) {
+        granted.add(it.path());
+      } else if (it.state() == CallState.REJECTED
+          && it.target().equals(CallSummary.APPROVAL)
+          && !granted.contains(it.path())
+          && rejections.size() < MAX_REJECTIONS) {
+        rejections.add(it);
+      }
+    }
+    return rejections;
   }
 
   // Applying events
@@ -257,11 +281,15 @@ public record AttemptHistory(
     Predicate<CallDecision> ends = it -> it.scope().orElse(it.path()).startsWith(path);
     // Later votes show whether a rejection that still binds has been decided again.
     boolean keepsVotes =
-        mayRestart || decisions.stream().anyMatch(it -> it.scope().isPresent() && !ends.test(it));
+        mayRestart
+            || decisions.stream()
+                .filter(it -> !it.target().equals(CallSummary.APPROVAL))
+                .anyMatch(it -> it.scope().isPresent() && !ends.test(it));
+    List<CallDecision> shown = lastRejections();
     return new AttemptHistory(
         without(path, it -> it.call().scope().startsWith(path) && !stays.test(it)).calls,
         decisions.stream()
-            .filter(it -> keepsVotes || !ends.test(it))
+            .filter(it -> keepsVotes || !ends.test(it) || shown.contains(it))
             .map(it -> ends.test(it) ? it.withoutScope() : it)
             .toList());
   }

@@ -422,6 +422,23 @@ class RetryRulesTest {
     assertThat(request().details().at("/earlierDecisions/0/decision").asText()).isEqualTo("reject");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"%s", "{all: {do: [%s]}}", "{all: {try: [%s], catch: {}}}"})
+  void anApprovalTaskThatAJumpReachesAgainShowsItsRejectionsUntilItIsGranted(String around) {
+    String ask =
+        "{ask: {call: approval, with: {title: Pay, approvers: ['role:boss'], onReject: continue}}}";
+    start(
+        "- {first: {set: {a: 1}}}\n- %s\n- {again: {set: {a: 2}, then: first}}"
+            .formatted(around.formatted(ask)));
+    for (int i = 1; i <= 2; i++) {
+      decide("reject");
+      assertThat(request().details().path("earlierDecisions")).hasSize(i);
+    }
+    decide("approve");
+    assertThat(run.facts(RunEvent.ApprovalRequested.class)).hasSize(4);
+    assertThat(request().details()).isEmpty();
+  }
+
   @Test
   void theEngineCannotSendOrCompleteARejectedCallButReadsAJournalThatDid() {
     start("- " + PAY);

@@ -179,11 +179,13 @@ public record EarlierDecisions(RepeatMatcher matcher) {
   }
 
   private Stream<CallDecision> all() {
-    return AttemptHistory.of(matcher.context().state()).decisions().stream()
+    AttemptHistory history = AttemptHistory.of(matcher.context().state());
+    return history.decisions().stream()
         .filter(it -> it.target().equals(matcher.target()))
         .filter(
             it ->
                 isOwn(it)
+                    || (it.path().equals(matcher.path()) && history.lastRejections().contains(it))
                     || it.scope().filter(scope -> matcher.path().startsWith(scope)).isPresent());
   }
 
