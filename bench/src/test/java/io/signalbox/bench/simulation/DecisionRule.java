@@ -12,6 +12,7 @@ import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Perform;
 import io.signalbox.protocol.run.RunEvent;
+import io.signalbox.protocol.run.RunReply;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
 import io.signalbox.runtime.run.interpreter.decision.RunInput;
 import java.time.Duration;
@@ -92,17 +93,25 @@ final class DecisionRule {
     }
   }
 
-  /** An agent learns of an edit together with the receipt of its call. */
-  void onAgentTold(String result) {
+  /** With a receipt, an agent learns the amount that was sent, unless it has asked for that one. */
+  void onAgentTold(JsonNode requested, String result) {
     writes.forEach(
         (key, write) -> {
           if (result.contains('"' + key + '"')
-              && !result.contains("not made again")
-              && write.amount() != write.by.computed
+              && write.amount() != requested.path("amount").asInt()
               && !result.contains(":" + write.amount())) {
             verdict.report(Violation.Rule.NOTHING_UNEXPLAINED, "edit-not-told", result);
           }
         });
+  }
+
+  /** Judges the reply to a migration that changes the amount of a waiting call. */
+  void onWaitingCallCorrected(String wait, RunReply reply) {
+    if (reply instanceof RunReply.Refused) {
+      verdict.count("correction refused for " + wait);
+    } else {
+      verdict.miss("correction-ignored", "The run has migrated in spite of " + wait + ".");
+    }
   }
 
   void read(DecidedInput decided) {

@@ -65,7 +65,7 @@ record DecisionTheme() implements Theme {
 
   record ChangeRules(int seed) implements DecisionStep {}
 
-  /** Sends every kind of vote, claim and delegation that must be refused now. */
+  /** Sends every kind of vote, claim, delegation and migration that must be refused now. */
   record TryForbidden() implements DecisionStep {}
 
   /**
@@ -205,7 +205,8 @@ record DecisionTheme() implements Theme {
         return new ModelAnswer.ToolCalls("", List.of(call), Json.object(), Usage.NONE);
       }
       if (request.messages().getLast() instanceof PromptMessage.Tool it && !it.failed()) {
-        rule.onAgentTold(it.textWithNotice());
+        var asked = (PromptMessage.Agent) request.messages().get(request.messages().size() - 2);
+        rule.onAgentTold(asked.calls().getFirst().arguments(), it.textWithNotice());
       }
       boolean fails =
           !hasModelFailed
@@ -224,7 +225,10 @@ record DecisionTheme() implements Theme {
         case ChangeRules it -> store(rules.change(new SplittableRandom(it.seed())));
         case TightenRules it -> store(rules.tighten(it.how()));
         case RemoveApprovers _ -> store(rules.withoutApprovers());
-        case TryForbidden _ -> rule.latestBallot().ifPresent(this::tryForbidden);
+        case TryForbidden _ -> {
+          tryToCorrectWaitingCall();
+          rule.latestBallot().ifPresent(this::tryForbidden);
+        }
         case Attend it -> wait = attend(it);
       }
       cluster.queue.after(wait, () -> replyTo.accept(new Reply(Status.ACCEPTED, "", "")));
@@ -363,6 +367,27 @@ record DecisionTheme() implements Theme {
       }
       cluster.queue.send(input, () -> deliver(ballot, input));
       return Duration.ZERO;
+    }
+
+    /** A call that waits would keep its old amount, so its run must refuse the correction. */
+    private void tryToCorrectWaitingCall() {
+      if (!workflow.correctsOwnCall()
+          || run.state().begun().stream()
+              .noneMatch(it -> it.workflow().version().equals(RefundWorkflow.FIRST))) {
+        return;
+      }
+      boolean asks =
+          rule.latestBallot().filter(it -> it.isOpen && it.run.equals(run.id.id())).isPresent();
+      boolean holdsWrite =
+          !workflow.traits().contains(RefundWorkflow.Trait.READS)
+              && run.state().live().values().stream()
+                  .anyMatch(it -> it.work() instanceof TaskState.Held held && held.attempt() == 0);
+      if (asks || holdsWrite) {
+        run.migrate(
+            deploy(RefundWorkflow.CORRECTED),
+            Voter.REQUESTER.id,
+            it -> rule.onWaitingCallCorrected(asks ? "an open request" : "a held write", it));
+      }
     }
 
     private void tryForbidden(Ballot ballot) {

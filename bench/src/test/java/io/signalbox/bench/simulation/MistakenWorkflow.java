@@ -6,6 +6,7 @@ import io.signalbox.bench.promise.HistoryResources.Definition;
 import io.signalbox.protocol.Json;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 
@@ -93,6 +94,12 @@ record MistakenWorkflow(
   /** Returns the pointer of the outermost layer. */
   String outerTask() {
     return "/do/%d/task0".formatted(hasApproval ? 1 : 0);
+  }
+
+  /** Returns the pointer of the task that has the raising try in the corrected child, if any. */
+  Optional<String> childTry() {
+    return Optional.of("/do/1/task1")
+        .filter(_ -> layers.equals(List.of(Layer.CHILD, Layer.RAISING_TRY)));
   }
 
   /** Returns the definitions of the children, followed by that of the workflow "order". */

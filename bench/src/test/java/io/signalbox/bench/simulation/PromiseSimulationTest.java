@@ -53,6 +53,8 @@ final class PromiseSimulationTest {
           "retry after an edit",
           "open request revised",
           "grant used",
+          "correction refused for an open request",
+          "correction refused for a held write",
           "asked for decided-before",
           "asked for call-approvers",
           "asked for repair:repeated-write",

@@ -147,6 +147,11 @@ record RefundWorkflow(
     return sender == Sender.HTTP;
   }
 
+  /** Returns whether the correction changes the amount in the task that sends the refund. */
+  boolean correctsOwnCall() {
+    return sender != Sender.AGENT && sender != Sender.REVIEWED_TOOL && amount != correctedAmount;
+  }
+
   boolean isReordered() {
     return layer == Layer.LOOP && traits.contains(Trait.MOVED);
   }

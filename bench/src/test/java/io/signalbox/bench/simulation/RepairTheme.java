@@ -248,8 +248,32 @@ record RepairTheme() implements Theme {
       }
       // A handler that raises its error needs a retry that names a task around it.
       var retry = new RetryMistaken(repairs++ % 2 == 1);
-      send(new MigrateToCorrection(), _ -> send(retry, _ -> {}));
+      send(new MigrateToCorrection(), _ -> retryRaisingChild(() -> send(retry, _ -> {})));
       return false;
+    }
+
+    /**
+     * A parent's retry cannot name a task of its child. As the diagnosis advises, the operator
+     * first retries a corrected child whose handler has raised the error.
+     */
+    private void retryRaisingChild(Runnable next) {
+      Optional<String> task = workflow.orElseThrow().childTry();
+      Optional<SimulatedRun> child =
+          run.batches().stream()
+              .flatMap(it -> it.facts().stream())
+              .filter(RunEvent.ChildPinned.class::isInstance)
+              .map(RunEvent.ChildPinned.class::cast)
+              .reduce((_, later) -> later)
+              .filter(it -> task.isPresent() && it.workflow().version().equals("1.0.1"))
+              .map(it -> cluster.run(it.run()))
+              .filter(it -> it.state().phase() instanceof RunPhase.Faulted);
+      if (child.isEmpty()) {
+        next.run();
+        return;
+      }
+      cluster.queue.count("child retried at its try");
+      var retry = new RunInput.Control(RunCommand.Verb.RETRY, owner, Optional.empty(), task);
+      child.get().ask(retry, _ -> next.run());
     }
 
     /** A person who is asked whether to charge again looks the item up. All else is approved. */
