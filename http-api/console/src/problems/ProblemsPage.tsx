@@ -32,7 +32,7 @@ export default function ProblemsPage() {
   return (
     <Page
       title={scope ? `Problems of the ${scope} ${filters[scope]}` : 'Problems'}
-      lead="A problem groups the calls that went wrong for the same reason. Its team is told when it opens or returns, but not while it is rare."
+      lead="A problem groups the calls that went wrong for the same reason. Its team is told when it opens or returns, but not while it is rare and its callers see the errors."
     >
       <RefreshError error={error} />
       {resource && <ActivityCard by={resource} name={filters[resource]!} />}

@@ -40,6 +40,7 @@ import io.signalbox.protocol.access.AccessServices;
 import io.signalbox.protocol.access.ClientDocumentSource;
 import io.signalbox.protocol.agent.SharedAgentServices;
 import io.signalbox.protocol.audit.AuditTrail;
+import io.signalbox.protocol.audit.RefusalQueue;
 import io.signalbox.protocol.cluster.FormatLevel;
 import java.time.InstantSource;
 import java.util.List;
@@ -138,7 +139,8 @@ final class ApiEndpoints {
             rest.endpoints(modules),
             mcp.endpoints(modules, starter, jobs, decisions, streamLimiter, cookie::publicUrl),
             new JobRoutes(jobs, extensions.replayer().orElse(JobReplayer.ABSENT)).endpoints(),
-            new WebhookRoutes(hooks, slack.publisher(), clock, slack).endpoints(),
+            new WebhookRoutes(hooks, slack.publisher(), clock, slack, RefusalQueue.of(system))
+                .endpoints(),
             models.endpoints(),
             new UpgradeRoutes(dependencies.upgrade(), audit).endpoints(),
             new UnsafeStateRoutes(modules, shared.people(), dependencies.unsafeStates())

@@ -7928,7 +7928,7 @@ components:
         summary: {type: string}
         state: {enum: [open, watching, muted, resolved], description: A problem is `watching` while it is too rare for a notice.}
         kind: {enum: [failure, denial, limit, fallback, stuck, latency, cost]}
-        code: {type: string, description: "The error code, or the kind if there is no error. Taint holds that people approve have `taint_hold`, and the `summary` says how to end them."}
+        code: {type: string, description: "The error code, or the kind if there is no error. Taint holds that people approve have `taint_hold`, and the `summary` says how to end them. Quiet failures can have `key_expired`, `key_revoked`, `no_approver` and `blocked_schedule`."}
         rule: {type: string}
         team: {type: string}
         subject: {type: object, required: [kind, name], properties: {kind: {enum: [agent, workflow, crew, key, team]}, name: {type: string}}}

@@ -8,6 +8,7 @@ import io.signalbox.http.rest.ApiParts;
 import io.signalbox.incidents.diagnosis.DiagnosisRoutes;
 import io.signalbox.incidents.problem.ProblemMonitor;
 import io.signalbox.incidents.problem.ProblemRoutes;
+import io.signalbox.incidents.problem.StalledRunFinder;
 import io.signalbox.incidents.repair.RepairRoutes;
 import io.signalbox.incidents.search.IncidentRoutes;
 import io.signalbox.incidents.search.IncidentSearch;
@@ -34,6 +35,7 @@ public record IncidentsExtension() implements Extension {
   @Override
   public ApiParts api(ExtensionContext node, RouteContext api) {
     ActivityStores stores = node.stores(api.services().callLog());
+    new StalledRunFinder(node, api.modules().catalog()).start();
 
     IncidentSearch search = new IncidentSearch(stores, api.services().memories());
     return new ApiParts(

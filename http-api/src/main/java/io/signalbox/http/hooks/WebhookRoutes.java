@@ -9,6 +9,8 @@ import io.signalbox.http.core.Urgency;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.Sha256;
+import io.signalbox.protocol.access.Owner;
+import io.signalbox.protocol.audit.RefusalQueue;
 import io.signalbox.protocol.event.CloudEvent;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import java.time.Instant;
@@ -20,7 +22,11 @@ import java.util.stream.Stream;
 
 /** Receives inbound webhooks by their name. Nothing is parsed until the signature is verified. */
 public record WebhookRoutes(
-    WebhookDirectory hooks, WebhookPublisher publisher, InstantSource clock, SlackInbox slack) {
+    WebhookDirectory hooks,
+    WebhookPublisher publisher,
+    InstantSource clock,
+    SlackInbox slack,
+    RefusalQueue refusals) {
 
   public List<HttpEndpoint> endpoints() {
     return Stream.of("/v1/hooks/{name}", "/v1/hooks/{tenant}/{name}")
@@ -36,7 +42,12 @@ public record WebhookRoutes(
         served.orElseThrow(() -> ProblemException.notFound("There is no webhook with this name."));
     Instant now = clock.instant();
     if (!hasValidSignature(hook, call, now)) {
-      throw signatureProblem(hook, call, now).withHeader("WWW-Authenticate", "Signature");
+      ProblemException problem = signatureProblem(hook, call, now);
+      // A request without any signature does not come from the hook's sender.
+      if (!signature(hook, call).isEmpty()) {
+        report(hook, problem.errorCodeId());
+      }
+      throw problem.withHeader("WWW-Authenticate", "Signature");
     }
     return switch (hook.kind()) {
       case GITHUB -> publish(hook, WebhookEventMapper.fromGitHub(call, now));
@@ -46,17 +57,32 @@ public record WebhookRoutes(
     };
   }
 
+  private void report(WebhookSettings hook, String code) {
+    List<Optional<String>> teams = hook.teams().stream().map(Optional::of).toList();
+    for (Optional<String> team : teams.isEmpty() ? List.of(Optional.<String>empty()) : teams) {
+      refusals.addCredential(
+          hook.tenant(), new Owner("hook:" + hook.name(), team, Optional.empty()), code);
+    }
+  }
+
+  private static String signature(WebhookSettings hook, ApiCall call) {
+    return switch (hook.kind()) {
+      case GITHUB -> header(call, "X-Hub-Signature-256");
+      case SLACK -> header(call, "X-Slack-Signature");
+      case STANDARD -> header(call, "webhook-signature");
+    };
+  }
+
   private static boolean hasValidSignature(WebhookSettings hook, ApiCall call, Instant now) {
     byte[] body = call.body().toArrayUnsafe();
     return switch (hook.kind()) {
-      case GITHUB ->
-          WebhookSignatures.verifyGitHub(hook.secret(), body, header(call, "X-Hub-Signature-256"));
+      case GITHUB -> WebhookSignatures.verifyGitHub(hook.secret(), body, signature(hook, call));
       case SLACK ->
           WebhookSignatures.verifySlack(
               hook.secret(),
               body,
               header(call, "X-Slack-Request-Timestamp"),
-              header(call, "X-Slack-Signature"),
+              signature(hook, call),
               now);
       case STANDARD ->
           WebhookSignatures.verifyStandard(
@@ -64,7 +90,7 @@ public record WebhookRoutes(
               body,
               header(call, "webhook-id"),
               header(call, "webhook-timestamp"),
-              header(call, "webhook-signature"),
+              signature(hook, call),
               now);
     };
   }

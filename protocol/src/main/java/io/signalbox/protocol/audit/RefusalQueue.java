@@ -1,6 +1,7 @@
 package io.signalbox.protocol.audit;
 
 import com.google.common.base.Ascii;
+import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.outage.NodeClock;
 import java.time.Instant;
@@ -8,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
@@ -17,6 +19,12 @@ import org.apache.pekko.actor.typed.ExtensionId;
  * can become problems. A flood is sampled, and one caller cannot displace the others. Thread-safe.
  */
 public final class RefusalQueue implements Extension {
+  /** The code of a request whose key has expired. The caller is told only that it is invalid. */
+  public static final String KEY_EXPIRED = "key_expired";
+
+  /** The code of a request whose key was revoked. */
+  public static final String KEY_REVOKED = "key_revoked";
+
   private static final int MAX_SIZE = 200;
   private static final int MAX_PER_CALLER = 30;
   private static final ExtensionId<RefusalQueue> ID =
@@ -53,6 +61,24 @@ public final class RefusalQueue implements Extension {
       String name = Ascii.truncate(target, 200, "").replaceAll("[^!-~]", "?");
       Optional<String> team = caller.owner().team();
       entries.add(new Entry(tenant, owner, team, caller.roles(), name, code, NodeClock.now()));
+    }
+  }
+
+  /**
+   * Adds a request whose key or signature was refused, although its owner is known. It has no
+   * target. The sender is not authenticated, so it gets one place until the queue is drained.
+   */
+  public synchronized void addCredential(String tenant, Owner owner, String code) {
+    Entry entry =
+        new Entry(tenant, owner.principal(), owner.team(), Set.of(), "", code, NodeClock.now());
+    Predicate<Entry> isSame =
+        it ->
+            it.target.isEmpty()
+                && it.tenant.equals(tenant)
+                && it.owner.equals(entry.owner)
+                && it.team.equals(entry.team);
+    if (entries.size() < MAX_SIZE && entries.stream().noneMatch(isSame)) {
+      entries.add(entry);
     }
   }
 

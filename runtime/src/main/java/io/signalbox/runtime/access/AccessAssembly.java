@@ -7,6 +7,7 @@ import io.signalbox.protocol.access.AccessServices;
 import io.signalbox.protocol.access.BrowserGrant;
 import io.signalbox.protocol.access.BrowserTokens;
 import io.signalbox.protocol.access.KeyRevoked;
+import io.signalbox.protocol.audit.RefusalQueue;
 import io.signalbox.protocol.connection.SecretValue;
 import io.signalbox.protocol.encryption.ContentCipher;
 import io.signalbox.protocol.outage.DatabaseOutage;
@@ -72,7 +73,8 @@ public record AccessAssembly(
             database, REPLAY_TIMEOUT, 1, "Another policy replay is in progress. Retry later.");
     AccessLimiter issuers = new AccessLimiter(database, ISSUER_TIMEOUT);
     return new AccessServices(
-        new CachingAuthenticator(verifier, cache, known, tenantRules, lookups, clock),
+        new CachingAuthenticator(
+            verifier, cache, known, tenantRules, lookups, RefusalQueue.of(system), clock),
         new ConsoleSignInService(database, verifier, cache, newLimiter(), issuers, random),
         new ClientGrantService(
             verifier, cache, newLimiter(), new AccessLimiter(database, ISSUER_TIMEOUT), random),

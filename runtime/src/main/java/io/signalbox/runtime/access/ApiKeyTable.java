@@ -6,10 +6,12 @@ import io.signalbox.protocol.access.ApiKey;
 import io.signalbox.protocol.access.Grant;
 import io.signalbox.protocol.access.KeyFilter;
 import io.signalbox.protocol.access.Membership;
+import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.access.Permissions;
 import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.access.Role;
 import io.signalbox.protocol.access.TeamNames;
+import io.signalbox.protocol.audit.RefusalQueue;
 import io.signalbox.protocol.journal.UnreadableRows;
 import io.signalbox.runtime.storage.Sql;
 import io.signalbox.runtime.storage.VisibilitySql;
@@ -139,6 +141,25 @@ final class ApiKeyTable {
   /** Returns whether a key with this hash is stored, even if it is revoked or expired. */
   static boolean exists(Connection connection, String hash) throws SQLException {
     return Sql.exists(connection, "select 1 from api_key where secret_hash = ?", hash);
+  }
+
+  /** Reports the use of an expired or revoked key. */
+  static int reportRefusal(Connection connection, String hash, RefusalQueue refusals)
+      throws SQLException {
+    String sql =
+        "select tenant, principal, %s as team, revoked_at is null as is_expired from api_key where secret_hash = ? and not (%s)"
+            .formatted(PAYER, VALID);
+    record Refused(String tenant, Owner owner, String code) {}
+    Sql.RowMapper<Refused> mapper =
+        row ->
+            new Refused(
+                row.getString("tenant"),
+                new Owner(
+                    row.getString("principal"), Sql.optionalText(row, "team"), Optional.empty()),
+                row.getBoolean("is_expired") ? RefusalQueue.KEY_EXPIRED : RefusalQueue.KEY_REVOKED);
+    List<Refused> found = Sql.query(connection, sql, mapper, hash);
+    found.forEach(it -> refusals.addCredential(it.tenant(), it.owner(), it.code()));
+    return found.size();
   }
 
   /** Returns whether the key has been rotated. */

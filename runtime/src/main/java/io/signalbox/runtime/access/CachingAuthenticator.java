@@ -5,12 +5,14 @@ import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.Sha256;
 import io.signalbox.protocol.access.AuthenticationResult;
 import io.signalbox.protocol.access.AuthenticationResult.Authenticated;
+import io.signalbox.protocol.access.AuthenticationResult.Unknown;
 import io.signalbox.protocol.access.CallerAuthenticator;
 import io.signalbox.protocol.access.ClientAccessToken;
 import io.signalbox.protocol.access.Person;
 import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.access.Role;
 import io.signalbox.protocol.access.TenantRoles;
+import io.signalbox.protocol.audit.RefusalQueue;
 import io.signalbox.runtime.catalog.TenantRules;
 import io.signalbox.runtime.catalog.TenantRulesCache;
 import io.signalbox.runtime.storage.Database;
@@ -34,6 +36,7 @@ record CachingAuthenticator(
     LastKnownCredentials known,
     TenantRulesCache tenantRules,
     AccessLimiter limiter,
+    RefusalQueue refusals,
     InstantSource clock)
     implements CallerAuthenticator {
   @Override
@@ -81,6 +84,11 @@ record CachingAuthenticator(
         .thenApply(
             verified -> {
               known.record(hash, verified, began);
+              if (verified.isKey() && verified.result().equals(new Unknown(true))) {
+                // The refusal does not wait for this, and the next request repeats a lost report.
+                var _ =
+                    verifier.database().call(it -> ApiKeyTable.reportRefusal(it, hash, refusals));
+              }
               return verified.result();
             });
   }

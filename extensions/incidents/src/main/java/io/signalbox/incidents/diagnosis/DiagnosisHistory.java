@@ -2,6 +2,7 @@ package io.signalbox.incidents.diagnosis;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.NullNode;
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.run.CallSummary;
 import io.signalbox.protocol.run.CallTimeline;
 import io.signalbox.protocol.run.CallTimeline.Recorded;
@@ -88,6 +89,24 @@ public final class DiagnosisHistory {
 
   boolean isCrew() {
     return started.filter(it -> it.workflow().namespace().equals(InternalTools.CREWS)).isPresent();
+  }
+
+  /** Returns whether the run is faulted because it gave up, and not because a task failed. */
+  boolean hasRaised() {
+    return faulted
+        .filter(it -> isCrew() || it.event().errorCode() == ErrorCode.ERROR_RAISED)
+        .isPresent();
+  }
+
+  /** Returns whether the run is faulted because a person rejected one of its requests. */
+  boolean hasEndedByRejection() {
+    Predicate<TaskRecord> isRejected = it -> it.hasApproval("rejected");
+    return hasRaised()
+        ? findLast(isRejected).isPresent()
+        : faulted
+            .flatMap(fault -> findLast(it -> it.task.equals(fault.event().instance())))
+            .filter(isRejected)
+            .isPresent();
   }
 
   boolean isCompensated() {

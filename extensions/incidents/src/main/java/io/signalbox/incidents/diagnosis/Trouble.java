@@ -15,6 +15,7 @@ import java.util.Optional;
  * @param task the JSON pointer of the task, if one is known
  * @param calls the number of the run's calls that it affected
  * @param used the resources whose change could have caused it
+ * @param quiet whether no person receives an error, so that one occurrence opens its problem
  */
 public record Trouble(
     String run,
@@ -23,7 +24,25 @@ public record Trouble(
     Instant at,
     String task,
     int calls,
-    List<String> used) {
+    List<String> used,
+    boolean quiet) {
+  /** Creates trouble to which the thresholds apply. */
+  public Trouble(
+      String run,
+      CallSeries series,
+      Reason reason,
+      Instant at,
+      String task,
+      int calls,
+      List<String> used) {
+    this(run, series, reason, at, task, calls, used, false);
+  }
+
+  /** Returns the same trouble, but without the thresholds if it is quiet. */
+  public Trouble withQuiet(boolean isQuiet) {
+    return new Trouble(run, series, reason, at, task, calls, used, isQuiet);
+  }
+
   /** The kind of trouble, with its error code and the refusing rule. */
   public record Reason(ProblemKind kind, String code, Optional<String> rule) {
     /** A call waited because of taint tracking, and people approved it unchanged. */
@@ -33,6 +52,14 @@ public record Trouble(
     /** The agent of a job went quiet with a call outstanding. */
     public static final Reason UNFINISHED_JOB =
         new Reason(ProblemKind.STUCK, UnfinishedJobCheck.CODE, Optional.empty());
+
+    /** Too few people are able to decide an open approval. */
+    public static final Reason NO_APPROVER =
+        new Reason(ProblemKind.STUCK, "no_approver", Optional.empty());
+
+    /** A run waits for unusually long, and its schedule starts no other until it has ended. */
+    public static final Reason BLOCKED_SCHEDULE =
+        new Reason(ProblemKind.STUCK, "blocked_schedule", Optional.empty());
 
     /** Returns a reason that is no error. */
     public static Reason of(ProblemKind kind) {

@@ -15,6 +15,7 @@ import io.signalbox.protocol.run.HoldReason;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.WorkflowError;
+import io.signalbox.protocol.tool.OnUnknownOutcome;
 import io.signalbox.runtime.view.CallSample;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -51,19 +52,22 @@ record TroubleFinder(RunFacts facts, DiagnosisHistory history) {
 
   List<Trouble> find() {
     List<TaskRecord> failed = FailedCallFinder.findUnrecovered(history.executions());
+    TaskRecord fatal = findFatal(failed).orElse(null);
     List<Trouble> calls = new ArrayList<>();
     for (TaskRecord task : failed) {
       if (!isConsequence(task, failed) && !task.isIn(CallState.REJECTED) && !isBeingRetried(task)) {
         FailedCallFinder.errorOf(task)
             .filter(it -> !INTENDED.contains(it.event().errorCode()))
-            .ifPresent(it -> calls.add(trouble(task, reasonOf(task, it.event()), it.at())));
+            .map(it -> trouble(task, reasonOf(task, it.event()), it.at()))
+            .ifPresent(it -> calls.add(it.withQuiet(isUnattended() && task.equals(fatal))));
       }
     }
     history.executions().forEach(it -> findStuck(it).ifPresent(calls::add));
-    findFault(failed).ifPresent(calls::add);
+    findFault(failed).ifPresent(it -> calls.add(it.withQuiet(isUnattended())));
     history
         .findUnfinishedJob()
-        .ifPresent(it -> calls.add(trouble(facts.series(), Reason.UNFINISHED_JOB, it.at(), "")));
+        .map(it -> trouble(facts.series(), Reason.UNFINISHED_JOB, it.at(), ""))
+        .ifPresent(it -> calls.add(it.withQuiet(true)));
     facts.models().forEach(it -> findInCallLog(it).ifPresent(calls::add));
     return merge(calls);
   }
@@ -108,7 +112,35 @@ record TroubleFinder(RunFacts facts, DiagnosisHistory history) {
   private static Trouble countAgain(Trouble it, Trouble other) {
     var calls = it.calls() + other.calls();
     var used = Stream.concat(it.used().stream(), other.used().stream()).distinct().toList();
-    return new Trouble(it.run(), it.series(), it.reason(), it.at(), it.task(), calls, used);
+    return new Trouble(it.run(), it.series(), it.reason(), it.at(), it.task(), calls, used)
+        .withQuiet(it.quiet() || other.quiet());
+  }
+
+  /** Returns whether no caller receives the run's error. A child has the starter of its parent. */
+  private boolean isUnattended() {
+    return history.started.stream()
+        .anyMatch(
+            it ->
+                it.startedBy().startsWith("schedule:")
+                    || it.startedBy().startsWith("event:")
+                    || it.parent().filter(parent -> !parent.awaited()).isPresent());
+  }
+
+  /** Returns the newest failed call that kept the run from finishing its work. */
+  private Optional<TaskRecord> findFatal(List<TaskRecord> failed) {
+    Predicate<TaskRecord> isFatal =
+        it -> history.hasGivenUp || (history.faulted.isPresent() && explainsFault(it));
+    return failed.stream()
+        .filter(it -> !isConsequence(it, failed))
+        .filter(isFatal)
+        .findFirst()
+        .filter(_ -> !history.hasEndedByRejection());
+  }
+
+  private boolean explainsFault(TaskRecord failed) {
+    return history.hasRaised()
+        || failed.task.equals(history.faulted.orElseThrow().event().instance())
+        || failed.ancestors().anyMatch(it -> it.caught.isPresent() && it.output.isEmpty());
   }
 
   /** A child run has its own trouble, and an agent may fail because one of its calls did. */
@@ -139,7 +171,11 @@ record TroubleFinder(RunFacts facts, DiagnosisHistory history) {
   private Optional<Trouble> findStuck(TaskRecord task) {
     if (task.isIn(CallState.UNKNOWN) && task.isOpen()) {
       var reason = new Reason(ProblemKind.STUCK, ErrorCode.OUTCOME_UNKNOWN.id(), Optional.empty());
-      return task.last(RunEvent.CallUnknown.class).map(it -> trouble(task, reason, it.at()));
+      return task.last(RunEvent.CallUnknown.class)
+          .map(
+              it ->
+                  trouble(task, reason, it.at())
+                      .withQuiet(isUnattended() && it.event().policy() == OnUnknownOutcome.ASK));
     }
     var hold = task.last(RunEvent.CallHeld.class).filter(_ -> task.isIn(CallState.HELD));
     return hold.flatMap(held -> reasonOf(held.event()).map(it -> trouble(task, it, held.at())));
@@ -169,13 +205,8 @@ record TroubleFinder(RunFacts facts, DiagnosisHistory history) {
       return Optional.empty();
     }
     WorkflowError error = history.faulted.get().event();
-    boolean isRaised = error.errorCode() == ErrorCode.ERROR_RAISED || history.isCrew();
-    Predicate<TaskRecord> isCatching = it -> it.caught.isPresent() && it.output.isEmpty();
-    Predicate<TaskRecord> explains =
-        it -> isRaised || it.task.equals(error.instance()) || it.ancestors().anyMatch(isCatching);
     boolean isExplained =
-        failed.stream().anyMatch(explains)
-            || (isRaised && history.findLast(it -> it.hasApproval("rejected")).isPresent());
+        failed.stream().anyMatch(this::explainsFault) || history.hasEndedByRejection();
     if (isExplained || INTENDED.contains(error.errorCode())) {
       return Optional.empty();
     }

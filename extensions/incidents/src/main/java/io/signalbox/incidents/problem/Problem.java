@@ -8,7 +8,9 @@ import io.signalbox.incidents.activity.Onset;
 import io.signalbox.incidents.activity.ProblemKind;
 import io.signalbox.incidents.activity.SuspectFinder;
 import io.signalbox.incidents.diagnosis.Trouble;
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.LowerCaseEnum;
+import io.signalbox.protocol.audit.RefusalQueue;
 import io.signalbox.protocol.policy.TaintAdvice;
 import io.signalbox.protocol.reference.ResourceId;
 import io.signalbox.runtime.storage.Sql;
@@ -18,6 +20,7 @@ import java.sql.SQLException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -36,6 +39,40 @@ public record Problem(
     Instant lastAt,
     Optional<Instant> openedAt,
     int openings) {
+  /** The wording of a problem whose cause needs no statistics. */
+  private record KnownCause(String predicate, String summary) {}
+
+  private static final Map<String, KnownCause> KNOWN_CAUSES =
+      Map.of(
+          Trouble.Reason.UNFINISHED_JOB.code(),
+          new KnownCause(
+              "has left a job unfinished",
+              "An agent went quiet with a call outstanding. Start it again with the same job name, or cancel the job's run."),
+          Trouble.Reason.NO_APPROVER.code(),
+          new KnownCause(
+              "waits for an approval that lacks approvers",
+              "Too few of the named approvers are able to decide. Give the role to another person, or correct the approvers."),
+          Trouble.Reason.BLOCKED_SCHEDULE.code(),
+          new KnownCause(
+              "blocks its schedule",
+              "The schedule starts no run until the previous one has ended, and that run has been waiting unusually long. Help it on or cancel it, and give the workflow a timeout."),
+          RefusalQueue.KEY_EXPIRED,
+          new KnownCause(
+              "uses an expired key",
+              "Requests with this key get 401. Create a new key, and give it to the application."),
+          RefusalQueue.KEY_REVOKED,
+          new KnownCause(
+              "uses a revoked key",
+              "Requests with this key get 401. Give the application a valid key, or find out who still has the revoked one."),
+          ErrorCode.SIGNATURE_INVALID.id(),
+          new KnownCause(
+              "gets deliveries with a wrong signature",
+              "Their events are not published. Store the sender's current secret, and have it deliver them again."),
+          ErrorCode.SIGNATURE_EXPIRED.id(),
+          new KnownCause(
+              "gets deliveries with an expired signature",
+              "Their events are not published. Check the sender's clock, and have it deliver them again."));
+
   /** Only the step from watching or resolved to open causes a notice. */
   public enum State implements LowerCaseEnum {
     OPEN,
@@ -98,6 +135,9 @@ public record Problem(
 
   @JsonProperty
   String title() {
+    if (KNOWN_CAUSES.containsKey(reason.code())) {
+      return subject().name() + " " + KNOWN_CAUSES.get(reason.code()).predicate();
+    }
     String cause = reason.rule().orElse(reason.code());
     String predicate =
         switch (reason.kind()) {
@@ -115,9 +155,7 @@ public record Problem(
           case STUCK ->
               reason.equals(Trouble.Reason.TAINT_HOLD)
                   ? "waits for staff because of untrusted content"
-                  : reason.equals(Trouble.Reason.UNFINISHED_JOB)
-                      ? "has left a job unfinished"
-                      : "is stuck with " + cause;
+                  : "is stuck with " + cause;
           case LATENCY -> "has become slow";
           case COST -> "costs more for each call";
         };
@@ -131,8 +169,8 @@ public record Problem(
       String counted = "Held calls that people approved at its start: " + onset.affected() + ".";
       return state == State.WATCHING ? counted : counted + " " + adviseOnHolds();
     }
-    if (reason.equals(Trouble.Reason.UNFINISHED_JOB)) {
-      return "An agent went quiet with a call outstanding. Start it again with the same job name, or cancel the job's run.";
+    if (KNOWN_CAUSES.containsKey(reason.code())) {
+      return KNOWN_CAUSES.get(reason.code()).summary();
     }
     String extent =
         onset

@@ -84,9 +84,11 @@ record ProblemAssessor(Connection connection, Instant now) {
             && recentFailures.mapToDouble(Tally::calls).sum() < MIN_DENIALS;
     Optional<Onset> onset = Onset.ofFailures(tallies);
     if (onset.isPresent()) {
-      // Lost work is never noise, because no caller is left to notice it.
-      boolean isLost = problem.code().equals(Trouble.Reason.UNFINISHED_JOB.code());
-      conclude(problem, onset.get(), isLost || (onset.get().isSignificant() && !isIntended));
+      boolean exceedsNoise =
+          problem.isQuiet()
+              || (onset.get().isSignificant() && !isIntended)
+              || ProblemTable.isTargetDown(connection, problem.id());
+      conclude(problem, onset.get(), exceedsNoise);
     }
   }
 

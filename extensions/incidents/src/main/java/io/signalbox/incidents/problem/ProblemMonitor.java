@@ -92,7 +92,8 @@ public record ProblemMonitor(Database database, ContentKeyStore keys) {
 
   /**
    * A problem ends by itself only if its subject has worked since, because silence proves nothing.
-   * Refused requests have no run with which they could be deleted; the range finds them by index.
+   * A rare schedule cannot supply many successes, so one for each failure is enough. Refused
+   * requests have no run with which they could be deleted; the range finds them by index.
    */
   private static final String CLEAN_UP =
       """
@@ -110,7 +111,8 @@ public record ProblemMonitor(Database database, ContentKeyStore keys) {
         where place > 10000 or at < now() - interval '8 days');
       delete from problem p where state <> 'muted' and not exists (select from problem_share where problem = p.id and runs > 0);
       update problem p set state = 'resolved', resolved_at = now()
-      where state = 'open' and confirmed_at < now() - interval '30 minutes' and 5 <= (
+      where state = 'open' and confirmed_at < now() - interval '30 minutes'
+        and (select least(5, greatest(1, sum(runs))) from problem_share where problem = p.id) <= (
         select sum(calls - failures) from call_total t where (t.tenant, t.team, t.subject) = (p.tenant, p.team, p.subject)
           and t.target = case when p.target like 'step:%' then '' else p.target end and t.at > p.confirmed_at + interval '2 minutes')
       """;
@@ -152,6 +154,19 @@ public record ProblemMonitor(Database database, ContentKeyStore keys) {
   /** Merges and deletes old totals, and resolves the problems that have ended. */
   public void cleanUp() {
     database.callOrRefuse(it -> tryLock(it) ? Sql.update(it, CLEAN_UP) : 0);
+  }
+
+  /** Opens the problems of trouble that no sample reports. It waits for the current round. */
+  void record(List<Trouble> troubles) {
+    database.callOrRefuse(
+        it -> {
+          Sql.exists(it, "select pg_advisory_xact_lock(hashtext('signalbox.problems'))");
+          ProblemAssessor assessor = new ProblemAssessor(it, NodeClock.now());
+          for (var problem : ProblemTable.record(it, troubles, List.of())) {
+            assessor.assessFailures(problem);
+          }
+          return true;
+        });
   }
 
   /** The queues grow and shrink too quickly for a kept plan or for their statistics. */

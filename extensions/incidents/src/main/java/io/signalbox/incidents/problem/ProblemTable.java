@@ -32,7 +32,7 @@ public final class ProblemTable {
       with given as (
         select t.*, r.*, s.team, left(s.subject, 210) as subject, left(s.target, 200) as target, e.*
         from jsonb_to_recordset(cast(? as jsonb))
-            as t (run text, series jsonb, reason jsonb, at timestamptz, task text, calls integer, used text[]),
+            as t (run text, series jsonb, reason jsonb, at timestamptz, task text, calls integer, used text[], quiet boolean),
           jsonb_to_record(series) as s (tenant text, team text, subject text, target text),
           jsonb_to_record(reason) as r (kind text, code text, rule text),
           lateral (select * from examined_run e where (e.tenant, e.id) = (s.tenant, t.run) limit 1) e),
@@ -62,7 +62,9 @@ public final class ProblemTable {
         where (o.run, o.tenant) = (c.run, c.tenant) and (o.problem, o.run) not in (select problem, run from found)
           and ((select openings = 0 from problem p where p.id = o.problem)
             or not exists (select from examined_run e where (e.tenant, e.id) = (o.tenant, o.run) offset 0)))
-      select *, evidence is null as is_new from grouped where id in (table added)
+      select *, evidence is null as is_new from grouped g,
+        lateral (select exists (select from found where problem = g.id and quiet and at > g.resolved_at) as is_quiet) q
+      where (is_quiet or id in (table added))
         and (state not in ('open', 'muted') or coalesce(confirmed_at < now() - interval '1 minute', true))
       """;
 
@@ -79,6 +81,36 @@ public final class ProblemTable {
       where id = ? and notice_due and state = 'open' and (select level >= 9 from format_level)
       returning *, (select sum(runs) from problem_share where problem = p.id) as runs
       """;
+
+  /**
+   * Selects the problems {@code o} in which the team's other subjects have the same failure as
+   * {@code p}. A refused request is the fault of its sender, and so belongs to no outage.
+   */
+  private static final String SAME_FAILURE =
+      """
+      (o.tenant, o.team, o.kind, o.code) = (p.tenant, p.team, p.kind, p.code) and o.last_at > now() - interval '1 day'
+        and p.kind in ('failure', 'stuck') and p.code not in ('arguments_invalid', 'taint_hold')
+        and p.rule is null and o.rule is null and p.target ~ '^(tool|model):'
+      """;
+
+  /** The models of one provider share their outages. */
+  private static final String IS_OUTAGE_KNOWN =
+      """
+      select from problem p, problem o where p.id = ? and o.id <> p.id and o.state = 'open' and not o.notice_due
+        and split_part(o.target, '/', 1) = split_part(p.target, '/', 1) and %s
+      """
+          .formatted(SAME_FAILURE);
+
+  /** A total has the time of its last call, so a doubtful order counts as a later success. */
+  private static final String IS_TARGET_DOWN =
+      """
+      select from problem p, lateral (select f.at from problem o, lateral (select at from problem_occurrence
+          where problem = o.id and at > greatest(o.resolved_at, now() - interval '1 day') order by at desc limit 5) f
+        where o.target = p.target and %s order by f.at desc offset 4 limit 1) fifth
+      where p.id = ? and not exists (select from call_total t
+        where (t.tenant, t.team, t.target) = (p.tenant, p.team, p.target) and t.at > fifth.at and t.calls > t.failures)
+      """
+          .formatted(SAME_FAILURE);
 
   private static final String NOTIFY =
       """
@@ -111,7 +143,8 @@ public final class ProblemTable {
       String code,
       Problem.State state,
       Instant resolvedAt,
-      boolean isNew) {
+      boolean isNew,
+      boolean isQuiet) {
     private static Candidate read(ResultSet row) throws SQLException {
       return new Candidate(
           row.getString("id"),
@@ -120,7 +153,8 @@ public final class ProblemTable {
           row.getString("code"),
           Problem.State.parse(row.getString("state")),
           Sql.instant(row, "resolved_at"),
-          row.getBoolean("is_new"));
+          row.getBoolean("is_new"),
+          row.getBoolean("is_quiet"));
     }
   }
 
@@ -150,12 +184,24 @@ public final class ProblemTable {
     return Sql.query(connection, RECORD, Candidate::read, json.toString(), tenants, ids);
   }
 
-  /** Notes that a problem still exceeds the noise, and tells its team once that it is open. */
+  /**
+   * Returns whether the team's last five calls of the target failed, whichever subjects made them.
+   */
+  static boolean isTargetDown(Connection connection, String id) throws SQLException {
+    return Sql.exists(connection, IS_TARGET_DOWN, id);
+  }
+
+  /**
+   * Notes that a problem still exceeds the noise, and tells its team once that it is open. An
+   * outage is announced only by its first problem.
+   */
   static void confirm(Connection connection, String id) throws SQLException {
     Sql.update(connection, "update problem set confirmed_at = now() where id = ?", id);
     for (Problem it : Sql.query(connection, TAKE_NOTICE, Problem::read, id)) {
       CallSeries series = it.series();
-      Sql.update(connection, NOTIFY, series.tenant(), series.team(), Json.tree(it).toString());
+      if (!Sql.exists(connection, IS_OUTAGE_KNOWN, id)) {
+        Sql.update(connection, NOTIFY, series.tenant(), series.team(), Json.tree(it).toString());
+      }
     }
   }
 

@@ -4,6 +4,7 @@ import io.signalbox.incidents.activity.CallSeries;
 import io.signalbox.incidents.activity.ProblemKind;
 import io.signalbox.incidents.diagnosis.Trouble;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.audit.RefusalQueue;
 import io.signalbox.runtime.storage.Database;
 import io.signalbox.runtime.storage.Sql;
@@ -58,8 +59,12 @@ final class RefusedRequestTable {
 
   private static Trouble read(ResultSet row) throws SQLException {
     var reason = new Trouble.Reason(ProblemKind.DENIAL, row.getString("code"), Optional.empty());
-    List<String> used = Sql.texts(row, "used");
+    CallSeries series = CallSeries.read(row);
+    boolean isOfCredential = series.target().isEmpty();
+    List<String> used = isOfCredential ? List.of() : Sql.texts(row, "used");
+    // A person sees that their key is refused, but a program goes on failing unnoticed.
+    boolean isQuiet = isOfCredential && !row.getString("owner").startsWith(Owner.PERSON_PREFIX);
     return new Trouble(
-        row.getString("id"), CallSeries.read(row), reason, Sql.instant(row, "at"), "", 1, used);
+        row.getString("id"), series, reason, Sql.instant(row, "at"), "", 1, used, isQuiet);
   }
 }

@@ -1,0 +1,204 @@
+package io.signalbox.journey;
+
+import static io.signalbox.journey.RepairJourney.putTool;
+import static io.signalbox.journey.RepairJourney.step;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.journey.RecordingService.Said;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** Checks that a failure which no caller sees is announced at once, and calm traffic is not. */
+@Tag("long")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@SuppressWarnings("NullAway.Init")
+class QuietFailuresJourney {
+  @RegisterExtension static final LiveGateway GATEWAY = new LiveGateway(LiveGateway.masterKey());
+
+  private static final String ASK =
+      "do: [{sign: {call: approval, with: {title: Sign, approvers: [%s], quorum: %d, onReject: fail}}}]";
+
+  private final ProblemWatcher problems = new ProblemWatcher(GATEWAY);
+  private Client admin;
+  private RecordingService outside;
+
+  @BeforeAll
+  void define() throws Exception {
+    admin = GATEWAY.client();
+    outside = RecordingService.open().on("/", _ -> Said.json(401, "{}"));
+    outside.on("/notices", _ -> Said.json(200, "{}"));
+    admin.put("/v1/secrets/hook", "{value: signing-key}").expect(201);
+    admin.put("/v1/secrets/git", "{value: journey-secret}").expect(201);
+    admin
+        .put(
+            "/v1/channels/problems",
+            "{kind: webhook, config: {url: '%s/notices', secret: hook}}".formatted(outside.url()))
+        .expect(201);
+  }
+
+  @AfterAll
+  void close() {
+    outside.close();
+  }
+
+  @Test
+  void theFirstFailureIsAnnouncedOnlyIfItEndsARunWithoutACaller() throws Exception {
+    for (String name : List.of("timed", "triggered", "called", "caught")) {
+      putTool(admin, outside, name, "write", "ask");
+    }
+    String onEvent = "schedule: {on: {one: {with: {type: order.placed}}}}\n";
+    admin.deploy("timed", "schedule: {every: PT1H}\ndo: [%s]".formatted(step("timed")));
+    admin.deploy("triggered", onEvent + "do: [{add: {set: {n: '${ null * 2 }'}}}]");
+    admin.deploy("called", "do: [%s]".formatted(step("called")));
+    admin.deploy(
+        "caught",
+        onEvent
+            + "do: [{safe: {try: [%s], catch: {}}}]"
+                .formatted("{pay: {call: tool, with: {tool: caught, arguments: {}}}}"));
+    problems.sql("update schedule set next_at = now() where name = 'timed'");
+    admin.ended(admin.start("called", ""));
+    publish("order.placed");
+
+    for (String name : List.of("timed", "triggered", "called", "caught")) {
+      problems.await("workflow=journey/" + name, it -> it.path("runs").asInt() == 1);
+    }
+    assertThat(
+            countNotices("journey/timed", "journey/triggered", "journey/called", "journey/caught"))
+        .containsExactly(1L, 1L, 0L, 0L);
+  }
+
+  @Test
+  void aRejectionIsNoProblem() throws Exception {
+    admin.deploy(
+        "rejected",
+        "schedule: {on: {one: {with: {type: request.made}}}}\n" + ASK.formatted("'role:admin'", 1));
+    publish("request.made");
+    JsonNode run =
+        Eventually.get(
+            "the run has started",
+            () -> admin.get("/v1/runs?namespace=journey&workflow=rejected").json().at("/items/0"),
+            it -> it.has("id"));
+    String id = run.path("id").asText();
+    String approval = admin.waiting(id, "approval").at("/waitingFor/0/id").asText();
+    admin.post("/v1/approvals/" + approval + "/decisions", "decision: reject").expect(200);
+    assertThat(admin.ended(id).path("status").asText()).isEqualTo("faulted");
+    problems.awaitIdle();
+    assertThat(problems.list("workflow=journey/rejected")).isEmpty();
+  }
+
+  @Test
+  void anOutageOpensAtItsFifthFailureInAnyWorkflowAndIsAnnouncedOnce() throws Exception {
+    putTool(admin, outside, "bank", "write", "ask");
+    for (String name : List.of("bank-a", "bank-b")) {
+      admin.deploy(name, "do: [%s]".formatted(step("bank")));
+      admin.ended(admin.start(name, ""));
+      admin.ended(admin.start(name, ""));
+    }
+    problems.awaitIdle();
+    assertThat(problems.list("tool=bank&state=watching")).hasSize(2);
+    admin.ended(admin.start("bank-a", ""));
+    admin.ended(admin.start("bank-b", ""));
+    problems.awaitIdle();
+    assertThat(problems.list("tool=bank&state=open")).hasSize(2);
+    assertThat(countNotices("journey/bank-")).containsExactly(1L);
+  }
+
+  @Test
+  void aKnownKeyOrHookThatIsRefusedIsAnnouncedButAStrangerIsNot() throws Exception {
+    for (String team : List.of("expired", "revoked", "signed", "unsigned", "person")) {
+      admin.put("/v1/teams/" + team, "{members: ['user:%s']}".formatted(team)).expect(201);
+    }
+    for (String team : List.of("signed", "unsigned")) {
+      admin
+          .put("/v1/hooks/" + team, "{type: github, secret: git, teams: [%s]}".formatted(team))
+          .expect(201);
+    }
+    List<Client> holders =
+        List.of(
+            admin.keyFor("user:person", ""),
+            admin.keyFor("service:expired/shop", ""),
+            admin.keyFor("service:revoked/shop", ""));
+    problems.sql(
+        "update api_key set expires_at = now() where principal in ('service:expired/shop', 'user:person')");
+    problems.sql("update api_key set revoked_at = now() where principal = 'service:revoked/shop'");
+    admin.as("sbk_unknown").get("/v1/runs").problem(401);
+    admin.as("").post("/v1/hooks/unsigned", "{}").problem(401);
+    for (Client holder : holders) {
+      holder.get("/v1/runs").problem(401);
+    }
+    String[] headers = GitHubWebhookSigner.headers("1", "push", GitHubWebhookSigner.sign("other"));
+    admin.as("").send("POST", "/v1/hooks/signed", "{}", headers).problem(401);
+
+    for (String team : List.of("expired", "revoked", "signed")) {
+      problems.await("team=" + team, it -> it.has("openedAt"));
+    }
+    assertThat(
+            countNotices(
+                "service:expired/shop uses an expired key",
+                "service:revoked/shop uses a revoked key",
+                "hook:signed gets deliveries with a wrong signature",
+                "person"))
+        .containsExactly(1L, 1L, 1L, 0L);
+    assertThat(problems.list("team=unsigned")).isEmpty();
+  }
+
+  @Test
+  void aRunThatWaitsInVainIsAnnouncedButAnOrdinaryWaitIsNot() throws Exception {
+    admin.put("/v1/teams/desk", "{leads: ['user:lea']}").expect(201);
+    admin.keyFor("user:olga", "officer");
+    admin.deploy("vacant", ASK.formatted("'role:treasurer'", 1));
+    admin.deploy("short", ASK.formatted("'role:officer'", 2));
+    admin.deploy("staffed", ASK.formatted("'role:officer', 'role:team:desk'", 2));
+    for (String name : List.of("vacant", "vacant", "short", "staffed")) {
+      admin.waiting(admin.start(name, ""), "approval");
+    }
+    admin.deploy("blocked", "schedule: {after: PT1S}\n" + ASK.formatted("'role:officer'", 1));
+    admin.deploy("resting", "schedule: {after: PT1S}\ndo: [{rest: {wait: PT1H}}]");
+    for (String name : List.of("blocked", "resting")) {
+      Eventually.get(
+          "the scheduled run waits",
+          () -> admin.get("/v1/runs?status=waiting&namespace=journey&workflow=" + name).json(),
+          it -> !it.path("items").isEmpty());
+    }
+    problems.awaitIdle();
+    problems.sql(
+        "update approval_view set requested_at = now() - interval '3 minutes'; update schedule set last_at = now() - interval '6 minutes' where kind = 'after'");
+
+    problems.await("workflow=journey/blocked", it -> it.has("openedAt"));
+    assertThat(
+            countNotices(
+                "journey/vacant waits for an approval that lacks approvers",
+                "journey/short waits for an approval that lacks approvers",
+                "journey/blocked blocks its schedule",
+                "journey/staffed",
+                "journey/resting"))
+        .containsExactly(1L, 1L, 1L, 0L, 0L);
+  }
+
+  private void publish(String type) throws Exception {
+    admin
+        .send(
+            "POST",
+            "/v1/events",
+            "{\"specversion\":\"1.0\",\"id\":\"%1$s\",\"source\":\"/shop\",\"type\":\"%1$s\"}"
+                .formatted(type),
+            "Content-Type",
+            "application/cloudevents+json")
+        .expect(202);
+  }
+
+  /** Returns how many notices contain each of the texts. */
+  private List<Long> countNotices(String... texts) throws Exception {
+    problems.awaitIdle();
+    var notices = outside.received("/notices");
+    return List.of(texts).stream()
+        .map(text -> notices.stream().filter(it -> it.body().contains(text)).count())
+        .toList();
+  }
+}

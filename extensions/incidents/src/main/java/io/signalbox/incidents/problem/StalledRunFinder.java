@@ -1,0 +1,191 @@
+package io.signalbox.incidents.problem;
+
+import com.google.common.collect.HashMultimap;
+import com.google.common.collect.SetMultimap;
+import com.google.common.util.concurrent.RateLimiter;
+import io.signalbox.extension.ExtensionContext;
+import io.signalbox.incidents.diagnosis.RunFacts;
+import io.signalbox.incidents.diagnosis.Trouble;
+import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.access.Membership;
+import io.signalbox.protocol.access.Principal;
+import io.signalbox.protocol.access.Role;
+import io.signalbox.protocol.access.Team;
+import io.signalbox.protocol.access.TenantRoles;
+import io.signalbox.protocol.catalog.Catalog;
+import io.signalbox.protocol.journal.UnreadableRows;
+import io.signalbox.protocol.outage.NodeClock;
+import io.signalbox.protocol.quota.EvaluationRuns;
+import io.signalbox.protocol.run.ApprovalView;
+import io.signalbox.protocol.support.concurrent.Blocking;
+import io.signalbox.runtime.run.interpreter.authorization.ApprovalRules;
+import io.signalbox.runtime.storage.Sql;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * Finds the runs that wait in vain, which no failed call reveals: those whose approval too few
+ * people can decide, and those that block a schedule. Each is reported once. Methods block.
+ */
+public record StalledRunFinder(ExtensionContext node, Catalog catalog) {
+  private static final double SEARCHES_PER_SECOND = 1.0 / 60;
+  private static final String OLD_APPROVALS =
+      "from approval_view a where status = 'open' and requested_at < now() - interval '2 minutes'";
+  private static final String OVERDUE =
+      "s.kind = 'after' and s.next_at is null and s.paused_at is null and s.last_at < now() - greatest(s.pause, interval '5 minutes')";
+  private static final String DUE =
+      "select 1 %s union all select 1 from schedule s where %s limit 1"
+          .formatted(OLD_APPROVALS, OVERDUE);
+
+  /** A random sample reaches every approval in time, and needs no stored position. */
+  private static final String APPROVALS =
+      """
+      select tenant, id, run, asked, body from approval_view where (tenant, id) in (select tenant, id %s
+        and not exists (select from problem_occurrence o join problem p on p.id = o.problem
+          where (o.run, o.tenant) = (a.run, a.tenant) and p.code = 'no_approver') order by random() limit 200)
+      """
+          .formatted(OLD_APPROVALS);
+
+  /** A timer ends by itself, and a run that is part of an announced problem needs no second one. */
+  private static final String BLOCKERS =
+      """
+      select r.tenant, r.id as run from schedule s join run_view r on (r.tenant, r.id) = (s.tenant, s.last_run)
+      where %s and exists (select from jsonb_array_elements_text(r.waiting_for) w where w not like 'timer %%')
+        and r.status = 'waiting' and now() - r.started_at > all (select 2 * (ended_at - started_at) from run_view e
+          where (e.tenant, e.namespace, e.workflow) = (r.tenant, r.namespace, r.workflow) and e.status = 'completed'
+          order by e.started_at desc limit 3)
+        and not exists (select from problem_occurrence o join problem p on p.id = o.problem
+          where (o.run, o.tenant) = (r.id, r.tenant) and p.kind = 'stuck' and p.code <> 'taint_hold' and p.openings > 0)
+      limit 200
+      """
+          .formatted(OVERDUE);
+
+  /** Everybody who has a credential, a channel or a listed place, and is not disabled. */
+  private static final String PEOPLE =
+      """
+      with wanted (tenant) as (values (?)),
+      channel as (select distinct on (name) body from resource join wanted using (tenant)
+        where kind = 'channel' and deleted_at is null order by name, ordinal desc),
+      known (principal, roles, groups) as (
+        select principal, roles, groups from person join wanted using (tenant)
+        union all select principal, roles, '{}' from api_key join wanted using (tenant)
+          where revoked_at is null and coalesce(expires_at > now(), true)
+        union all select p ->> 'principal', array(select json_array_elements_text(p -> 'roles')), '{}'
+          from channel, json_array_elements(body -> 'people') p
+        union all select 'user:admin', '{admin,operator}', '{}' from wanted where tenant = 'default'
+        union all select unnest(cast(? as text[])), '{}', '{}')
+      select * from known where lower(principal) not in (
+        select lower(principal) from person join wanted using (tenant) where disabled_at is not null)
+      """;
+
+  private record OpenApproval(RunId run, List<String> asked, ApprovalView view) {}
+
+  /** Searches once a minute, while there is an old approval or an overdue schedule. */
+  public void start() {
+    RateLimiter pace = RateLimiter.create(SEARCHES_PER_SECOND);
+    Runnable work =
+        () -> {
+          if (pace.tryAcquire()) {
+            report(findUndecidable(), Trouble.Reason.NO_APPROVER);
+            report(query(BLOCKERS, StalledRunFinder::readRun), Trouble.Reason.BLOCKED_SCHEDULE);
+          }
+        };
+    node.scheduleWhenDue("stalled runs", work, DUE);
+  }
+
+  private List<RunId> findUndecidable() {
+    Map<String, SetMultimap<String, Principal>> byTenant = new HashMap<>();
+    return query(APPROVALS, StalledRunFinder::readApproval).stream()
+        .flatMap(Optional::stream)
+        // A later step of the escalation may still add an approver.
+        .filter(it -> it.view().escalated() >= it.view().escalate().size())
+        .filter(it -> !EvaluationRuns.isReserved(it.run().id()))
+        .filter(
+            it -> !isDecidable(it, byTenant.computeIfAbsent(it.run().tenant(), this::loadPeople)))
+        .map(OpenApproval::run)
+        .distinct()
+        .toList();
+  }
+
+  private static boolean isDecidable(OpenApproval approval, SetMultimap<String, Principal> people) {
+    Stream<String> able =
+        approval.asked().stream()
+            .flatMap(it -> people.get(it).stream())
+            .filter(it -> ApprovalRules.checkEligible(approval.view(), it).isEmpty())
+            .map(Principal::id);
+    Stream<String> voters = approval.view().decisions().stream().map(ApprovalView.Vote::approver);
+    int quorum = approval.view().quorum();
+    return Stream.concat(voters, able).distinct().limit(quorum).count() == quorum;
+  }
+
+  /** Returns the tenant's principals by each name under which an approval can ask them. */
+  private SetMultimap<String, Principal> loadPeople(String tenant) {
+    TenantRoles roles = Blocking.join(catalog.roles(tenant));
+    List<String> listed =
+        Stream.concat(
+                roles.teams().defined().values().stream().flatMap(Team::listed),
+                roles.roles().values().stream().flatMap(it -> it.members().stream()))
+            .toList();
+    SetMultimap<String, Principal> people = HashMultimap.create();
+    for (Principal it : query(PEOPLE, row -> readPerson(row, tenant, roles), tenant, listed)) {
+      it.approverNames().forEach(name -> people.put(name, it));
+    }
+    return people;
+  }
+
+  private static Principal readPerson(ResultSet row, String tenant, TenantRoles roles)
+      throws SQLException {
+    String id = row.getString("principal");
+    Set<String> groups = Set.copyOf(Sql.texts(row, "groups"));
+    Membership membership =
+        roles.teams().resolve(id, Membership.ofKey(groups, Optional.empty(), Optional.empty()));
+    Set<String> explicit = new HashSet<>(Sql.texts(row, "roles"));
+    explicit.add(Role.MEMBER);
+    Set<String> all = roles.rolesOf(id, explicit, membership.teams());
+    return new Principal(tenant, id, all, false).with(membership);
+  }
+
+  private static Optional<OpenApproval> readApproval(ResultSet row) throws SQLException {
+    return UnreadableRows.read(
+        "approval_view",
+        row.getString("id"),
+        () ->
+            new OpenApproval(
+                readRun(row), Sql.texts(row, "asked"), Sql.json(row, "body", ApprovalView.class)));
+  }
+
+  private static RunId readRun(ResultSet row) throws SQLException {
+    return new RunId(row.getString("tenant"), row.getString("run"));
+  }
+
+  private void report(List<RunId> runs, Trouble.Reason reason) {
+    if (!runs.isEmpty()) {
+      List<Trouble> troubles =
+          node.database().callOrRefuse(it -> RunFacts.load(it, runs)).stream()
+              .map(
+                  it ->
+                      new Trouble(
+                          it.run().id(),
+                          it.series(),
+                          reason,
+                          NodeClock.now(),
+                          "",
+                          1,
+                          List.of(),
+                          true))
+              .toList();
+      new ProblemMonitor(node.database(), node.keys()).record(troubles);
+    }
+  }
+
+  private <T> List<T> query(String sql, Sql.RowMapper<T> mapper, Object... values) {
+    return node.database().callOrRefuse(it -> Sql.query(it, sql, mapper, values));
+  }
+}
