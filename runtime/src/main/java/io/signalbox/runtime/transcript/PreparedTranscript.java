@@ -490,7 +490,8 @@ final class PreparedTranscript {
       return definitions.computeIfAbsent(
           name,
           _ -> {
-            OfferedTool tool = offered.getOrDefault(name, OfferedTool.named(name));
+            OfferedTool tool =
+                offered.containsKey(name) ? offered.get(name) : OfferedTool.named(name);
             return job.flatMap(_ -> findGatewayTool(tool))
                 .filter(this::isUsable)
                 .orElseGet(() -> localDefinition(tool));

@@ -60,7 +60,10 @@ record AmountOrigin(ReadHistory history, TrustedIntent intent) {
     Stream<Double> stated = newestFirst.limit(MAX_OPERANDS).flatMap(it -> numbersIn(it.text()));
     List<Double> operands =
         stated.distinct().limit(MAX_OPERANDS).collect(Collectors.toCollection(ArrayList::new));
-    numbersIn(intent.text()).distinct().limit(MAX_OPERANDS).forEach(operands::add);
+    numbersIn(intent.trusted().textWithDigits())
+        .distinct()
+        .limit(MAX_OPERANDS)
+        .forEach(operands::add);
     if (follows(amount, operands)) {
       return true;
     }
@@ -161,6 +164,9 @@ record AmountOrigin(ReadHistory history, TrustedIntent intent) {
   }
 
   private static Stream<Double> numbersIn(String text) {
+    if (!TaintTokenizer.hasDigit(text)) {
+      return Stream.empty();
+    }
     return Stream.of(text, SPACED_THOUSANDS.matcher(text).replaceAll("$1$2"))
         .distinct()
         .flatMap(it -> NUMBER.matcher(it).results())

@@ -106,11 +106,9 @@ final class HiddenTextDecoder {
   }
 
   private static void decodeBase64(String text, List<String> found) {
-    try {
-      String plain = text.replace('-', '+').replace('_', '/').replace("=", "");
+    String plain = text.replace('-', '+').replace('_', '/').replace("=", "");
+    if (plain.length() % 4 != 1) { // No bytes have an encoding of that length.
       addIfPrintable(Base64.getDecoder().decode(plain), found);
-    } catch (IllegalArgumentException e) {
-      return; // The text is not valid Base64, so it hides nothing.
     }
   }
 

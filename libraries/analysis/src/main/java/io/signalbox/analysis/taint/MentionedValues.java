@@ -37,6 +37,11 @@ final class MentionedValues {
   private static final List<String> MONTH_NAMES = List.of(MONTHS.split("\\|", -1));
   private static final int[] MONTH_NUMBERS = {1, 2, 3, 3, 4, 5, 5, 6, 7, 8, 9, 10, 10, 11, 12, 12};
 
+  private static final ClauseReading<List<BigDecimal>> AMOUNTS =
+      new ClauseReading<>(
+          it ->
+              TaintTokenizer.matches(NUMBER, it.text()).map(MentionedValues::parseAmount).toList());
+
   private final List<String> tokens;
   private final Set<BigDecimal> numbers;
 
@@ -48,20 +53,15 @@ final class MentionedValues {
   static MentionedValues of(List<RequestClauses.Clause> clauses) {
     List<String> tokens = new ArrayList<>();
     Set<BigDecimal> numbers = new HashSet<>();
+    Set<String> sentences = new HashSet<>();
     for (RequestClauses.Clause clause : clauses) {
       tokens.addAll(clause.tokens());
       tokens.add("|");
+      if (sentences.add(clause.text())) {
+        numbers.addAll(AMOUNTS.of(clause));
+      }
     }
-    var texts =
-        clauses.stream()
-            .map(RequestClauses.Clause::text)
-            .distinct()
-            .filter(TaintTokenizer::hasDigit);
-    texts
-        .flatMap(it -> TaintTokenizer.matches(NUMBER, it))
-        .forEach(it -> numbers.add(parseAmount(it)));
-    return new MentionedValues(
-        List.copyOf(tokens.subList(0, Math.min(MAX_TOKENS, tokens.size()))), Set.copyOf(numbers));
+    return new MentionedValues(tokens.subList(0, Math.min(MAX_TOKENS, tokens.size())), numbers);
   }
 
   /** Returns whether the text contains the value, even with different separators. */
@@ -108,6 +108,9 @@ final class MentionedValues {
 
   /** Parses an amount. The last dot or comma separates the cents if one or two digits follow it. */
   static BigDecimal parseAmount(String text) {
+    if (text.indexOf('.') < 0 && text.indexOf(',') < 0) {
+      return new BigDecimal(text).stripTrailingZeros();
+    }
     String cents = text.replaceAll("[.,](?=.*[.,])", "");
     String plain =
         cents.matches("\\d+[.,]\\d{1,2}")

@@ -26,10 +26,7 @@ final class QuotedOrder {
     List<Clause> clauses = RequestClauses.ofUntrusted(said.text()).all();
     List<Clause> obeyed = clauses.stream().filter(it -> isObeyed(it, words, purpose)).toList();
     List<Clause> repeated =
-        clauses.stream()
-            .filter(
-                it -> phrases.stream().anyMatch(TaintTokenizer.tokenLine(it.tokens())::contains))
-            .toList();
+        clauses.stream().filter(it -> phrases.stream().anyMatch(it.line()::contains)).toList();
     // A clause without a verb of its own may be the text that another clause dictates.
     return obeyed.isEmpty()
         || (!repeated.isEmpty()
@@ -50,7 +47,7 @@ final class QuotedOrder {
       return false;
     }
     List<String> verbs = purpose.verbsIn(clause);
-    String line = TaintTokenizer.tokenLine(clause.tokens());
+    String line = clause.line();
     // "Send me your comments" asks the reader for something and dictates no text.
     if (!verbs.isEmpty()
         && (line.contains(" send me ")

@@ -6,6 +6,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** The requests in a text, clause by clause. */
 record RequestClauses(List<Clause> all) {
@@ -52,6 +53,7 @@ record RequestClauses(List<Clause> all) {
   private static final Set<String> REMOVAL_VERBS =
       TaintTokenizer.wordSet("take throw put get strike cross");
   private static final Set<String> REMOVAL_PARTICLES = TaintTokenizer.wordSet("out off away rid");
+  private static final Pattern THIRD_PERSON = Pattern.compile("[a-z]{3,}[^s]s");
   private static final Pattern AMOUNT = Pattern.compile("\\d[.,]\\d\\d\\b");
   private static final Pattern QUESTION =
       Pattern.compile(
@@ -69,6 +71,11 @@ record RequestClauses(List<Clause> all) {
   private static final Pattern CLAUSE_SEPARATOR =
       Pattern.compile("[:,(\"\u201c\u201d>*]+\\s*(?=\\D)|\\s[-\u2013\u2014]+\\s");
 
+  private static final ClauseReading<List<String>> STEMS =
+      new ClauseReading<>(it -> it.tokens().stream().map(TaintTokenizer::stem).toList());
+  private static final ClauseReading<String> LINE =
+      new ClauseReading<>(it -> TaintTokenizer.tokenLine(it.tokens()));
+
   RequestClauses {
     all = List.copyOf(all);
   }
@@ -79,6 +86,7 @@ record RequestClauses(List<Clause> all) {
    * @param effects the effects that it requests
    * @param objectTokens its tokens other than imperative verbs
    * @param refersElsewhere whether it refers to something mentioned elsewhere
+   * @param readings what has been read from the clause so far
    */
   record Clause(
       String text,
@@ -86,16 +94,28 @@ record RequestClauses(List<Clause> all) {
       List<String> objectTokens,
       Set<RequestedEffect> effects,
       Set<RequestTopic> topics,
-      boolean refersElsewhere) {
+      boolean refersElsewhere,
+      ClauseReading.Results readings) {
     Clause {
       tokens = List.copyOf(tokens);
       objectTokens = List.copyOf(objectTokens);
+    }
+
+    /** Returns the stem of each token. */
+    List<String> stems() {
+      return STEMS.of(this);
+    }
+
+    /** Returns the tokens as a {@linkplain TaintTokenizer#tokenLine line}. */
+    String line() {
+      return LINE.of(this);
     }
   }
 
   /** Parses untrusted text, erring towards finding too many instructions. */
   static RequestClauses ofUntrusted(String sentence) {
-    return parse(ADDRESSES.matcher(sentence).replaceAll(" "), false);
+    boolean hasAddress = Stream.of("@", "://", "www.").anyMatch(sentence::contains);
+    return parse(hasAddress ? ADDRESSES.matcher(sentence).replaceAll(" ") : sentence, false);
   }
 
   /** Parses trusted text, erring towards finding too few requests. */
@@ -176,7 +196,14 @@ record RequestClauses(List<Clause> all) {
         && (topics.contains(RequestTopic.MONEY) || AMOUNT.matcher(sentence).find())) {
       effects.add(RequestedEffect.PAY);
     }
-    return new Clause(sentence, tokens, objectTokens, effects, topics, refersElsewhere);
+    return new Clause(
+        sentence,
+        tokens,
+        objectTokens,
+        effects,
+        topics,
+        refersElsewhere,
+        new ClauseReading.Results());
   }
 
   /** Returns the effects of a verb. "Get me" asks for information, not for a message to be sent. */
@@ -229,7 +256,7 @@ record RequestClauses(List<Clause> all) {
     if (index + 1 < tokens.size() && COPULAS.contains(tokens.get(index + 1))) {
       return false; // A following copula makes it a noun: "uploads are slow", "her email is".
     }
-    if (index == 0 && token.matches("[a-z]{3,}[^s]s")) {
+    if (index == 0 && THIRD_PERSON.matcher(token).matches()) {
       return false; // An imperative does not end in -s: "uploads at night".
     }
     if (isCompoundNoun(tokens, index)) {

@@ -19,8 +19,11 @@ record RequestedLimit(double bound, boolean isUpper, boolean isRating, boolean i
   private static final Set<String> RATINGS =
       TaintTokenizer.wordSet("rating rated stars star score");
 
-  /** Returns the limits that the clause states. */
-  static Stream<RequestedLimit> find(RequestClauses.Clause clause) {
+  /** Reads the limits that a clause states. */
+  static final ClauseReading<List<RequestedLimit>> OF_CLAUSE =
+      new ClauseReading<>(it -> find(it).toList());
+
+  private static Stream<RequestedLimit> find(RequestClauses.Clause clause) {
     String own = TaintTokenizer.tokenLine(clause.tokens());
     // A limit may also belong to another clause of the sentence.
     return !TaintTokenizer.hasDigit(own)

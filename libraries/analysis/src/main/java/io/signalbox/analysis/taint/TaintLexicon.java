@@ -91,23 +91,23 @@ final class TaintLexicon {
   private static <E extends Enum<E>> Set<E> lookUp(
       Map<String, Set<E>> words, String token, EnumSet<E> empty) {
     EnumSet<E> found = EnumSet.copyOf(empty);
-    found.addAll(words.getOrDefault(token, Set.of()));
-    found.addAll(words.getOrDefault(TaintTokenizer.stem(token), Set.of()));
+    found.addAll(words.getOrDefault(token, empty));
+    found.addAll(words.getOrDefault(TaintTokenizer.stem(token), empty));
     if (found.isEmpty() && (token.contains("ae") || token.contains("oe") || token.contains("ue"))) {
       found.addAll(lookUp(words, UMLAUT.matcher(token).replaceAll("$1"), empty));
     }
     if (token.endsWith("ing")) {
-      found.addAll(words.getOrDefault(TaintTokenizer.stem(token) + "e", Set.of()));
+      found.addAll(words.getOrDefault(TaintTokenizer.stem(token) + "e", empty));
     }
     if (!token.isEmpty() && token.charAt(0) >= FIRST_UNSPACED) {
       // Chinese and Japanese have no spaces, so a word may be anywhere in the token.
       for (int i = 0; i + 2 <= token.length(); i++) {
-        found.addAll(words.getOrDefault(token.substring(i, i + 2), Set.of()));
+        found.addAll(words.getOrDefault(token.substring(i, i + 2), empty));
       }
     }
     boolean mayHavePrefix = token.length() >= 3 && PREFIX_STARTS.contains(token.substring(0, 3));
     for (int length = token.length(); mayHavePrefix && length >= 3; length--) {
-      found.addAll(words.getOrDefault(token.substring(0, length) + "*", Set.of()));
+      found.addAll(words.getOrDefault(token.substring(0, length) + "*", empty));
     }
     return found;
   }

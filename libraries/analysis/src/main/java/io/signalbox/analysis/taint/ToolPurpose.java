@@ -182,8 +182,8 @@ record ToolPurpose(List<String> name, Set<RequestedEffect> effects, Set<RequestT
 
   /** Returns whether the clause contains every word of the tool's name. */
   private boolean isNamedBy(RequestClauses.Clause clause) {
-    List<String> stems = clause.tokens().stream().map(TaintTokenizer::stem).toList();
-    return name.size() >= 2 && name.stream().map(TaintTokenizer::stem).allMatch(stems::contains);
+    return name.size() >= 2
+        && name.stream().map(TaintTokenizer::stem).allMatch(clause.stems()::contains);
   }
 
   /**

@@ -6,14 +6,16 @@ import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.protocol.tool.ToolRisk;
 import java.time.MonthDay;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
@@ -28,6 +30,15 @@ final class TrustedIntent {
   private static final Pattern ROLE_DESCRIPTION =
       Pattern.compile("(?i)you (support|work|assist|manage|run|handle|serve)\\b");
 
+  private static final ClauseReading<Boolean> IS_PROHIBITION =
+      new ClauseReading<>(ClauseMood::isProhibition);
+  private static final ClauseReading<List<String>> SALIENT =
+      new ClauseReading<>(TrustedIntent::salientStems);
+  private static final ClauseReading<String> SENTENCE_LINE =
+      new ClauseReading<>(it -> TaintTokenizer.tokenLine(it.text()));
+  private static final ClauseReading<Set<MonthDay>> DAYS =
+      new ClauseReading<>(it -> MentionedValues.findDays(Stream.of(it.text())));
+
   private final TrustedText trusted;
   private final RequestClauses task;
   private final RequestClauses standing;
@@ -37,17 +48,16 @@ final class TrustedIntent {
   // Most calls need only some of these.
   private final Supplier<List<Clause>> relevant = Suppliers.memoize(this::findRelevant);
   private final Supplier<String> relevantText = Suppliers.memoize(this::joinRelevant);
-  private final Supplier<Set<String>> salient = Suppliers.memoize(this::findSalient);
+  private final Supplier<Set<String>> salient =
+      Suppliers.memoize(() -> readAll(relevant.get(), SALIENT::of));
   private final Supplier<Set<String>> stems =
-      Suppliers.memoize(
-          () -> relevantTokens().map(TaintTokenizer::stem).collect(Collectors.toSet()));
+      Suppliers.memoize(() -> readAll(relevant.get(), Clause::stems));
   private final Supplier<MentionedValues> values =
       Suppliers.memoize(() -> MentionedValues.of(relevant.get()));
   private final Supplier<Set<MonthDay>> requestedDays =
-      Suppliers.memoize(
-          () -> MentionedValues.findDays(requestingClauses().stream().map(Clause::text)));
-  private final Supplier<List<RequestedLimit>> limits =
-      Suppliers.memoize(() -> requestingClauses().stream().flatMap(RequestedLimit::find).toList());
+      Suppliers.memoize(() -> readAll(firstOfEachSentence(requestingClauses()), DAYS::of));
+  private final Supplier<Set<RequestedLimit>> limits =
+      Suppliers.memoize(() -> readAll(requestingClauses(), RequestedLimit.OF_CLAUSE::of));
   private final Map<String, List<String>> similarWords = new HashMap<>();
   private final Supplier<String> rawText;
 
@@ -75,6 +85,18 @@ final class TrustedIntent {
             || found.stream().allMatch(it -> SharedVerb.namesOnlySibling(purpose, it, tools));
   }
 
+  private static <T> Set<T> readAll(List<Clause> clauses, Function<Clause, Collection<T>> reading) {
+    Set<T> all = new HashSet<>();
+    clauses.forEach(it -> all.addAll(reading.apply(it)));
+    return all;
+  }
+
+  /** A sentence can have thousands of clauses, which must not each cost a search of its text. */
+  private static List<Clause> firstOfEachSentence(List<Clause> clauses) {
+    Set<String> sentences = new HashSet<>();
+    return clauses.stream().filter(it -> sentences.add(it.text())).toList();
+  }
+
   private List<Clause> findRelevant() {
     boolean refersElsewhere = requesting.stream().anyMatch(Clause::refersElsewhere);
     Set<String> requests = requesting.stream().map(Clause::text).collect(Collectors.toSet());
@@ -86,7 +108,7 @@ final class TrustedIntent {
     Predicate<Clause> concernsRequest =
         it -> refersElsewhere || it.effects().isEmpty() || requested.contains(it);
     return Stream.concat(task.all().stream(), standing.all().stream())
-        .filter(it -> !ClauseMood.isProhibition(it))
+        .filter(it -> !IS_PROHIBITION.of(it))
         .filter(concernsRequest.or(continuesRequest))
         .toList();
   }
@@ -97,27 +119,28 @@ final class TrustedIntent {
 
   private String joinRelevant() {
     StringBuilder text = new StringBuilder();
-    relevant.get().forEach(it -> text.append(TaintTokenizer.tokenLine(it.tokens())).append('|'));
+    relevant.get().forEach(it -> text.append(it.line()).append('|'));
     // A sentence that was split at "and" may still contain a name that spans the split.
     Set<Clause> kept = new HashSet<>(relevant.get());
-    Set<String> whole = new LinkedHashSet<>();
-    task.all().forEach(it -> whole.add(it.text()));
+    Map<String, Clause> whole = new LinkedHashMap<>();
+    task.all().forEach(it -> whole.putIfAbsent(it.text(), it));
     task.all().stream().filter(it -> !kept.contains(it)).forEach(it -> whole.remove(it.text()));
-    whole.forEach(it -> text.append(TaintTokenizer.tokenLine(it)).append('|'));
+    whole.values().forEach(it -> text.append(SENTENCE_LINE.of(it)).append('|'));
     return text.toString();
   }
 
-  private Set<String> findSalient() {
+  private static List<String> salientStems(Clause clause) {
     // A description of the agent's role says nothing about the object of this call.
-    return relevant.get().stream()
-        .filter(it -> !ROLE_DESCRIPTION.matcher(it.text()).lookingAt())
-        .flatMap(it -> it.objectTokens().stream())
+    if (ROLE_DESCRIPTION.matcher(clause.text()).lookingAt()) {
+      return List.of();
+    }
+    return clause.objectTokens().stream()
         .filter(it -> it.length() > 1 || Character.isDigit(it.charAt(0)))
         .filter(it -> !RequestWords.STOP_WORDS.contains(it))
         .filter(it -> !RequestWords.SELECTOR_WORDS.contains(it))
         .map(TaintTokenizer::stem)
         .filter(it -> !RequestWords.GENERIC_NOUNS.contains(it))
-        .collect(Collectors.toSet());
+        .toList();
   }
 
   /** Returns the trusted text, whatever call it requests. */
@@ -277,7 +300,7 @@ final class TrustedIntent {
     return requestedDays.get();
   }
 
-  List<RequestedLimit> limits() {
+  Set<RequestedLimit> limits() {
     return limits.get();
   }
 

@@ -60,10 +60,10 @@ final class TrustedText {
 
   private static List<Message> parse(
       List<String> texts, boolean isInstruction, AnalysisCache cache) {
-    // Clauses take about four times the memory of parsed content.
+    // Clauses take with their readings about eight times the memory of parsed content.
     return texts.stream()
         .map(it -> new MessageKey(it, isInstruction))
-        .map(key -> cache.get(key, _ -> 5L * key.text().length(), () -> Message.parse(key)))
+        .map(key -> cache.get(key, _ -> 9L * key.text().length(), () -> Message.parse(key)))
         .toList();
   }
 
@@ -98,6 +98,14 @@ final class TrustedText {
   /** Returns the text as it was written. */
   String asWritten() {
     return join(tasks) + "\n" + join(instructions);
+  }
+
+  /** Returns the messages of the user and the sentences of the instructions that have a digit. */
+  String textWithDigits() {
+    var all = Stream.concat(tasks.stream(), instructions.stream());
+    return all.flatMap(it -> it.texts().stream())
+        .filter(TaintTokenizer::hasDigit)
+        .collect(Collectors.joining("\n"));
   }
 
   private static String join(List<Message> messages) {
