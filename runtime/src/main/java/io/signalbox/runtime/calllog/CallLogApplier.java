@@ -46,6 +46,10 @@ record CallLogApplier(
     Database database, ContentKeyStore keys, PostgresThreadStore threads, StagedEntryCodec codec) {
   private static final Logger log = LoggerFactory.getLogger(CallLogApplier.class);
   static final int MAX_ENTRIES = 500;
+
+  /** Each round waits for a commit, so one busy thread must not have one for each request. */
+  private static final int MAX_ROUNDS = 16;
+
   private static final Counter LOST =
       Kamon.counter(
               "signalbox.calllog.lost", "Model calls that were counted as lost with their node")
@@ -141,10 +145,12 @@ record CallLogApplier(
   /** Requests have commits of their own, so that no thread stays locked for a whole batch. */
   private static void storeRequests(Collection<UnappliedEntries.Item> items) {
     List<PendingRequest> requests = items.stream().flatMap(it -> it.request().stream()).toList();
-    var writes = requests.stream().map(it -> it.store().toCompletableFuture());
-    CompletableFuture.allOf(writes.toArray(CompletableFuture<?>[]::new))
-        .exceptionally(_ -> null)
-        .join();
+    for (List<PendingRequest> round : inRounds(requests)) {
+      var writes = round.stream().map(it -> it.store().toCompletableFuture());
+      CompletableFuture.allOf(writes.toArray(CompletableFuture<?>[]::new))
+          .exceptionally(_ -> null)
+          .join();
+    }
     // A request may have failed only because it continues an earlier one of this batch.
     for (PendingRequest request : requests) {
       try {
@@ -154,6 +160,20 @@ record CallLogApplier(
         log.warn("A call in thread {} is logged without its content: {}", thread, e.toString());
       }
     }
+  }
+
+  /**
+   * Puts the requests of a thread into successive rounds. Written together, each would bring the
+   * messages of those before it, and would be rejected and planned again.
+   */
+  private static Collection<List<PendingRequest>> inRounds(List<PendingRequest> requests) {
+    Map<String, Integer> counts = new HashMap<>();
+    Map<Integer, List<PendingRequest>> rounds = new TreeMap<>();
+    for (PendingRequest request : requests) {
+      int round = Math.min(counts.merge(request.reference().thread(), 1, Integer::sum), MAX_ROUNDS);
+      rounds.computeIfAbsent(round, _ -> new ArrayList<>()).add(request);
+    }
+    return rounds.values();
   }
 
   private StagedEntry withFindings(UnappliedEntries.Item item) {
