@@ -75,6 +75,7 @@ public final class MessageInspector {
   /**
    * The call whose messages are inspected.
    *
+   * @param caller the only one for whom the results of this call's messages are remembered
    * @param scope absent if the request is not in a thread, so that pseudonyms belong to the run
    * @param isStored false if nothing about the call may be stored, not even its pseudonyms
    * @param client absent if no client executes tools for this call
@@ -83,6 +84,7 @@ public final class MessageInspector {
    */
   public record InspectedCall(
       RunId run,
+      String caller,
       Optional<PseudonymStore.CallScope> scope,
       boolean isStored,
       Optional<LocalClient> client,
@@ -91,7 +93,20 @@ public final class MessageInspector {
     /** Returns the call of a hosted agent. */
     public static InspectedCall ofSession(RunId run, SessionScope session) {
       return new InspectedCall(
-          run, Optional.empty(), true, Optional.empty(), true, Optional.of(session));
+          run,
+          session.id().toString(),
+          Optional.empty(),
+          true,
+          Optional.empty(),
+          true,
+          Optional.of(session));
+    }
+
+    /** The sessions of a hosted agent have its instructions and tools in common. */
+    private String ownerOf(MessageContent message) {
+      ContentOrigin origin = message.origin();
+      boolean isAgents = origin.isOwn() || origin.kind() == ContentOrigin.Kind.DEFINITION;
+      return session.isPresent() && isAgents ? "" : caller;
     }
 
     private boolean isInJob() {
@@ -150,10 +165,14 @@ public final class MessageInspector {
   }
 
   /** Reads a client's request without the parts that were clean in its caller's earlier ones. */
-  public ModelDocument readRequest(
-      InspectedCall call, String caller, AppliedGuardrails guards, RawJson body) {
+  public ModelDocument readRequest(InspectedCall call, AppliedGuardrails guards, RawJson body) {
     String sender =
-        call.run().tenant() + "\n" + caller + "\n" + call.client().isPresent() + call.isInJob();
+        call.run().tenant()
+            + "\n"
+            + call.caller()
+            + "\n"
+            + call.client().isPresent()
+            + call.isInJob();
     String scope = digest(sender, Json.tree(guards.rules()));
     return ModelDocument.ofRequest(
         body, new ModelDocument.CleanParts(scope, key -> results.find(key).isPresent()));
@@ -243,8 +262,8 @@ public final class MessageInspector {
       if (selected.checks().isEmpty()) {
         continue;
       }
-      String key =
-          digest(version + selected.signature() + message.unreadableType(), message.content());
+      String reading = version + selected.signature() + message.unreadableType();
+      String key = digest(reading + call.ownerOf(message), message.content());
       keys.put(message, key);
       boolean mayReplace =
           selected.checks().stream().anyMatch(it -> BlockNotices.replaces(it.rule(), it.stage()));

@@ -89,8 +89,7 @@ final class ModelGuardrails {
     ModelDocument document =
         PassThroughEndpoint.of(request.api()).isPresent()
             ? ModelDocument.ofPassedRequest(request.body())
-            : inspector.readRequest(
-                call, context.origin().startedBy(), guards.get(), request.body());
+            : inspector.readRequest(call, guards.get(), request.body());
     MessageInspector.MessageVerdict result = inspector.inspectRequest(call, guards.get(), document);
     return new Checked<>(
         result.redacted().isEmpty()
@@ -244,6 +243,7 @@ final class ModelGuardrails {
     boolean isConversation = context.request().api().isConversation();
     return new MessageInspector.InspectedCall(
         context.call().run(),
+        context.origin().startedBy(),
         scope,
         !context.countsTokens(),
         localClient(context),

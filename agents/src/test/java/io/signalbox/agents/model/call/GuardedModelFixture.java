@@ -51,6 +51,7 @@ final class GuardedModelFixture implements DetectorDescriptor {
   final List<String> read = new ArrayList<>();
   boolean isDown;
   String tenant = "acme";
+  String caller = "key:app";
   String thread = "thread";
   Optional<String> job = Optional.empty();
   boolean isApproved;
@@ -187,7 +188,7 @@ final class GuardedModelFixture implements DetectorDescriptor {
         call,
         new MessageOrigin(
             List.of("signalbox"),
-            "key:app",
+            caller,
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),

@@ -68,6 +68,16 @@ class ModelGuardrailsTest {
   }
 
   @Test
+  void oneCallerGainsNothingFromTheMessagesOfAnother() {
+    fixture.checks = List.of(check("recorder", GuardrailAction.FLAG, "{}"));
+    fixture.chat("one");
+    fixture.caller = "key:other";
+    fixture.chat("one");
+    fixture.chat("one");
+    assertThat(fixture.read).containsExactly("one", "one");
+  }
+
+  @Test
   void onlyNewPartsAndTheModelsTurnsAreParsedAgain() {
     Set<String> keys = new HashSet<>();
     var clean = new ModelDocument.CleanParts("ann", keys::contains);
