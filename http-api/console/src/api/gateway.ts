@@ -49,18 +49,21 @@ type RequestParams<P extends Reads> = {
   query?: Get<P> extends { parameters: { query?: infer Q } } ? Q : never
 }
 
-/** These responses hold the arguments and results of calls, whose numbers must be shown as they are sent. */
-const HOLDS_ARGUMENTS = /^\/v1\/(approvals|suites|runs\/\{id\}$|.*comparison)/
+/** These responses hold the arguments, results or schemas of calls, whose numbers must keep every digit. */
+const HOLDS_ARGUMENTS = /^\/v1\/(approvals|suites|tools|runs\/\{id\}$|.*comparison)/
+
+/** Reads a resource without the cache, as before a change to it. */
+export async function load<P extends Reads>(path: P, params: RequestParams<P> = {}, signal?: AbortSignal): Promise<ResponseBody<P>> {
+  if (!HOLDS_ARGUMENTS.test(path)) return unwrap(gateway.GET(path as never, { params, signal } as never) as never)
+  const text = await unwrap<string>(gateway.GET(path as never, { params, signal, parseAs: 'text' } as never) as never)
+  return (path.startsWith('/v1/approvals') ? parseVerbatimJson : parseExactJson)(text) as ResponseBody<P>
+}
 
 /** Builds query options, as in `useSuspenseQuery(read('/v1/runs/{id}', { path: { id } }))`. The query key starts with the path. */
 export function read<P extends Reads>(path: P, params: RequestParams<P> = {}) {
   return queryOptions({
     queryKey: [path, params] as const,
-    queryFn: async ({ signal }): Promise<ResponseBody<P>> => {
-      if (!HOLDS_ARGUMENTS.test(path)) return unwrap(gateway.GET(path as never, { params, signal } as never) as never)
-      const text = await unwrap<string>(gateway.GET(path as never, { params, signal, parseAs: 'text' } as never) as never)
-      return (path.startsWith('/v1/approvals') ? parseVerbatimJson : parseExactJson)(text) as ResponseBody<P>
-    },
+    queryFn: ({ signal }) => load(path, params, signal),
   })
 }
 

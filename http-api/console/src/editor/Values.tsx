@@ -8,7 +8,7 @@ import { toWords } from '../workflow/condition'
 import { clear, partsSource, put, rewrite, type Keys } from '../workflow/edit'
 import { nodeAt } from '../workflow/fields'
 import { heading } from '../workflow/names'
-import { source, write, type Plain } from '../workflow/scalar'
+import { isStructured, source, write, type Plain } from '../workflow/scalar'
 import type { Changes } from '../workflow/text'
 import type { Block, Workflow } from '../workflow/tree'
 import type { Schema } from '../workflows/schema'
@@ -80,7 +80,7 @@ function Value({ isRequired, ...props }: Props & { isRequired: boolean }) {
 
   if (schema.properties && keys.length < MAX_KEYS && !asText && (!node || isMap(node))) return <Values {...props} toExpression={() => setAsText(true)} />
   const choices = (schema.enum ?? (type === 'boolean' ? [true, false] : [])).filter((one) => one !== null) as Plain[]
-  if (choices.length > 0 && choices.every((one) => typeof one !== 'object') && !asText && plain && !isExpression(old)) {
+  if (choices.length > 0 && !choices.some(isStructured) && !asText && plain && !isExpression(old)) {
     const choose = (next: string) => (next === EXPRESSION ? setAsText(true) : next === '' ? remove() : setYaml(write(choices.find((one) => String(one) === next) ?? next, true)))
     const words = Object.fromEntries(choices.map((one) => [String(one), one === true ? 'yes' : one === false ? 'no' : String(one)]))
     return <Choice label={label} value={old} hint={hint} save={choose} choices={{ [old]: old, '': 'not set', ...words, [EXPRESSION]: 'an expression …' }} />

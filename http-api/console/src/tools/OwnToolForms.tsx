@@ -1,6 +1,6 @@
 import { useNavigate } from '@tanstack/react-router'
 import { useState } from 'react'
-import { gateway, unwrap, type Schemas } from '../api/gateway'
+import { gateway, load, unwrap, type Schemas } from '../api/gateway'
 import { requireNew } from '../api/lists'
 import { usePermissions } from '../api/permissions'
 import { ActionDialog } from '../forms/ActionDialog'
@@ -73,7 +73,7 @@ export function HttpRequestForm({ tool, done }: { tool: Tool; done: (saved: unkn
   const [url, setUrl] = useState(urlOf(tool))
 
   async function save() {
-    const stored = await unwrap(gateway.GET('/v1/tools/{name}', { params: { path: { name: tool.name } } }))
+    const stored = await load('/v1/tools/{name}', { path: { name: tool.name } })
     const parameters = withUrlArguments(stored.parameters, url, urlOf(stored))
     return saveTool(tool.name, { ...definitionOf(stored), description, parameters, config: { ...stored.config, url: url.trim() } })
   }

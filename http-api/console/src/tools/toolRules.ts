@@ -1,4 +1,4 @@
-import { gateway, unwrap, type Schemas } from '../api/gateway'
+import { gateway, load, unwrap, type Schemas } from '../api/gateway'
 import { fetchAll } from '../api/lists'
 import { definitionOf } from '../ui/formValues'
 import { serverDefinition } from './mcpDraft'
@@ -53,7 +53,7 @@ export async function saveRules(tool: Tool, change: RuleChange): Promise<unknown
     const body = { ...server, tools: { ...server.tools, [item]: changed(server.tools?.[item], change) } }
     return unwrap(gateway.PUT('/v1/mcp-servers/{name}', { params, body }))
   }
-  const stored = definitionOf(await unwrap(gateway.GET('/v1/tools/{name}', { params })))
+  const stored = definitionOf(await load('/v1/tools/{name}', params))
   return unwrap(gateway.PUT('/v1/tools/{name}', { params, body: changed(stored, change) as Schemas['ToolDefinition'] }))
 }
 

@@ -1,4 +1,4 @@
-import { parseExactJson } from '../api/exactJson'
+import { formatExactJson, parseExactJson } from '../api/exactJson'
 
 /** Parses a number that is not negative. Empty text has no value, and any other text is an error, so a limit is never dropped unnoticed. */
 export function parseAmount(label: string, text: string, form: 'decimal' | 'whole' = 'decimal'): number | undefined {
@@ -46,4 +46,4 @@ export const splitList = (text: string) => text.split(/[\n,]/).map((part) => par
 const ADDED = ['name', 'version', 'digest', 'createdAt', 'health']
 
 /** Formats a resource as editable JSON, without the fields that the gateway adds. */
-export const editable = (kept: object) => JSON.stringify(Object.fromEntries(Object.entries(kept).filter(([key]) => !ADDED.includes(key))), null, 2)
+export const editable = (kept: object) => formatExactJson(Object.fromEntries(Object.entries(kept).filter(([key]) => !ADDED.includes(key))), 2)
