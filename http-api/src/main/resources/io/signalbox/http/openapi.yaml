@@ -6133,6 +6133,8 @@ components:
             wrote a part of it. A list leaves it out for an outside agent. `argumentErrors` says how the requested arguments break
             the schema of a tool with `repairArguments`. `endUser` names the end user. `confirmed` is true if the sender has confirmed
             the call, `fixedArguments` if an edit is refused, and `reasonWithheld` if the agent does not get the reason of a rejection.
+            `retried` is true if the workflow's own retry asks for a write that an earlier attempt may have sent.
+            `earlierDecisions` lists the earlier votes on the call or the approval task.
         tool: {type: string}
         local: {type: boolean, description: True if the client executes the call itself. The model's reply is withheld until the approval is decided.}
         arguments: {description: "The arguments of the call, or the data that an approval task offers to edit."}

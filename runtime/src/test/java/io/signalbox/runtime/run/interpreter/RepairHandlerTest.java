@@ -7,6 +7,8 @@ import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.definition.WorkflowDefinition;
+import io.signalbox.protocol.freeze.Freeze;
+import io.signalbox.protocol.policy.Policy;
 import io.signalbox.protocol.run.CallState;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Perform;
@@ -627,5 +629,24 @@ class RepairHandlerTest {
 
     assertThat(run.status()).isEqualTo(RunStatus.COMPLETED);
     assertThat(sent()).hasSize(calls);
+  }
+
+  @Test
+  void aFrozenWriteThatIsDeniedAndCorrectedIsSentOnceWithItsNewAmount() {
+    define("- ship: {SHIP}\n- pay: {PAY}");
+    CallGateTest.freeze(run, Freeze.TOOL, "pay");
+    run.start("{}");
+    serve();
+    CallGateTest.thaw(run.policies(CallGateTest.rule(Policy.Effect.DENY, "true", "pay")));
+    assertThat(run.status()).isEqualTo(RunStatus.FAULTED);
+
+    run.policies();
+    migrate("amount: 5", "amount: 6");
+    retry();
+
+    assertThat(run.status()).isEqualTo(RunStatus.COMPLETED);
+    assertThat(sent()).containsExactly("ship", "pay");
+    assertThat(run.lastSent().arguments().path("amount").asInt()).isEqualTo(6);
+    assertThat(requests()).isEmpty();
   }
 }
