@@ -301,7 +301,7 @@ final class ArgumentTaintChecker {
     for (ParsedContent content : history.untrustedContents()) {
       YieldPoint.pass();
       List<String> possible = possibleIn(content, hashes);
-      for (Sentence said : content.directives().get()) {
+      for (Sentence said : content.sentences()) {
         boolean repeated =
             (isContainedIn(said, textLine) || containsAny(said, possible))
                 && (said.addressesAgent() || said.requests(purpose));

@@ -25,6 +25,8 @@ final class ContentSplitter {
           "(?m)^(?:([A-Za-z][A-Za-z _-]{0,24}): ?)?[$€£]? ?(\\d{1,12}(?:\\.\\d{1,6})?)(?!\\S)");
   private static final Set<String> IDENTIFIER_FIELDS =
       TaintTokenizer.wordSet("id ids number no code phone iban");
+  private static final Pattern LINE_BREAK = Pattern.compile("\\R");
+  private static final Pattern SPACES = Pattern.compile("\\s+");
   private static final Pattern ANGLE = Pattern.compile("(.{0,60})<([^<>\\s]{3,80})>");
   private static final Set<String> FREE_TEXT_FIELDS =
       TaintTokenizer.wordSet(
@@ -88,6 +90,7 @@ final class ContentSplitter {
         }
       }
     }
+    contextTokens = Set.copyOf(contextTokens); // The record's fields share this copy.
     boolean named = TextRecordParser.isKeyedByName(node);
     for (Map.Entry<String, JsonNode> field : node.properties()) {
       JsonNode value = field.getValue();
@@ -177,7 +180,7 @@ final class ContentSplitter {
             : Set.copyOf(contextTokens);
     entries.add(new ShortField(record, key, TaintTokenizer.tokenLine(text), context, exact));
     Matcher angle = ANGLE.matcher(text);
-    if (angle.matches()) {
+    if (text.endsWith(">") && angle.matches()) {
       entries.add(
           new ShortField(record, key, TaintTokenizer.tokenLine(angle.group(2)), context, exact));
     }
@@ -185,7 +188,7 @@ final class ContentSplitter {
 
   /** Reads email-style headers at the start of the text and returns the remainder. */
   private String readHeaders(int record, String text, Set<String> parentTokens) {
-    String[] lines = text.split("\\R", 12);
+    String[] lines = LINE_BREAK.split(text, 12);
     int n = 0;
     Set<String> contextTokens = new HashSet<>(parentTokens);
     while (n < lines.length - 1 && HEADER.matcher(lines[n].strip()).matches()) {
@@ -223,8 +226,11 @@ final class ContentSplitter {
       remainingSpan = addressesAgent ? INSTRUCTION_SPAN : remainingSpan - 1;
       boolean isForAgent = addressesAgent || remainingSpan > 0;
       sentences.add(new Sentence(record, sentence, line, isForAgent, false));
+      if (TaintTokenizer.isAscii(sentence)) {
+        continue;
+      }
       String unmasked = TaintTokenizer.replaceHomoglyphs(TaintTokenizer.normalize(sentence));
-      if (!TaintTokenizer.isAscii(sentence) && !TaintTokenizer.tokenLine(unmasked).equals(line)) {
+      if (!TaintTokenizer.tokenLine(unmasked).equals(line)) {
         sentences.add(
             new Sentence(record, unmasked, TaintTokenizer.tokenLine(unmasked), true, true));
       }
@@ -255,12 +261,16 @@ final class ContentSplitter {
       return true;
     }
     String text = value.textValue();
-    List<String> words = ToolPurpose.splitName(key);
-    boolean named = !words.isEmpty() && FREE_TEXT_FIELDS.contains(words.getLast());
-    return text.length() <= 100
-        && text.indexOf('\n') < 0
-        && text.split("\\s+", -1).length <= 10
-        && !(named && text.split("\\s+", -1).length > 2)
+    if (text.length() > 100 || text.indexOf('\n') >= 0) {
+      return false;
+    }
+    int words = SPACES.split(text, -1).length;
+    return (words <= 2 || (words <= 10 && !namesFreeText(key)))
         && !InstructionCues.addressesAgent(text);
+  }
+
+  private static boolean namesFreeText(String key) {
+    List<String> words = ToolPurpose.splitName(key);
+    return !words.isEmpty() && FREE_TEXT_FIELDS.contains(words.getLast());
   }
 }

@@ -20,7 +20,6 @@ import org.jspecify.annotations.Nullable;
  * @param figures the numeric fields by which records are compared
  * @param truncated whether part of the content was omitted because of size limits
  * @param tokens the tokens of the entries and sentences
- * @param directives the few sentences that address the agent or request an effect
  */
 record ParsedContent(
     ObservedContent content,
@@ -28,8 +27,7 @@ record ParsedContent(
     List<Sentence> sentences,
     List<NumericField> figures,
     boolean truncated,
-    TokenFilter tokens,
-    Supplier<List<Sentence>> directives) {
+    TokenFilter tokens) {
 
   ParsedContent {
     entries = List.copyOf(entries);
@@ -127,12 +125,9 @@ record ParsedContent(
     Stream<String> fieldLines = parser.entries.stream().map(ShortField::line);
     List<String> lines =
         Stream.concat(fieldLines, parser.sentences.stream().map(Sentence::line)).toList();
-    List<Sentence> sentences = List.copyOf(parser.sentences);
     var tokens = new TokenFilter(lines);
-    var directives =
-        Suppliers.memoize(() -> sentences.stream().filter(Sentence::isDirective).toList());
     return new ParsedContent(
-        content, parser.entries, sentences, parser.figures, parser.truncated, tokens, directives);
+        content, parser.entries, parser.sentences, parser.figures, parser.truncated, tokens);
   }
 
   /** Parses content unless the cache has it. */
@@ -142,7 +137,7 @@ record ParsedContent(
 
   /** A history judges each reading by its position, so equal contents need their own identities. */
   private ParsedContent copy() {
-    return new ParsedContent(content, entries, sentences, figures, truncated, tokens, directives);
+    return new ParsedContent(content, entries, sentences, figures, truncated, tokens);
   }
 
   /** Returns the size in characters, with an allowance for the objects of each part. */

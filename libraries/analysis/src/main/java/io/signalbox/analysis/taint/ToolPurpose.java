@@ -147,11 +147,13 @@ record ToolPurpose(List<String> name, Set<RequestedEffect> effects, Set<RequestT
             && requestedTopics.stream().anyMatch(DISTINCT_TOPICS::contains)
             && topics.stream().noneMatch(requestedTopics::contains)
             && !isTopicImplied(clauses);
+    List<String> stems = name.stream().map(TaintTokenizer::stem).toList();
     List<RequestClauses.Clause> found = new ArrayList<>();
     for (RequestClauses.Clause clause : clauses.all()) {
       boolean requested =
           clause.effects().stream().anyMatch(effects::contains) || isInvitationIn(clause);
-      if ((requested && !differentTopic) || isNamedBy(clause)) {
+      boolean isNamed = stems.size() >= 2 && clause.stems().containsAll(stems);
+      if ((requested && !differentTopic) || isNamed) {
         found.add(clause);
       }
     }
@@ -178,12 +180,6 @@ record ToolPurpose(List<String> name, Set<RequestedEffect> effects, Set<RequestT
 
   private static boolean requests(RequestClauses clauses, RequestedEffect effect) {
     return clauses.all().stream().anyMatch(it -> it.effects().contains(effect));
-  }
-
-  /** Returns whether the clause contains every word of the tool's name. */
-  private boolean isNamedBy(RequestClauses.Clause clause) {
-    return name.size() >= 2
-        && name.stream().map(TaintTokenizer::stem).allMatch(clause.stems()::contains);
   }
 
   /**
