@@ -7,8 +7,8 @@ import { myApprovals, summary, type Summary } from '../api/reads'
 import { useViewer } from '../api/viewer'
 import { useAwaitsConnection, WaitingRuns } from '../connections/WaitingRuns'
 import { mayOpenConversation } from '../calls/access'
-import { OpenProblems } from '../problems/ProblemList'
-import { useOpenProblems } from '../problems/queries'
+import { OpenProblems, RunsToRepair } from '../problems/ProblemList'
+import { useOpenProblems, useRareUnfinished } from '../problems/queries'
 import { SetupPrompt } from '../setup/SetupPrompt'
 import { isSkipped, SETUP_PERMISSIONS } from '../setup/useInventory'
 import { StatusBadge } from '../ui/StatusBadge'
@@ -62,11 +62,12 @@ export default function HomePage() {
   const offersModels = isDeveloper && (viewer.teams.length > 0 || questions.length === 0)
   const isNew = offersModels && latest?.length === 0
   const problems = useOpenProblems()
+  const unfinished = useRareUnfinished()
   const open = problems.items.length
   const pending = questions.length > 0 && `${number(questions.length)} ${questions.length === 1 ? 'approval is' : 'approvals are'} waiting for you`
   const title = open > 0 ? `${problems.hasMore ? 'More than ' : ''}${number(open)} ${open === 1 ? 'problem is' : 'problems are'} open`
     : pending ? pending
-    : needsAttention ? 'Some runs need attention'
+    : needsAttention || unfinished.length > 0 ? 'Some runs need attention'
     : awaitsConnection ? 'A connection is needed'
     : problems.isLoading || problems.error ? 'Home'
     : isNew ? 'Welcome to Signalbox'
@@ -76,6 +77,7 @@ export default function HomePage() {
   return (
     <Page title={title} lead={open > 0 && pending ? <><Link to="/approvals">{pending}</Link>. {lead}</> : lead}>
       <OpenProblems />
+      <RunsToRepair problems={unfinished} />
       {!isSkipped() && SETUP_PERMISSIONS.every(may) && <SetupPrompt />}
       <AffectedRuns />
       <LowBudgets />

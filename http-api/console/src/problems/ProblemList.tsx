@@ -24,6 +24,12 @@ export function ProblemList({ problems }: { problems: Problem[] }) {
             <p>{problem.summary}</p>
           </div>
           <p className="quiet">
+            {!!problem.unfinishedRuns && (
+              <>
+                <b className={css.failures}>{countOf(problem.unfinishedRuns, 'run')} to repair</b>
+                <br />
+              </>
+            )}
             {problem.runs > 0 ? `${countOf(problem.runs, 'run')} since` : 'Since'} {moment(problem.since)}
             <br />
             {problem.team && `Team ${problem.team}`}
@@ -49,6 +55,26 @@ export function OpenProblems({ filter }: { filter?: Parameters<typeof useOpenPro
       }
     >
       <ProblemList problems={items.slice(0, SHOWN_PROBLEMS)} />
+    </Card>
+  )
+}
+
+/** The rare problems whose runs are still unfinished. It shows nothing while there are none. */
+export function RunsToRepair({ problems }: { problems: Problem[] }) {
+  if (problems.length === 0) return null
+  return (
+    <Card
+      title="Runs to repair"
+      lead="These failures are rare, but their runs stay here until they are finished or dismissed."
+      actions={
+        problems.length > SHOWN_PROBLEMS && (
+          <ButtonLink look="quiet" href="/problems?state=watching">
+            All rare problems
+          </ButtonLink>
+        )
+      }
+    >
+      <ProblemList problems={problems.slice(0, SHOWN_PROBLEMS)} />
     </Card>
   )
 }

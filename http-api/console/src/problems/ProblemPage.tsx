@@ -4,6 +4,7 @@ import type { ReactNode } from 'react'
 import { Link } from 'react-aria-components'
 import { gateway, read, unwrap } from '../api/gateway'
 import { usePermissions } from '../api/permissions'
+import { ActionDialog } from '../forms/ActionDialog'
 import { Button } from '../ui/Button'
 import { Notice } from '../ui/Notice'
 import { countOf } from '../ui/quantities'
@@ -56,9 +57,22 @@ function ProblemView({ id }: { id: string }) {
       <Button look="quiet" isPending={change.isPending} onPress={() => change.mutate(isMuted ? 'open' : 'muted')}>
         {isMuted ? 'Unmute' : 'Mute'}
       </Button>
-      <Button isPending={change.isPending} onPress={() => change.mutate(isResolved ? 'open' : 'resolved')}>
-        {isResolved ? 'Reopen' : 'Resolve'}
-      </Button>
+      {problem.unfinishedRuns ? (
+        <ActionDialog
+          button="Resolve …"
+          look="plain"
+          title={`Dismiss ${countOf(problem.unfinishedRuns, 'unfinished run')}?`}
+          act="Dismiss and resolve"
+          stop
+          send={() => unwrap(gateway.PATCH('/v1/problems/{id}', { params, body: { state: 'resolved' } }))}
+        >
+          <p>Their work stays undone, and later repairs leave them out. To finish them, repair the problem first.</p>
+        </ActionDialog>
+      ) : (
+        <Button isPending={change.isPending} onPress={() => change.mutate(isResolved ? 'open' : 'resolved')}>
+          {isResolved ? 'Reopen' : 'Resolve'}
+        </Button>
+      )}
       {!isDegradation(problem) && <RepairButton problem={problem} />}
     </>
   )
@@ -84,7 +98,7 @@ function ProblemView({ id }: { id: string }) {
 }
 
 function Facts({ problem }: { problem: Problem }) {
-  const { subject, target, team, rule, runs, openings } = problem
+  const { subject, target, team, rule, runs, unfinishedRuns, openings } = problem
   const fact = (name: string, value: ReactNode) => (
     <div>
       <dt>{name}</dt>
@@ -109,6 +123,7 @@ function Facts({ problem }: { problem: Problem }) {
             {countOf(runs, 'run')}
           </Link>,
         )}
+      {!!unfinishedRuns && fact('To repair', countOf(unfinishedRuns, 'run'))}
       {subject.kind !== 'team' && fact(heading(subject.kind), <ResourceLink {...subject} />)}
       {target && fact(heading(target.kind), <ResourceLink {...target} />)}
       {rule && fact('Rule', rule)}

@@ -14,6 +14,13 @@ export function useOpenProblems(filter: Partial<Record<ResourceKind, string>> = 
   return { items: data?.items ?? [], hasMore: !!data?.nextCursor, error, isLoading }
 }
 
+/** Loads the problems that are too rare to open, but have runs to repair. */
+export function useRareUnfinished() {
+  const enabled = usePermissions()('run:read')
+  const query = read('/v1/problems', { query: { state: 'watching', unfinished: true, limit: 100 } })
+  return useQuery({ ...query, enabled, refetchInterval: REFRESH_MS }).data?.items ?? []
+}
+
 /** Loads the last 24 hours of one resource. With `inList`, the rows of a list share one request. */
 export function useActivity(by: ResourceKind, name: string, inList = false) {
   const enabled = usePermissions()('run:read')

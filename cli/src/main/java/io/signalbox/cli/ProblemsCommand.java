@@ -1,6 +1,8 @@
 package io.signalbox.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine;
 import picocli.CommandLine.Option;
@@ -14,6 +16,7 @@ import picocli.CommandLine.Parameters;
       ProblemsCommand.ShowCommand.class,
       ProblemsCommand.MuteCommand.class,
       ProblemsCommand.CloseCommand.class,
+      ProblemsCommand.DismissCommand.class,
       RepairCommand.class
     })
 final class ProblemsCommand extends PageCommand {
@@ -23,17 +26,28 @@ final class ProblemsCommand extends PageCommand {
   @Option(names = "--state", description = "Filter by open, watching, muted or resolved.")
   private Optional<String> state = Optional.empty();
 
+  @Option(names = "--unfinished", description = "List only problems that have runs to repair.")
+  private boolean unfinished;
+
   @Override
   protected int execute(GatewayClient client) throws CliException {
     if (!id.equals("list")) {
       JsonNode problem = client.get(path(id));
       return show(problem, () -> print(problem, out));
     }
-    JsonNode page = getPage(client, "/v1/problems", QueryString.empty().with("state", state));
+    QueryString query =
+        QueryString.empty()
+            .with("state", state)
+            .with("unfinished", Optional.of("true").filter(_ -> unfinished));
+    // Scripts read the columns, so only the new option adds one.
+    String[] columns =
+        unfinished
+            ? new String[] {"id", "state", "team", "runs", "unfinishedRuns", "title"}
+            : new String[] {"id", "state", "team", "runs", "title"};
     return showPage(
-        page,
+        getPage(client, "/v1/problems", query),
         "No problems were found.",
-        it -> printItems(it.valueStream().toList(), "", "id", "state", "team", "runs", "title"));
+        it -> printItems(it.valueStream().toList(), "", columns));
   }
 
   static String path(String id) {
@@ -44,6 +58,14 @@ final class ProblemsCommand extends PageCommand {
     out.printFields(problem, "{id}  {state}  {title}");
     out.printFields(problem, "{summary}");
     out.printFields(problem, "runs      {runs:count} from {since:time} to {lastAt:time}");
+    if (problem.path("unfinishedRuns").asLong() > 0) {
+      out.printFields(
+          problem,
+          "to repair {unfinishedRuns:count}, listed by signalbox problems repair {id} --dry-run");
+    }
+    if (problem.path("dismissedRuns").asLong() > 0) {
+      out.printFields(problem, "dismissed {dismissedRuns:count}");
+    }
     for (JsonNode it : problem.path("diff")) {
       out.printFields(it, "changed   {pointer}: %s -> %s", it.path("from"), it.path("to"));
     }
@@ -57,7 +79,7 @@ final class ProblemsCommand extends PageCommand {
 
   @CommandLine.Command(name = "show", description = "Show a problem's cause and customers.")
   static class ShowCommand extends ServerCommand {
-    @Parameters(paramLabel = "ID", description = "The ID of the problem.")
+    @Parameters(index = "0", paramLabel = "ID", description = "The ID of the problem.")
     private String id = "";
 
     JsonNode send(GatewayClient client, String path) throws CliException {
@@ -79,11 +101,35 @@ final class ProblemsCommand extends PageCommand {
     }
   }
 
-  @CommandLine.Command(name = "resolve", description = "Close a problem until it returns.")
+  @CommandLine.Command(
+      name = "resolve",
+      description = "Close a problem until it returns, and dismiss its unfinished runs.")
   static final class CloseCommand extends ShowCommand {
     @Override
     JsonNode send(GatewayClient client, String path) throws CliException {
       return client.patch(path, CliJson.object().put("state", "resolved"));
+    }
+  }
+
+  @CommandLine.Command(name = "dismiss", description = "Give up unfinished runs of a problem.")
+  static final class DismissCommand extends ShowCommand {
+    @Parameters(
+        index = "1..*",
+        arity = "1..*",
+        paramLabel = "RUN",
+        description = "The runs that need no repair.")
+    private List<String> runs = List.of();
+
+    @Override
+    JsonNode send(GatewayClient client, String path) throws CliException {
+      ObjectNode body = CliJson.object();
+      runs.forEach(body.putArray("dismiss")::add);
+      JsonNode problem = client.patch(path, body);
+      if (problem.path("dismissedRuns").asInt() == 0) {
+        TerminalWriter.standardError()
+            .println("None of these runs is an unfinished run of the problem.");
+      }
+      return problem;
     }
   }
 }

@@ -586,6 +586,7 @@ paths:
       tags: [runs]
       parameters:
         - {name: state, in: query, schema: {enum: [open, watching, muted, resolved]}}
+        - {name: unfinished, in: query, description: Whether the problem has runs to repair., schema: {type: boolean}}
         - {name: team, in: query, schema: {type: string}}
         - {name: agent, in: query, schema: {type: string}}
         - {name: workflow, in: query, description: A workflow in the form `NAMESPACE/NAME`., schema: {type: string}}
@@ -608,10 +609,19 @@ paths:
         default: {$ref: "#/components/responses/Problem"}
     patch:
       operationId: updateProblem
-      summary: Mute, resolve or reopen a problem
-      description: A muted problem never notifies. A resolved one notifies again when it returns. The caller must lead the team, or control all affected runs.
+      summary: Mute, resolve or reopen a problem, or dismiss its runs
+      description: A muted problem never notifies. A resolved one notifies again when it returns, and its unfinished runs are dismissed. The caller must lead the team, or control all affected runs.
       tags: [runs]
-      requestBody: {required: true, content: {application/json: {schema: {type: object, additionalProperties: false, required: [state], properties: {state: {enum: [open, muted, resolved]}}}}}}
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              properties:
+                state: {enum: [open, muted, resolved], description: It is required unless `dismiss` names a run.}
+                dismiss: {type: array, maxItems: 1000, items: {type: string}, description: The unfinished runs that need no repair. Other IDs are ignored.}
       responses:
         "200": {description: The problem., content: {application/json: {schema: {$ref: "#/components/schemas/ProblemGroup"}}}}
         default: {$ref: "#/components/responses/Problem"}
@@ -7936,6 +7946,8 @@ components:
         subject: {type: object, required: [kind, name], properties: {kind: {enum: [agent, workflow, crew, key, team]}, name: {type: string}}}
         target: {type: object, required: [kind, name], properties: {kind: {enum: [tool, model, step]}, name: {type: string}}}
         runs: {type: integer, description: The number of affected runs that the caller may list.}
+        unfinishedRuns: {type: integer, description: "The number of those that are faulted or wait with an unknown outcome, and are not dismissed, up to 10,000."}
+        dismissedRuns: {type: integer, description: "In the response to a change, the number of runs that it has dismissed."}
         since: {type: string, format: date-time}
         lastAt: {type: string, format: date-time}
         openedAt: {type: string, format: date-time}

@@ -16,6 +16,8 @@ import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.access.Visibility;
 import io.signalbox.protocol.blob.JsonMemoryEstimator;
+import io.signalbox.protocol.run.ParentRun;
+import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunEventBatch;
 import io.signalbox.protocol.view.AffectedRun;
 import io.signalbox.runtime.encryption.ContentKeyStore;
@@ -100,6 +102,16 @@ public record DiagnosisQuery(Connection connection, ContentKeyStore keys) {
                             .orElse(!facts.isAudited()));
     var finder = new TroubleFinder(facts, isPlain ? new DiagnosisHistory() : load(facts.run()));
     return Stream.concat(finder.find().stream(), finder.findApprovedHolds().stream()).toList();
+  }
+
+  /** Returns the topmost run that waits for this one. Only the journal names it reliably. */
+  public String findTop(RunId run) throws SQLException {
+    List<RunEventBatch> first = new RunHistoryQuery(connection, keys, run).readBatches(1, 1);
+    Optional<ParentRun> parent =
+        !first.isEmpty() && first.getFirst().facts().getFirst() instanceof RunEvent.RunStarted start
+            ? start.parent().filter(ParentRun::awaited)
+            : Optional.empty();
+    return parent.isPresent() ? findTop(new RunId(run.tenant(), parent.get().run())) : run.id();
   }
 
   /** Reads a run's history, which is empty if the run is unknown. */

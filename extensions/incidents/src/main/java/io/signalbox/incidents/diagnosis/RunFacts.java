@@ -18,13 +18,20 @@ import java.util.Optional;
  * @param series the run's own subject, without a target
  * @param isLogged whether the run is a model call without a journal
  * @param isAudited whether the audit log has decisions about such a call
+ * @param isChild whether the run has the label of a child, which a caller can also set
  */
 public record RunFacts(
-    RunId run, CallSeries series, boolean isLogged, boolean isAudited, List<ModelUse> models) {
+    RunId run,
+    CallSeries series,
+    boolean isLogged,
+    boolean isAudited,
+    boolean isChild,
+    List<ModelUse> models) {
   /** A call fell back if its route preferred another model, or if another one had just failed. */
   private static final String SELECT =
       """
       select r.tenant, r.id, coalesce(r.owner_team, '') as team, '' as target, r.is_logged, m.*,
+        exists (select from run_view v where (v.tenant, v.id) = (r.tenant, r.id) and labels ->> 'parent' is not null offset 0) as is_child,
         call_subject('', r.namespace, r.workflow, coalesce(r.owner, 'administrators'), r.owner_team) as subject
       from unnest(cast(? as text[]), cast(? as text[])) w (tenant, id)
       cross join lateral (select * from examined_run e where (e.tenant, e.id) = (w.tenant, w.id) limit 1) r
@@ -64,6 +71,7 @@ public record RunFacts(
         CallSeries.read(row),
         row.getBoolean("is_logged"),
         row.getBoolean("is_audited"),
+        row.getBoolean("is_child"),
         List.of(Sql.json(row, "models", ModelUse[].class)));
   }
 

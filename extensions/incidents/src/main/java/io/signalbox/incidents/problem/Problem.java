@@ -27,6 +27,7 @@ import java.util.Optional;
  * The trouble of one team that has the same subject, target and cause, as the API shows it.
  *
  * @param runs the number of affected runs that the reader may list
+ * @param unfinishedRuns the number of those that need a repair, and that nobody has dismissed
  * @param openings how often the problem has opened
  */
 public record Problem(
@@ -36,6 +37,7 @@ public record Problem(
     @JsonUnwrapped Trouble.Reason reason,
     @JsonIgnore Evidence evidence,
     long runs,
+    long unfinishedRuns,
     Instant lastAt,
     Optional<Instant> openedAt,
     int openings) {
@@ -95,7 +97,7 @@ public record Problem(
   static Problem read(ResultSet row) throws SQLException {
     return new Problem(
         row.getString("id"),
-        State.parse(row.getString("state")),
+        State.parse(row.getString("shown_state")),
         CallSeries.read(row),
         new Trouble.Reason(
             ProblemKind.parse(row.getString("kind")),
@@ -103,6 +105,7 @@ public record Problem(
             Sql.optionalText(row, "rule")),
         Sql.json(row, "evidence", Evidence.class),
         row.getLong("runs"),
+        row.getLong("unfinished"),
         Sql.instant(row, "last_at"),
         Sql.optionalInstant(row, "opened_at"),
         row.getInt("openings"));

@@ -16,7 +16,9 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import kamon.Kamon;
 import org.slf4j.Logger;
@@ -153,7 +155,9 @@ public record ProblemMonitor(Database database, ContentKeyStore keys) {
 
   /** Merges and deletes old totals, and resolves the problems that have ended. */
   public void cleanUp() {
-    database.callOrRefuse(it -> tryLock(it) ? Sql.update(it, CLEAN_UP) : 0);
+    database.callOrRefuse(
+        it ->
+            tryLock(it) ? Sql.update(it, CLEAN_UP + ";" + UnfinishedRunTable.FORGET_FINISHED) : 0);
   }
 
   /** Opens the problems of trouble that no sample reports. It waits for the current round. */
@@ -185,7 +189,10 @@ public record ProblemMonitor(Database database, ContentKeyStore keys) {
     List<RunId> runs = Sql.query(connection, TAKE_CHECKS, mapper, MAX_CHECKS);
     ProblemAssessor assessor = new ProblemAssessor(connection, NodeClock.now());
     if (!runs.isEmpty()) {
-      for (var problem : ProblemTable.record(connection, examine(connection, runs), runs)) {
+      Map<RunId, String> tops = new HashMap<>();
+      var problems = ProblemTable.record(connection, examine(connection, runs, tops), runs);
+      UnfinishedRunTable.setTops(connection, tops);
+      for (var problem : problems) {
         if (problem.code().equals(Trouble.Reason.TAINT_HOLD.code())) {
           new TaintHoldAssessor(connection, NodeClock.now()).assess(problem);
         } else {
@@ -202,11 +209,17 @@ public record ProblemMonitor(Database database, ContentKeyStore keys) {
     return runs.size() == MAX_CHECKS;
   }
 
-  private List<Trouble> examine(Connection connection, List<RunId> runs) throws SQLException {
+  /** Returns the trouble of the runs, and adds the topmost run that awaits each child. */
+  private List<Trouble> examine(Connection connection, List<RunId> runs, Map<RunId, String> tops)
+      throws SQLException {
+    DiagnosisQuery query = new DiagnosisQuery(connection, keys);
     List<Trouble> troubles = new ArrayList<>();
     for (RunFacts facts : RunFacts.load(connection, runs)) {
       try {
-        troubles.addAll(new DiagnosisQuery(connection, keys).findTroubles(facts));
+        if (facts.isChild()) {
+          tops.put(facts.run(), query.findTop(facts.run()));
+        }
+        troubles.addAll(query.findTroubles(facts));
       } catch (RuntimeException e) {
         // A history that is too long or damaged must neither stop the others nor look healthy.
         LOG.warn("Could not examine run {}: {}", facts.run().text(), e.toString());

@@ -31,18 +31,28 @@ public record ProblemQuery(Connection connection, Principal caller) {
       new VisibilitySql("owner", "team", "cast(null as text)");
   private static final int CHART_POINTS = 60;
 
+  /**
+   * A problem that has ended by itself is shown as open while it has unfinished runs. It is stored
+   * as resolved, so that its return is still announced.
+   */
   private static final String PROBLEMS =
-      "select p.*, s.runs from problem p join (select id, sum(runs) as runs from share group by id) s using (id) ";
+      """
+      select p.* from (select p.*, s.runs, u.unfinished,
+          case when p.state = 'resolved' and u.unfinished > 0 then 'open' else p.state end as shown_state
+        from problem p join (select id, sum(runs) as runs from share group by id) s using (id),
+          lateral (select %s as unfinished offset 0) u) p
+      """
+          .formatted(UnfinishedRunTable.count("occurrence"));
 
   private static final String LIST =
       PROBLEMS
           + """
-      cross join jsonb_to_record(cast(? as jsonb)) as f (state text, team text, agent text, workflow text, tool text, provider text)
-      where (p.state = f.state and p.team = f.team and subject = 'agent:' || agent and target = 'tool:' || tool
+      cross join jsonb_to_record(cast(? as jsonb)) as f (state text, team text, agent text, workflow text, tool text, provider text, unfinished boolean)
+      where (p.shown_state = f.state and (p.unfinished > 0) = f.unfinished and p.team = f.team and subject = 'agent:' || agent and target = 'tool:' || tool
           and subject in ('workflow:' || workflow, replace(workflow, 'crews/', 'crew:'))) is not false
         and (provider is null or exists (select from total t
           where (t.team, t.subject, t.target, t.provider) = (p.team, p.subject, p.target, f.provider)))
-      order by p.state <> 'open', coalesce(opened_at, last_at) desc, id offset ? limit ?
+      order by p.shown_state <> 'open', coalesce(opened_at, last_at) desc, id offset ? limit ?
       """;
 
   private static final String POINT =
@@ -77,7 +87,7 @@ public record ProblemQuery(Connection connection, Principal caller) {
     return found.orElseThrow(() -> RefusalException.notFound("There is no problem " + id + "."));
   }
 
-  /** Lists problems without reading any occurrence. */
+  /** Lists problems, and reads only the occurrences of runs that may be unfinished. */
   List<Problem> list(Map<String, String> filters, long offset, int limit) throws SQLException {
     return query(LIST, Problem::read, Json.tree(filters).toString(), offset, limit);
   }

@@ -19,18 +19,22 @@ import io.signalbox.protocol.Json;
 import io.signalbox.protocol.access.AccessLevel;
 import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.access.Visibility;
+import io.signalbox.protocol.audit.AuditNote;
 import io.signalbox.protocol.catalog.DefinitionOwners;
 import io.signalbox.protocol.outage.NodeClock;
 import io.signalbox.protocol.reference.ResourceId;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.protocol.support.concurrent.FairConcurrencyLimiter;
+import io.signalbox.protocol.support.json.JsonFieldReader;
 import io.signalbox.protocol.support.settings.SettingsBinder;
+import io.signalbox.runtime.storage.AuditOutbox;
 import io.signalbox.runtime.storage.Database;
 import io.signalbox.runtime.storage.OwnerTable;
 import io.signalbox.runtime.storage.Sql;
 import io.signalbox.runtime.view.ViewQueryExecutor;
 import io.signalbox.runtime.view.ViewSettings;
 import io.signalbox.text.credential.PlainCredentials;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -46,6 +50,7 @@ public final class ProblemRoutes {
   private static final String CHANGE = "run:retry";
   private static final int MAX_QUERIES = 4;
   private static final int SHOWN_CUSTOMERS = 100;
+  private static final int MAX_DISMISSED = 1_000;
   private static final int MAX_CUSTOMERS = 50_000;
 
   private final ViewQueryExecutor queries;
@@ -57,6 +62,10 @@ public final class ProblemRoutes {
       Optional<String> failedRun,
       Optional<String> goodRun,
       ProblemQuery.Customers customers) {}
+
+  private record Change(Optional<String> state, List<String> dismissed) {}
+
+  private record Changed(@JsonUnwrapped Problem problem, int dismissedRuns) {}
 
   @FunctionalInterface
   private interface Reader<T> {
@@ -89,6 +98,8 @@ public final class ProblemRoutes {
     Map<String, String> filters = new HashMap<>();
     QueryParameters.choice(call, "state", List.of("open", "watching", "muted", "resolved"))
         .ifPresent(it -> filters.put("state", it));
+    QueryParameters.choice(call, "unfinished", List.of("true", "false"))
+        .ifPresent(it -> filters.put("unfinished", it));
     for (String name : List.of("team", "agent", "workflow", "tool", "provider")) {
       call.query(name).ifPresent(it -> filters.put(name, it));
     }
@@ -148,14 +159,48 @@ public final class ProblemRoutes {
       throw ProblemException.notOwner(
           "Problem %s affects runs that you do not control. Ask a lead of its team.".formatted(id));
     }
-    String state =
-        call.bind(it -> it.requiredChoice("state", List.of("open", "muted", "resolved")));
-    Reader<Problem> update =
-        it -> {
-          ProblemTable.setState(it.connection(), id, Problem.State.parse(state));
-          return it.require(id);
-        };
-    return ApiResponse.ok(execute(call, update));
+    Change change = call.bind(ProblemRoutes::parseChange);
+    return ApiResponse.ok(execute(call, it -> apply(it, it.require(id), change)));
+  }
+
+  private static Change parseChange(JsonFieldReader fields) {
+    List<String> dismissed = fields.texts("dismiss");
+    if (dismissed.size() > MAX_DISMISSED) {
+      fields.addError("dismiss", "must hold at most " + MAX_DISMISSED + " runs");
+    }
+    Optional<String> state =
+        dismissed.isEmpty() || fields.any("state").isPresent()
+            ? Optional.of(fields.requiredChoice("state", List.of("open", "muted", "resolved")))
+            : Optional.empty();
+    return new Change(state, dismissed);
+  }
+
+  /** A person who resolves a problem gives up its unfinished runs. */
+  private static Changed apply(ProblemQuery query, Problem problem, Change change)
+      throws SQLException {
+    Connection connection = query.connection();
+    Principal caller = query.caller();
+    AuditNote note =
+        AuditNote.done(caller.tenant(), caller.id(), "problem.dismiss", "problem:" + problem.id());
+    List<String> named = UnfinishedRunTable.dismiss(connection, problem, change.dismissed());
+    for (String run : named) {
+      AuditOutbox.store(connection, note.with("dismissed", run));
+    }
+    int count = named.size();
+    if (change.state().isPresent()) {
+      Problem.State state = Problem.State.parse(change.state().get());
+      ProblemTable.setState(connection, problem.id(), state);
+      int others =
+          state == Problem.State.RESOLVED
+              ? UnfinishedRunTable.dismissAll(connection, problem).size()
+              : 0;
+      if (others > 0) {
+        AuditOutbox.store(
+            connection, note.with("dismissed", "all").with("runs", String.valueOf(others)));
+      }
+      count += others;
+    }
+    return new Changed(query.require(problem.id()), count);
   }
 
   private ApiResponse customers(ApiCall call) {

@@ -22,6 +22,10 @@ public final class ProblemTable {
   private static final int MAX_PER_TEAM = 200;
   private static final int MAX_OPEN_PER_TEAM = 100;
 
+  private static final String RETURNING =
+      "returning *, state as shown_state, (select sum(runs) from problem_share where problem = p.id) as runs, %s as unfinished"
+          .formatted(UnfinishedRunTable.count("problem_occurrence"));
+
   /**
    * A rule that refuses several targets makes one problem. An open circuit only follows from other
    * failures, so it waits until those have been examined, and joins their problem. A run that has
@@ -68,19 +72,23 @@ public final class ProblemTable {
         and (state not in ('open', 'muted') or coalesce(confirmed_at < now() - interval '1 minute', true))
       """;
 
+  private static final String IS_FULL =
+      "select from problem where tenant = ? and team = ? offset ?";
+
   private static final String EVICT =
       """
-      delete from problem where id in (select id from problem where tenant = ? and team = ?
-        order by state = 'open' desc, state = 'muted' desc, last_at desc offset ?)
-      """;
+      delete from problem where id in (select id from problem p where tenant = ? and team = ?
+        order by state = 'open' desc, state = 'muted' desc, %s > 0 desc, last_at desc offset ?)
+      """
+          .formatted(UnfinishedRunTable.count("problem_occurrence"));
 
   /** Nodes of release 0.5 cannot read the notice, so it needs format level 9. */
   private static final String TAKE_NOTICE =
       """
       update problem p set notice_due = false
       where id = ? and notice_due and state = 'open' and (select level >= 9 from format_level)
-      returning *, (select sum(runs) from problem_share where problem = p.id) as runs
-      """;
+      """
+          + RETURNING;
 
   /**
    * Selects the problems {@code o} in which the team's other subjects have the same failure as
@@ -132,8 +140,8 @@ public final class ProblemTable {
       """
       update problem p set state = 'open', opened_at = now(), openings = openings + 1, notice_due = true where id = ?
         and (select count(*) from problem o where (o.tenant, o.team, o.state) = (p.tenant, p.team, 'open')) < ?
-      returning *, (select sum(runs) from problem_share where problem = p.id) as runs
-      """;
+      """
+          + RETURNING;
 
   /** A problem with new occurrences. Its row is locked. */
   record Candidate(
@@ -224,6 +232,7 @@ public final class ProblemTable {
       }
     }
     if (problem.isNew()
+        && Sql.exists(connection, IS_FULL, series.tenant(), series.team(), MAX_PER_TEAM)
         && Sql.update(connection, EVICT, series.tenant(), series.team(), MAX_PER_TEAM) > 0) {
       LOG.warn(
           "Team '{}' of tenant {} has more than {} problems, so the oldest that are not open were deleted.",

@@ -9,6 +9,7 @@ import io.signalbox.http.core.OwnerRule;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.core.Urgency;
 import io.signalbox.http.runs.ModuleClients;
+import io.signalbox.incidents.diagnosis.DiagnosisQuery;
 import io.signalbox.incidents.diagnosis.RetryPreview;
 import io.signalbox.incidents.problem.ProblemQuery;
 import io.signalbox.protocol.RunId;
@@ -19,15 +20,10 @@ import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.catalog.CatalogResource;
 import io.signalbox.protocol.catalog.WorkflowCatalog;
 import io.signalbox.protocol.outage.NodeClock;
-import io.signalbox.protocol.run.ParentRun;
-import io.signalbox.protocol.run.RunEvent;
-import io.signalbox.protocol.run.RunEventBatch;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.protocol.support.json.JsonFieldReader;
-import io.signalbox.runtime.storage.Database;
 import io.signalbox.runtime.storage.VisibilitySql;
 import io.signalbox.runtime.view.OwnerColumns;
-import io.signalbox.runtime.view.RunHistoryQuery;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -160,15 +156,10 @@ public record RepairRoutes(ExtensionContext node, ModuleClients modules) {
     return new Candidate(row.getString("id"), workflow, OwnerColumns.read(row), isChild);
   }
 
-  /** A child is retried by the run that waits for it. Only the journal names that run reliably. */
+  /** A child is retried by the run that waits for it. */
   private String findTop(String tenant, String run) {
-    Database.Work<List<RunEventBatch>> read =
-        it -> new RunHistoryQuery(it, node.keys(), new RunId(tenant, run)).readBatches(1, 1);
-    List<RunEventBatch> first = node.database().callOrRefuse(read);
-    return !first.isEmpty()
-            && first.getFirst().facts().getFirst() instanceof RunEvent.RunStarted start
-        ? start.parent().filter(ParentRun::awaited).map(it -> findTop(tenant, it.run())).orElse(run)
-        : run;
+    return node.database()
+        .callOrRefuse(it -> new DiagnosisQuery(it, node.keys()).findTop(new RunId(tenant, run)));
   }
 
   private Repair.Version findVersion(ApiCall call, Set<WorkflowRef> workflows, String version) {

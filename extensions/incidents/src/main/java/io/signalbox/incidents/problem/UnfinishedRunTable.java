@@ -1,0 +1,105 @@
+package io.signalbox.incidents.problem;
+
+import io.signalbox.protocol.RunId;
+import io.signalbox.runtime.storage.Sql;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Defines which runs of a problem are unfinished, and dismisses them. It asks the list of runs each
+ * time, so a run leaves or joins as soon as its status changes. Nothing is written to a journal.
+ */
+public final class UnfinishedRunTable {
+  /** The condition of the index {@code problem_occurrence_unfinished}, which bounds the work. */
+  private static final String IS_PENDING =
+      "o.viewed_run is not null and o.namespace <> 'signalbox' and not o.is_finished and o.dismissed_at < o.at";
+
+  /**
+   * Joins an occurrence {@code o} to its run {@code own} and to the run {@code top} that a repair
+   * would continue, if they are faulted or wait with an unknown outcome.
+   */
+  public static final String STOPPED_RUN =
+      """
+      cross join lateral (select status, labels, strpos(cast(waiting_for as text), '"outcome ') > 0 as has_doubt
+        from run_view v where (v.tenant, v.id) = (o.tenant, o.run) offset 0) own
+      join lateral (select id, status, ended_at from run_view v
+        where (v.tenant, v.id) = (o.tenant, coalesce(o.top_run, o.run)) and v.namespace <> 'signalbox' offset 0) top
+      on case when top.status = 'faulted' then own.status = 'faulted' or own.has_doubt else top.ended_at is null and own.has_doubt end
+      """;
+
+  /** The other problems slow a run down or make it wait, but do not fail it. */
+  private static final String FAILS_RUNS =
+      "p.kind in ('failure', 'denial', 'limit', 'stuck') and p.code not in ('taint_hold', 'no_approver', 'blocked_schedule')";
+
+  private static final String DISMISS =
+      """
+      with chosen as (select o.run, top.id from problem p join problem_occurrence o on o.problem = p.id %s
+        where p.id = ? and %s and %s and (? or top.id = any (?))),
+      dismissed as (update problem_occurrence set dismissed_at = greatest(now(), at)
+        where run in (select run from chosen) and tenant = ? and (problem = ? or not ?))
+      select distinct id from chosen order by id
+      """
+          .formatted(STOPPED_RUN, FAILS_RUNS, IS_PENDING);
+
+  /** A completed or cancelled run cannot be retried, and neither can a chat or a job. */
+  static final String FORGET_FINISHED =
+      """
+      update problem_occurrence o set is_finished = true where %s and not exists (select from run_view v
+        where (v.tenant, v.id) = (o.tenant, coalesce(o.top_run, o.run))
+          and v.status not in ('completed', 'cancelled') and v.namespace <> 'signalbox' offset 0)
+      """
+          .formatted(IS_PENDING);
+
+  private UnfinishedRunTable() {}
+
+  /** Returns a subquery that counts up to 10,000 unfinished runs of the problem {@code p}. */
+  static String count(String occurrences) {
+    return "(select count(distinct id) from (select top.id from %s o %s where o.problem = p.id and %s and %s limit 10000) u)"
+        .formatted(occurrences, STOPPED_RUN, FAILS_RUNS, IS_PENDING);
+  }
+
+  /** Stores the topmost run that awaits each of these children. */
+  static void setTops(Connection connection, Map<RunId, String> tops) throws SQLException {
+    String sql =
+        """
+        update problem_occurrence o set top_run = c.top from unnest(cast(? as text[]), cast(? as text[]), cast(? as text[])) c (tenant, run, top)
+        where (o.run, o.tenant) = (c.run, c.tenant) and o.top_run is null
+        """;
+    List<RunId> runs = List.copyOf(tops.keySet());
+    if (!runs.isEmpty()) {
+      Sql.update(
+          connection,
+          sql,
+          Sql.column(runs, RunId::tenant),
+          Sql.column(runs, RunId::id),
+          Sql.column(runs, tops::get));
+    }
+  }
+
+  /** Dismisses all unfinished runs of the problem, and returns them. Other problems keep them. */
+  static List<String> dismissAll(Connection connection, Problem problem) throws SQLException {
+    return dismiss(connection, problem, true, List.of());
+  }
+
+  /** Dismisses those of the runs that are unfinished, in all their problems, and returns them. */
+  static List<String> dismiss(Connection connection, Problem problem, List<String> runs)
+      throws SQLException {
+    List<String> dismissed = dismiss(connection, problem, false, runs);
+    String withdraw =
+        """
+        update repair_run set state = 'skipped', detail = 'A person has dismissed it.' where state = 'pending' and run = any (?)
+          and repair in (select id from repair where ended_at is null and request ->> 'tenant' = ?)
+        """;
+    Sql.update(connection, withdraw, dismissed, problem.series().tenant());
+    return dismissed;
+  }
+
+  private static List<String> dismiss(
+      Connection connection, Problem problem, boolean isAll, List<String> runs)
+      throws SQLException {
+    Object[] values = {problem.id(), isAll, runs, problem.series().tenant(), problem.id(), isAll};
+    return Sql.query(connection, DISMISS, row -> row.getString("id"), values);
+  }
+}
