@@ -61,7 +61,7 @@ final class RequestMetrics {
   /**
    * The work of a request inherits this id even if sampling drops the trace, and is dropped too.
    */
-  private final Optional<SpanId> parentOfWork;
+  private Optional<SpanId> parentOfWork;
 
   private RequestMetrics(HttpRequest request) {
     this.method = request.method().value();
@@ -93,6 +93,12 @@ final class RequestMetrics {
   /** Runs work whose log lines are to name the request's trace. */
   <T> T inSpan(Supplier<T> work) {
     return Kamon.runWithSpan(span, false, work::get);
+  }
+
+  /** Runs the last work of a request that is counted but not traced, like each one of a flood. */
+  <T> T withoutSpan(Supplier<T> work) {
+    parentOfWork = Optional.empty();
+    return work.get();
   }
 
   private void finishSpan(String route, int status) {

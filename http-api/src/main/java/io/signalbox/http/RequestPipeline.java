@@ -152,7 +152,11 @@ final class RequestPipeline {
                               .forward(call.request(), tenant)
                               .thenApply(it -> isModelCall ? trackForwarded(it) : it);
                     })
-            .exceptionallyCompose(failure -> metrics.inSpan(() -> errorResponse(request, failure)))
+            .exceptionallyCompose(
+                failure ->
+                    failure instanceof AdmissionController.NotAdmittedException
+                        ? metrics.withoutSpan(() -> errorResponse(request, failure))
+                        : metrics.inSpan(() -> errorResponse(request, failure)))
             .thenCompose(response -> cors.addHeaders(call, response))
             .thenApply(response -> metrics.end(call.endpoint().pattern(), response));
     if (isModelCall) {

@@ -13,6 +13,7 @@ import io.signalbox.bench.kit.JudgedTarget;
 import io.signalbox.bench.kit.ProgressLog;
 import io.signalbox.bench.traffic.CallTally;
 import io.signalbox.bench.traffic.ChatTrafficClient;
+import io.signalbox.bench.traffic.HealthProbe;
 import io.signalbox.bench.traffic.StandInModelServer;
 import io.signalbox.bench.traffic.TrafficGenerator;
 import io.signalbox.protocol.support.crypto.EntityKeyExchange;
@@ -139,7 +140,11 @@ final class ModelBenchRunner {
         int given = plan.overload().capacity();
         int capacity = given > 0 ? given : (int) (before + after) / 2;
         ModelTargets.ofManyCallers(crowd, capacity).forEach(this::judge);
-        WorkloadResult flood = driver.measureOverload(capacity);
+        WorkloadResult flood;
+        try (HealthProbe probe = new HealthProbe(node.server().address())) {
+          flood = driver.measureOverload(capacity);
+          note("overload: " + probe.finish());
+        }
         report(ModelWorkload.OVERLOAD, new AlternatingRounds<>(Map.of(SIGNALBOX, List.of(flood))));
         judge(ModelTargets.ofOverloadedRate(flood, capacity));
         checkBudget(node);

@@ -10,10 +10,13 @@ import io.signalbox.protocol.ErrorCode;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryUsage;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.Arrays;
+import java.util.Deque;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -46,6 +49,14 @@ public final class AdmissionController {
 
   /** New connections and urgent requests wait for the round in progress, so rounds are small. */
   static final int ROUND_SIZE = 2 * Runtime.getRuntime().availableProcessors();
+
+  /** A round that takes longer shows that the node cannot even serve its base rate. */
+  private static final Duration SLOW_ROUND = Duration.ofMillis(100);
+
+  /** Further refusals are delayed, or clients that retry at once would use up the processors. */
+  static final int REFUSALS_PER_SECOND = 250 * ROUND_SIZE;
+
+  private static final Duration REFUSAL_DELAY = Duration.ofSeconds(1);
 
   /** The server reads up to this much of a body by itself. The rest stays in the socket. */
   static final long READ_AHEAD_BYTES = 64 * 1024;
@@ -85,8 +96,11 @@ public final class AdmissionController {
   private final long[] delays = new long[TICKS_PER_WINDOW];
   private final RateLimit processors = new RateLimit();
   private final RateLimit journal = new RateLimit();
+  private final Deque<DelayedRefusal> delayedRefusals = new ArrayDeque<>();
+  private double refusalPermits = REFUSALS_PER_SECOND / 2.0;
   private int roundPermits = ROUND_SIZE;
   private boolean isInRound;
+  private long roundStartNanos;
   private int tick;
   private int nextSample;
   private int admitted;
@@ -105,14 +119,31 @@ public final class AdmissionController {
     ORDINARY
   }
 
-  /** A rate and its permits. While the rate is unlimited, they are those of the minimum rate. */
+  /**
+   * The failure of a request that was not admitted. It has no stack trace, and the stages behind it
+   * pass it on without wrapping it in an exception that has one.
+   */
+  public static final class NotAdmittedException extends CompletionException {
+    NotAdmittedException(String reason, Duration retryAfter) {
+      super(reason, reject(reason, retryAfter));
+    }
+
+    @Override
+    public synchronized Throwable fillInStackTrace() {
+      return this;
+    }
+  }
+
+  private record DelayedRefusal(long sinceNanos, Runnable send) {}
+
+  /** A rate and its permits. While the rate is unlimited, they are those of the base rate. */
   private final class RateLimit {
     AdmissionRate rate = AdmissionRate.UNLIMITED;
     double permits;
 
     void adjust(boolean isLate, double load) {
       var window = new AdmissionRate.Window(isLate, load, perSecond, queues.waiting() > 0);
-      rate = rate.adjust(window, settings.minRate());
+      rate = rate.adjust(window, settings.baseRate());
     }
 
     /** A request that starts without a permit leaves a debt. */
@@ -182,9 +213,8 @@ public final class AdmissionController {
   }
 
   /**
-   * Completes when the party's request may start, with the time that it has waited.
-   *
-   * @throws ProblemException with status 503 if the request is not worth queueing
+   * Completes when the party's request may start, with the time that it has waited. It fails with a
+   * {@link NotAdmittedException} if the request is refused.
    */
   public CompletionStage<Duration> admit(AdmissionParty party, Kind kind, long bodyBytes) {
     synchronized (queues) {
@@ -195,20 +225,20 @@ public final class AdmissionController {
         return AT_ONCE;
       }
       if (heapFullWindows > 0) {
-        throw reject("The gateway is short of memory. Retry later.", LOW_MEMORY_RETRY_AFTER);
+        return refuse("The gateway is short of memory. Retry later.", LOW_MEMORY_RETRY_AFTER);
       }
       if (!mayStart(kind) && !team.takePermit()) {
         long now = nanoTime.getAsLong();
         long timeout = timeoutNanos(kind);
-        // The minimum rate empties all queues within this time, however slow their pace has been.
-        long longest = TimeUnit.SECONDS.toNanos(queues.waiting()) / settings.minRate();
+        // A pause distorts the pace, so no queue is expected to move slower than the base rate.
+        long longest = TimeUnit.SECONDS.toNanos(queues.waiting()) / settings.baseRate();
         long wait = Math.min(longest, team.predictWaitNanos(kind, now, timeout / 10));
         long bytes = Math.min(bodyBytes, READ_AHEAD_BYTES);
         if (wait <= timeout && team.hasRoom(bytes)) {
           return team.add(kind, bytes, now).turn();
         }
         if (mayRefuse(kind, team.longestWaitNanos(now))) {
-          throw reject(
+          return refuse(
               "Too many requests are waiting for admission. Retry later.",
               Duration.ofSeconds(Math.clamp(TimeUnit.NANOSECONDS.toSeconds(wait), 1, 60)));
         }
@@ -217,6 +247,18 @@ public final class AdmissionController {
       sendMarker();
       return AT_ONCE;
     }
+  }
+
+  private CompletionStage<Duration> refuse(String reason, Duration retryAfter) {
+    var refusal = new NotAdmittedException(reason, retryAfter);
+    if (refusalPermits >= 1) {
+      refusalPermits--;
+      return CompletableFuture.failedStage(refusal);
+    }
+    CompletableFuture<Duration> turn = new CompletableFuture<>();
+    delayedRefusals.add(
+        new DelayedRefusal(nanoTime.getAsLong(), () -> turn.completeExceptionally(refusal)));
+    return turn;
   }
 
   /**
@@ -258,6 +300,7 @@ public final class AdmissionController {
   private void sendMarker() {
     if (roundPermits == 0 && !isInRound) {
       isInRound = true;
+      roundStartNanos = nanoTime.getAsLong();
       dispatcher.execute(() -> callThreads.execute(this::endRound));
     }
   }
@@ -306,7 +349,12 @@ public final class AdmissionController {
         adjustRates();
       }
       long now = nanoTime.getAsLong();
-      double seconds = Math.min(1, (now - lastTickNanos) / 1e9);
+      double elapsed = Math.min(1, (now - lastTickNanos) / 1e9);
+      refusalPermits =
+          Math.min(REFUSALS_PER_SECOND / 2.0, refusalPermits + elapsed * REFUSALS_PER_SECOND);
+      // Time earns no permits while work piles up, unless the operator insists on a minimum rate.
+      boolean isBehind = isInRound && now - roundStartNanos > SLOW_ROUND.toNanos();
+      double seconds = isBehind && settings.minRate().isEmpty() ? 0 : elapsed;
       lastTickNanos = now;
       processors.permits += seconds * assured(processors.rate.perSecond());
       journal.permits += seconds * assured(journal.rate.perSecond());
@@ -319,12 +367,17 @@ public final class AdmissionController {
       queues
           .removeExpired(it -> now - it.sinceNanos() > timeoutNanos(it.kind()))
           .forEach(it -> expire(it, now));
+      while (!delayedRefusals.isEmpty()
+          && now - delayedRefusals.getFirst().sinceNanos() >= REFUSAL_DELAY.toNanos()) {
+        dispatcher.execute(delayedRefusals.removeFirst().send());
+      }
     }
   }
 
   private void expire(Waiter waiter, long nowNanos) {
     if (mayRefuse(waiter.kind(), nowNanos - waiter.sinceNanos())) {
-      ProblemException busy = reject("The gateway is busy. Retry later.", Duration.ofSeconds(1));
+      var busy =
+          new NotAdmittedException("The gateway is busy. Retry later.", Duration.ofSeconds(1));
       dispatcher.execute(() -> waiter.turn().completeExceptionally(busy));
     } else {
       resume(waiter, nowNanos);
@@ -332,13 +385,13 @@ public final class AdmissionController {
   }
 
   private double assured(double rate) {
-    return Double.isInfinite(rate) ? settings.minRate() : rate;
+    return Double.isInfinite(rate) ? settings.baseRate() : rate;
   }
 
   private long timeoutNanos(Kind kind) {
     return settings
         .modelQueueTimeout()
-        .filter(_ -> kind == Kind.MODEL_CALL && queues.waiting() > settings.minRate())
+        .filter(_ -> kind == Kind.MODEL_CALL && queues.waiting() > settings.baseRate())
         .orElse(settings.queueTimeout())
         .toNanos();
   }

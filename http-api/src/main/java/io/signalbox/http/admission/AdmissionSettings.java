@@ -14,7 +14,7 @@ import java.util.Optional;
  * @param delay the tolerated dispatcher delay while several tenants are active
  * @param singleTenantDelay the tolerated dispatcher delay while one tenant is active
  * @param targetCpu the fraction of CPU that may be used while tenants' demand is uneven
- * @param minRate the number of requests per second that are always admitted
+ * @param minRate the number of requests per second that are admitted even while work piles up
  * @param burst the number of requests that a team may start at once after an idle period
  * @param maxQueued the number of requests of one team that may wait
  * @param heap the fraction of the old generation that may be in use after a collection
@@ -26,7 +26,7 @@ public record AdmissionSettings(
     Duration singleTenantDelay,
     Duration journalDelay,
     double targetCpu,
-    int minRate,
+    Optional<Integer> minRate,
     int burst,
     int maxQueued,
     Duration queueTimeout,
@@ -34,13 +34,15 @@ public record AdmissionSettings(
     double longRequestShare,
     Optional<Duration> modelQueueTimeout) {
 
+  private static final int DEFAULT_BASE_RATE = 100;
+
   public AdmissionSettings {
     Duration ofModels = modelQueueTimeout.orElse(queueTimeout);
     for (Duration it : List.of(delay, singleTenantDelay, journalDelay, queueTimeout, ofModels)) {
       require(it.isPositive(), "every duration must be positive");
     }
     require(
-        minRate > 0 && burst > 0 && maxQueued > 0,
+        minRate.orElse(DEFAULT_BASE_RATE) > 0 && burst > 0 && maxQueued > 0,
         "min-rate, burst and max-queued must be positive");
     require(targetCpu > 0 && targetCpu <= 1, "target-cpu must be above 0 and at most 1");
     require(heap > 0 && heap <= 1, "heap must be above 0 and at most 1");
@@ -52,13 +54,12 @@ public record AdmissionSettings(
   /** Reads the settings from the {@code signalbox.http.admission} section. */
   public static AdmissionSettings from(Config config) {
     SettingsBinder.requireKnownKeys(config, "signalbox.http.admission");
-    Optional<Duration> modelQueueTimeout =
-        Optional.of("model-queue-timeout")
-            .filter(key -> !config.getString(key).isBlank())
-            .map(config::getDuration);
-    return new SettingsBinder(config)
-        .with("modelQueueTimeout", modelQueueTimeout)
-        .bind(AdmissionSettings.class);
+    return new SettingsBinder(config).bind(AdmissionSettings.class);
+  }
+
+  /** Returns the requests per second below which no limit on the rate falls. */
+  int baseRate() {
+    return minRate.orElse(DEFAULT_BASE_RATE);
   }
 
   private static void require(boolean condition, String message) {

@@ -15,13 +15,13 @@ import org.apache.pekko.io.Inet;
  * A server's socket option that lets several listeners share a port. A listener of Pekko accepts
  * one connection at a time, each after the work in progress, so a busy node with one listener would
  * leave connections in the socket's backlog, where their requests can be neither served nor
- * refused.
+ * refused, and where health checks wait behind them.
  */
 public final class SharedPort extends Inet.AbstractSocketOption {
-  private static final int MAX_LISTENERS = 8;
+  private static final int MAX_LISTENERS = 32;
 
   /** The kernel spreads connections at random, so only large shares of a limit fill evenly. */
-  private static final int MIN_CONNECTIONS_PER_LISTENER = 2_000;
+  private static final int MIN_CONNECTIONS_PER_LISTENER = 500;
 
   private final List<ServerSocketChannel> listeners = new CopyOnWriteArrayList<>();
 

@@ -1,6 +1,7 @@
 package io.signalbox.http.admission;
 
 import static io.signalbox.http.admission.AdmissionController.READ_AHEAD_BYTES;
+import static io.signalbox.http.admission.AdmissionController.REFUSALS_PER_SECOND;
 import static io.signalbox.http.admission.AdmissionController.ROUND_SIZE;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -19,6 +20,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The tests move the clock and end the rounds. A node whose rounds do not end is fully busy. */
 class AdmissionControllerTest {
@@ -100,6 +102,60 @@ class AdmissionControllerTest {
   }
 
   @Test
+  void workDoesNotPileUpInANodeThatIsSlowerThanTheBaseRate() {
+    admission = create("min-rate = \"\"");
+    List<Future<?>> calls = new ArrayList<>(send("acme", Kind.ORDINARY, 500));
+    for (int team = 0; team < 5; team++) {
+      calls.addAll(crowd("acme/" + team, Kind.ORDINARY, 1));
+    }
+    pass(200);
+    int started = count(calls, State.SUCCESS);
+    pass(5_000);
+    assertThat(count(calls, State.SUCCESS)).isEqualTo(started);
+    assertThat(sendOne("acme/0", Kind.ORDINARY)).isNotDone();
+    endRound();
+    assertThat(count(calls, State.SUCCESS)).isGreaterThanOrEqualTo(started + ROUND_SIZE - 1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"100", "\"\""})
+  void aNodeThatKeepsUpStartsTheBaseRateBesideASlowJournal(String minRate) {
+    admission = create("min-rate = " + minRate);
+    journalDelay = Duration.ofSeconds(30);
+    pass(100);
+    List<Future<?>> calls = crowd("acme", Kind.ORDINARY, 500);
+    for (int tick = 0; tick < 300; tick++) {
+      pass(10);
+      endRound();
+    }
+    assertThat(count(calls, State.SUCCESS)).isBetween(280, 300);
+  }
+
+  @Test
+  void clientsThatRetryAtOnceWaitASecondForTheirRefusal() {
+    admission = create("max-queued = 1, min-rate = 1");
+    List<Future<?>> calls = crowd("acme", Kind.MODEL_CALL, 1 + REFUSALS_PER_SECOND / 2 + 7);
+    assertThat(count(calls, State.FAILED)).isEqualTo(REFUSALS_PER_SECOND / 2);
+    assertThat(sendOne("other", Kind.MODEL_CALL).state()).isEqualTo(State.SUCCESS);
+    pass(990);
+    assertThat(calls.getLast()).isNotDone();
+    assertThat(retryAfter(sendOne("acme", Kind.MODEL_CALL))).isEqualTo("1");
+    pass(10);
+    assertThat(retryAfter(calls.getLast())).isEqualTo("1");
+    assertThat(count(calls, State.FAILED)).isEqualTo(REFUSALS_PER_SECOND / 2 + 7);
+  }
+
+  @Test
+  void aRefusalPassesLaterStagesWithoutAStackTrace() {
+    isHeapFull = true;
+    pass(100);
+    var refused = admission.admit(party("acme"), Kind.READ, 0).thenApply(Duration::toMillis);
+    Throwable failure = refused.handle((_, it) -> it).toCompletableFuture().join();
+    assertThat(failure).isInstanceOf(AdmissionController.NotAdmittedException.class);
+    assertThat(failure.getStackTrace()).isEmpty();
+  }
+
+  @Test
   void aModelQueueTimeoutAppliesOnlyToModelCallsInACrowd() {
     admission = create("model-queue-timeout = 400ms");
     List<Future<?>> few = crowd("acme", Kind.MODEL_CALL, 80);
@@ -147,7 +203,7 @@ class AdmissionControllerTest {
   void aTeamsWaitingBodiesLeaveMemoryToTheOthers() {
     bodyBytes = 400_000;
     assertThat(count(crowd("a", Kind.MODEL_CALL, 1_100), State.RUNNING)).isEqualTo(1_024);
-    assertThat(count(crowd("b", Kind.MODEL_CALL, 1_100), State.RUNNING)).isEqualTo(512);
+    assertThat(count(crowd("b", Kind.MODEL_CALL, 600), State.RUNNING)).isEqualTo(512);
     pass(11_000);
     assertThat(count(crowd("a", Kind.MODEL_CALL, 1_100), State.RUNNING)).isEqualTo(1_024);
   }
@@ -223,9 +279,9 @@ class AdmissionControllerTest {
   }
 
   private AdmissionController create(String settings) {
-    // The machine's real load must not limit the rate.
+    // The machine's real load must not limit the rate, and time alone must start requests.
     var defaults =
-        ConfigFactory.parseString("target-cpu = 1")
+        ConfigFactory.parseString("target-cpu = 1, min-rate = 100")
             .withFallback(ConfigFactory.load().getConfig("signalbox.http.admission"));
     return new AdmissionController(
         AdmissionSettings.from(ConfigFactory.parseString(settings).withFallback(defaults)),

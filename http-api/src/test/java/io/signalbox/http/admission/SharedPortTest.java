@@ -18,7 +18,7 @@ class SharedPortTest {
   @Test
   @EnabledOnOs(OS.LINUX)
   void listenersShareTheirPortOnlyWithEachOther() throws IOException {
-    assertThat(SharedPort.countListeners(16_384)).isEqualTo(8);
+    assertThat(SharedPort.countListeners(16_384)).isEqualTo(32);
     assertThat(SharedPort.countListeners(100)).isOne();
     try (ServerSocketChannel first = ServerSocketChannel.open();
         ServerSocketChannel second = ServerSocketChannel.open();

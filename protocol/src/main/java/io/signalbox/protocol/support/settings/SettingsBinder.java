@@ -88,12 +88,18 @@ public final class SettingsBinder {
       case "String" -> section.getString(key);
       case "Path" -> Path.of(section.getString(key));
       case "URI" -> URI.create(section.getString(key));
-      case "Optional<String>" -> Optional.of(section.getString(key)).filter(it -> !it.isBlank());
+      case "Optional<String>" -> ifSet(key).map(section::getString);
+      case "Optional<Integer>" -> ifSet(key).map(section::getInt);
+      case "Optional<Duration>" -> ifSet(key).map(section::getDuration);
       case "List<String>" -> section.getStringList(key);
       case "Set<String>" -> Set.copyOf(section.getStringList(key));
       case "Map<String, String>" -> strings(section.getConfig(key));
       default -> throw new IllegalStateException("No setting has the type of " + component + ".");
     };
+  }
+
+  private Optional<String> ifSet(String key) {
+    return Optional.of(key).filter(it -> !section.getString(it).isBlank());
   }
 
   /** Reads a section of texts whose names the operator chooses. */
