@@ -76,6 +76,7 @@ public final class ModelRequestService {
   private final ActorSystem<?> system;
   private final ModelExchangeService exchanges;
   private final ModelAuthorizer authorizer;
+  private final DirectModelCalls directCalls;
   private final ResponsesHistoryResolver history;
   private final LongLivedConnectionLimiter streamLimiter;
 
@@ -94,6 +95,7 @@ public final class ModelRequestService {
     this.exchanges =
         new ModelExchangeService(
             jobs, threads, live, system, directCalls, connections, directory, held, clock);
+    this.directCalls = directCalls;
     this.authorizer = new ModelAuthorizer(directory);
     this.history =
         new ResponsesHistoryResolver(
@@ -212,17 +214,19 @@ public final class ModelRequestService {
 
   private ModelExchangeService.Admission admit(ApiCall received, ModelEndpointRequest sent) {
     ApiCall forEndUser = sent.endUser().map(received::forEndUser).orElse(received);
-    ModelEndpointRequest parsed = sent.withoutLabels();
+    ClientRequest request =
+        directCalls.withCache(
+            sent.withoutLabels().request(), forEndUser.tenant(), forEndUser.caller().id());
     ModelCallRules rules = authorizer.rules(forEndUser);
-    String qualified = authorizer.authorize(forEndUser, rules, parsed.request());
-    ApiCall call = authorizer.choosePayer(forEndUser, rules, parsed.request().model(), qualified);
+    String qualified = authorizer.authorize(forEndUser, rules, request);
+    ApiCall call = authorizer.choosePayer(forEndUser, rules, request.model(), qualified);
     FreezeGuard.requireUnfrozen(rules.limits(), call.caller());
     if (qualified.startsWith(AdmittedRequest.AGENT_PREFIX)) {
       FreezeGuard.requireUnfrozenAgent(
           rules.limits(), qualified.substring(AdmittedRequest.AGENT_PREFIX.length()));
     }
-    ClientRequest resolved = history.resolve(call, parsed.request(), qualified, rules);
-    if (resolved != parsed.request()) {
+    ClientRequest resolved = history.resolve(call, request, qualified, rules);
+    if (resolved != request) {
       ModelAuthorizer.authorizeProviderTools(call, resolved);
     }
     LiteLlmFields proxyFields = new LiteLlmFields(sent.request().body());
@@ -235,12 +239,12 @@ public final class ModelRequestService {
                     KeyHeaders.callerKey(
                         call.request(), exchanges.jobs().modules().access().authenticator()))
                 .withHints(hints(call, proxyFields, thread.isPresent())),
-            parsed.form(),
+            sent.form(),
             thread,
             new CallLabels(call::header, sent.request().body()).tags(rules.limits().readsUser()),
-            rules.keepsContent(parsed.request().model()),
-            Optional.ofNullable(parsed.request().body().field("previous_response_id").textValue())
-                .filter(_ -> resolved != parsed.request()),
+            rules.keepsContent(request.model()),
+            Optional.ofNullable(request.body().field("previous_response_id").textValue())
+                .filter(_ -> resolved != request),
             proxyFields.dropped()));
   }
 

@@ -1,6 +1,7 @@
 package io.signalbox.protocol.calllog;
 
 import io.signalbox.protocol.access.Caller;
+import io.signalbox.protocol.llm.wire.ClientRequest;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.protocol.run.RunEvent;
@@ -28,6 +29,11 @@ public interface DirectModelCalls {
    * @param onAccepted learns the request's thread, and must offer the request to the executor
    */
   Result call(Request request, Consumer<StoredRequest> onAccepted);
+
+  /** Returns the request with its caller's cache, so that resent tools are not parsed again. */
+  default ClientRequest withCache(ClientRequest request, String tenant, String caller) {
+    return request;
+  }
 
   /**
    * The request of a client that cannot come back for the response.

@@ -1,5 +1,6 @@
 package io.signalbox.runtime.direct;
 
+import io.signalbox.analysis.taint.AnalysisCache;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.RunId;
@@ -53,6 +54,11 @@ public record DirectCallService(
     LiveExchanges exchanges,
     DatabaseOutage outage)
     implements DirectModelCalls {
+
+  @Override
+  public ClientRequest withCache(ClientRequest request, String tenant, String caller) {
+    return request.withBody(request.body().withCache(AnalysisCache.scopedTo(tenant, caller)::get));
+  }
 
   @Override
   public Result call(Request request, Consumer<StoredRequest> onAccepted) {

@@ -1,6 +1,7 @@
 package io.signalbox.formats.anthropic;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import io.signalbox.protocol.llm.wire.RawJson;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -29,7 +30,9 @@ final class AnthropicHostedTools {
 
   static Set<String> of(RawJson request) {
     Set<String> types = new TreeSet<>();
-    request.elements("tools").forEach(it -> add(typeOf(request.parse(it)), types));
+    if (request.read("tools", RawJson.SHARED_TREE) instanceof ArrayNode tools) {
+      tools.forEach(it -> add(typeOf(it), types));
+    }
     if (isSet(request.field("mcp_servers"))) {
       types.add("mcp");
     }

@@ -35,6 +35,9 @@ final class ChatToolsReader {
   private static final Pattern DECORATIONS =
       Pattern.compile("^openrouter:|(_preview)?([_-]\\d{4}[_-]?\\d\\d[_-]?\\d\\d)?$");
 
+  private static final RawJson.FieldReader<Set<String>> HOSTED_TYPES =
+      new RawJson.FieldReader<>(ChatToolsReader::hostedTypes);
+
   static Prompt.Tools read(JsonNode request, TranslationLosses losses) {
     List<PromptTool> offered = new ArrayList<>();
     list(request, "tools").forEach(it -> offered.add(readTool(it, losses)));
@@ -158,12 +161,7 @@ final class ChatToolsReader {
     Set<String> types = new TreeSet<>();
     for (String name : request.names()) {
       switch (name.toLowerCase(Locale.ROOT)) {
-        case "tools" -> {
-          request.elements(name).forEach(it -> addTypes(request, it, types));
-          if (request.elements(name).isEmpty() && !ChatParts.isUnset(request.field(name))) {
-            types.add("unknown");
-          }
-        }
+        case "tools" -> types.addAll(request.read(name, HOSTED_TYPES));
         // These fields turn on a search at OpenAI, xAI and Alibaba.
         case WEB_SEARCH_OPTIONS, "search_parameters", "enable_search" -> {
           JsonNode value = request.field(name);
@@ -181,6 +179,15 @@ final class ChatToolsReader {
       }
     }
 
+    return types;
+  }
+
+  private static Set<String> hostedTypes(RawJson request, String name) {
+    Set<String> types = new TreeSet<>();
+    request.elements(name).forEach(it -> addTypes(request, it, types));
+    if (request.elements(name).isEmpty() && !ChatParts.isUnset(request.field(name))) {
+      types.add("unknown");
+    }
     return types;
   }
 

@@ -5,6 +5,7 @@ import io.signalbox.formats.gemini.GeminiLocalCalls;
 import io.signalbox.protocol.blob.JsonSizeEstimator;
 import io.signalbox.protocol.llm.ModelApi;
 import io.signalbox.protocol.llm.wire.ClientRequest;
+import io.signalbox.protocol.llm.wire.RawJson;
 import io.signalbox.protocol.local.LocalToolCall;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,7 +35,8 @@ public final class OfferedSchemaFinder {
     long bytes = 0;
     for (LocalToolCall call : calls) {
       Optional<Offer> offer = offers.stream().filter(it -> it.isFor(call)).findFirst();
-      Optional<JsonNode> schema = offer.flatMap(it -> schema(request.api(), it.declaration()));
+      Optional<JsonNode> schema =
+          offer.flatMap(it -> schema(request.api(), it.declaration().deepCopy()));
       bytes += schema.map(it -> JsonSizeEstimator.estimate(it, MAX_BYTES)).orElse(0L);
       result.add(bytes > MAX_BYTES ? call : call.withSchema(schema));
     }
@@ -44,7 +46,8 @@ public final class OfferedSchemaFinder {
   /** In the Responses API, an input item can offer further tools. */
   private static Stream<JsonNode> toolLists(ClientRequest request) {
     Stream<JsonNode> fields =
-        Stream.of(ModelApi.TOOLS_FIELD, "functions").map(request.body()::field);
+        Stream.of(ModelApi.TOOLS_FIELD, "functions")
+            .map(it -> request.body().read(it, RawJson.SHARED_TREE));
     if (request.api() != ModelApi.RESPONSES) {
       return fields;
     }

@@ -65,7 +65,8 @@ public final class GeminiClientCodec implements ClientCodec {
   @Override
   public Set<String> hostedTools(RawJson request) {
     Set<String> kinds = new LinkedHashSet<>();
-    for (JsonNode tool : GeminiFields.list(request.field(spelling(request, "tools")))) {
+    for (JsonNode tool :
+        GeminiFields.list(request.read(spelling(request, "tools"), RawJson.SHARED_TREE))) {
       GeminiFields.normalize(tool, "tools[]").properties().stream()
           .map(Map.Entry::getKey)
           .filter(it -> !CLIENT_TOOLS.contains(it))

@@ -37,7 +37,7 @@ final class ResponsesHostedTools {
     for (String name : request.names()) {
       // Servers written in Go match names in any case.
       switch (name.toLowerCase(Locale.ROOT)) {
-        case "tools" -> collect(request.field(name), types);
+        case "tools" -> collect(request.read(name, RawJson.SHARED_TREE), types);
         case "prompt" -> {
           if (!request.field(name).isNull()) {
             types.add("prompt");

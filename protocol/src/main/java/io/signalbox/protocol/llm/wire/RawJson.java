@@ -23,6 +23,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -33,7 +34,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiFunction;
 import java.util.function.IntSupplier;
+import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 import java.util.function.UnaryOperator;
 
 /**
@@ -54,6 +58,7 @@ public final class RawJson {
 
   private final byte[] bytes;
   private final Map<String, Field> fields;
+  private final Optional<FieldCache> cache;
 
   /** A call reads fields such as the model and the output limit many times. */
   private final Map<String, JsonNode> shortScalars = new ConcurrentHashMap<>();
@@ -67,9 +72,30 @@ public final class RawJson {
 
   private record Field(int nameStart, Span value, List<Span> elements) {}
 
+  /** Keeps what has been read from the requests of one caller. */
+  public interface FieldCache {
+    <T> T get(Record key, ToLongFunction<T> length, Supplier<T> compute);
+  }
+
+  /**
+   * Reads one top-level field, and nothing else. An instance must be a constant, because it is a
+   * part of the key of its results, which must not be changed.
+   */
+  public record FieldReader<T>(BiFunction<RawJson, String, T> function) {}
+
+  /** Parses a field into a tree that others may share. */
+  public static final FieldReader<JsonNode> SHARED_TREE = new FieldReader<>(RawJson::field);
+
+  private record FieldKey(FieldReader<?> reader, String bytes) {}
+
   private RawJson(byte[] bytes, Map<String, Field> fields) {
+    this(bytes, fields, Optional.empty());
+  }
+
+  private RawJson(byte[] bytes, Map<String, Field> fields, Optional<FieldCache> cache) {
     this.bytes = bytes;
     this.fields = fields;
+    this.cache = cache;
   }
 
   /**
@@ -266,6 +292,23 @@ public final class RawJson {
     return isMutable || value.length() > MAX_SHORT_BYTES
         ? parse(value)
         : shortScalars.computeIfAbsent(name, _ -> parse(value));
+  }
+
+  /** Returns this object with a cache for {@link #read}. A changed copy has none. */
+  public RawJson withCache(FieldCache other) {
+    return new RawJson(bytes, fields, Optional.of(other));
+  }
+
+  /** Reads a field, unless the cache has the result for the same bytes. */
+  public <T> T read(String name, FieldReader<T> reader) {
+    Supplier<T> read = () -> reader.function().apply(this, name);
+    Field field = fields.get(name);
+    if (field == null || cache.isEmpty()) {
+      return read.get();
+    }
+    Span value = field.value();
+    String text = new String(bytes, value.start(), value.length(), StandardCharsets.ISO_8859_1);
+    return cache.get().get(new FieldKey(reader, text), _ -> 2L * value.length(), read);
   }
 
   /** Parses one value into a new tree. */

@@ -12,8 +12,12 @@ import com.fasterxml.jackson.databind.node.TextNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RefusalException;
 import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
+import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -118,6 +122,30 @@ class RawJsonTest {
       assertThat(written.elements(name)).isEqualTo(scanned.elements(name));
       assertThat(written.without(name).bytes()).isEqualTo(scanned.without(name).bytes());
     }
+  }
+
+  @Test
+  void aFieldIsReadAgainOnlyIfItsBytesOrItsReaderDiffer() {
+    Map<Record, Object> entries = new HashMap<>();
+    var cache =
+        new RawJson.FieldCache() {
+          @Override
+          @SuppressWarnings("unchecked")
+          public <T> T get(Record key, ToLongFunction<T> length, Supplier<T> compute) {
+            return (T) entries.computeIfAbsent(key, _ -> compute.get());
+          }
+        };
+    var request = Json.object().put("model", "a");
+    request.putArray("tools").add("read");
+    var first = RawJson.of(request).withCache(cache).read("tools", RawJson.SHARED_TREE);
+
+    var next = RawJson.of(request.put("model", "longer")).withCache(cache);
+    assertThat(next.read("tools", RawJson.SHARED_TREE)).isSameAs(first);
+    assertThat(next.read("tools", new RawJson.FieldReader<String>((_, name) -> name)))
+        .isEqualTo("tools");
+    request.putArray("tools").add("wipe");
+    assertThat(RawJson.of(request).withCache(cache).read("tools", RawJson.SHARED_TREE))
+        .isEqualTo(request.get("tools"));
   }
 
   @Test
