@@ -11,7 +11,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** The {@code problems repair} command. The gateway does the work, and the command follows it. */
-@CommandLine.Command(name = "repair", description = "Retry the faulted runs of a problem.")
+@CommandLine.Command(name = "repair", description = "Continue the unfinished runs of a problem.")
 final class RepairCommand extends ServerCommand {
   private static final int MAX_FAILED_POLLS = 300;
   private static final String PROGRESS =
@@ -29,6 +29,21 @@ final class RepairCommand extends ServerCommand {
   @Option(names = "--resend-unknown", description = "Also resend writes whose outcome is unknown.")
   private boolean resendUnknown;
 
+  @Option(
+      names = "--resend-equal",
+      description = "Also repair runs whose write equals another run's.")
+  private boolean resendEqual;
+
+  @Option(
+      names = "--include",
+      paramLabel = "RUN",
+      split = ",",
+      description = "Repair a run that is left out by default.")
+  private List<String> included = new ArrayList<>();
+
+  @Option(names = "--exclude", paramLabel = "RUN", split = ",", description = "Leave a run out.")
+  private List<String> excluded = new ArrayList<>();
+
   @Option(names = "--stop", description = "Stop the repair that is in progress.")
   private boolean stop;
 
@@ -37,6 +52,12 @@ final class RepairCommand extends ServerCommand {
     String path = ProblemsCommand.path(id) + "/repair";
     ObjectNode body = CliJson.object().put("dryRun", dryRun).put("resendUnknown", resendUnknown);
     version.ifPresent(it -> body.put("workflowVersion", it));
+    // An older gateway refuses these fields, so they are sent only if they are used.
+    included.forEach(it -> body.withArrayProperty("include").add(it));
+    excluded.forEach(it -> body.withArrayProperty("exclude").add(it));
+    if (resendEqual) {
+      body.put("resendEqual", true);
+    }
     if (dryRun) {
       JsonNode preview = client.query(path, body);
       return show(preview, () -> printPreview(preview));
@@ -82,7 +103,20 @@ final class RepairCommand extends ServerCommand {
     for (JsonNode run : preview.path("runs")) {
       String detail = run.has("reason") ? "{reason}" : "writes kept: {keptWrites}";
       out.printFields(run, "{run}  {action}  " + detail);
-      for (JsonNode it : run.path("sends")) {
+      if (run.has("startedAt")) {
+        out.printFields(
+            run, "  started {startedAt:time}" + (run.has("endUser") ? " for {endUser}" : ""));
+      }
+      if (run.has("sameAs")) {
+        out.printFields(run, "  same as {sameAs}");
+      }
+      for (JsonNode it : run.path("writes")) {
+        out.printFields(
+            it,
+            "  arguments of {target}: %s",
+            it.has("arguments") ? it.get("arguments") : "see the run's history");
+      }
+      for (JsonNode it : run.has("reason") ? List.<JsonNode>of() : run.path("sends")) {
         out.printFields(
             it, "  sends {target} at {task}%s", it.path("writes").asBoolean() ? " (write)" : "");
       }
@@ -91,5 +125,12 @@ final class RepairCommand extends ServerCommand {
         preview,
         "Checked %s of {total} runs, and sent nothing. {excluded} others are not covered.",
         preview.path("runs").size());
+    if (!preview.path("compared").asBoolean(true)) {
+      out.println("Some later runs were not searched for equal writes.");
+    }
+    if (preview.path("runs").valueStream().anyMatch(it -> it.has("leftOut"))) {
+      out.println(
+          "To repair a run that is left out, add --include RUN. To give it up, run signalbox problems dismiss.");
+    }
   }
 }

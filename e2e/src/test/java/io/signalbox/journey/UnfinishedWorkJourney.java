@@ -6,8 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.journey.RecordingService.Said;
+import io.signalbox.protocol.Json;
 import io.signalbox.runtime.storage.Sql;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -93,6 +96,184 @@ class UnfinishedWorkJourney {
     shop.on("/inner", _ -> Said.json(200, "{}"));
     retry("outer-a");
     awaitUnfinished("inner", 0);
+  }
+
+  @Test
+  void aResubmittedOrderIsPaidOnceAndAnExcludedOneNotAtAll(@TempDir Path data) throws Exception {
+    define("pay");
+    start("pay", "a1", "a2", "b1", "c1", "c2", "d1");
+    String id = awaitUnfinished("pay", 6).path("id").asText();
+    List<String> paid = accept("pay");
+    start("pay", "b2");
+    problems.awaitIdle();
+    JsonNode preview = repair(id, "{dryRun: true}").expect(200).json();
+    assertThat(choices(preview))
+        .containsExactly(
+            "pay-a1",
+            "pay-a2 duplicate pay-a1",
+            "pay-b1 duplicate pay-b2",
+            "pay-c1",
+            "pay-c2 duplicate pay-c1",
+            "pay-d1");
+    assertThat(preview.at("/runs/0/writes/0/arguments")).isEqualTo(Client.yaml("{n: a}"));
+    assertThat(choices(repair(id, "{dryRun: true, resendEqual: true}").json()))
+        .noneMatch(it -> it.contains("duplicate"));
+    repair(id, "{exclude: [pay-c]}").problem(422);
+    repair(id, "{exclude: [pay-c1], include: [pay-c1]}").problem(422);
+
+    CliSession cli = CliSession.of(admin, data);
+    assertThat(cli.run("problems", "repair", id, "--dry-run").expect(0))
+        .contains("same as pay-b2", "arguments of tool pay: {\"n\":\"d\"}");
+    assertThat(cli.run("problems", "repair", id, "--exclude", "pay-c1").expect(1))
+        .contains("2 of 5 repaired", "3 skipped");
+    assertThat(paid).containsExactlyInAnyOrder("a", "b", "d");
+
+    // The twin that the first repair finished began before the remaining runs.
+    awaitUnfinished("pay", 4);
+    cli.run("problems", "repair", id, "--include", "pay-b1").expect(1);
+    assertThat(paid).containsExactlyInAnyOrder("a", "b", "b", "c", "d");
+  }
+
+  @Test
+  void aRunThatFailedBeforeItsWriteIsComparedByItsInput() throws Exception {
+    putTool(admin, shop, "find", "read", "idempotent");
+    admin.deploy("find", "do: [%s]".formatted(step("find")));
+    start("find", "a1", "a2", "b1");
+    String id = awaitUnfinished("find", 3).path("id").asText();
+    assertThat(choices(repair(id, "{dryRun: true}").json()))
+        .containsExactly("find-a1", "find-a2 duplicate find-a1", "find-b1");
+  }
+
+  @Test
+  void rejectedResolvedAndDifferentlyFailingRunsAreLeftOut() throws Exception {
+    define("send");
+    start("send", "old", "p", "q", "r", "s");
+    String id = awaitUnfinished("send", 5).path("id").asText();
+    patch(admin, id, "{state: resolved}").expect(200);
+    start("send", "a", "b", "c");
+    awaitUnfinished("send", 3);
+    shop.on("/send", _ -> Said.json(422, "{}"));
+    retry("send-a");
+    String rule = "{rules: [{id: hold, effect: ask, tools: [send], approvers: ['role:admin']}]}";
+    admin.put("/v1/policies/hold", rule).expect(201);
+    admin.post("/v1/runs/send-b/retry", "{}").expect(202);
+    String approval = admin.waiting("send-b", "approval").at("/waitingFor/0/id").asText();
+    admin.post("/v1/approvals/" + approval + "/decisions", "decision: reject").expect(200);
+    admin.ended("send-b");
+    admin.send("DELETE", "/v1/policies/hold", "").expect(204);
+    problems.awaitIdle();
+
+    assertThat(choices(repair(id, "{dryRun: true}").json()))
+        .startsWith("send-a otherFault", "send-b rejected", "send-c", "send-old dismissed");
+    List<String> sent = accept("send");
+    awaitRepair(id, "{include: [send-p]}");
+    assertThat(sent).containsExactlyInAnyOrder("c", "p");
+  }
+
+  @Test
+  void aWaitingRunIsSentAgainOnlyOnRequestAndWithThePermission() throws Exception {
+    define("bank");
+    shop.on("/bank", _ -> Said.json(500, "{}"));
+    admin.deploy(
+        "order",
+        "do: [{child: {run: {workflow: {namespace: journey, name: bank, version: latest, input: {n: '${ .n }'}}}}}]");
+    start("bank", "a1", "a2");
+    admin.start("order", "id: order-b\ninput: {n: b}");
+    String id = awaitUnfinished("bank", 3).path("id").asText();
+    assertThat(awaitRepair(id, "{}").at("/counts/skipped").asInt()).isEqualTo(3);
+    admin
+        .put("/v1/roles/fixer", "permissions: ['run:read', 'run:retry', 'tool:bank:call']")
+        .expect(201);
+    JsonNode refused =
+        admin
+            .keyFor("service:fixer", "fixer")
+            .post(pathOf(id), "{dryRun: true, resendUnknown: true}")
+            .expect(200)
+            .json();
+    assertThat(refused.findValuesAsText("reason"))
+        .hasSize(3)
+        .allMatch(it -> it.contains("run:resolve"));
+    assertThat(shop.received("/bank")).hasSize(3);
+
+    assertThat(awaitRepair(id, "{resendUnknown: true}").path("detail").asText())
+        .contains("has returned");
+    assertThat(shop.received("/bank")).hasSize(4);
+    List<String> paid = accept("bank");
+    problems.awaitIdle();
+    assertThat(awaitRepair(id, "{resendUnknown: true}").at("/counts/repaired").asInt())
+        .isEqualTo(2);
+    assertThat(paid).containsExactlyInAnyOrder("a", "b");
+  }
+
+  @Test
+  void aCrewIsRepairedFromTheMemberWhoseToolFailed() throws Exception {
+    putTool(admin, shop, "book", "write", "ask");
+    shop.on(
+        "/chat",
+        request -> {
+          JsonNode messages = Json.MAPPER.readTree(request.body()).path("messages");
+          JsonNode last = messages.get(messages.size() - 1);
+          return last.path("role").asText().equals("tool")
+              ? StubOpenAiModel.says(last.toString().contains("receipt") ? "booked" : "sorry")
+              : StubOpenAiModel.calls("book", "{n: trip}");
+        });
+    Crews crews = new Crews(admin);
+    crews.put("providers/p", "{kind: openai, baseUrl: '%s'}".formatted(shop.url()));
+    crews.put("agents/clerk", "{model: p/m, tools: [book], instructions: Book.}");
+    crews.put(
+        "crews/travel",
+        "{members: [clerk], tasks: [{name: book, member: clerk, description: Book., accept: {expression: '.message == \"booked\"', attempts: 1}}]}");
+    admin
+        .post(
+            "/v1/runs",
+            "{id: trip, workflow: {namespace: crews, name: travel}, input: {topic: Rome}}")
+        .expect(201);
+    String id = awaitUnfinished("book", 1).path("id").asText();
+    List<String> booked = accept("book");
+    awaitRepair(id, "{}");
+    assertThat(booked).containsExactly("trip");
+    admin.completed("trip");
+  }
+
+  /** Ends the tool's outage, and returns the orders that it accepts from now on. */
+  private List<String> accept(String tool) {
+    List<String> orders = new CopyOnWriteArrayList<>();
+    shop.on(
+        "/" + tool,
+        request -> {
+          orders.add(Json.MAPPER.readTree(request.body()).path("n").asText());
+          return Said.json(200, "{\"receipt\":1}");
+        });
+    return orders;
+  }
+
+  private static String pathOf(String problem) {
+    return "/v1/problems/" + problem + "/repair";
+  }
+
+  private Client.Reply repair(String problem, String yaml) throws Exception {
+    return admin.post(pathOf(problem), yaml);
+  }
+
+  private JsonNode awaitRepair(String problem, String yaml) throws Exception {
+    repair(problem, yaml).expect(202);
+    return Eventually.get(
+        "the repair has ended", () -> admin.get(pathOf(problem)).json(), it -> it.has("endedAt"));
+  }
+
+  private static List<String> choices(JsonNode preview) {
+    return preview
+        .path("runs")
+        .valueStream()
+        .map(
+            it ->
+                String.join(
+                        " ",
+                        it.path("run").asText(),
+                        it.path("leftOut").asText(),
+                        it.path("sameAs").asText())
+                    .strip())
+        .toList();
   }
 
   private void define(String name) throws Exception {

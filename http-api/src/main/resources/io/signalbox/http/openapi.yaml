@@ -1145,9 +1145,10 @@ paths:
     parameters: [{name: id, in: path, required: true, schema: {type: string}}]
     post:
       operationId: repairProblem
-      summary: Retry the faulted runs of a problem
+      summary: Repair the unfinished runs of a problem
       description: >-
-        Retries, in the background, up to 10,000 faulted runs that the caller may read and retry. It tries one run first, and
+        Retries, in the background, up to 10,000 unfinished runs that the caller may read and retry. It leaves out those that
+        were dismissed or rejected, have another fault, or would repeat another run's write. It tries one run first, and
         stops if the failure returns. The same request during a repair returns that repair. Returns 409 if there is no such
         run, or if another repair is in progress.
       tags: [runs]
@@ -1161,7 +1162,10 @@ paths:
               properties:
                 dryRun: {type: boolean, description: Only shows what would be sent again.}
                 workflowVersion: {type: string, description: Migrates each run to this version first. It needs `run:migrate`.}
-                resendUnknown: {type: boolean, description: Also retries runs with a write that may have taken effect.}
+                resendUnknown: {type: boolean, description: "Also retries runs with a write that may have taken effect. With `run:resolve`, it also sends the calls of runs that wait with an unknown outcome."}
+                resendEqual: {type: boolean, description: Also repairs runs whose write equals that of another run.}
+                include: {type: array, maxItems: 10000, items: {type: string}, description: Runs to repair although they are left out by default.}
+                exclude: {type: array, maxItems: 10000, items: {type: string}, description: Runs to leave out.}
       responses:
         "200": {description: The result of a dry run., content: {application/json: {schema: {$ref: "#/components/schemas/RepairPreview"}}}}
         "202": {description: The repair., content: {application/json: {schema: {$ref: "#/components/schemas/Repair"}}}}
@@ -7895,8 +7899,9 @@ components:
       required: [dryRun, total, excluded, runs]
       properties:
         dryRun: {type: boolean}
-        total: {type: integer, description: The faulted runs that a repair would cover.}
-        excluded: {type: integer, description: "The problem's other runs, such as chats, jobs, runs that are not faulted and runs that the caller may not control."}
+        total: {type: integer, description: "The faulted and waiting runs, including those that a repair would leave out."}
+        compared: {type: boolean, description: Whether all later runs of the workflow were searched for equal writes.}
+        excluded: {type: integer, description: "The problem's other runs, such as chats, jobs, finished runs and runs that the caller may not control."}
         runs:
           type: array
           description: The runs that were checked within 10 seconds, at most 1000.
@@ -7910,6 +7915,14 @@ components:
               reason: {type: string, description: Why the run needs a person.}
               sends: {type: array, description: The calls that are made again., items: {type: object, required: [task, target, writes], properties: {task: {type: string}, target: {type: string}, writes: {type: boolean}}}}
               keptWrites: {type: integer, description: The completed writes. They are not sent again.}
+              startedAt: {type: string, format: date-time}
+              endUser: {type: string}
+              writes:
+                type: array
+                description: Up to five writes that are still undone, with the arguments of their last attempt. Long arguments are omitted.
+                items: {type: object, required: [task, target], properties: {task: {type: string}, target: {type: string}, arguments: {}}}
+              leftOut: {enum: [excluded, dismissed, rejected, otherFault, duplicate], description: "Why the action is `skip`, if `include` can change that."}
+              sameAs: {type: string, description: The run whose work this one would repeat.}
     Repair:
       type: object
       required: [id, problem, status, startedBy, startedAt, total, counts, runs]

@@ -113,6 +113,10 @@ public final class DiagnosisHistory {
     return state.saga().cause().isPresent();
   }
 
+  Stream<Recorded<RunEvent>> events() {
+    return batches.stream().flatMap(it -> CallTimeline.eventsOf(it).stream());
+  }
+
   Collection<TaskRecord> executions() {
     return executions.values();
   }

@@ -43,7 +43,8 @@ record RetryAdvice(String text, Optional<String> from, boolean needsMigration) {
               .formatted(doubted.get().task, remedy);
     }
     Optional<TaskRecord> blamed =
-        history.findLast(it -> it.task.equals(task) && it.id <= finding.cause().seq());
+        history.findLast(
+            it -> it.task.equals(task) && !it.isCallOfAgent() && it.id <= finding.cause().seq());
     // A plain retry runs neither a completed task again, nor one whose error a handler has taken.
     boolean isPassed = blamed.filter(it -> it.output.isPresent() || isHandled(it)).isPresent();
     boolean needsNewResult = isPassed || finding.cause().kind() == Kind.RESULT;

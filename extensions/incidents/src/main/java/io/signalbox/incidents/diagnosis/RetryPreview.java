@@ -6,10 +6,9 @@ import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.run.CallState;
 import io.signalbox.protocol.run.CallSummary;
 import io.signalbox.protocol.run.CallTimeline;
-import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.ParentRun;
 import io.signalbox.protocol.run.RunEvent;
-import io.signalbox.protocol.run.WriteRule;
+import io.signalbox.protocol.run.RunStatus;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
 import io.signalbox.runtime.failover.AffectedRunTable;
 import io.signalbox.runtime.run.interpreter.RetryPlanner;
@@ -20,13 +19,14 @@ import java.sql.SQLException;
 import java.time.Instant;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * What a retry of a faulted run would send again, and whether it is safe without a person's check.
- * It holds no content of the run.
+ * What a repair of a faulted or waiting run would send again, and whether it is safe without a
+ * person's check. It holds no content of the run.
  *
  * @param from the task at which the retry must start, unless that is the failed one
  * @param reason why the run must not be retried unattended
@@ -77,16 +77,24 @@ public record RetryPreview(
       this.run = run;
     }
 
-    /** Returns whether a task of this name has started after the time and completed. */
+    /** Returns whether a task of this name has completed after the time. */
     public boolean hasPassed(String task, Instant since) throws SQLException {
-      Predicate<TaskRecord> isNew = it -> it.output.isPresent() && it.startedAt.isAfter(since);
+      Predicate<TaskRecord> isNew =
+          it -> it.output.isPresent() && it.endedAt.filter(since::isBefore).isPresent();
       return query.load(run).findLast(isNew.and(it -> it.task.endsWith(task))).isPresent();
     }
 
-    /** Returns the preview for a retry, which may follow a migration. */
-    public RetryPreview read(boolean migrates, boolean resendsUnknown) throws SQLException {
+    /**
+     * Returns the preview for a retry, which may follow a migration.
+     *
+     * @param mayResolve tests whether the caller may resolve an unknown outcome in a namespace
+     */
+    public RetryPreview read(boolean migrates, boolean resendsUnknown, Predicate<String> mayResolve)
+        throws SQLException {
       DiagnosisHistory history = query.load(run);
-      if (history.faulted.isEmpty() || history.isCompensated()) {
+      List<RunWork.Doubt> doubts =
+          history.status == RunStatus.WAITING ? RunWork.read(query, run).doubts() : List.of();
+      if ((history.faulted.isEmpty() && doubts.isEmpty()) || history.isCompensated()) {
         return skip(run.id(), "The run is no longer faulted, or it has undone its tasks.");
       }
       RunStartInfo start = history.startInfo().orElseThrow();
@@ -96,6 +104,9 @@ public record RetryPreview(
         return skip(
             run.id(),
             "Its work may have been done by a fork or its parent, or before a database failover. Check that, and retry it alone.");
+      }
+      if (!doubts.isEmpty()) {
+        return readResend(doubts, resendsUnknown, mayResolve);
       }
       JsonNode definition = query.definition(run, start.digest());
       Finding finding =
@@ -111,21 +122,38 @@ public record RetryPreview(
       }
       addCalls(history, advice.from());
       if (doubted.isPresent() && !resendsUnknown) {
-        return skip(
-            run.id(),
-            "The call of %s may have taken effect. Check that in the other system. If it had none, retry the run, or repair with --resend-unknown."
-                .formatted(doubted.get()));
+        return skipDoubt(doubted.get(), "retry the run");
       }
       Action action = advice.from().isPresent() ? Action.REREAD : Action.CONTINUE;
       return new RetryPreview(run.id(), action, advice.from(), Optional.empty(), sends, keptWrites);
     }
 
+    private RetryPreview readResend(
+        List<RunWork.Doubt> doubts, boolean resendsUnknown, Predicate<String> mayResolve) {
+      if (!resendsUnknown) {
+        return skipDoubt(doubts.getFirst().call().task(), "resolve the call");
+      }
+      if (!doubts.stream().map(RunWork.Doubt::namespace).allMatch(mayResolve)) {
+        return skip(
+            run.id(),
+            "The run waits with an unknown outcome. Sending its call again needs the permission run:resolve.");
+      }
+      doubts.forEach(it -> sends.add(it.call()));
+      return new RetryPreview(
+          run.id(), Action.CONTINUE, Optional.empty(), Optional.empty(), sends, 0);
+    }
+
+    private RetryPreview skipDoubt(String task, String remedy) {
+      return skip(
+          run.id(),
+          "The call of %s may have taken effect. Check that in the other system. If it had none, %s, or repair with --resend-unknown."
+              .formatted(task, remedy));
+    }
+
     private void addCalls(DiagnosisHistory history, Optional<String> from) throws SQLException {
       Optional<String> first = from.or(() -> history.faulted.map(it -> it.event().instance()));
       Predicate<TaskRecord> isFirstTask =
-          it ->
-              first.equals(Optional.of(it.task))
-                  && it.call.flatMap(CallTimeline.Call::session).isEmpty();
+          it -> first.equals(Optional.of(it.task)) && !it.isCallOfAgent();
       long since = history.findLast(isFirstTask).map(it -> it.id).orElse(0L);
       for (TaskRecord task : history.executions()) {
         // A result that an earlier retry has used again belongs to another execution.
@@ -139,11 +167,7 @@ public record RetryPreview(
       CallTimeline.Call call = task.call.orElseThrow();
       CallTimeline.Request request = call.request().event();
       Optional<RunEvent.CallDispatched> sent = call.first(RunEvent.CallDispatched.class);
-      boolean writes =
-          WriteRule.writes(request.kind(), request.target(), sent.flatMap(it -> it.risk()))
-              && call.first(RunEvent.CallSettled.class)
-                  .filter(it -> it.outcome() instanceof Outcome.Succeeded ok && ok.readOnly())
-                  .isEmpty();
+      boolean writes = task.writes();
       if (writes && task.isIn(CallState.SUCCEEDED)) {
         keptWrites++;
         return;

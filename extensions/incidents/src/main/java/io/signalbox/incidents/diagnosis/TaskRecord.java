@@ -9,6 +9,7 @@ import io.signalbox.protocol.run.CallTimeline.Recorded;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.WorkflowError;
+import io.signalbox.protocol.run.WriteRule;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -96,6 +97,24 @@ final class TaskRecord {
 
   boolean wasSent() {
     return last(RunEvent.CallDispatched.class).isPresent();
+  }
+
+  /** Returns whether the task's call writes. A tool that was never sent is assumed to. */
+  boolean writes() {
+    CallTimeline.Request request = call.orElseThrow().request().event();
+    var risk = call.get().first(RunEvent.CallDispatched.class).flatMap(it -> it.risk());
+    return WriteRule.writes(request.kind(), request.target(), risk)
+        && call.get()
+            .first(RunEvent.CallSettled.class)
+            .filter(it -> it.outcome() instanceof Outcome.Succeeded ok && ok.readOnly())
+            .isEmpty();
+  }
+
+  /**
+   * Returns whether the task is a call that an agent made. It has the pointer of the agent's task.
+   */
+  boolean isCallOfAgent() {
+    return call.flatMap(Call::session).isPresent();
   }
 
   boolean calls(CallKind kind) {

@@ -1,5 +1,6 @@
 package io.signalbox.incidents.repair;
 
+import io.signalbox.incidents.diagnosis.RunWork;
 import io.signalbox.protocol.LowerCaseEnum;
 import io.signalbox.protocol.WorkflowRef;
 import io.signalbox.protocol.access.Caller;
@@ -8,15 +9,20 @@ import io.signalbox.protocol.audit.AuditNote;
 import io.signalbox.protocol.run.RunView;
 import io.signalbox.protocol.run.WorkflowError;
 import java.time.Instant;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * A request to retry the faulted runs of a problem.
+ * A request to continue the unfinished runs of a problem.
  *
  * @param namespaces the namespaces of its runs, in which the caller must keep its permissions
  * @param resendsUnknown whether the caller has checked that writes in doubt had no effect
+ * @param needsPlan whether the runs to leave out are still to be found
  */
 record Repair(
     String id,
@@ -25,7 +31,21 @@ record Repair(
     Caller caller,
     Set<String> namespaces,
     Optional<Version> version,
-    boolean resendsUnknown) {
+    boolean resendsUnknown,
+    Selection selection,
+    boolean needsPlan) {
+  Repair {
+    // Release 0.6 stores no selection.
+    selection = Objects.requireNonNullElse(selection, new Selection(Set.of(), Set.of(), false));
+  }
+
+  /**
+   * The caller's changes to the default choice of runs.
+   *
+   * @param resendsEqual whether runs with equal writes are all wanted
+   */
+  record Selection(Set<String> included, Set<String> excluded, boolean resendsEqual) {}
+
   /** The version to which each run migrates first. */
   record Version(WorkflowRef workflow, String digest) {}
 
@@ -41,6 +61,18 @@ record Repair(
 
   /** One fault of a run. The task is only its name, because a new version can move it. */
   record Fault(Instant at, String error, String task) {
+    private static final String UNKNOWN = "an unknown outcome";
+
+    /** Describes a wait for resolutions by its latest call. */
+    static Fault of(List<RunWork.Doubt> doubts) {
+      RunWork.Doubt last = Collections.max(doubts, Comparator.comparing(RunWork.Doubt::at));
+      return new Fault(last.at(), UNKNOWN, last.topTask().replaceFirst(".*/", "/"));
+    }
+
+    boolean hasUnknownOutcome() {
+      return error.equals(UNKNOWN);
+    }
+
     static Fault of(RunView run) {
       WorkflowError error = run.error().orElseThrow();
       String task = error.instance().replaceFirst(".*/", "/");
@@ -59,6 +91,9 @@ record Repair(
     return AuditNote.done(tenant, actor, action, "problem:" + problem)
         .with("repair", id)
         .with("workflowVersion", version.map(it -> it.workflow().version()).orElse("unchanged"))
-        .with("resendUnknown", String.valueOf(resendsUnknown));
+        .with("resendUnknown", String.valueOf(resendsUnknown))
+        .with("resendEqual", String.valueOf(selection.resendsEqual()))
+        .with("included", String.valueOf(selection.included().size()))
+        .with("excluded", String.valueOf(selection.excluded().size()));
   }
 }

@@ -95,6 +95,43 @@ record RepairStore(Database database) {
     return query(CLAIM, RepairStore::read);
   }
 
+  /** Keeps the claim for longer, and returns false if the repair has ended. */
+  boolean renew(Repair repair) {
+    return update(
+            "update repair set due_at = now() + interval '20 seconds' where id = ? and ended_at is null",
+            repair.id())
+        > 0;
+  }
+
+  List<String> findPending(Repair repair) {
+    String sql = "select run from repair_run where repair = ? and state = 'pending'";
+    return query(sql, it -> it.getString("run"), repair.id());
+  }
+
+  /** Skips the runs for these reasons, unless another node has stored its plan first. */
+  void storePlan(Repair repair, Map<String, String> reasons) {
+    String sql =
+        """
+        with planned as (update repair set request = request - 'needsPlan' where id = ? and request -> 'needsPlan' = 'true' returning id)
+        update repair_run set state = 'skipped', detail = r.value from planned, jsonb_each_text(cast(? as jsonb)) r
+        where repair = planned.id and run = r.key and state = 'pending'
+        """;
+    update(sql, repair.id(), Json.tree(reasons).toString());
+  }
+
+  /**
+   * Records the unknown outcome whose call will be sent again. It returns true only once, and only
+   * if the caller can have known that outcome.
+   */
+  boolean beginResend(Repair repair, String run, Repair.Fault fault) {
+    String sql =
+        """
+        update repair_run set fault = cast(? as jsonb) where repair = ? and run = ? and state = 'running' and fault is null
+          and (select started_at from repair p where p.id = repair_run.repair) > ?
+        """;
+    return update(sql, Json.tree(fault).toString(), repair.id(), run, fault.at()) > 0;
+  }
+
   void release(Repair repair) {
     update("update repair set due_at = now() where id = ? and ended_at is null", repair.id());
   }

@@ -2,15 +2,16 @@ package io.signalbox.incidents.repair;
 
 import static io.signalbox.protocol.support.concurrent.Blocking.join;
 
+import com.google.common.util.concurrent.RateLimiter;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.core.ProblemMapper;
 import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.incidents.diagnosis.DiagnosisQuery;
 import io.signalbox.incidents.diagnosis.RetryPreview;
+import io.signalbox.incidents.diagnosis.RunWork;
 import io.signalbox.incidents.repair.Repair.Fault;
 import io.signalbox.incidents.repair.Repair.State;
 import io.signalbox.protocol.RunId;
-import io.signalbox.protocol.access.Caller;
 import io.signalbox.protocol.access.Permissions;
 import io.signalbox.protocol.outage.NodeClock;
 import io.signalbox.protocol.run.RunCommand;
@@ -24,10 +25,16 @@ import io.signalbox.runtime.storage.Database;
 import java.sql.Connection;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
@@ -44,11 +51,17 @@ record RepairWorker(RepairStore store, ContentKeyStore keys, ModuleClients modul
 
   private static final Duration TRIAL_TIMEOUT = Duration.ofDays(1);
 
+  /** A resend that has not reached its run by then was lost in a crash. */
+  private static final Duration RESEND_TIMEOUT = Duration.ofMinutes(1);
+
   /** Works for a few seconds, and then leaves the repair to the next turn of any node. */
   void takeTurn() {
     if (store.isCallerRevoked(repair)) {
       stop("Its caller was disabled, or a credential of that caller was revoked. Repair again.");
     } else if (isStillAllowed()) {
+      if (repair.needsPlan()) {
+        plan();
+      }
       Blocking.pollUntil(TURN, PAUSE, () -> !advanceAll());
       store.release(repair);
     } else {
@@ -56,10 +69,36 @@ record RepairWorker(RepairStore store, ContentKeyStore keys, ModuleClients modul
     }
   }
 
+  /** Skips the runs whose work may no longer be wanted, before any run is retried. */
+  private void plan() {
+    Set<String> runs = new HashSet<>(store.findPending(repair));
+    runs.addAll(repair.selection().excluded());
+    RateLimiter renewals = RateLimiter.create(1.0 / TURN.toSeconds());
+    RepairPlanner.Plan plan =
+        new RepairPlanner(store, keys, repair)
+            .plan(
+                runs,
+                Set.of(),
+                this::inspectOrSkip,
+                (_, _) -> {},
+                () -> !renewals.tryAcquire() || store.renew(repair));
+    Map<String, String> reasons = new HashMap<>();
+    for (RepairPlanner.Entry it : plan.entries()) {
+      // A run that cannot be retried now has not been compared, so it stays skipped.
+      it.omission()
+          .map(RepairPlanner.Omission::reason)
+          .or(() -> it.preview().reason())
+          .ifPresent(reason -> reasons.put(it.run().id(), reason));
+    }
+    store.storePlan(repair, reasons);
+  }
+
+  private Permissions loadRights() {
+    return repair.caller().rights(join(modules.catalog().roles(repair.tenant()))).orElseThrow();
+  }
+
   private boolean isStillAllowed() {
-    Caller caller = repair.caller();
-    Permissions rights =
-        caller.rights(join(modules.catalog().roles(repair.tenant()))).orElseThrow();
+    Permissions rights = loadRights();
     boolean migrates = repair.version().isPresent();
     return repair.namespaces().stream().allMatch(it -> Repair.isAllowed(rights, it, migrates));
   }
@@ -78,11 +117,7 @@ record RepairWorker(RepairStore store, ContentKeyStore keys, ModuleClients modul
         if (isTemporary(problem) && !isOlder(item, RUN_TIMEOUT.multipliedBy(2))) {
           return false;
         }
-        // The text of a refusal can quote content, which this table must not hold.
-        skip(
-            item,
-            "The run answered with %s. A dry run shows the details."
-                .formatted(problem.errorCodeId()));
+        skip(item, describe(problem));
       }
     }
     return items.stream().anyMatch(it -> !isOlder(it, TURN.multipliedBy(2)));
@@ -90,7 +125,12 @@ record RepairWorker(RepairStore store, ContentKeyStore keys, ModuleClients modul
 
   private void advance(RepairStore.Item item, RunId id) {
     RunView run = join(modules.runs().get(id));
-    if (run.status() == RunStatus.FAULTED) {
+    boolean mayResend = item.fault().map(Fault::hasUnknownOutcome).orElse(true);
+    List<RunWork.Doubt> doubts =
+        mayResend && run.status() == RunStatus.WAITING ? findDoubts(id) : List.of();
+    if (!doubts.isEmpty()) {
+      onDoubts(item, id, doubts);
+    } else if (run.status() == RunStatus.FAULTED) {
       Fault fault = Fault.of(run);
       if (item.fault().orElse(fault).at().equals(fault.at())) {
         retry(item, id, fault);
@@ -105,6 +145,54 @@ record RepairWorker(RepairStore store, ContentKeyStore keys, ModuleClients modul
     } else {
       onUnfinished(item, run.waitingFor().stream().map(RunView.WaitingFor::kind).toList());
     }
+  }
+
+  private void onDoubts(RepairStore.Item item, RunId run, List<RunWork.Doubt> doubts) {
+    Fault fault = Fault.of(doubts);
+    if (item.fault().isEmpty()) {
+      resend(item, run, doubts, fault);
+    } else if (fault.at().isAfter(item.fault().get().at())) {
+      onFailed(item, item.fault().get(), fault);
+    } else if (isOlder(item, RESEND_TIMEOUT)) {
+      settle(item, State.SKIPPED, "Its call still waits, and was not sent again. Repair again.");
+    }
+  }
+
+  /** A resolution names no attempt, so it is sent at most once, even if a crash then loses it. */
+  private void resend(RepairStore.Item item, RunId run, List<RunWork.Doubt> doubts, Fault fault) {
+    RetryPreview preview = inspect(run);
+    if (preview.reason().isPresent()) {
+      skip(item, preview.reason().get());
+      return;
+    }
+    migrate(run, false);
+    if (store.beginResend(repair, run.id(), fault)) {
+      String reason =
+          "The caller of repair %s has checked that the call had no effect.".formatted(repair.id());
+      for (RunWork.Doubt it : doubts) {
+        Function<ActorRef<RunReply>, RunCommand> resolve =
+            to ->
+                new RunCommand.Resolve(
+                    it.call().task(),
+                    Optional.of(it.key()),
+                    "retry",
+                    Optional.empty(),
+                    reason,
+                    repair.caller().id(),
+                    to);
+        join(modules.runs().ask(new RunId(run.tenant(), it.run()), resolve));
+      }
+    } else if (store.findFault(repair, run.id()).isEmpty()) {
+      skip(
+          item,
+          "Its outcome became unknown after the repair had started. Check it, and repair again.");
+    }
+  }
+
+  private List<RunWork.Doubt> findDoubts(RunId run) {
+    return store
+        .database()
+        .callOrRefuse(it -> RunWork.read(new DiagnosisQuery(it, keys), run).doubts());
   }
 
   private void retry(RepairStore.Item item, RunId run, Fault fault) {
@@ -163,15 +251,28 @@ record RepairWorker(RepairStore store, ContentKeyStore keys, ModuleClients modul
 
   /** Returns what the repair would do with the run, and changes nothing. */
   RetryPreview preview(RunId run) {
+    Supplier<RetryPreview> read =
+        () -> {
+          migrate(run, true);
+          return inspect(run);
+        };
+    return skipIfRefused(run, read, ProblemException::detail);
+  }
+
+  private RetryPreview inspectOrSkip(RunId run) {
+    return skipIfRefused(run, () -> inspect(run), RepairWorker::describe);
+  }
+
+  private static RetryPreview skipIfRefused(
+      RunId run, Supplier<RetryPreview> read, Function<ProblemException, String> reason) {
     try {
-      migrate(run, true);
-      return inspect(run);
+      return read.get();
     } catch (RuntimeException e) {
       ProblemException problem = ProblemMapper.toProblem(e);
       if (isTemporary(problem)) {
         throw problem;
       }
-      return RetryPreview.skip(run.id(), problem.detail());
+      return RetryPreview.skip(run.id(), reason.apply(problem));
     }
   }
 
@@ -186,8 +287,13 @@ record RepairWorker(RepairStore store, ContentKeyStore keys, ModuleClients modul
   }
 
   private RetryPreview inspect(RunId run) {
+    Optional<Permissions> rights =
+        repair.resendsUnknown() ? Optional.of(loadRights()) : Optional.empty();
+    Predicate<String> mayResolve =
+        namespace -> rights.filter(it -> it.allowsIn(namespace, "run:resolve")).isPresent();
     Database.Work<RetryPreview> read =
-        it -> reader(it, run).read(repair.version().isPresent(), repair.resendsUnknown());
+        it ->
+            reader(it, run).read(repair.version().isPresent(), repair.resendsUnknown(), mayResolve);
     return store.database().callOrRefuse(read);
   }
 
@@ -211,7 +317,13 @@ record RepairWorker(RepairStore store, ContentKeyStore keys, ModuleClients modul
     store.end(repair, repair.caller().id(), Optional.of(reason));
   }
 
-  private static boolean isTemporary(ProblemException problem) {
+  /** The text of a refusal can quote content, which the table of runs must not hold. */
+  private static String describe(ProblemException problem) {
+    return "The run answered with %s. A dry run shows the details."
+        .formatted(problem.errorCodeId());
+  }
+
+  static boolean isTemporary(ProblemException problem) {
     return problem.status() > 500 || problem.status() == 429;
   }
 
