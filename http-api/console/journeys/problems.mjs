@@ -11,6 +11,8 @@ export const problemJourneys = {
   async 'the home page leads to a problem with its suspect, examples and customers'({ env, page }) {
     await page.goto(env.url)
     await page.getByRole('heading', { level: 1, name: 'Two problems are open' }).waitFor()
+    await card(page, 'Open problems').getByText('12 runs to repair').waitFor()
+    await card(page, 'Runs to repair').getByText('1 run to repair').waitFor()
     await assertAccessibleAtBothWidths(page, 'problems-home')
     await user.press(page, 'link', /^returns:/)
     await page
@@ -82,11 +84,17 @@ export const problemJourneys = {
     await assertAccessible(page, 'repair-stopped')
     shop.isBankDown = false
     const earlier = shop.effects.length
-    await user.fill(page, 'Repair …', [], 'Repair 12 runs')
-    await card(page, 'The repair is complete').getByText('12 repaired').waitFor()
+    await user.press(page, 'button', 'Repair …')
+    const unwanted = page.getByRole('listitem').filter({ hasText: '{"order":58200}' })
+    await unwanted.getByRole('checkbox').press('Space')
+    await unwanted.getByRole('button', { name: /^Dismiss / }).press('Enter')
+    await unwanted.getByRole('button', { name: /^Dismissed/ }).waitFor()
+    await assertAccessible(page, 'repair-choice')
+    await user.press(page, 'button', 'Repair 11 runs')
+    await card(page, 'The repair is complete').getByText('11 repaired').waitFor()
     assert.deepEqual(
       shop.effects.slice(earlier).sort(),
-      CUSTOMERS.map((_, index) => `/bank.pay ${58_200 + index}`),
+      CUSTOMERS.map((_, index) => `/bank.pay ${58_200 + index}`).slice(1),
     )
   },
 

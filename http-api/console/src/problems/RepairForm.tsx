@@ -3,21 +3,21 @@ import { useState } from 'react'
 import { gateway, read, unwrap } from '../api/gateway'
 import { usePermissions } from '../api/permissions'
 import { DialogButton, DialogForm } from '../forms/dialogs'
-import { CheckInput, MoreFields, SelectInput } from '../forms/inputs'
+import { CheckInput, SelectInput } from '../forms/inputs'
 import { Notice } from '../ui/Notice'
 import { countOf } from '../ui/quantities'
 import { Table } from '../ui/Table'
 import type { Problem } from './describe'
-import { summarizePreview, type Preview } from './preview'
+import { applyChoice, isSelectable, summarizePreview, type Preview } from './preview'
 import css from './Problems.module.css'
-import { RunNotes } from './RepairProgress'
+import { RepairRuns } from './RepairRuns'
 
 /** Previews a repair, and then starts it. */
 export function RepairButton({ problem }: { problem: Problem }) {
   // An agent's runs are mostly chats, which cannot be repaired.
   const look = problem.state !== 'resolved' && ['workflow', 'crew'].includes(problem.subject.kind) ? 'main' : 'plain'
   return (
-    <DialogButton button="Repair …" look={look}>
+    <DialogButton button="Repair …" look={look} size="large">
       <RepairForm problem={problem} />
     </DialogButton>
   )
@@ -27,27 +27,39 @@ function RepairForm({ problem: { id, subject } }: { problem: Problem }) {
   const [version, setVersion] = useState('')
   const [resendUnknown, setResendUnknown] = useState(false)
   const versions = useVersions(subject)
-  const send = (dryRun: boolean) =>
+  const [changed, setChanged] = useState<ReadonlySet<string>>(new Set())
+  const send = (options: { dryRun?: boolean; include?: string[]; exclude?: string[] }) =>
     unwrap(
       gateway.POST('/v1/problems/{id}/repair', {
         params: { path: { id } },
-        body: { dryRun, resendUnknown, workflowVersion: version || undefined },
+        body: { ...options, resendUnknown, workflowVersion: version || undefined },
       }),
     )
   const preview = useQuery({
     queryKey: ['repair-preview', id, version, resendUnknown],
-    queryFn: async () => (await send(true)) as Preview,
+    queryFn: async () => (await send({ dryRun: true })) as Preview,
     staleTime: 'static',
     gcTime: 0,
     retry: false,
   })
-  const count = preview.data ? summarizePreview(preview.data).repairable : 0
+  const planned = preview.data?.runs ?? []
+  const { runs, include, exclude } = applyChoice(planned, changed)
+  const count = summarizePreview({ runs, total: preview.data?.total ?? 0 }).repairable
+  // A new preview can have other defaults, which a person's changes would turn into their opposite.
+  const resetting =
+    <T,>(set: (value: T) => void) =>
+    (value: T) => {
+      setChanged(new Set())
+      set(value)
+    }
+  const toggle = (run: string) =>
+    setChanged(new Set(changed.has(run) ? [...changed].filter((it) => it !== run) : [...changed, run]))
   return (
     <DialogForm
       title="Repair the affected runs"
       act={count > 0 ? `Repair ${countOf(count, 'run')}` : 'Repair'}
       ready={count > 0}
-      send={() => send(false)}
+      send={() => send({ include, exclude })}
     >
       {preview.data?.total !== 0 && (
         <p>
@@ -60,16 +72,24 @@ function RepairForm({ problem: { id, subject } }: { problem: Problem }) {
           none="Keep each run’s version"
           options={versions}
           value={version}
-          onChange={setVersion}
+          onChange={resetting(setVersion)}
         />
       )}
       <div className={css.stack} aria-live="polite">
         {preview.isPending && <p className="quiet">Checking what would be sent again …</p>}
         {preview.error && <Notice tone="failure">{preview.error.message}</Notice>}
-        {preview.data && <RepairPlan preview={preview.data} />}
+        {preview.data && <RepairPlan preview={{ ...preview.data, runs }} />}
       </div>
-      {(resendUnknown || preview.data?.runs.some(({ action }) => action === 'skip')) && (
-        <CheckInput checked={resendUnknown} onChange={setResendUnknown}>
+      {planned.length > 0 && (
+        <RepairRuns
+          problem={id}
+          planned={planned}
+          chosen={new Set(runs.filter(({ action }) => action !== 'skip').map(({ run }) => run))}
+          onToggle={toggle}
+        />
+      )}
+      {(resendUnknown || !planned.every(isSelectable)) && (
+        <CheckInput checked={resendUnknown} onChange={resetting(setResendUnknown)}>
           Also send writes whose outcome is unknown. I have checked that they had no effect.
         </CheckInput>
       )}
@@ -86,8 +106,8 @@ function useVersions(subject: Problem['subject']): string[] {
 }
 
 function RepairPlan({ preview }: { preview: Preview }) {
-  const { total, excluded, runs } = preview
-  const { continued, reread, skipped, keptWrites, sends } = summarizePreview(preview)
+  const { total, excluded, compared, runs } = preview
+  const { continued, reread, keptWrites, sends } = summarizePreview(preview)
   return (
     <>
       {total === 0 && <p>There is no failed run that you can retry.</p>}
@@ -121,14 +141,7 @@ function RepairPlan({ preview }: { preview: Preview }) {
           ]}
         />
       )}
-      {skipped.length > 0 && (
-        <MoreFields
-          title={`${countOf(skipped.length, 'run')} will be left for a person`}
-          open={skipped.length === total}
-        >
-          <RunNotes notes={skipped.map(({ run, reason }) => ({ run, detail: reason }))} />
-        </MoreFields>
-      )}
+      {compared === false && <Notice>Some later runs were not searched for equal writes.</Notice>}
       {excluded > 0 && (
         <Notice>
           The repair leaves out {countOf(excluded, 'run')}. Chats, jobs, single calls and finished runs are never sent

@@ -68,7 +68,11 @@ export function RepairProgress({ problem }: { problem: string }) {
   )
   return (
     <Card
-      title={<span aria-live="polite">{TITLES[status]}</span>}
+      title={
+        <span aria-live="polite">
+          {status === 'completed' && counts.repaired < total ? 'The repair has left runs unfinished' : TITLES[status]}
+        </span>
+      }
       actions={stop}
       lead={`${repair.startedBy} started it for ${countOf(total, 'run')}${workflowVersion ? ` on version ${workflowVersion}` : ''} (${timestamp(repair.startedAt)}).`}
     >
@@ -95,7 +99,7 @@ export function RepairProgress({ problem }: { problem: string }) {
 }
 
 /** Lists the runs that a repair does not finish, each with the reason. */
-export function RunNotes({ notes }: { notes: { run: string; detail?: string }[] }) {
+function RunNotes({ notes }: { notes: { run: string; detail?: string }[] }) {
   const [shown, setShown] = useState(ROWS)
   return (
     <Table

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { summarizePreview } from './preview'
+import { applyChoice, summarizePreview } from './preview'
 import { toHours } from './series'
 
 test('an hour without calls keeps its place and has no latency', () => {
@@ -38,4 +38,20 @@ test('a preview counts reads and writes apart, and only for the runs that will b
       { writes: false, count: 1 },
     ],
   })
+})
+
+test('a person can change the choice of every run except one that needs work of its own', () => {
+  const plan = { sends: [], keptWrites: 0 }
+  const choice = applyChoice(
+    [
+      { ...plan, run: 'kept', action: 'continue' },
+      { ...plan, run: 'dropped', action: 'continue' },
+      { ...plan, run: 'twin', action: 'skip', leftOut: 'duplicate' },
+      { ...plan, run: 'wanted', action: 'skip', leftOut: 'rejected', from: '/do/0/a' },
+      { ...plan, run: 'unknown', action: 'skip' },
+    ],
+    new Set(['dropped', 'wanted', 'unknown']),
+  )
+  expect(choice.runs.map(({ action }) => action)).toEqual(['continue', 'skip', 'skip', 'reread', 'skip'])
+  expect(choice).toMatchObject({ include: ['wanted'], exclude: ['dropped', 'twin'] })
 })
