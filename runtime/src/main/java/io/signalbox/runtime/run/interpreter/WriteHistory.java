@@ -158,6 +158,11 @@ public final class WriteHistory {
           find(it.key())
               .or(() -> Optional.ofNullable(byExecution.get(it.id())))
               .ifPresent(entry -> onSettled(entry, it.outcome()));
+      // The person has found that the call never happened, even if it is not sent again.
+      case RunEvent.CallResolved it when it.outcome().equals("retry") ->
+          find(it.key())
+              .filter(entry -> !isDelegated(entry.call))
+              .ifPresent(entry -> entry.isKept = false);
       case RunEvent.TaskCompleted it -> end(it.id()).ifPresent(entry -> entry.isCompleted = true);
       case RunEvent.TaskFaulted it -> {
         // These statuses come from a proxy, and the service behind it may have acted.

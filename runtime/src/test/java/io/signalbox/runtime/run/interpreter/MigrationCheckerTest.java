@@ -7,6 +7,7 @@ import io.signalbox.protocol.freeze.Freeze;
 import io.signalbox.protocol.policy.Policy;
 import io.signalbox.protocol.run.RunCommand.Verb;
 import io.signalbox.protocol.run.RunEvent;
+import io.signalbox.protocol.run.RunStatus;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
 import io.signalbox.runtime.definition.DefinitionReadResult;
 import io.signalbox.runtime.definition.DefinitionReader;
@@ -118,7 +119,7 @@ class MigrationCheckerTest {
   }
 
   @Test
-  void aFrozenWriteMustStayTheSameUntilItIsDenied() {
+  void aFrozenWriteMustStayTheSameUntilItIsDeniedAndIsThenSentAsCorrected() {
     String was = PAY.formatted("");
     RunSimulator play = RunSimulator.of(was + "\n").tool("t", OnUnknownOutcome.ASK);
     CallGateTest.freeze(play, Freeze.TOOL, "t");
@@ -128,7 +129,13 @@ class MigrationCheckerTest {
     assertThat(from(play, was, was.replace("n: 3", "n: 4"))).isEmpty();
     CallGateTest.thaw(play.policies(CallGateTest.rule(Policy.Effect.DENY, "true", "t")));
     assertThat(play.sent()).isEmpty();
-    assertThat(from(play, was, was.replace("10", "11"))).isEmpty();
+
+    play.policies()
+        .migrate(was.replace("10", "11"))
+        .give(new RunInput.Control(Verb.RETRY, "user:ada", Optional.empty(), Optional.empty()))
+        .succeed(play.lastSent().key(), 1, "{}");
+    assertThat(play.sent()).map(it -> it.arguments().path("amount").asInt()).containsExactly(11);
+    assertThat(play.status()).isEqualTo(RunStatus.COMPLETED);
   }
 
   private static final String HOLD = "\n- hold: { wait: PT1H }";

@@ -6,15 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.SessionId;
-import io.signalbox.protocol.definition.WorkflowDefinition;
-import io.signalbox.protocol.freeze.Freeze;
-import io.signalbox.protocol.policy.Policy;
 import io.signalbox.protocol.run.CallState;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Perform;
 import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.protocol.run.RunEvent;
-import io.signalbox.protocol.run.RunEventBatch;
 import io.signalbox.protocol.run.RunStatus;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
 import io.signalbox.protocol.tool.ToolDefinition;
@@ -117,20 +113,7 @@ class RepairHandlerTest {
 
   private void migrate(String from, String to) {
     tasks = tasks.replace(from, to);
-    WorkflowDefinition next = RunSimulator.of(tasks).definition;
-    var checker = new MigrationChecker(RunSimulator.RUN, run.definition, next);
-    run.turns.forEach(checker::apply);
-    assertThat(checker.difference()).isEmpty();
-    run.turns.add(
-        new RunEventBatch(
-            run.state.nextSeq(),
-            run.now,
-            "",
-            List.of(checker.toEvent("user:ada")),
-            run.status(),
-            Optional.empty()));
-    run.state = run.state.after(run.turns.getLast());
-    run.definition = next;
+    run.migrate(tasks);
   }
 
   private void repair() {
@@ -629,24 +612,5 @@ class RepairHandlerTest {
 
     assertThat(run.status()).isEqualTo(RunStatus.COMPLETED);
     assertThat(sent()).hasSize(calls);
-  }
-
-  @Test
-  void aFrozenWriteThatIsDeniedAndCorrectedIsSentOnceWithItsNewAmount() {
-    define("- ship: {SHIP}\n- pay: {PAY}");
-    CallGateTest.freeze(run, Freeze.TOOL, "pay");
-    run.start("{}");
-    serve();
-    CallGateTest.thaw(run.policies(CallGateTest.rule(Policy.Effect.DENY, "true", "pay")));
-    assertThat(run.status()).isEqualTo(RunStatus.FAULTED);
-
-    run.policies();
-    migrate("amount: 5", "amount: 6");
-    retry();
-
-    assertThat(run.status()).isEqualTo(RunStatus.COMPLETED);
-    assertThat(sent()).containsExactly("ship", "pay");
-    assertThat(run.lastSent().arguments().path("amount").asInt()).isEqualTo(6);
-    assertThat(requests()).isEmpty();
   }
 }

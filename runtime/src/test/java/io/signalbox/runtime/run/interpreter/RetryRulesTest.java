@@ -28,6 +28,7 @@ import io.signalbox.runtime.run.entity.RunSnapshotSerializer;
 import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
 import io.signalbox.runtime.run.interpreter.decision.RunBounds;
 import io.signalbox.runtime.run.interpreter.decision.RunInput;
+import io.signalbox.runtime.run.state.RepairState;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -437,6 +438,30 @@ class RetryRulesTest {
     decide("approve");
     assertThat(run.facts(RunEvent.ApprovalRequested.class)).hasSize(4);
     assertThat(request().details()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aWriteIsNoRepeatIfAPersonHasFoundThatTheEarlierOneNeverHappened(boolean isResolved) {
+    start(
+        "- {pay: {call: tool, with: {tool: pay, arguments: {amount: 500}}, timeout: {after: PT9S}}}");
+    decide("approve");
+    run.pass(Duration.ofSeconds(10));
+    retry();
+    if (isResolved) {
+      decide("approve");
+      run.pass(Duration.ofHours(1)).tool("pay", OnUnknownOutcome.ASK, "role:approver");
+      run.give(
+          new RunInput.Resolved(
+              "/do/0/pay", Optional.empty(), "retry", Optional.empty(), "not paid", "user:ada"));
+      assertThat(run.refusal).isEmpty();
+    }
+    decide("reject");
+    run.migrate("- " + PAY.replace("500", "50"));
+    retry();
+    assertThat(request().terms().orElseThrow().rules().contains(RepairState.REPEAT_RULE))
+        .isEqualTo(!isResolved);
+    assertThat(amounts()).containsExactly(500);
   }
 
   @Test

@@ -365,6 +365,27 @@ public final class RunSimulator {
     return give(new RunInput.Tick());
   }
 
+  /** Moves the run to a version with these tasks, which must be compatible. */
+  RunSimulator migrate(String tasks) {
+    WorkflowDefinition next = of(tasks).definition;
+    var checker = new MigrationChecker(RUN, definition, next);
+    turns.forEach(checker::apply);
+    if (checker.difference().isPresent()) {
+      throw new AssertionError(checker.difference().get());
+    }
+    turns.add(
+        new RunEventBatch(
+            state.nextSeq(),
+            now,
+            "",
+            List.of(checker.toEvent("user:ada")),
+            status(),
+            Optional.empty()));
+    state = state.after(turns.getLast());
+    definition = next;
+    return this;
+  }
+
   RunSimulator crash() {
     RunState replayed = RunState.UNSTARTED;
     for (RunEventBatch turn : turns) {
