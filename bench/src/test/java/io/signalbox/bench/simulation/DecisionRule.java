@@ -49,6 +49,7 @@ final class DecisionRule {
   private final Set<String> running = new HashSet<>();
   private RefundRules rules;
   private Optional<Write> undone = Optional.empty();
+  private Optional<TaskAttempt> compensated = Optional.empty();
   private String newestRun = "";
   private int repairs;
   private int fee;
@@ -221,7 +222,8 @@ final class DecisionRule {
               .ifPresent(attempt -> onFailed(attempt, it.error().status(), it.error()));
       case RunEvent.TaskCancelled it -> end(decided, it.id());
       case RunEvent.RunStarted _ -> {
-        newestRun = decided.run();
+        // A child whose cancellation has overtaken its start takes nothing over.
+        newestRun = decided.input() instanceof RunInput.Start ? decided.run() : newestRun;
         writes
             .values()
             .forEach(
@@ -232,12 +234,18 @@ final class DecisionRule {
       case RunEvent.RetryScheduled _ when !isAgent() ->
           writes.values().forEach(it -> it.mayBeRepeated |= it.by.isCompleted);
       case RunEvent.CompensationStarted it -> {
-        undone = find(decided, it.of()).flatMap(by -> by.refund.findLatest(Knowledge.MADE));
+        compensated = find(decided, it.of());
+        undone = compensated.flatMap(by -> by.refund.findLatest(Knowledge.MADE));
         undone.ifPresent(write -> write.knowledge = Knowledge.OPEN);
       }
       case RunEvent.CompensationCompleted _ -> {
         verdict.count("refund undone");
         undone.ifPresent(write -> write.knowledge = Knowledge.FAILED);
+        // A task that has gone on with an unanswered write in its place has undone that write.
+        compensated.stream()
+            .filter(by -> by.keepsEarlier)
+            .flatMap(by -> by.refund.findLatest(Knowledge.OPEN).stream())
+            .forEach(write -> write.mayBeRepeated = true);
       }
       case RunEvent.RunFaulted _ when decided.isInterruption() -> interrupted.add(decided.run());
       case RunEvent.RunRetried _ -> {
