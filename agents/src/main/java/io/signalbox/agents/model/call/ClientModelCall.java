@@ -32,6 +32,7 @@ import io.signalbox.formats.wire.ResponseIdentity;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.agent.ModelAnswer;
+import io.signalbox.protocol.freeze.Freeze;
 import io.signalbox.protocol.guardrail.GuardrailReport;
 import io.signalbox.protocol.llm.ModelApi;
 import io.signalbox.protocol.llm.exchange.ExchangeChannel;
@@ -41,6 +42,7 @@ import io.signalbox.protocol.local.LocalToolCall;
 import io.signalbox.protocol.model.ModelRoute;
 import io.signalbox.protocol.model.RouteNames;
 import io.signalbox.protocol.quota.ModelCallRules;
+import io.signalbox.protocol.quota.TenantLimits;
 import io.signalbox.protocol.recording.RecordedReply;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.ReplayMode;
@@ -213,6 +215,11 @@ final class ClientModelCall implements ModelCall<ObjectNode, RunCommand.Performe
         "Model route \"" + name + "\" does not exist. Create the route or name a model.";
     var error = CallException.error("validation", 404, detail);
     return Optional.of(error.withCode(ErrorCode.MODEL_NOT_FOUND));
+  }
+
+  @Override
+  public Optional<Freeze> findFreeze(TenantLimits limits) {
+    return ModelCall.findFreeze(limits, "", Optional.of(context.origin()));
   }
 
   @Override

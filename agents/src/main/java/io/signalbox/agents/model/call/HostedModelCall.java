@@ -21,16 +21,13 @@ import io.signalbox.formats.ContentBlock;
 import io.signalbox.formats.Prompt;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.RefusalException;
-import io.signalbox.protocol.access.Caller;
 import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.agent.ModelAnswer;
 import io.signalbox.protocol.agent.SessionEvent.MessageReceived;
 import io.signalbox.protocol.freeze.Freeze;
 import io.signalbox.protocol.llm.ModelApi;
 import io.signalbox.protocol.model.ModelRoute;
-import io.signalbox.protocol.quota.LimitExceeded;
 import io.signalbox.protocol.quota.ModelCallRules;
-import io.signalbox.protocol.quota.OnLimit;
 import io.signalbox.protocol.quota.TenantLimits;
 import io.signalbox.protocol.run.Usage;
 import io.signalbox.protocol.thread.ModelCallRecord;
@@ -42,7 +39,6 @@ import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import kamon.trace.Span;
 import org.apache.pekko.Done;
 
@@ -51,7 +47,6 @@ import org.apache.pekko.Done;
  * guardrails as steps of their own, because they may wait for a person.
  */
 public final class HostedModelCall implements ModelCall<ModelAnswer, ModelAnswer> {
-  private static final Duration FREEZE_RETRY_AFTER = Duration.ofMillis(500);
 
   private final ModelCallServices services;
   private final Function<ModelRequest, ProviderResult<ModelAnswer>> models;
@@ -123,7 +118,7 @@ public final class HostedModelCall implements ModelCall<ModelAnswer, ModelAnswer
             .origin()
             .flatMap(MessageOrigin::replay)
             .flatMap(it -> new ReplayedModelCalls(services.replays()).answer(it, message, request))
-            .or(() -> findFreeze(rules.limits(), message).map(HostedModelCall::frozenFailure))
+            .or(() -> findFreeze(rules.limits()).map(ModelCall::frozenFailure))
             .or(this::findMissingRoute)
             .or(this::findForbiddenOption);
     if (answer.orElse(null) instanceof ModelAnswer.Failed it) {
@@ -141,23 +136,9 @@ public final class HostedModelCall implements ModelCall<ModelAnswer, ModelAnswer
         .map(it -> new ModelAnswer.Failed(403, it).withCode(ErrorCode.PERMISSION_DENIED));
   }
 
-  private static ModelAnswer frozenFailure(Freeze it) {
-    String detail = it.scope() + " is frozen: " + it.reason();
-    var limit = new LimitExceeded(it.rule(), OnLimit.WAIT);
-    return new ModelAnswer.Failed(503, detail, Optional.of(FREEZE_RETRY_AFTER), Optional.of(limit));
-  }
-
-  private static Optional<Freeze> findFreeze(TenantLimits limits, MessageReceived message) {
-    Optional<MessageOrigin> origin = message.origin();
-    Optional<Caller> caller = origin.map(it -> Caller.named(it.startedBy()).withOwner(it.owner()));
-    Stream<Freeze> ofNamespaces =
-        origin.stream()
-            .flatMap(it -> it.namespaces().stream())
-            .flatMap(it -> limits.findFreeze(Freeze.NAMESPACE, it).stream());
-    return limits
-        .findFreeze(Freeze.AGENT, message.agent().name())
-        .or(() -> caller.flatMap(limits::findFreeze))
-        .or(ofNamespaces::findFirst);
+  @Override
+  public Optional<Freeze> findFreeze(TenantLimits limits) {
+    return ModelCall.findFreeze(limits, message.agent().name(), message.origin());
   }
 
   private Optional<ModelAnswer> findMissingRoute() {

@@ -4,9 +4,18 @@ import io.signalbox.agents.model.provider.ProviderResult;
 import io.signalbox.agents.model.routing.ModelFallbackRouter.Attempt;
 import io.signalbox.agents.model.routing.ModelFallbackRouter.RoutingRequest;
 import io.signalbox.agents.model.routing.RoutedResult;
+import io.signalbox.protocol.access.Caller;
+import io.signalbox.protocol.agent.MessageOrigin;
+import io.signalbox.protocol.agent.ModelAnswer;
+import io.signalbox.protocol.freeze.Freeze;
+import io.signalbox.protocol.quota.LimitExceeded;
+import io.signalbox.protocol.quota.OnLimit;
+import io.signalbox.protocol.quota.TenantLimits;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import kamon.trace.Span;
 
 /**
@@ -26,6 +35,36 @@ public interface ModelCall<T, R> {
    */
   default Optional<R> admit() {
     return Optional.empty();
+  }
+
+  /**
+   * Returns the freeze that stops an admitted call. It is asked again after every delay, such as a
+   * queue or a failed attempt.
+   */
+  default Optional<Freeze> findFreeze(TenantLimits limits) {
+    return Optional.empty();
+  }
+
+  /** Returns a freeze of the agent, or of the caller or a namespace of the origin. */
+  static Optional<Freeze> findFreeze(
+      TenantLimits limits, String agent, Optional<MessageOrigin> origin) {
+    Optional<Caller> caller = origin.map(it -> Caller.named(it.startedBy()).withOwner(it.owner()));
+    Stream<Freeze> ofNamespaces =
+        origin.stream()
+            .flatMap(it -> it.namespaces().stream())
+            .flatMap(it -> limits.findFreeze(Freeze.NAMESPACE, it).stream());
+    return limits
+        .findFreeze(Freeze.AGENT, agent)
+        .or(() -> caller.flatMap(limits::findFreeze))
+        .or(ofNamespaces::findFirst);
+  }
+
+  /** Returns the failure on which a run or a session waits for the freeze to be lifted. */
+  static ModelAnswer.Failed frozenFailure(Freeze it) {
+    String detail = it.scope() + " is frozen: " + it.reason();
+    var limit = new LimitExceeded(it.rule(), OnLimit.WAIT);
+    return new ModelAnswer.Failed(
+        503, detail, Optional.of(Duration.ofMillis(500)), Optional.of(limit));
   }
 
   /** Returns the models to try for an admitted call. */

@@ -1,5 +1,6 @@
 package io.signalbox.agents.model.pipeline;
 
+import io.signalbox.agents.model.provider.ModelDispatcher;
 import io.signalbox.agents.model.provider.ModelPriceTable;
 import io.signalbox.agents.model.provider.ModelTariff;
 import io.signalbox.agents.model.provider.ProviderResult;
@@ -98,6 +99,16 @@ public record ModelPipeline(
       TenantLimits limits,
       ModelCallRecorder recorder,
       CostHeaders cost) {
+    ModelCallRecord.Origin origin = call.caller().origin();
+    var sender =
+        new ModelDispatcher.Sender(
+            origin.owner().team().orElse(""),
+            () -> call.findFreeze(rules(origin.tenant()).limits()).map(ModelCall::frozenFailure));
+    Optional<ModelAnswer.Failed> frozen =
+        attempt.number() > 1 ? sender.findRefusal().get() : Optional.empty();
+    if (frozen.isPresent()) {
+      return ProviderResult.unsent(frozen.get());
+    }
     ProviderResult<T> result;
     Instant startedAt;
     Instant endedAt;
@@ -116,7 +127,8 @@ public record ModelPipeline(
       call.announce(CostHeaders.of(budgets.balance()));
       span = ModelCallSpans.start(call.caller(), model, startedAt);
       ProviderResult<T> sent =
-          Kamon.runWithSpan(span, false, () -> call.send(attempt, budgets.limit()));
+          Kamon.runWithSpan(
+              span, false, () -> sender.send(() -> call.send(attempt, budgets.limit())));
       result = cachedPrompts.update(call, model, sent, prices);
       endedAt = clock.instant();
       budgets.markEnded(result.consumption(), Duration.between(startedAt, endedAt));

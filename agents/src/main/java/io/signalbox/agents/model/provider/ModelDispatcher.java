@@ -20,6 +20,7 @@ import io.signalbox.protocol.llm.wire.RawJson;
 import io.signalbox.protocol.model.ModelNames;
 import io.signalbox.protocol.model.ModelRoute;
 import io.signalbox.protocol.support.concurrent.FairConcurrencyLimiter;
+import io.signalbox.protocol.support.concurrent.FairConcurrencyLimiter.Admission;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -33,7 +34,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiFunction;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.pekko.Done;
 
@@ -206,7 +206,7 @@ public final class ModelDispatcher {
   private <T> ProviderResult<T> withPermit(
       String tenant, ProviderContact contact, Supplier<ProviderResult<T>> action) {
     try {
-      return limiter.run(tenant, action, it -> new ProviderResult.Failed<>(it, contact));
+      return limiter.run(tenant, Sender.CURRENT.orElse(Sender.UNKNOWN), action, contact);
     } catch (CancellationException _) {
       return new ProviderResult.Failed<>(
           new ModelAnswer.Failed(ProviderConnection.CANCELLED, "The model call was cancelled."),
@@ -297,11 +297,27 @@ public final class ModelDispatcher {
   }
 
   /**
+   * The maker of a call that may have to queue.
+   *
+   * @param findRefusal tells whether the call is still permitted after its wait
+   */
+  public record Sender(String team, Supplier<Optional<ModelAnswer.Failed>> findRefusal) {
+    private static final ScopedValue<Sender> CURRENT = ScopedValue.newInstance();
+    private static final Sender UNKNOWN = new Sender("", Optional::empty);
+
+    /** Runs work that calls the dispatcher on this thread. */
+    public <T> T send(Supplier<T> work) {
+      return ScopedValue.where(CURRENT, this).call(work::get);
+    }
+  }
+
+  /**
    * Limits the model calls in flight on this node. Further calls wait for a short time, and the
-   * tenants are served in turn.
+   * tenants and their teams are served in turn.
    */
   private static final class ModelCallLimiter {
     private static final Duration PERMIT_TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
 
     /**
      * The maximum number of waiting calls per tenant. A waiting call holds only a virtual thread.
@@ -317,26 +333,12 @@ public final class ModelDispatcher {
     }
 
     /**
-     * Runs the call with a permit, or converts the refusal if none is free in time.
+     * Runs the call with a permit, or refuses it if none is free in time.
      *
      * @throws CancellationException if the thread is interrupted while it waits
      */
-    <T> T run(String tenant, Supplier<T> call, Function<ModelAnswer.Failed, T> refused) {
-      if (!acquire(tenant)) {
-        String detail =
-            "This node has too many model calls in flight: the limit is %d. Retry later or raise signalbox.agents.models.max-in-flight."
-                .formatted(maxInFlight);
-        return refused.apply(new ModelAnswer.Failed(429, detail).withCode(ErrorCode.OVERLOADED));
-      }
-      try {
-        return call.get();
-      } finally {
-        release();
-      }
-    }
-
-    /** Returns whether the tenant obtained a permit within the timeout. */
-    private boolean acquire(String tenant) {
+    <T> ProviderResult<T> run(
+        String tenant, Sender sender, Supplier<ProviderResult<T>> call, ProviderContact contact) {
       CompletableFuture<Done> granted = new CompletableFuture<>();
       Runnable grant =
           () -> {
@@ -344,11 +346,21 @@ public final class ModelDispatcher {
               release(); // The caller has stopped waiting, so the permit is passed on.
             }
           };
-      return switch (permits.acquire(tenant, grant)) {
-        case GRANTED -> true;
-        case REJECTED -> false;
-        case QUEUED -> await(granted);
-      };
+      Admission admission = permits.acquire(tenant, sender.team(), grant);
+      if (admission == Admission.REJECTED || (admission == Admission.QUEUED && !await(granted))) {
+        String detail =
+            "This node has too many model calls in flight: the limit is %d. Retry later or raise signalbox.agents.models.max-in-flight."
+                .formatted(maxInFlight);
+        var failure = new ModelAnswer.Failed(429, detail, Optional.of(RETRY_AFTER));
+        return new ProviderResult.Failed<>(failure.withCode(ErrorCode.OVERLOADED), contact);
+      }
+      try {
+        Optional<ModelAnswer.Failed> refusal =
+            admission == Admission.QUEUED ? sender.findRefusal().get() : Optional.empty();
+        return refusal.isPresent() ? ProviderResult.unsent(refusal.get()) : call.get();
+      } finally {
+        release();
+      }
     }
 
     private boolean await(CompletableFuture<Done> granted) {

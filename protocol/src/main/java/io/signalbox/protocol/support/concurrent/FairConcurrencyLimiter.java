@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.SequencedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.Done;
@@ -18,9 +19,24 @@ import org.apache.pekko.Done;
 public final class FairConcurrencyLimiter {
   private final int maxConcurrent;
   private final int maxQueuedPerTenant;
-  private final Map<String, Queue<Runnable>> queues = new LinkedHashMap<>();
+  private final Map<String, TenantQueue> queues = new LinkedHashMap<>();
   private int inUse;
   private CompletableFuture<Done> idle = CompletableFuture.completedFuture(Done.getInstance());
+
+  private static final class TenantQueue {
+    private final SequencedMap<String, Queue<Runnable>> byTeam = new LinkedHashMap<>();
+    private int size;
+
+    Runnable remove() {
+      Map.Entry<String, Queue<Runnable>> team = byTeam.pollFirstEntry();
+      Runnable next = team.getValue().remove();
+      if (!team.getValue().isEmpty()) {
+        byTeam.put(team.getKey(), team.getValue());
+      }
+      size--;
+      return next;
+    }
+  }
 
   /** The result of asking for a permit. */
   public enum Admission {
@@ -48,17 +64,25 @@ public final class FairConcurrencyLimiter {
    *
    * @param call the task that {@link #release} returns later if the call is queued
    */
-  public synchronized Admission acquire(String tenant, Runnable call) {
+  public Admission acquire(String tenant, Runnable call) {
+    return acquire(tenant, "", call);
+  }
+
+  /** Asks for a permit. The teams of a tenant share its turns in the same way. */
+  public synchronized Admission acquire(String tenant, String team, Runnable call) {
     if (inUse < maxConcurrent) {
       if (inUse++ == 0) {
         idle = new CompletableFuture<>();
       }
       return Admission.GRANTED;
     }
-    Queue<Runnable> queue = queues.computeIfAbsent(tenant, _ -> new ArrayDeque<>());
-    return queue.size() < maxQueuedPerTenant && queue.add(call)
-        ? Admission.QUEUED
-        : Admission.REJECTED;
+    TenantQueue queue = queues.computeIfAbsent(tenant, _ -> new TenantQueue());
+    if (queue.size >= maxQueuedPerTenant) {
+      return Admission.REJECTED;
+    }
+    queue.byTeam.computeIfAbsent(team, _ -> new ArrayDeque<>()).add(call);
+    queue.size++;
+    return Admission.QUEUED;
   }
 
   /**
@@ -66,19 +90,19 @@ public final class FairConcurrencyLimiter {
    * start.
    */
   public synchronized Optional<Runnable> release() {
-    Iterator<Map.Entry<String, Queue<Runnable>>> tenants = queues.entrySet().iterator();
+    Iterator<Map.Entry<String, TenantQueue>> tenants = queues.entrySet().iterator();
     if (!tenants.hasNext()) {
       if (--inUse == 0) {
         idle.completeAsync(Done::getInstance);
       }
       return Optional.empty();
     }
-    Map.Entry<String, Queue<Runnable>> first = tenants.next();
+    Map.Entry<String, TenantQueue> first = tenants.next();
     String tenant = first.getKey();
-    Queue<Runnable> queue = first.getValue();
+    TenantQueue queue = first.getValue();
     tenants.remove();
     Runnable next = queue.remove();
-    if (!queue.isEmpty()) {
+    if (queue.size > 0) {
       queues.put(tenant, queue); // The tenant moves to the end of the rotation.
     }
     return Optional.of(next);

@@ -60,4 +60,17 @@ class FairConcurrencyLimiterTest {
   private Admission take(String tenant, String call) {
     return places.acquire(tenant, () -> begun.add(tenant + " " + call));
   }
+
+  @Test
+  void teamsTakeTurnsWithinTheShareOfTheirTenant() {
+    var limiter = new FairConcurrencyLimiter(1, 10);
+    List<String> order = new ArrayList<>();
+    for (String it : List.of("a/shop", "a/shop", "a/shop", "a/shop", "a/ops", "b/any", "b/any")) {
+      limiter.acquire(it.substring(0, 1), it.substring(2), () -> order.add(it));
+    }
+    for (int i = 0; i < 6; i++) {
+      limiter.release().orElseThrow().run();
+    }
+    assertThat(order).containsExactly("a/shop", "b/any", "a/ops", "b/any", "a/shop", "a/shop");
+  }
 }
