@@ -5,6 +5,7 @@ import io.signalbox.protocol.Json;
 import io.signalbox.protocol.guardrail.HeldResults;
 import io.signalbox.protocol.run.CallState;
 import io.signalbox.protocol.run.CallSummary;
+import io.signalbox.protocol.run.HoldReason;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Usage;
 import io.signalbox.protocol.tool.InternalTools;
@@ -102,6 +103,15 @@ public record CallRecord(
             .filter(it -> it.kind().durable() || it.doubts() > 0);
     Optional<TaskState.Calling> open = sent.filter(CallSideEffects::hasSideEffects);
     if (execution.asked().isEmpty()) {
+      // An operator's retry has let this write go on. If it cannot, its outcome is still unknown.
+      if (sent.isEmpty()
+          && execution.work() instanceof TaskState.Held held
+          && held.reason() == HoldReason.Delay.UNKNOWN_OUTCOME) {
+        String path = AttemptHistory.path(state, execution);
+        return CallEventApplier.currentCall(state, execution.id())
+            .filter(CallSideEffects::hasSideEffects)
+            .map(it -> of(0, summarize(path, execution.task(), Optional.of(it)), Optional.empty()));
+      }
       return open.filter(it -> it.onUnknownOutcome() != OnUnknownOutcome.FAIL)
           .map(_ -> of(state, execution, true, IN_DOUBT, open));
     }

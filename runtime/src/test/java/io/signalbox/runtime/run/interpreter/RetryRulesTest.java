@@ -21,6 +21,8 @@ import io.signalbox.protocol.run.Usage;
 import io.signalbox.protocol.tool.ActionDeclaration;
 import io.signalbox.protocol.tool.InternalTools;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
+import io.signalbox.protocol.tool.ToolDefinition;
+import io.signalbox.protocol.tool.ToolRisk;
 import io.signalbox.runtime.run.action.ActionLedger;
 import io.signalbox.runtime.run.entity.RunEntity;
 import io.signalbox.runtime.run.entity.RunSnapshot;
@@ -461,6 +463,31 @@ class RetryRulesTest {
     retry();
     assertThat(request().terms().orElseThrow().rules().contains(RepairState.REPEAT_RULE))
         .isEqualTo(!isResolved);
+    assertThat(amounts()).containsExactly(500);
+  }
+
+  @Test
+  void aWriteThatCannotBeResumedStaysUnknownForTheNextAttemptOfItsTry() {
+    start(TRY.formatted(PAY));
+    decide("approve");
+    answer503();
+    run.give(new RunInput.MemoryExceeded(2, RunInput.MemoryExceeded.Bound.RUN, 1));
+    run.tool(
+        new ToolDefinition(
+            "pay",
+            "builtin",
+            "pay",
+            Json.object(),
+            Optional.empty(),
+            ToolRisk.WRITE,
+            OnUnknownOutcome.ASK,
+            Duration.ofSeconds(10),
+            List.of("role:boss"),
+            Json.object().put("address", "another")));
+    retry();
+    decide("approve");
+    retry();
+    assertThat(request().terms().orElseThrow().rules()).containsExactly(RepairState.REPEAT_RULE);
     assertThat(amounts()).containsExactly(500);
   }
 
