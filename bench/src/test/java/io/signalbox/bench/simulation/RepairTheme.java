@@ -304,8 +304,8 @@ record RepairTheme() implements Theme {
       checkOneRetryPerFault();
       service.charges.forEach(
           (item, keys) -> {
-            if (keys.size()
-                > workflow.orElseThrow().chargesOf(item) * (notFound.contains(item) ? 2 : 1)) {
+            if (keys.stream().filter(it -> !wasDeclaredFailed(it)).count()
+                > workflow.orElseThrow().chargesOf(item) * (notFound.contains(item) ? 2L : 1L)) {
               violations.add(
                   new Violation(
                       Violation.Rule.NOTHING_TWICE,
@@ -324,6 +324,18 @@ record RepairTheme() implements Theme {
                     .formatted(service.charges, run.state().phase())));
       }
       return violations;
+    }
+
+    /** A person says so only if there is no charge, but one may still be in transit. */
+    private boolean wasDeclaredFailed(String key) {
+      return cluster.runs().stream()
+          .flatMap(it -> it.batches().stream())
+          .flatMap(it -> it.facts().stream())
+          .anyMatch(
+              it ->
+                  it instanceof RunEvent.CallResolved resolved
+                      && resolved.key().equals(key)
+                      && resolved.outcome().equals("failed"));
     }
 
     private int countCharges() {

@@ -43,6 +43,8 @@ final class WriteOrderRule {
       requests.put(it.id(), it);
     } else if (event instanceof RunEvent.CallDispatched it) {
       onDispatch(it);
+    } else if (event instanceof RunEvent.RunForked) {
+      sent.clear(); // A fork asks its agents again, so the next writes belong to other replies.
     } else if (event instanceof RunEvent.CallSettled it) {
       inFlight.remove(it.id());
     } else if (event instanceof RunEvent.CallGuarded it) {
