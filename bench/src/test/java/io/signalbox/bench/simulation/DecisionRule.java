@@ -240,8 +240,10 @@ final class DecisionRule {
       }
       case RunEvent.CompensationCompleted _ -> {
         verdict.count("refund undone");
-        undone.ifPresent(write -> write.knowledge = Knowledge.FAILED);
-        // A task that has gone on with an unanswered write in its place has undone that write.
+        // A task that has only gone on with an earlier write may or may not have undone it.
+        undone
+            .filter(_ -> !compensated.orElseThrow().keepsEarlier)
+            .ifPresent(write -> write.knowledge = Knowledge.FAILED);
         compensated.stream()
             .filter(by -> by.keepsEarlier)
             .flatMap(by -> by.refund.findLatest(Knowledge.OPEN).stream())

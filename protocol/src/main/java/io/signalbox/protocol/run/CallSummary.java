@@ -91,6 +91,11 @@ public record CallSummary(
     return new CallSummary(key, scope, path, task, target, arguments, other, runs);
   }
 
+  /** Returns the call with nothing that a retry could reuse or take over. */
+  public CallSummary inDoubt() {
+    return withResult(Optional.empty()).withRuns(List.of());
+  }
+
   public CallSummary withRuns(List<String> others) {
     return new CallSummary(key, scope, path, task, target, arguments, result, others);
   }

@@ -42,7 +42,7 @@ public record RunSnapshot(
     Optional<Integer> revision) {
 
   /** Raise it when the state gains a fact that earlier snapshots lack. */
-  private static final Optional<Integer> REVISION = Optional.of(1);
+  private static final Optional<Integer> REVISION = Optional.of(2);
 
   /** Returns whether the run must ignore this snapshot and replay its journal. */
   public boolean lacksFacts() {

@@ -75,6 +75,12 @@ public final class WriteHistory {
     CallSummary call;
     boolean isKept;
     boolean isCompleted;
+
+    /**
+     * Whether a task that only went on with this call was compensated, which may have undone it.
+     */
+    boolean mayBeUndone;
+
     long bytes;
 
     Entry(CallSummary call, List<Long> lineage, long listener) {
@@ -179,14 +185,22 @@ public final class WriteHistory {
       case RunEvent.RetryScheduled it -> retriedAt.put(it.id(), state.nextSeq());
       case RunEvent.RunMigrated _ -> migratedAt = before.nextSeq();
       // Until its compensation has completed, only a person can tell whether a write stands.
-      case RunEvent.CompensationStarted it ->
-          within(it.of())
-              .forEach(
-                  entry ->
-                      entry.call = entry.call.withResult(Optional.empty()).withRuns(List.of()));
+      case RunEvent.CompensationStarted it -> {
+        within(it.of()).forEach(entry -> entry.call = entry.call.inDoubt());
+        RepairState.of(before)
+            .standInsOf(it.of())
+            .flatMap(key -> find(key).stream())
+            .forEach(
+                entry -> {
+                  entry.call = entry.call.inDoubt();
+                  entry.mayBeUndone = true;
+                });
+      }
       case RunEvent.CompensationCompleted it
           when before.get(it.id()).work() instanceof TaskState.Undo undo ->
-          within(undo.entry().id()).forEach(this::remove);
+          within(undo.entry().id()).stream()
+              .filter(entry -> !entry.mayBeUndone)
+              .forEach(this::remove);
       default -> {} // No other event makes, settles or undoes a call.
     }
   }
@@ -261,7 +275,7 @@ public final class WriteHistory {
     if (entry.call.result().isPresent()) {
       return;
     }
-    if (outcome instanceof Outcome.Succeeded it) {
+    if (outcome instanceof Outcome.Succeeded it && !entry.mayBeUndone) {
       entry.call = entry.call.withResult(Optional.of(it.result()));
       count(entry, it.result());
     }

@@ -145,7 +145,7 @@ public record AttemptHistory(
       case RunEvent.ItemFaulted it -> history.onEnded(before, it.id()).storeIn(after);
       case RunEvent.ErrorCaught it -> giveUp(after, it.id());
       // The compensations of a loop's iterations share their path.
-      case RunEvent.CompensationStarted it -> giveUp(after, it.id());
+      case RunEvent.CompensationStarted it -> giveUp(doubtStandIns(after, it.of()), it.id());
       case RunEvent.RunCompensating _ ->
           history.without("", it -> it.origin().isPresent()).storeIn(after);
       case RunEvent.RetryScheduled it ->
@@ -360,7 +360,11 @@ public record AttemptHistory(
           .storeIn(state);
     }
     if (event.settledBy().equals(CallSummary.SETTLED_BY)) {
-      return useUp(state, event.id(), event.key());
+      RunState rest = useUp(state, event.id(), event.key());
+      return execution.work() instanceof TaskState.Approving(ApprovalView denied)
+              && HoldReason.of(denied) == HoldReason.Review.REPAIR
+          ? RepairState.onStandIn(rest, execution, CallWait.Repair.read(denied.details()).earlier())
+          : rest;
     }
     // The key of an agent's reused outcome ends with the id of the earlier execution.
     return ofAgents(state, execution).stream()
@@ -371,6 +375,22 @@ public record AttemptHistory(
         .findFirst()
         .map(it -> takeOver(state, event.id(), it))
         .orElse(state);
+  }
+
+  /** The writes with which a compensated task has gone on can be neither reused nor resumed. */
+  private static RunState doubtStandIns(RunState state, long undone) {
+    AttemptHistory next = of(state);
+    for (String key : RepairState.of(state).standInsOf(undone).toList()) {
+      Predicate<CallRecord> isStandIn = it -> it.origin().isEmpty() && it.hasKey(key);
+      Optional<CallRecord> first =
+          next.all().filter(isStandIn).min(Comparator.comparingLong(CallRecord::id));
+      if (first.isPresent()) {
+        next =
+            next.without("", isStandIn)
+                .plus(CallRecord.of(0, first.get().call().inDoubt(), Optional.empty()));
+      }
+    }
+    return next.storeIn(state);
   }
 
   /** Forgets a write that has had no effect. An agent or a child may have written all the same. */

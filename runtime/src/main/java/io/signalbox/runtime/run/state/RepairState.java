@@ -10,8 +10,13 @@ import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.protocol.run.CallSummary;
 import io.signalbox.protocol.run.HoldReason;
 import io.signalbox.protocol.run.RetryPlan;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -21,12 +26,23 @@ import java.util.stream.Stream;
  * @param permitted the task executions that a person has allowed to write again
  * @param retriedAt the history number of the latest retry that an operator has caused; -1 if only
  *     the inherited calls of agents precede it, and 0 if there was none
+ * @param standIns by the key of an earlier write, the executions that have gone on with it in place
+ *     of a rejected repeat, and those that enclose them
  */
-public record RepairState(List<Long> permitted, List<ApprovalRenewal> renewals, long retriedAt) {
+public record RepairState(
+    List<Long> permitted,
+    List<ApprovalRenewal> renewals,
+    long retriedAt,
+    Map<String, List<Long>> standIns) {
   /** The rule of the approval that lets a retried task write again. */
   public static final String REPEAT_RULE = HoldReason.REPAIR_RULE_PREFIX + "repeated-write";
 
-  private static final RepairState EMPTY = new RepairState(List.of(), List.of(), 0);
+  private static final RepairState EMPTY = new RepairState(List.of(), List.of(), 0, Map.of());
+
+  public RepairState {
+    // A snapshot of release 0.6 is read before it is ignored.
+    standIns = Map.copyOf(Objects.requireNonNullElse(standIns, Map.of()));
+  }
 
   public static RepairState of(RunState state) {
     TaskExecution root = state.live().get(RunState.ROOT);
@@ -36,6 +52,14 @@ public record RepairState(List<Long> permitted, List<ApprovalRenewal> renewals, 
   /** Returns whether an operator has retried the work since this call was made. */
   public boolean follows(CallRecord call) {
     return retriedAt != 0 && call.id() <= retriedAt;
+  }
+
+  /** Returns the keys of the earlier writes with which this execution has gone on. */
+  public Stream<String> standInsOf(long id) {
+    return standIns.entrySet().stream()
+        .filter(it -> it.getValue().contains(id))
+        .map(Map.Entry::getKey)
+        .sorted();
   }
 
   /** Returns the data on which an approval or a listen task depends, in place of arguments. */
@@ -79,11 +103,12 @@ public record RepairState(List<Long> permitted, List<ApprovalRenewal> renewals, 
   }
 
   static RunState retriedAt(RunState state, long seq) {
-    return new RepairState(List.of(), of(state).renewals, seq).storeIn(state);
+    return new RepairState(List.of(), of(state).renewals, seq, of(state).standIns).storeIn(state);
   }
 
   static RunState onMigrated(RunState state, List<ApprovalRenewal> renewals) {
-    return new RepairState(of(state).permitted, renewals, of(state).retriedAt).storeIn(state);
+    return new RepairState(of(state).permitted, renewals, of(state).retriedAt, of(state).standIns)
+        .storeIn(state);
   }
 
   /** Lets a task begin again once a person has approved what a repair asked. */
@@ -101,7 +126,7 @@ public record RepairState(List<Long> permitted, List<ApprovalRenewal> renewals, 
       List<Long> permitted =
           Stream.concat(repair.permitted.stream().filter(state.live()::containsKey), Stream.of(id))
               .toList();
-      return new RepairState(permitted, repair.renewals, repair.retriedAt)
+      return new RepairState(permitted, repair.renewals, repair.retriedAt, repair.standIns)
           .storeIn(AttemptHistory.giveUp(fresh, id));
     }
     return onMigrated(
@@ -110,6 +135,22 @@ public record RepairState(List<Long> permitted, List<ApprovalRenewal> renewals, 
             .map(it -> it.rule().equals(rule) ? it.without(execution.task()) : it)
             .filter(it -> !it.tasks().isEmpty())
             .toList());
+  }
+
+  /** Links a task to the write that stands in for its own, for as long as it can be compensated. */
+  static RunState onStandIn(RunState state, TaskExecution execution, String key) {
+    RepairState repair = of(state);
+    Set<Long> compensable = new HashSet<>(state.live().keySet());
+    state.saga().kept().forEach(it -> compensable.add(it.id()));
+    Map<String, List<Long>> links = new HashMap<>(repair.standIns);
+    links.merge(
+        key,
+        state.lineage(execution).map(TaskExecution::id).filter(it -> it != RunState.ROOT).toList(),
+        (old, added) -> Stream.concat(old.stream(), added.stream()).distinct().toList());
+    links.replaceAll((_, ids) -> ids.stream().filter(compensable::contains).toList());
+    links.values().removeIf(List::isEmpty);
+    return new RepairState(repair.permitted, repair.renewals, repair.retriedAt, links)
+        .storeIn(state);
   }
 
   private RunState storeIn(RunState state) {
