@@ -352,7 +352,13 @@ public final class ModelDispatcher {
             "This node has too many model calls in flight: the limit is %d. Retry later or raise signalbox.agents.models.max-in-flight."
                 .formatted(maxInFlight);
         var failure = new ModelAnswer.Failed(429, detail, Optional.of(RETRY_AFTER));
-        return new ProviderResult.Failed<>(failure.withCode(ErrorCode.OVERLOADED), contact);
+        // A freeze comes first, because work waits for it instead of failing.
+        return sender
+            .findRefusal()
+            .get()
+            .<ProviderResult<T>>map(ProviderResult::unsent)
+            .orElseGet(
+                () -> new ProviderResult.Failed<>(failure.withCode(ErrorCode.OVERLOADED), contact));
       }
       try {
         Optional<ModelAnswer.Failed> refusal =
