@@ -65,8 +65,8 @@ class SecretsInLogsJourney {
           access-key-id authentication authorities authority base-url bind-host ca-file certificate
           claim client
           client-id container default email endpoint folder folders hub-model id identity keys label
-          local map model model-queue-timeout models namespace namespaces no-proxy prices project
-          region resource
+          local map min-rate model model-queue-timeout models namespace namespaces no-proxy prices
+          project region resource
           revoked schema site-url tenant tls user\
           """
               .split("\\s"));
