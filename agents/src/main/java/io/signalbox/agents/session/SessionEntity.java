@@ -428,7 +428,7 @@ public final class SessionEntity
   public SnapshotAdapter<SessionState> snapshotAdapter() {
     return recovery.snapshots(
         emptyState(),
-        state -> cipher.encrypt(state, SNAPSHOTS),
+        state -> cipher.encrypt(state, SNAPSHOTS, FormatLevel.of(context.getSystem()).current()),
         stored -> (SessionState) cipher.decrypt(stored, SNAPSHOTS));
   }
 

@@ -160,8 +160,8 @@ public final class BatchingSnapshotDao extends DefaultSnapshotDao {
 
   private static Object decryptRun(Object stored, ContentCipher key) {
     try {
-      return stored instanceof EncryptedSnapshot it && it.manifest().equals(RUNS.manifest(it))
-          ? RUNS.fromBinary(key.decrypt(it.box()), it.manifest())
+      return stored instanceof EncryptedSnapshot it && it.stateName().equals(RUNS.manifest(it))
+          ? it.decrypt(RUNS, key)
           : stored;
     } catch (NotSerializableException | RuntimeException _) {
       return stored; // The entity reports that its snapshot cannot be read.

@@ -55,12 +55,10 @@ public final class EntityEncryption {
   }
 
   /** Encrypts a snapshot for storage if the entity has a key. */
-  public Object encrypt(Object snapshot, SerializerWithStringManifest serializer) {
-    if (cipher.isEmpty()) {
-      return snapshot;
-    }
-    String manifest = serializer.manifest(snapshot);
-    return new EncryptedSnapshot(manifest, cipher.get().encrypt(serializer.toBinary(snapshot)));
+  public Object encrypt(Object snapshot, SerializerWithStringManifest serializer, int formatLevel) {
+    return cipher.isEmpty()
+        ? snapshot
+        : EncryptedSnapshot.of(snapshot, serializer, cipher.get(), formatLevel);
   }
 
   /** Decrypts a snapshot if it is encrypted. */
@@ -70,9 +68,8 @@ public final class EntityEncryption {
     }
     Optional<ContentCipher> recovered = recoveredCipher();
     checkState(recovered.isPresent(), "The snapshot of %s is erased.", persistenceId);
-    ContentCipher key = recovered.get();
     try {
-      return serializer.fromBinary(key.decrypt(encrypted.box()), encrypted.manifest());
+      return encrypted.decrypt(serializer, recovered.get());
     } catch (NotSerializableException e) {
       throw new IllegalStateException("Could not read the snapshot of " + persistenceId + ".", e);
     }

@@ -188,12 +188,12 @@ public final class RunEntity
 
   @Override
   public SnapshotAdapter<PersistedRun> snapshotAdapter() {
+    FormatLevel level = FormatLevel.of(entity.context.getSystem());
     return recoveryGuard.snapshots(
         emptyState(),
         persisted ->
-            FormatLevel.of(entity.context.getSystem())
-                    .atLeast(RunSnapshot.formatOf(persisted.state()))
-                ? entity.cipher.encrypt(RunSnapshot.of(persisted), SNAPSHOTS)
+            level.atLeast(RunSnapshot.formatOf(persisted.state()))
+                ? entity.cipher.encrypt(RunSnapshot.of(persisted), SNAPSHOTS, level.current())
                 : new RecoveryGuard.WithheldSnapshot(),
         stored -> ((RunSnapshot) entity.cipher.decrypt(stored, SNAPSHOTS)).toPersistedRun());
   }
