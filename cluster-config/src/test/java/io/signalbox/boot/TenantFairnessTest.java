@@ -275,7 +275,11 @@ class TenantFairnessTest {
       RunId run = new RunId(i == 0 ? "few" : "many", "r" + i);
       router.tell(
           new EventCommand.Subscribe(
-              run, "s" + i, List.of(EventFilter.MATCH_ALL), EventBacklog.NONE, replies.ref()));
+              run,
+              List.of(
+                  new EventCommand.Listener(
+                      "s" + i, List.of(EventFilter.MATCH_ALL), EventBacklog.NONE)),
+              replies.ref()));
       replies.receiveMessage(TIMEOUT);
     }
     router.tell(new EventCommand.Publish("many", List.of(event()), replies.ref()));

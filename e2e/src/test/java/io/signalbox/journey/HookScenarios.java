@@ -203,8 +203,10 @@ record HookScenarios(LiveGateway gateway, Client admin) {
     erase(first);
     assertThat(orderCopies()).isEmpty();
 
-    execute("insert into inbox select * from saved_orders where id = '1'");
+    execute("insert into inbox select * from saved_orders");
     execute("drop table saved_orders");
+    erase(second);
+    assertThat(orderCopies()).as("if the event's ID has a suffix").containsExactly("team:larch");
     erase(first);
     assertThat(orderCopies()).as("after an interrupted erasure is completed").isEmpty();
   }

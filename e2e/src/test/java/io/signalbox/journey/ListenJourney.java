@@ -19,7 +19,7 @@ class ListenJourney {
   @RegisterExtension
   static final LiveGateway GATEWAY =
       new LiveGateway(
-          "signalbox.runtime.events { max-kept = 10, trim-interval = 500 ms, poll-interval = 500 ms }, signalbox.runtime.runs.idle-timeout = 500 ms");
+          "signalbox.runtime.events { max-kept = 10, trim-interval = 500 ms, poll-interval = 500 ms, min-backoff = 1 s }, signalbox.runtime.runs { idle-timeout = 500 ms, events-queued = 3 }");
 
   private final Client client = GATEWAY.client();
   private final ExternalEventPublisher publisher = new ExternalEventPublisher(client);
@@ -286,6 +286,89 @@ class ListenJourney {
   }
 
   @Test
+  void neitherATakenNorAResentEventCountsTowardsTheLimit() throws Exception {
+    startGated(
+        "again",
+        "{first: {listen: {to: {one: OWN}}, export: {as: '${ . }'}}}, {pause: {listen: {to: {one: {with: {type: more.go}}}}}}, "
+            + loop(11));
+    publishNumbers("again", 1, 11);
+    openGate("again");
+    JsonNode letter = onlyDeadLetter("again");
+    awaitRow("subscription where run = 'again' and type = 'more.go'");
+    awaitRow("delivery where run = 'again' and event_id = 'again98' and taken_at is not null");
+    assertThat(diagnosis("again").toString()).contains("dead letter " + letter.path("id").asText());
+    resend(letter);
+    assertThat(diagnosis("again").toString()).doesNotContain("dead letter");
+    publishNumbers("again", 12, 12);
+    // In a loop, the next task starts before the router has recorded the answer to the last event.
+    change("update delivery set taken_at = now() + interval '1 hour' where event_id = 'again98'");
+    openGate("more");
+
+    assertHandled("again", 1, 12);
+  }
+
+  private static void awaitRow(String selection) throws Exception {
+    Eventually.get(selection, () -> number("select count(*) from " + selection), it -> it > 0);
+  }
+
+  private JsonNode diagnosis(String run) throws Exception {
+    return client.get("/v1/runs/" + run + "/diagnosis").expect(200).json();
+  }
+
+  @Test
+  void theEventsOfATriggeredRunCountFromItsTrigger() throws Exception {
+    client.deploy(
+        "placed",
+        """
+        schedule: {on: {one: {with: {type: placed, data: {number: 2}}}}}
+        do: [{hear: {listen: {to: {any: [{with: {type: placed}, correlate: {job: {from: .data.job, expect: placed}}}],
+          until: '${ length == 2 }'}}}}]
+        """);
+    publishNumbers("placed", 1, 4);
+    String run =
+        Eventually.get(
+            "the run",
+            () -> client.get("/v1/runs?workflow=placed").json().at("/items/0/id").asText(),
+            it -> !it.isEmpty());
+
+    assertHandled(run, 3, 4);
+  }
+
+  @Test
+  void competingBranchesGetKeptEventsInTheirOrder() throws Exception {
+    String branch =
+        "{listen: {to: {one: {with: {type: race, data: {number: '${ .number %% 3 == %d }'}}, correlate: {job: {from: .data.job, expect: race}}}}}}";
+    startGated(
+        "race",
+        """
+        {loop: {for: {in: '${ [range(6)] }'}, output: {as: '${ $context }'}, do: [
+          {hear: {fork: {compete: true, branches: [{a: %s}, {b: %s}, {c: %s}]},
+            export: {as: '${ ($context // []) + . }'}}}]}}
+        """
+            .formatted(branch.formatted(0), branch.formatted(2), branch.formatted(1)));
+    publishNumbers("race", 1, 6);
+    openGate("race");
+
+    assertHandled("race", 1, 6);
+  }
+
+  @Test
+  void aTaskWithAFullQueueDoesNotHoldUpTheEventThatEmptiesIt() throws Exception {
+    startGated(
+        "full",
+        """
+        {hear: {listen: {to: {any: [OWN], until: '${ length == 5 }'}}, foreach: {do: [
+          {confirm: {if: '${ $item.number == 1 }', listen: {to: {one: {with: {type: confirm}, correlate: {job: {from: .data.job, expect: confirm}}}}}}},
+          {keep: {set: '${ $item }'}}]}}}
+        """);
+    publishNumbers("full", 1, 5);
+    publishNumbers("confirm", 1, 1);
+    openGate("full");
+
+    assertHandled("full", 1, 5);
+  }
+
+  @Test
   void theEventsOfOneAudienceDoNotDisplaceThoseOfAnother() throws Exception {
     startGated("crowd", loop(11));
     for (int n = 1; n <= 10; n++) {
@@ -326,24 +409,128 @@ class ListenJourney {
     assertHandled("stopped", 1, 2);
   }
 
-  @Test
-  void anExpiredEventIsADeadLetterOnlyIfARunMightWantIt() throws Exception {
-    client.deploy(
-        "logger", "schedule: {on: {one: {with: {type: old}}}}\ndo: [{log: {set: {a: 1}}}]");
-    startGated("old", loop(1));
-    publishNumbers("old", 1, 1);
-    publisher.publish("old-stray", "stray", "{job: old}");
-    Eventually.get(
-        "the view", () -> number("select count(*) from run_view where id = 'old'"), it -> it == 1);
+  /** Lets the sweeper review the runs and events whose IDs have this prefix as if they were old. */
+  private static void age(String prefix, int days) throws Exception {
     change(
-        "update run_view set started_at = started_at - interval '25 hours' where id = 'old';"
-            + " update inbox set received_at = received_at - interval '25 hours' where id like 'old%'");
-    JsonNode letter = onlyDeadLetter("old");
-    assertThat(number("select count(*) from inbox where id like 'old%'")).isZero();
-    resend(letter);
-    openGate("old");
+        """
+        update run_view set started_at = started_at - interval '%2$d days' where id like '%1$s%%';
+        update inbox set received_at = received_at - interval '%2$d days', reviewed_at = null where id like '%1$s%%'
+        """
+            .formatted(prefix, days));
+    Eventually.get(
+        "the review",
+        () ->
+            number(
+                "select count(*) from inbox where reviewed_at is null and id like '"
+                    + prefix
+                    + "%'"),
+        it -> it == 0);
+    // The runs' journals have not moved, so the events return to their place after the starts.
+    change(
+        """
+        update inbox set received_at = received_at + interval '%2$d days' where id like '%1$s%%';
+        update dead_letter set published_at = published_at + interval '%2$d days' where event_id like '%1$s%%'
+        """
+            .formatted(prefix, days));
+  }
 
-    assertHandled("old", 1, 1);
+  /** Starts a run that listens for the events of this job after the event RUN.go. */
+  private void startFor(String workflow, String run, String job) throws Exception {
+    client.start(workflow, "id: %s\ninput: {job: %s, gate: %1$s}".formatted(run, job));
+    client.waiting(run, "event");
+    awaitRow("run_view where id = '" + run + "'");
+  }
+
+  private void deployForJobs(String name) throws Exception {
+    client.deploy(
+        name,
+        """
+        do:
+          - gate: {listen: {to: {one: {with: {type: %1$s.go, data: '${ . == $workflow.input.gate }'}}}}}
+          - hear: {listen: {to: {one: {with: {type: %1$s}, correlate: {job: {from: .data.job, expect: '${ $workflow.input.job }'}}}}}}
+        """
+            .formatted(name));
+  }
+
+  private void openGate(String workflow, String run) throws Exception {
+    publisher.publish("go-" + run, workflow + ".go", run);
+  }
+
+  @Test
+  void anEventOutlastsALongWeekendOnlyIfARunMightWantIt() throws Exception {
+    deployForJobs("weekend");
+    startFor("weekend", "weekend-fast", "weekend");
+    startFor("weekend", "weekend-slow", "weekend");
+    publishNumbers("weekend", 1, 1);
+    publisher.publish("weekend-stray", "stray", "{job: weekend}");
+    openGate("weekend", "weekend-fast");
+    assertHandled("weekend-fast", 1, 1);
+    age("weekend", 5);
+    assertThat(number("select count(*) from inbox where id = 'weekend-stray'")).isZero();
+    openGate("weekend", "weekend-slow");
+
+    assertHandled("weekend-slow", 1, 1);
+  }
+
+  @Test
+  void aKeptEventDoesNotExtendTheDeduplicationWindow() throws Exception {
+    startGated("reused", loop(3));
+    awaitRow("run_view where id = 'reused'");
+    publishNumbers("reused", 1, 2);
+    age("reused", 2);
+
+    assertThat(publisher.publish("reused98", "reused", "{job: reused, number: 1}")).isOne();
+    assertThat(publisher.publish("reused98", "reused", "{job: reused, number: 1}")).isZero();
+    assertThat(publisher.publish("reused97", "reused", "{job: reused, number: 7}")).isOne();
+    JsonNode letter = onlyDeadLetter("reused");
+    assertThat(letter.at("/body/data/number").asInt()).isEqualTo(2);
+    client.post("/v1/dead-letters/" + letter.path("id").asText() + "/resend", "{}").problem(409);
+    publishNumbers("reused", 3, 3);
+    openGate("reused");
+    assertThat(client.completed("reused").path("output").findValuesAsText("number"))
+        .containsExactly("1", "7", "3");
+  }
+
+  @Test
+  void anExpiredEventIsADeadLetterOfTheRunThatMissesIt() throws Exception {
+    deployForJobs("old");
+    startFor("old", "old-other", "other");
+    startFor("old", "old-fast", "old");
+    startFor("old", "old-slow", "old");
+    publishNumbers("old", 1, 1);
+    openGate("old", "old-fast");
+    assertHandled("old-fast", 1, 1);
+    age("old", 31);
+    JsonNode letter = onlyDeadLetter("old-other");
+    assertThat(letter.toString()).contains("keep-for-runs");
+    for (String run : List.of("old-other", "old-slow")) {
+      openGate("old", run);
+      awaitRow("listened_key where run = '" + run + "'");
+    }
+
+    JsonNode missing = diagnosis("old-slow");
+    assertThat(missing.path("state").asText()).isEqualTo("stuck");
+    assertThat(missing.path("next").asText()).contains(letter.path("id").asText());
+    assertThat(diagnosis("old-other").toString()).doesNotContain("dead letter");
+    assertThat(diagnosis("old-fast").toString()).doesNotContain("dead letter");
+    resend(letter);
+    assertHandled("old-slow", 1, 1);
+  }
+
+  @Test
+  void anOldRunThatListensForOtherValuesMakesDeadLettersOnlyOfUnclaimedEvents() throws Exception {
+    deployForJobs("calm");
+    startFor("calm", "calm-other", "other");
+    startFor("calm", "calm-own", "calm");
+    openGate("calm", "calm-other");
+    openGate("calm", "calm-own");
+    publishNumbers("calm", 1, 1);
+    publisher.publish("calm-unclaimed", "calm", "{job: none}");
+    assertHandled("calm-own", 1, 1);
+    awaitRow("listened_key where run = 'calm-other'");
+    age("calm", 31);
+
+    assertThat(onlyDeadLetter("calm-other").at("/body/id").asText()).isEqualTo("calm-unclaimed");
   }
 
   @Test
@@ -367,7 +554,7 @@ class ListenJourney {
           "the deferral",
           () ->
               number(
-                  "select count(*) from delivery where next_try > now() + interval '30 minutes'"),
+                  "select count(*) from delivery where run = 'broken' and next_try > now() + interval '30 minutes'"),
           it -> it == 2);
       change(
           "update delivery set queued_at = now() - interval '8 days' where event_id = 'broken95'");

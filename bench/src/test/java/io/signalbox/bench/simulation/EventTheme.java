@@ -50,11 +50,16 @@ record EventTheme() implements Theme {
         - again: {switch: [{more: {when: '${ $context[-1] != 0 }', then: hear}}]}
       """;
 
+  private static final String BY_PARITY =
+      "{with: {type: tick, data: {n: '${ .n %% 2 == %d }'}}, correlate: {job: {from: .data.job, expect: own}}}";
+
   /** The ways in which the workflow listens. */
   enum Shape {
     ONE_AT_A_TIME("{listen: {to: {one: OWN}}, NOTE}"),
     WITH_TIMEOUT(
         "{try: [{one: {listen: {to: {one: OWN}}, timeout: {after: PT2S}, NOTE}}], catch: {}}"),
+    COMPETING(
+        "{fork: {compete: true, branches: [{even: {listen: {to: {one: EVEN}}}}, {odd: {listen: {to: {one: ODD}}}}]}, NOTE}"),
     FOR_EACH("{listen: {to: {any: [OWN], until: '${ .[-1].n == 0 }'}}, EACH}"),
     IN_PAIRS("{listen: {to: {any: [OWN], until: '${ length == 2 or .[-1].n == 0 }'}}, EACH}");
 
@@ -68,6 +73,8 @@ record EventTheme() implements Theme {
       String source =
           WORKFLOW
               .replace("HEAR", task)
+              .replace("EVEN", BY_PARITY.formatted(0))
+              .replace("ODD", BY_PARITY.formatted(1))
               .replace(
                   "OWN", "{with: {type: tick}, correlate: {job: {from: .data.job, expect: own}}}")
               .replace("NOTE", "export: {as: '${ $context + [.[0].n] }'}")

@@ -14,11 +14,14 @@ import io.signalbox.runtime.run.state.RunEffect;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
 
@@ -34,6 +37,7 @@ public final class SimulatedEventRouter {
   private final List<Published> inbox = new ArrayList<>();
   private final Map<Lane, Listener> listeners = new LinkedHashMap<>();
   private final List<CloudEvent> deadLetters = new ArrayList<>();
+  private final Set<RunId> attempting = new HashSet<>();
 
   private record Published(CloudEvent event, Instant at) {}
 
@@ -42,7 +46,6 @@ public final class SimulatedEventRouter {
     final TreeSet<Integer> pending = new TreeSet<>();
     final Map<Integer, Instant> takenAt = new HashMap<>();
     List<EventFilter> filters = List.of();
-    boolean isAttempting;
   }
 
   public SimulatedEventRouter(SimulatedCluster cluster) {
@@ -63,7 +66,7 @@ public final class SimulatedEventRouter {
         (lane, listener) -> {
           if (BacklogFinder.matches(listener.filters, event.toJson())) {
             listener.pending.add(inbox.size() - 1);
-            attempt(lane, listener);
+            attemptSoon(lane.run());
           }
         });
   }
@@ -75,7 +78,7 @@ public final class SimulatedEventRouter {
     IntStream.range(0, inbox.size())
         .filter(it -> !listener.takenAt.containsKey(it) && isInBacklog(run, effect.backlog(), it))
         .forEach(listener.pending::add);
-    attempt(lane, listener);
+    attemptSoon(run);
   }
 
   public void unsubscribe(RunId run, String subscription) {
@@ -104,11 +107,21 @@ public final class SimulatedEventRouter {
         && (!wasTaken || backlog.returned().contains(ListenEventApplier.eventKey(published.event)));
   }
 
+  /** The subscriptions of one event batch take effect together. */
+  private void attemptSoon(RunId run) {
+    cluster.queue.after(Duration.ZERO, () -> attempt(run));
+  }
+
+  /** Attempts the run's earliest event, whichever task it is for. */
+  private void attempt(RunId run) {
+    listeners.entrySet().stream()
+        .filter(it -> it.getKey().run().equals(run) && !it.getValue().pending.isEmpty())
+        .min(Comparator.comparing(it -> it.getValue().pending.first()))
+        .filter(_ -> attempting.add(run))
+        .ifPresent(it -> attempt(it.getKey(), it.getValue()));
+  }
+
   private void attempt(Lane lane, Listener listener) {
-    if (listener.isAttempting || listener.pending.isEmpty()) {
-      return;
-    }
-    listener.isAttempting = true;
     int place = listener.pending.first();
     var delivery =
         new EventDelivery(lane.run(), lane.target(), inbox.get(place).event, Optional.empty());
@@ -127,8 +140,8 @@ public final class SimulatedEventRouter {
           queue.after(
               isSettled ? Duration.ZERO : RETRY_DELAY,
               () -> {
-                listener.isAttempting = false;
-                attempt(lane, listener);
+                attempting.remove(lane.run());
+                attempt(lane.run());
               });
         });
   }
@@ -138,7 +151,9 @@ public final class SimulatedEventRouter {
       case DeliveryAttempt.Taken _ -> listener.takenAt.put(place, cluster.queue.instant());
       case DeliveryAttempt.PermanentFailure it -> deadLetters.add(it.delivery().event());
       case DeliveryAttempt.Unwanted _ -> {}
-      case DeliveryAttempt.Deferred _, DeliveryAttempt.RetryableFailure _ -> {
+      case DeliveryAttempt.Deferred _,
+          DeliveryAttempt.Postponed _,
+          DeliveryAttempt.RetryableFailure _ -> {
         return false;
       }
     }

@@ -8,7 +8,7 @@ import java.util.List;
  * The events that a subscription gets although they were published before it existed.
  *
  * @param filters the correlated filters of the listen task
- * @param since the start of the run
+ * @param since the start of the run; the router goes back to the event that started it
  * @param listeningSince the start of the task; events that the run had taken by then are left out
  * @param returned the keys of events that an earlier task took but did not use
  */

@@ -13,26 +13,34 @@ public sealed interface EventCommand {
    * Publishes events to every listening run and every workflow that they trigger. The inbox rows
    * and deliveries are committed before the reply. An event with the same source and id takes
    * effect only once.
+   *
+   * @param emitter the ID of the run that emits the events, or the empty text
    */
-  record Publish(String tenant, List<CloudEvent> events, ActorRef<Reply> replyTo)
+  record Publish(String tenant, List<CloudEvent> events, String emitter, ActorRef<Reply> replyTo)
       implements EventCommand {
+    public Publish(String tenant, List<CloudEvent> events, ActorRef<Reply> replyTo) {
+      this(tenant, events, "", replyTo);
+    }
+
     public Publish {
       events = List.copyOf(events);
     }
   }
 
   /**
-   * Subscribes a run. After the reply, the run receives its backlog and then every event that
-   * matches one of the filters. The filters replace the subscription's previous ones.
+   * Subscribes tasks of a run together, so that none gets an event before an earlier event of
+   * another. After the reply, each receives its backlog and then every event that matches.
    */
-  record Subscribe(
-      RunId run,
-      String subscription,
-      List<EventFilter> filters,
-      EventBacklog backlog,
-      ActorRef<Reply> replyTo)
+  record Subscribe(RunId run, List<Listener> listeners, ActorRef<Reply> replyTo)
       implements EventCommand {
     public Subscribe {
+      listeners = List.copyOf(listeners);
+    }
+  }
+
+  /** One task's subscription. The filters replace its previous ones. */
+  record Listener(String subscription, List<EventFilter> filters, EventBacklog backlog) {
+    public Listener {
       filters = List.copyOf(filters);
     }
   }

@@ -32,9 +32,20 @@ record RunCopyTables(Connection connection, RunId run) {
 
   /** PostgreSQL reads no field of a JSON document that has a null character anywhere. */
   private static final String IS_EMITTED =
-      "coalesce(replace(body::text, '\\u0000', '\\u0020')::json #>> e.path::text[], '') = e.value";
+      "emitted_by = '?' and coalesce(replace(body::text, '\\u0000', '\\u0020')::json #>> e.path::text[], '') = e.value";
 
   private static final String DELETE_EVENTS =
+      """
+      with erased (tenant, run) as (values (cast(? as text), cast(? as text))),
+      given_up as (delete from dead_letter d using erased e where (d.tenant, d.emitted_by) = (e.tenant, e.run)),
+      correlated as (delete from gathered g using erased e where (g.tenant, g.emitted_by) = (e.tenant, e.run)),
+      gone as (delete from inbox i using erased e
+        where (i.tenant, i.emitted_by) = (e.tenant, e.run) and i.emitted_by not in ('', '?') returning i.tenant, source, id)
+      delete from delivery d using gone g where (d.tenant, d.source, d.event_id) = (g.tenant, g.source, g.id)
+      """;
+
+  /** Earlier versions do not record the emitting run. */
+  private static final String DELETE_LEGACY_EVENTS =
       """
       with emitted as (select cast(? as text) as tenant, e.* from unnest(?, ?, ?, ?) e (source, id, path, value)),
       expected as (delete from delivery d using emitted e left join inbox i using (tenant, source, id)
@@ -86,7 +97,8 @@ record RunCopyTables(Connection connection, RunId run) {
       var ids = Sql.column(events, RunFootprint.EventId::id);
       var paths = Sql.column(events, RunFootprint.EventId::path);
       var values = Sql.column(events, RunFootprint.EventId::value);
-      Sql.update(connection, DELETE_EVENTS, run.tenant(), sources, ids, paths, values);
+      Sql.update(connection, DELETE_EVENTS, run.tenant(), run.id());
+      Sql.update(connection, DELETE_LEGACY_EVENTS, run.tenant(), sources, ids, paths, values);
     }
     Sql.update(connection, INVALIDATE_RESPONSE_CACHES, run.tenant(), ModelRoute.KIND);
     CallTagEraser.erase(connection, run);

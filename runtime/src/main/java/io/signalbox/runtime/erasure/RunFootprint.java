@@ -22,9 +22,9 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The entities and events outside a run's journal that hold its content. The named sessions and the
- * events whose ID got a suffix are found through content, so an erasure that resumes after the
- * run's key was destroyed cannot find them here again.
+ * The entities and events outside a run's journal that hold its content. The named sessions are
+ * found through content, so an erasure that resumes after the run's key was destroyed cannot find
+ * them here again.
  *
  * @param children the runs that this run started
  * @param ownSessions the sessions that were made for this run, and that no other run used

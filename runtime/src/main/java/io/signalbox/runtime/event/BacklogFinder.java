@@ -27,7 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * Queues the events that were published before their subscriptions. An event's key is computed once
@@ -49,13 +49,14 @@ record BacklogFinder(Database database, EventSettings settings) {
   private static final String KEPT =
       """
       select w.place, i.tenant, i.source, i.id, i.body
-        from unnest(?, ?, ?, ?, ?, ?::timestamptz[], ?::timestamptz[], ?::jsonb[]) with ordinality
-               as w (tenant, run, target, shape, key, since, listening_since, returned, place),
+        from unnest(?, ?, ?, ?, ?, ?::timestamptz[], ?::bigint[], ?::timestamptz[], ?::timestamptz[], ?::jsonb[]) with ordinality
+               as w (tenant, run, target, shape, key, since, trigger, started_at, listening_since, returned, place),
              lateral (select * from inbox_key k
                        where (k.key, k.shape, k.tenant) = (w.key, w.shape, w.tenant) and k.received_at >= w.since offset 0) k,
              lateral (select * from inbox i
                        where (i.tenant, i.source, i.id) = (k.tenant, k.source, k.id) offset 0) i
-       where i.received_at >= w.since and i.kept_for && array['*', w.run]
+       where i.received_at >= w.since and (i.ordinal > w.trigger or i.received_at >= w.started_at)
+         and i.kept_for && array['*', w.run]
          and not exists (
            select 1 from delivery d
             where (d.tenant, d.source, d.event_id, d.run) = (i.tenant, i.source, i.id, w.run)
@@ -64,7 +65,8 @@ record BacklogFinder(Database database, EventSettings settings) {
                   and not jsonb_exists(w.returned, i.source || ' ' || i.id))) offset 0)
          and not exists (
            select 1 from dead_letter l
-            where (l.tenant, l.source, l.event_id, l.run) = (i.tenant, i.source, i.id, w.run) offset 0)
+            where (l.tenant, l.source, l.event_id, l.run) = (i.tenant, i.source, i.id, w.run)
+              and coalesce(l.inbox_ordinal, i.ordinal) = i.ordinal offset 0)
       """;
 
   private static final String RECENT =
@@ -84,7 +86,14 @@ record BacklogFinder(Database database, EventSettings settings) {
 
   private record Shape(String tenant, String type, String hash, List<String> extractors) {}
 
-  private record Lookup(Lane lane, EventBacklog backlog, EventFilter filter, EventRoutingKey key) {
+  /**
+   * The point from which a run's events count. The events of one batch have the same time, so the
+   * ordinal tells which of them follow a trigger.
+   */
+  private record Origin(Instant at, long ordinal) {}
+
+  private record Lookup(
+      Lane lane, EventBacklog backlog, Origin origin, EventFilter filter, EventRoutingKey key) {
     Shape shape() {
       return new Shape(lane.run().tenant(), key.type(), key.shape(), key.extractors());
     }
@@ -97,27 +106,42 @@ record BacklogFinder(Database database, EventSettings settings) {
    * this method waits for those that started earlier.
    */
   void complete(List<Request> changes) throws SQLException {
-    Predicate<Request> looksBack =
-        it ->
-            settings.lateSubscribers()
-                ? !it.subscription.filters().isEmpty()
-                : it.subscription.isCorrelated();
-    List<Request> requests = changes.stream().filter(looksBack).toList();
+    Set<RunId> lookingBack =
+        changes.stream()
+            .map(Request::subscription)
+            .filter(it -> settings.lateSubscribers() || it.isCorrelated())
+            .map(Subscription::run)
+            .collect(Collectors.toSet());
+    List<Request> requests =
+        changes.stream().filter(it -> lookingBack.contains(it.subscription.run())).toList();
     if (requests.isEmpty()) {
       return;
     }
     List<Subscription> subscriptions = requests.stream().map(Request::subscription).toList();
     var tenants = subscriptions.stream().map(it -> it.run().tenant()).toList();
-    long upTo = database.callBlocking(it -> EventInbox.awaitPublications(it, tenants.stream()));
+    Map<RunId, Origin> triggers = new HashMap<>();
+    long upTo =
+        database.callBlocking(
+            connection -> {
+              triggers.putAll(findTriggers(connection, lookingBack));
+              return EventInbox.awaitPublications(connection, tenants.stream());
+            });
     List<Lookup> lookups = new ArrayList<>();
     Map<Shape, Instant> shapes = new HashMap<>();
     for (Request request : requests) {
+      Origin start = new Origin(request.backlog.since(), Long.MAX_VALUE);
+      Origin trigger = triggers.getOrDefault(request.subscription.run(), start);
+      Origin origin = new Origin(Comparators.min(trigger.at, start.at), trigger.ordinal);
       for (EventFilter filter : request.backlog.filters()) {
         var lookup =
             new Lookup(
-                request.subscription.lane(), request.backlog, filter, EventRoutingKey.of(filter));
+                request.subscription.lane(),
+                request.backlog,
+                origin,
+                filter,
+                EventRoutingKey.of(filter));
         lookups.add(lookup);
-        shapes.merge(lookup.shape(), request.backlog.since(), Comparators::min);
+        shapes.merge(lookup.shape(), origin.at, Comparators::min);
       }
     }
     for (var shape : shapes.entrySet()) {
@@ -137,6 +161,26 @@ record BacklogFinder(Database database, EventSettings settings) {
           SubscriptionTable.markComplete(connection, subscriptions);
           return true;
         });
+  }
+
+  /** Returns the positions of the events that started some of these runs. */
+  private static Map<RunId, Origin> findTriggers(Connection connection, Set<RunId> runs)
+      throws SQLException {
+    Map<RunId, Origin> found = new HashMap<>();
+    Sql.forEach(
+        connection,
+        """
+        select w.tenant, w.run, d.* from unnest(?, ?) as w (tenant, run), lateral (
+          select coalesce(published_at, queued_at) as at, ordinal from delivery
+           where (tenant, run) = (w.tenant, w.run) and kind = 'start' and ordinal is not null limit 1) d
+        """,
+        row ->
+            found.put(
+                new RunId(row.getString("tenant"), row.getString("run")),
+                new Origin(Sql.instant(row, "at"), row.getLong("ordinal"))),
+        Sql.column(runs, RunId::tenant),
+        Sql.column(runs, RunId::id));
+    return found;
   }
 
   /**
@@ -215,6 +259,8 @@ record BacklogFinder(Database database, EventSettings settings) {
             Sql.column(lookups, it -> it.lane.target()),
             Sql.column(lookups, it -> it.key.shape()),
             Sql.column(lookups, it -> it.key.key()),
+            Sql.column(lookups, it -> it.origin.at),
+            Sql.column(lookups, it -> it.origin.ordinal),
             Sql.column(lookups, it -> it.backlog.since()),
             Sql.column(lookups, it -> it.backlog.listeningSince()),
             Sql.column(lookups, it -> Json.tree(it.backlog.returned())))) {
@@ -272,7 +318,7 @@ record BacklogFinder(Database database, EventSettings settings) {
         Sql.column(events, EventKey::id),
         lane.run().tenant());
     if (events.size() > settings.maxKept()) {
-      DeadLetterTable.moveExcess(connection, lane, settings.maxKept());
+      DeadLetterTable.moveExcess(connection, lane.run(), settings.maxKept());
     }
   }
 

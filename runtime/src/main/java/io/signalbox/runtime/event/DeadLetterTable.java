@@ -1,11 +1,11 @@
 package io.signalbox.runtime.event;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.event.CloudEvent;
 import io.signalbox.protocol.event.DeadLetter;
 import io.signalbox.protocol.event.EventCommand;
 import io.signalbox.protocol.journal.UnreadableRows;
-import io.signalbox.runtime.event.EventDelivery.Lane;
 import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -19,15 +19,17 @@ import java.util.stream.Stream;
 /** Stores failed deliveries with everything that is needed to retry them. */
 final class DeadLetterTable {
   /** Ends the id of a subscription that no task has. */
-  private static final String NO_TASK = "-0";
+  static final String NO_TASK = "-0";
 
   private static final String INSERT_DEAD_LETTER =
       """
       insert into dead_letter
-             (tenant, id, kind, attempts, reason, run, target, source, event_id, body, input)
+             (tenant, id, kind, attempts, reason, run, target, source, event_id, body, input,
+              inbox_ordinal, published_at, emitted_by)
       select g.tenant, gen_random_uuid()::text,
              case g.kind when 'start' then 'start' else 'event' end,
-             g.attempts, g.reason, g.run, g.target, g.source, g.event_id, i.body, g.input
+             g.attempts, g.reason, g.run, g.target, g.source, g.event_id, i.body, g.input,
+             i.ordinal, i.received_at, i.emitted_by
         from gone g join inbox i on (i.tenant, i.source, i.id) = (g.tenant, g.source, g.event_id)
       """;
 
@@ -52,22 +54,27 @@ final class DeadLetterTable {
   }
 
   /**
-   * Moves the newest deliveries of a lane to the dead letters, if more than the limit wait. Each
-   * audience counts on its own, so that no team can displace the events of another.
+   * Moves the newest deliveries of a run's tasks to the dead letters, if more than the limit wait
+   * for one task. Each audience counts on its own, so that no team can displace the events of
+   * another. An event that was resent, or that another task of the run may have taken, does not
+   * count.
    */
-  static int moveExcess(Connection connection, Lane lane, int max) throws SQLException {
+  static int moveExcess(Connection connection, RunId run, int max) throws SQLException {
     String reason =
         "More than %d events were waiting for the run (signalbox.runtime.events.max-kept)."
             .formatted(max);
     String excess =
         """
         ctid = any (array(select place from (
-          select d.ctid as place, row_number() over (partition by i.audience order by d.ordinal) as number
+          select d.ctid as place, row_number() over (partition by d.target, i.audience order by d.ordinal) as number
             from delivery d join inbox i on (i.tenant, i.source, i.id) = (d.tenant, d.source, d.event_id)
-           where (d.tenant, d.run, d.target) = (?, ?, ?) and d.taken_at is null) waiting where number > ?))
+           where (d.tenant, d.run) = (?, ?) and d.taken_at is null and (d.run = any (i.kept_for)) is not true
+             and not exists (
+               select 1 from delivery o
+                where (o.tenant, o.source, o.event_id, o.run) = (d.tenant, d.source, d.event_id, d.run)
+                  and o.target <> d.target and o.attempts > 0 offset 0)) waiting where number > ?))
         """;
-    return move(
-        connection, reason, excess, lane.run().tenant(), lane.run().id(), lane.target(), max);
+    return move(connection, reason, excess, run.tenant(), run.id(), max);
   }
 
   /** Moves deliveries that have waited for too long to the dead letters. */
@@ -97,7 +104,7 @@ final class DeadLetterTable {
 
   /** Adds an event that this run, or another one, might still have listened for. */
   static void addUnclaimed(
-      Connection connection, EventInbox.EventKey event, String run, Duration age)
+      Connection connection, EventInbox.EventKey event, String run, String cause)
       throws SQLException {
     String sql =
         """
@@ -105,20 +112,18 @@ final class DeadLetterTable {
           values (?, ?, ?, ?, ?, ?, 'deliver', 0, null::json))
         """
             + INSERT_DEAD_LETTER;
-    String reason =
-        "No run listened for the event within %s (signalbox.runtime.events.deduplication-window). It may be meant for this run or for another unfinished one."
-            .formatted(age);
+    String reason = cause + " It may be meant for this run or for another unfinished one.";
     Sql.update(
         connection, sql, event.tenant(), event.source(), event.id(), run, run + NO_TASK, reason);
   }
 
   /** The event of a dead letter, and its run if that is certain. */
-  record Undelivered(CloudEvent event, Optional<String> run) {}
+  record Undelivered(CloudEvent event, Optional<String> run, String emitter) {}
 
   static Optional<Undelivered> findEvent(Connection connection, String tenant, String id)
       throws SQLException {
     String sql =
-        "select run, target, body from dead_letter where tenant = ? and id = ? and kind = 'event' for update";
+        "select run, target, body, emitted_by from dead_letter where tenant = ? and id = ? and kind = 'event' for update";
     Sql.RowMapper<Optional<Undelivered>> read =
         row -> UnreadableRows.read("dead_letter", id, () -> readUndelivered(row));
     return Sql.first(connection, sql, read, tenant, id).flatMap(it -> it);
@@ -128,7 +133,8 @@ final class DeadLetterTable {
     boolean isUnclaimed = row.getString("target").endsWith(NO_TASK);
     return new Undelivered(
         Sql.json(row, "body", CloudEvent.class),
-        isUnclaimed ? Optional.empty() : Optional.of(row.getString("run")));
+        isUnclaimed ? Optional.empty() : Optional.of(row.getString("run")),
+        row.getString("emitted_by"));
   }
 
   /** Returns one page, newest first. */
@@ -197,12 +203,12 @@ final class DeadLetterTable {
               delete from dead_letter where tenant = ? and id = ? and kind <> 'notification'
               returning *),
             kept as (
-              insert into inbox (tenant, source, id, type, body)
-              select tenant, source, event_id, body ->> 'type', body from again
+              insert into inbox (tenant, source, id, type, body, emitted_by)
+              select tenant, source, event_id, body ->> 'type', body, emitted_by from again
               on conflict do nothing)
-            insert into delivery (tenant, run, target, source, event_id, kind, input, next_try)
+            insert into delivery (tenant, run, target, source, event_id, kind, input, next_try, ordinal, published_at)
             select tenant, run, target, source, event_id,
-                   case kind when 'start' then 'start' else 'deliver' end, input, now()
+                   case kind when 'start' then 'start' else 'deliver' end, input, now(), inbox_ordinal, published_at
               from again
             on conflict (tenant, run, target, source, event_id)
               do update set attempts = 0, next_try = excluded.next_try, taken_at = null

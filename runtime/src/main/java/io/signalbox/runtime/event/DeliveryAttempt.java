@@ -19,6 +19,9 @@ sealed interface DeliveryAttempt {
   /** The run is faulted, and wants the event after a retry. */
   record Deferred(EventDelivery delivery) implements DeliveryAttempt {}
 
+  /** The task's queue is full, and may empty only after another task has got its event. */
+  record Postponed(EventDelivery delivery, String reason) implements DeliveryAttempt {}
+
   /** The attempt failed, but a retry may succeed. */
   record RetryableFailure(EventDelivery delivery, String reason) implements DeliveryAttempt {}
 
@@ -42,6 +45,9 @@ sealed interface DeliveryAttempt {
       case Refusal.NotFound _, Refusal.Conflict _ -> new Unwanted(delivery);
       case Refusal.TooBusy it when it.code().equals(ErrorCode.RUN_STATE_CONFLICT.asField()) ->
           new Deferred(delivery);
+      case Refusal.TooBusy it
+          when !delivery.starts() && it.code().equals(ErrorCode.LIMIT_EXCEEDED.asField()) ->
+          new Postponed(delivery, it.detail());
       case Refusal.TooBusy it -> new RetryableFailure(delivery, it.detail());
       case Refusal.Invalid _, Refusal.NotAllowed _ ->
           new PermanentFailure(delivery, refused.detail());

@@ -16,11 +16,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
- * The table of deliveries. Only the first pending delivery of a lane is ever attempted, whichever
- * node claims it. A delivery that fails too often becomes a dead letter. Only the database's clock
- * is used, so a node with a wrong clock cannot delay deliveries.
+ * The table of deliveries. Only a run's earliest pending event is ever attempted, whichever node
+ * claims it and whichever task it is for. A task whose queue is full steps out of that order until
+ * it takes events again. A delivery that fails too often becomes a dead letter. Only the database's
+ * clock is used, so a node with a wrong clock cannot delay deliveries.
  */
 final class DeliveryTable {
   private static final String HAS_BACKLOG =
@@ -29,39 +31,52 @@ final class DeliveryTable {
         where (s.tenant, s.id) = (delivery.tenant, delivery.target)) is not true
       """;
 
+  /** Whether the pending delivery {@code e} has a place in its run's order. */
+  private static final String IS_IN_ORDER =
+      """
+      e.kind = 'deliver' and not (
+        select p.is_postponed from delivery p
+         where (p.tenant, p.run, p.target) = (e.tenant, e.run, e.target) and p.taken_at is null
+         order by p.ordinal limit 1)
+      """;
+
   private static final String DUE =
       FairQueueSql.due(
           "delivery",
           """
           taken_at is null and not exists (
             select 1 from delivery e
-             where (e.tenant, e.run, e.target) = (delivery.tenant, delivery.run, delivery.target)
-               and e.taken_at is null and e.ordinal < delivery.ordinal offset 0) and
+             where (e.tenant, e.run) = (delivery.tenant, delivery.run) and e.taken_at is null
+               and e.ordinal < delivery.ordinal and (e.target = delivery.target or %s) offset 0) and %s
           """
-              + HAS_BACKLOG);
+              .formatted(IS_IN_ORDER, HAS_BACKLOG));
 
-  private static final String FIRST_OF_LANES =
+  private static final String FIRST_OF_RUNS =
       """
       with due as (
-        select delivery.* from unnest(?, ?, ?) as w (tenant, run, target), delivery
-         where delivery.ctid = (
-                 select e.ctid from delivery e
-                  where (e.tenant, e.run, e.target) = (w.tenant, w.run, w.target) and e.taken_at is null
-                  order by e.ordinal limit 1)
-           and taken_at is null and (attempts = 0 or next_try <= now()) and attempts < ? and %s
-           for update of delivery skip locked)
+        select * from delivery where ctid = any (array(
+            select next.place from unnest(?, ?) as w (tenant, run), lateral (
+              select e.ordinal from delivery e
+               where (e.tenant, e.run) = (w.tenant, w.run) and e.taken_at is null and %1$s
+               order by e.ordinal limit 1) head, lateral (
+              select e.ctid as place from delivery e
+               where (e.tenant, e.run, e.ordinal) = (w.tenant, w.run, head.ordinal) and e.taken_at is null and %1$s
+              offset 0) next))
+           and taken_at is null and (attempts = 0 or next_try <= now()) and attempts < ? and %2$s
+           for update skip locked)
       """
-          .formatted(HAS_BACKLOG);
+          .formatted(IS_IN_ORDER, HAS_BACKLOG);
 
   /**
-   * Selects the pending deliveries of some lanes that meet a condition, without waiting for a lock.
+   * Selects the pending deliveries of some runs that meet a condition, without waiting for a lock.
    */
-  private static final String OF_LANES =
+  private static final String OF_RUNS =
       """
        where ctid = any (array(
-         select d.ctid from unnest(?, ?, ?) as w (tenant, run, target), delivery d
-          where (d.tenant, d.run, d.target) = (w.tenant, w.run, w.target) and d.taken_at is null and %s
+         select d.ctid from unnest(?, ?) as w (tenant, run), delivery d
+          where (d.tenant, d.run) = (w.tenant, w.run) and d.taken_at is null and d.kind = 'deliver' and %s
             for update of d skip locked))
+      returning tenant, run
       """;
 
   private static final String CLAIM =
@@ -159,50 +174,84 @@ final class DeliveryTable {
   }
 
   /**
-   * Empties the lanes of ended subscriptions. An attempted delivery stays until its run says
-   * whether it took it.
+   * Empties the lanes of ended subscriptions, and returns the runs that lost a delivery. An
+   * attempted delivery stays until its run says whether it took it.
    */
-  static void close(Connection connection, List<Lane> lanes) throws SQLException {
-    change(connection, lanes, "delete from delivery", "d.attempts = 0");
+  static List<RunId> close(Connection connection, List<Lane> lanes) throws SQLException {
+    String unattempted = "d.attempts = 0 and d.target = any (?)";
+    var targets = Sql.column(lanes, Lane::target);
+    return change(connection, runsOf(lanes), "delete from delivery", unattempted, targets);
   }
 
-  /** Lets the lane of a faulted run wait without using up its attempts or burdening each poll. */
-  static void defer(Connection connection, Lane lane, EventSettings settings) throws SQLException {
+  /** Lets the events of a faulted run wait without using up attempts or burdening each poll. */
+  static void defer(Connection connection, RunId run, EventSettings settings) throws SQLException {
     int half = settings.attempts() / 2;
     change(
         connection,
-        List.of(lane),
+        List.of(run),
         "update delivery set next_try = now() + interval '1 hour'",
         "d.attempts = 0 and d.next_try <= now()");
-    String update = "update delivery set attempts = " + half;
-    change(connection, List.of(lane), update, "d.attempts > " + half);
+    change(
+        connection, List.of(run), "update delivery set attempts = " + half, "d.attempts > ?", half);
   }
 
-  /** Makes the lanes due at once, because their runs have said that they listen. */
+  /**
+   * Makes the deliveries of these lanes' runs due at once, because the runs say that they listen.
+   */
   static void resume(Connection connection, List<Lane> lanes, EventSettings settings)
       throws SQLException {
-    String waiting = "d.next_try > now() and d.attempts < " + settings.attempts();
-    change(connection, lanes, "update delivery set next_try = now()", waiting);
+    String waiting =
+        "d.next_try > now() and d.attempts < ? and (not d.is_postponed or d.target = any (?))";
+    String update = "update delivery set next_try = now()";
+    change(
+        connection,
+        runsOf(lanes),
+        update,
+        waiting,
+        settings.attempts(),
+        Sql.column(lanes, Lane::target));
   }
 
-  private static void change(
-      Connection connection, List<Lane> lanes, String statement, String condition)
+  private static List<RunId> runsOf(List<Lane> lanes) {
+    return lanes.stream().map(Lane::run).distinct().toList();
+  }
+
+  /** Returns the run of each changed delivery. */
+  private static List<RunId> change(
+      Connection connection, List<RunId> runs, String statement, String condition, Object... values)
       throws SQLException {
-    if (!lanes.isEmpty()) {
-      String sql = statement + OF_LANES.replace("%s", condition);
-      var tenants = Sql.column(lanes, it -> it.run().tenant());
-      var runs = Sql.column(lanes, it -> it.run().id());
-      Sql.update(connection, sql, tenants, runs, Sql.column(lanes, Lane::target));
+    if (runs.isEmpty()) {
+      return List.of();
     }
+    Stream<Object> keys = Stream.of(Sql.column(runs, RunId::tenant), Sql.column(runs, RunId::id));
+    return Sql.query(
+        connection,
+        statement + OF_RUNS.replace("%s", condition),
+        row -> new RunId(row.getString("tenant"), row.getString("run")),
+        Stream.concat(keys, Stream.of(values)).toArray());
   }
 
-  static int recordFailure(Connection connection, EventDelivery delivery, String reason)
+  /** Forgets the triggers of runs whose first events have all expired. */
+  static int trimStarts(Connection connection, EventSettings settings) throws SQLException {
+    String sql =
+        """
+        delete from delivery where ctid = any (array(
+          select ctid from delivery where kind = 'start' and taken_at < now() - ? * interval '1 millisecond'
+           limit ? for update skip locked))
+        """;
+    Duration age = settings.keepForRuns().plus(settings.deduplicationWindow().multipliedBy(2));
+    return Sql.update(connection, sql, age.toMillis(), settings.trimBatch());
+  }
+
+  static int recordFailure(
+      Connection connection, EventDelivery delivery, String reason, boolean postpones)
       throws SQLException {
     return Sql.update(
         connection,
-        "update delivery set reason = ? where tenant = ? and run = ? and target = ?"
+        "update delivery set reason = ?, is_postponed = is_postponed or ? where tenant = ? and run = ? and target = ?"
             + " and source = ? and event_id = ?",
         reason,
+        postpones,
         delivery.run().tenant(),
         delivery.run().id(),
         delivery.target(),
@@ -220,13 +269,12 @@ final class DeliveryTable {
     return claim(connection, settings, DUE, settings.deliveries(), settings.deliveries());
   }
 
-  /** Returns the next delivery of each lane, unless it is being attempted or waits for a retry. */
+  /** Returns each run's next event, unless it is being attempted or waits for a retry. */
   static List<EventDelivery> claimNext(
-      Connection connection, List<Lane> lanes, EventSettings settings) throws SQLException {
-    var tenants = Sql.column(lanes, it -> it.run().tenant());
-    var runs = Sql.column(lanes, it -> it.run().id());
-    var targets = Sql.column(lanes, Lane::target);
-    return claim(connection, settings, FIRST_OF_LANES, tenants, runs, targets, settings.attempts());
+      Connection connection, List<RunId> runs, EventSettings settings) throws SQLException {
+    var tenants = Sql.column(runs, RunId::tenant);
+    var ids = Sql.column(runs, RunId::id);
+    return claim(connection, settings, FIRST_OF_RUNS, tenants, ids, settings.attempts());
   }
 
   private static List<EventDelivery> claim(

@@ -20,9 +20,7 @@ record EventDelivery(RunId run, String target, CloudEvent event, Optional<JsonNo
   /** The member of a stored input's event that has its people. No attribute can have this name. */
   private static final String CAUSED_BY = "causedBy";
 
-  /**
-   * The deliveries to one subscription, which are made one at a time in the order of publication.
-   */
+  /** The deliveries to one subscription. */
   record Lane(RunId run, String target) {}
 
   Lane lane() {

@@ -14,7 +14,6 @@ import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.protocol.run.RunReply;
 import io.signalbox.protocol.run.StartRun;
 import io.signalbox.runtime.catalog.DefinitionCache;
-import io.signalbox.runtime.event.EventDelivery.Lane;
 import io.signalbox.runtime.event.EventStore.PublicationWriter.Published;
 import io.signalbox.runtime.event.SubscriptionTable.Subscription;
 import io.signalbox.runtime.storage.Database;
@@ -41,8 +40,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Stores each published event once, together with its deliveries, before acknowledging it. It then
- * retries each delivery until the run answers, and only then makes the next one of the same
- * subscription. Every node has one router, and all routers share the tables.
+ * retries each delivery until the run answers, and only then makes the next one of the same run.
+ * Every node has one router, and all routers share the tables.
  */
 public final class EventRouter {
   private static final Logger LOG = LoggerFactory.getLogger(EventRouter.class);
@@ -59,14 +58,14 @@ public final class EventRouter {
   private final WriteBatcher<EventCommand.Publish> publications;
   private final WriteBatcher<PendingSubscription> subscriptions;
   private final WriteBatcher<DeliveryAttempt> answers;
-  private final WriteBatcher<Lane> lanes;
+  private final WriteBatcher<RunId> runs;
   private final PolledQuery due;
   private final PolledQuery trimming;
   private boolean polling;
 
-  /** A subscription change and the actor to reply to. An unsubscribe has no reply. */
+  /** One run's subscription changes and the actor to reply to. An unsubscribe has no reply. */
   private record PendingSubscription(
-      BacklogFinder.Request wish, Optional<ActorRef<Reply>> replyTo) {}
+      List<BacklogFinder.Request> requests, Optional<ActorRef<Reply>> replyTo) {}
 
   /** Triggers a poll for deliveries that are due. */
   private record Poll() {}
@@ -81,11 +80,11 @@ public final class EventRouter {
       List<EventCommand.Publish> batch, List<EventStore.Outcome<Published>> outcomes) {}
 
   private record SubscriptionsWritten(
-      List<PendingSubscription> batch, List<EventStore.Outcome<List<Lane>>> outcomes) {}
+      List<PendingSubscription> batch, List<EventStore.Outcome<List<RunId>>> outcomes) {}
 
   private record AnswersWritten(List<DeliveryAttempt> batch) {}
 
-  private record Claimed(List<Lane> batch, List<EventDelivery> found) {}
+  private record Claimed(List<RunId> batch, List<EventDelivery> found) {}
 
   private EventRouter(
       ActorContext<Object> context,
@@ -113,9 +112,9 @@ public final class EventRouter {
         new WriteBatcher<>(
             settings.batch(), settings.writers(), p -> Math.max(1, p.events().size()));
     // A single writer keeps the order, so that a run's latest change wins.
-    this.subscriptions = new WriteBatcher<>(settings.batch(), 1, _ -> 1);
+    this.subscriptions = new WriteBatcher<>(settings.batch(), 1, it -> it.requests().size());
     this.answers = new WriteBatcher<>(settings.batch(), 1, _ -> 1);
-    this.lanes = new WriteBatcher<>(settings.batch(), 1, _ -> 1);
+    this.runs = new WriteBatcher<>(settings.batch(), 1, _ -> 1);
   }
 
   public static Behavior<EventCommand> create(
@@ -143,11 +142,11 @@ public final class EventRouter {
             case SubscriptionsWritten s -> onSubscribed(s);
             case AnswersWritten it -> {
               answers.complete(it.batch());
-              advance(lanesOf(it.batch().stream().map(DeliveryAttempt::delivery)));
+              advance(runsOf(it.batch().stream().map(DeliveryAttempt::delivery)));
               writeAnswers();
             }
             case Claimed it -> {
-              lanes.complete(it.batch());
+              runs.complete(it.batch());
               dispatcher.deliver(it.found());
               claimNext();
             }
@@ -182,17 +181,22 @@ public final class EventRouter {
     switch (command) {
       case EventCommand.Publish p -> publish(p);
       case EventCommand.Subscribe s -> {
-        var request =
-            new BacklogFinder.Request(
-                new Subscription(s.run(), s.subscription(), s.filters()), s.backlog());
-        subscriptions.add(new PendingSubscription(request, Optional.of(s.replyTo())));
+        var requests =
+            s.listeners().stream()
+                .map(
+                    it ->
+                        new BacklogFinder.Request(
+                            new Subscription(s.run(), it.subscription(), it.filters()),
+                            it.backlog()))
+                .toList();
+        subscriptions.add(new PendingSubscription(requests, Optional.of(s.replyTo())));
         writeSubscriptions();
       }
       case EventCommand.Unsubscribe u -> {
         var cleared = new Subscription(u.run(), u.subscription(), List.of());
         subscriptions.add(
             new PendingSubscription(
-                new BacklogFinder.Request(cleared, EventBacklog.NONE), Optional.empty()));
+                List.of(new BacklogFinder.Request(cleared, EventBacklog.NONE)), Optional.empty()));
         scheduleFlush(subscriptions);
       }
       case EventCommand.ListDeadLetters l -> answer(l.replyTo(), tables.deadLetters(l));
@@ -245,7 +249,7 @@ public final class EventRouter {
       }
       List<EventDelivery> queued = outcome.result().map(Published::deliveries).orElse(List.of());
       dispatcher.deliver(queued.stream().filter(EventDelivery::starts).toList());
-      advance(lanesOf(queued.stream()));
+      advance(runsOf(queued.stream()));
       if (outcome.result().map(Published::more).orElse(false)) {
         poll();
       }
@@ -277,7 +281,7 @@ public final class EventRouter {
       return;
     }
     context.pipeToSelf(
-        tables.subscribe(batch.stream().map(PendingSubscription::wish).toList()),
+        tables.subscribe(batch.stream().map(PendingSubscription::requests).toList()),
         (outcomes, failure) ->
             new SubscriptionsWritten(
                 batch,
@@ -289,7 +293,7 @@ public final class EventRouter {
   private void onSubscribed(SubscriptionsWritten s) {
     subscriptions.complete(s.batch());
     int offset = 0;
-    for (EventStore.Outcome<List<Lane>> outcome : s.outcomes()) {
+    for (EventStore.Outcome<List<RunId>> outcome : s.outcomes()) {
       Optional<Reply> refusal = outcome.failure().map(EventRouter::refused);
       outcome.failure().ifPresent(it -> warn("Could not store subscriptions", it));
       for (PendingSubscription pending : s.batch().subList(offset, offset + outcome.items())) {
@@ -305,13 +309,13 @@ public final class EventRouter {
 
   private void onAttempt(DeliveryAttempt attempt) {
     switch (attempt) {
-      case DeliveryAttempt.Taken _, DeliveryAttempt.Unwanted _ -> {
+      case DeliveryAttempt.Taken _, DeliveryAttempt.Unwanted _, DeliveryAttempt.Postponed _ -> {
         answers.add(attempt);
         writeAnswers();
       }
       case DeliveryAttempt.Deferred it ->
           warnOnFailure(
-              tables.defer(it.delivery().lane()), "Could not defer a faulted run's events");
+              tables.defer(it.delivery().run()), "Could not defer a faulted run's events");
       case DeliveryAttempt.RetryableFailure n -> {
         LOG.debug("A delivery failed and will be retried: {}", n);
         warnOnFailure(
@@ -346,22 +350,22 @@ public final class EventRouter {
     }
   }
 
-  private static List<Lane> lanesOf(Stream<EventDelivery> deliveries) {
-    return deliveries.filter(it -> !it.starts()).map(EventDelivery::lane).distinct().toList();
+  private static List<RunId> runsOf(Stream<EventDelivery> deliveries) {
+    return deliveries.filter(it -> !it.starts()).map(EventDelivery::run).distinct().toList();
   }
 
   /**
-   * Looks at lanes whose change has been committed. A poll finds those that do not fit in memory.
+   * Looks at runs whose change has been committed. A poll finds those that do not fit in memory.
    */
-  private void advance(List<Lane> changed) {
-    if (lanes.pendingSize() < settings.maxQueuedDeliveries()) {
-      changed.forEach(lanes::add);
+  private void advance(List<RunId> changed) {
+    if (runs.pendingSize() < settings.maxQueuedDeliveries()) {
+      changed.forEach(runs::add);
     }
     claimNext();
   }
 
   private void claimNext() {
-    List<Lane> batch = lanes.next();
+    List<RunId> batch = runs.next();
     if (!batch.isEmpty()) {
       context.pipeToSelf(
           tables.claimNext(batch),

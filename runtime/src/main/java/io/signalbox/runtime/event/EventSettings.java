@@ -22,6 +22,7 @@ public record EventSettings(
     int maxKept,
     Duration keepDeadLetters,
     Duration keepCorrelated,
+    Duration keepForRuns,
     Duration trimInterval,
     int trimBatch) {
   private static final SettingChecks CHECKS = new SettingChecks("events");
@@ -42,6 +43,7 @@ public record EventSettings(
     CHECKS.requirePositive("trim-interval", trimInterval);
     CHECKS.requirePositive("keep-dead-letters", keepDeadLetters);
     CHECKS.requirePositive("keep-correlated", keepCorrelated);
+    CHECKS.requirePositive("keep-for-runs", keepForRuns);
     checkArgument(
         !lookback.isNegative() && lookback.compareTo(deduplicationWindow) <= 0,
         "signalbox.runtime.events.lookback must be from 0 to deduplication-window, but is %s",

@@ -30,6 +30,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -37,6 +38,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 
 /** The event router's database operations, which run outside the router's thread. */
 final class EventStore {
@@ -129,59 +131,70 @@ final class EventStore {
   }
 
   /**
-   * Stores subscription changes, queues their earlier events, and returns the lanes that remain.
+   * Stores subscription changes, queues their earlier events, and returns the runs concerned.
+   *
+   * @param batch groups of changes, each of which takes effect at once
    */
-  CompletionStage<List<Outcome<List<Lane>>>> subscribe(List<BacklogFinder.Request> batch) {
+  CompletionStage<List<Outcome<List<RunId>>>> subscribe(List<List<BacklogFinder.Request>> batch) {
     return CompletableFuture.supplyAsync(
         () -> runBatched(batch, this::storeSubscriptions), database.threads());
   }
 
-  private List<Lane> storeSubscriptions(List<BacklogFinder.Request> requests) throws SQLException {
+  private List<RunId> storeSubscriptions(List<List<BacklogFinder.Request>> groups)
+      throws SQLException {
+    Map<Lane, BacklogFinder.Request> latest = new LinkedHashMap<>();
+    groups.forEach(group -> group.forEach(it -> latest.put(it.subscription().lane(), it)));
     List<Subscription> changes =
-        requests.stream().map(BacklogFinder.Request::subscription).toList();
+        latest.values().stream().map(BacklogFinder.Request::subscription).toList();
     List<Lane> open = new ArrayList<>();
     List<Lane> ended = new ArrayList<>();
     changes.forEach(it -> (it.filters().isEmpty() ? ended : open).add(it.lane()));
-    database.callBlocking(
-        connection -> {
-          SubscriptionTable.replace(connection, changes);
-          DeliveryTable.close(connection, ended);
-          DeliveryTable.resume(connection, open, settings);
-          return true;
-        });
-    new BacklogFinder(database, settings).complete(requests);
-    return open;
+    List<RunId> freed =
+        database.callBlocking(
+            connection -> {
+              SubscriptionTable.replace(connection, changes);
+              List<RunId> emptied = DeliveryTable.close(connection, ended);
+              DeliveryTable.resume(connection, open, settings);
+              return emptied;
+            });
+    new BacklogFinder(database, settings).complete(open.stream().map(latest::get).toList());
+    return Stream.concat(open.stream().map(Lane::run), freed.stream()).distinct().toList();
   }
 
-  /** Records the runs' answers, which lets the next deliveries of their lanes follow. */
+  /** Records the runs' answers, which lets their next deliveries follow. */
   CompletionStage<Boolean> settle(List<DeliveryAttempt> batch) {
-    List<EventDelivery> taken = new ArrayList<>();
-    List<EventDelivery> unwanted = new ArrayList<>();
-    batch.forEach(
-        it -> (it instanceof DeliveryAttempt.Taken ? taken : unwanted).add(it.delivery()));
     return database.call(
         connection -> {
-          DeliveryTable.markTaken(connection, taken);
-          DeliveryTable.delete(connection, unwanted);
+          DeliveryTable.markTaken(connection, deliveriesOf(batch, DeliveryAttempt.Taken.class));
+          DeliveryTable.delete(connection, deliveriesOf(batch, DeliveryAttempt.Unwanted.class));
+          for (DeliveryAttempt attempt : batch) {
+            if (attempt instanceof DeliveryAttempt.Postponed it) {
+              DeliveryTable.recordFailure(connection, it.delivery(), it.reason(), true);
+            }
+          }
           return true;
         });
   }
 
-  CompletionStage<Integer> defer(Lane lane) {
+  private static List<EventDelivery> deliveriesOf(List<DeliveryAttempt> batch, Class<?> result) {
+    return batch.stream().filter(result::isInstance).map(DeliveryAttempt::delivery).toList();
+  }
+
+  CompletionStage<Integer> defer(RunId run) {
     return database.call(
         connection -> {
-          DeliveryTable.defer(connection, lane, settings);
-          return DeadLetterTable.moveExcess(connection, lane, settings.maxKept());
+          DeliveryTable.defer(connection, run, settings);
+          return DeadLetterTable.moveExcess(connection, run, settings.maxKept());
         });
   }
 
-  CompletionStage<List<EventDelivery>> claimNext(List<Lane> lanes) {
+  CompletionStage<List<EventDelivery>> claimNext(List<RunId> runs) {
     return database.call(
-        it -> DeliveryTable.claimNext(it, lanes.stream().distinct().toList(), settings));
+        it -> DeliveryTable.claimNext(it, runs.stream().distinct().toList(), settings));
   }
 
   CompletionStage<Integer> recordFailure(EventDelivery delivery, String reason) {
-    return database.call(it -> DeliveryTable.recordFailure(it, delivery, reason));
+    return database.call(it -> DeliveryTable.recordFailure(it, delivery, reason, false));
   }
 
   CompletionStage<Integer> moveToDeadLetters(EventDelivery delivery, String reason) {
@@ -217,25 +230,25 @@ final class EventStore {
   }
 
   CompletionStage<Reply> resend(EventCommand.Resend command) {
-    return database.call(
-        connection ->
-            resend(connection, command.tenant(), command.id())
-                ? new Reply.Resent()
-                : new Reply.Refused(
-                    new Refusal.NotFound("There is no dead letter " + command.id() + ".")));
+    return database.call(connection -> resend(connection, command.tenant(), command.id()));
   }
 
   /**
    * The task that an event was meant for may have ended, so the current and later ones get it too.
    */
-  private boolean resend(Connection connection, String tenant, String id) throws SQLException {
+  private Reply resend(Connection connection, String tenant, String id) throws SQLException {
     Optional<DeadLetterTable.Undelivered> letter =
         DeadLetterTable.findEvent(connection, tenant, id);
     if (letter.isPresent() && keepsEvents()) {
-      Arrival arrival = new Arrival(tenant, letter.get().event());
+      Arrival arrival = new Arrival(tenant, letter.get().event(), letter.get().emitter());
       Optional<String> run = letter.get().run();
-      EventInbox.insertNew(connection, List.of(arrival), false);
-      EventInbox.keepFor(connection, arrival.key(), run);
+      if (!EventInbox.keepFor(connection, arrival, run)) {
+        connection.rollback();
+        return new Reply.Refused(
+            new Refusal.Conflict(
+                "A different event now has the source and ID of dead letter %s. Publish the letter's event under a new ID."
+                    .formatted(id)));
+      }
       SubscriberFinder.find(
           connection,
           List.of(arrival),
@@ -245,7 +258,9 @@ final class EventStore {
             DeliveryTable.insert(connection, selected, Duration.ZERO);
           });
     }
-    return DeadLetterTable.resend(connection, tenant, id);
+    return DeadLetterTable.resend(connection, tenant, id)
+        ? new Reply.Resent()
+        : new Reply.Refused(new Refusal.NotFound("There is no dead letter " + id + "."));
   }
 
   /** Removes one batch of expired rows from each table. */
@@ -256,6 +271,8 @@ final class EventStore {
             DeadLetterTable.moveExpired(connection, settings.keepCorrelated(), max)
                 + TriggerMatcher.trimCorrelated(connection, settings.keepCorrelated(), max)
                 + DeadLetterTable.trim(connection, settings.keepDeadLetters(), max)
+                + DeliveryTable.trimStarts(connection, settings)
+                + ListenedKeyTable.trim(connection, max)
                 + BacklogFinder.trim(connection);
     Runnable sweepInbox =
         () -> {
@@ -288,7 +305,10 @@ final class EventStore {
         throws SQLException {
       List<Arrival> arrivals = new ArrayList<>();
       for (EventCommand.Publish publication : publications) {
-        publication.events().forEach(it -> arrivals.add(new Arrival(publication.tenant(), it)));
+        publication
+            .events()
+            .forEach(
+                it -> arrivals.add(new Arrival(publication.tenant(), it, publication.emitter())));
       }
 
       List<Arrival> named = EventInbox.separateAudiences(connection, arrivals);
@@ -297,6 +317,12 @@ final class EventStore {
           && !EventInbox.separateAudiences(connection, named).equals(named)) {
         // A concurrent publication has taken an ID. Starting again keeps the events in order.
         connection.rollback();
+        return publish(connection, publications, scheduled, settings, keeps);
+      }
+      if (inserted.size() < named.size()
+          && !EventInbox.findHeld(connection, named, false).isEmpty()) {
+        connection.rollback();
+        EventInbox.displaceHeld(connection, named);
         return publish(connection, publications, scheduled, settings, keeps);
       }
       DeliveryCollector collector = new DeliveryCollector(connection, settings);

@@ -11,6 +11,8 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * The table of event subscriptions. Runs write it immediately, and the journal reader writes it
@@ -56,8 +58,8 @@ public final class SubscriptionTable {
   }
 
   /**
-   * Adds the filters that do not exist yet. A correlated subscription gets no event until {@link
-   * #markComplete}.
+   * Adds the filters that do not exist yet. If one of a run's subscriptions is correlated, none of
+   * them gets an event until {@link #markComplete}.
    */
   public static void add(Connection connection, List<Subscription> subscriptions)
       throws SQLException {
@@ -71,6 +73,11 @@ public final class SubscriptionTable {
     if (rows.isEmpty()) {
       return;
     }
+    Set<RunId> waiting =
+        latestPerId(subscriptions).stream()
+            .filter(Subscription::isCorrelated)
+            .map(Subscription::run)
+            .collect(Collectors.toSet());
     Sql.update(
         connection,
         """
@@ -91,19 +98,24 @@ public final class SubscriptionTable {
         Sql.column(rows, it -> Json.tree(it.key().extractors()).toString()),
         Sql.column(rows, it -> it.key().key()),
         Sql.column(rows, it -> Json.tree(it.filter()).toString()),
-        Sql.column(rows, it -> it.subscription().isCorrelated()));
+        Sql.column(rows, it -> waiting.contains(it.subscription().run())));
   }
 
   /**
    * Records that the earlier events of these subscriptions are queued, so that later ones may
-   * follow.
+   * follow, and remembers their keys.
    */
   static void markComplete(Connection connection, List<Subscription> subscriptions)
       throws SQLException {
     Sql.update(
         connection,
-        "update subscription s set remind_at = null from unnest(?, ?) as w (tenant, id)"
-            + " where s.tenant = w.tenant and s.id = w.id",
+        """
+        with complete as (
+          update subscription s set remind_at = null from unnest(?, ?) as w (tenant, id)
+           where s.tenant = w.tenant and s.id = w.id returning s.tenant, s.run, s.type, s.key, s.extractors)
+        insert into listened_key (tenant, run, type, key, extractors)
+        select * from complete order by 1, 2, 3, 4 on conflict do nothing
+        """,
         Sql.column(subscriptions, it -> it.run().tenant()),
         Sql.column(subscriptions, Subscription::id));
   }

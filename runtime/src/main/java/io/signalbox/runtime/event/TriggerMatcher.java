@@ -127,12 +127,21 @@ final class TriggerMatcher {
     int slot = free.findFirst().orElse(part.slots().getFirst());
     CloudEvent event = part.arrival().event();
     String sql =
-        "insert into gathered (tenant, digest, key, slot, source, event_id, body)"
-            + " values (?, ?, ?, ?, ?, ?, ?::json) on conflict do nothing";
+        "insert into gathered (tenant, digest, key, slot, source, event_id, body, emitted_by)"
+            + " values (?, ?, ?, ?, ?, ?, ?::json, ?) on conflict do nothing";
     String tenant = part.arrival().tenant();
     String json = Json.tree(event).toString();
     Sql.update(
-        connection, sql, tenant, part.digest(), part.key(), slot, event.source(), event.id(), json);
+        connection,
+        sql,
+        tenant,
+        part.digest(),
+        part.key(),
+        slot,
+        event.source(),
+        event.id(),
+        json,
+        part.arrival().emitter());
   }
 
   /** Returns the oldest event of each slot. */

@@ -37,6 +37,7 @@ class EventSettingsTest {
                 1000,
                 Duration.ofDays(30),
                 Duration.ofDays(7),
+                Duration.ofDays(30),
                 Duration.ofMinutes(1),
                 5000));
     assertThat(with("").lateSubscribers()).isFalse();
@@ -51,6 +52,7 @@ class EventSettingsTest {
             delivery-timeout = 6 s, poll-interval = 7 s, min-backoff = 8 s, max-backoff = 9 s
             attempts = 10, deduplication-window = 11 s, lookback = 10 s, keep-dead-letters = 12 s
             keep-correlated = 13 s, trim-interval = 14 s, trim-batch = 15, max-kept = 16
+            keep-for-runs = 17 s
             """);
     assertThat(all)
         .isEqualTo(
@@ -70,6 +72,7 @@ class EventSettingsTest {
                 16,
                 Duration.ofSeconds(12),
                 Duration.ofSeconds(13),
+                Duration.ofSeconds(17),
                 Duration.ofSeconds(14),
                 15));
     assertThat(all.lateSubscribers()).isTrue();

@@ -21,6 +21,7 @@ import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunEventBatch;
 import io.signalbox.protocol.view.AffectedRun;
 import io.signalbox.runtime.encryption.ContentKeyStore;
+import io.signalbox.runtime.event.MissedEventQuery;
 import io.signalbox.runtime.failover.AffectedRunTable;
 import io.signalbox.runtime.storage.Sql;
 import io.signalbox.runtime.storage.VisibilitySql;
@@ -169,7 +170,8 @@ public record DiagnosisQuery(Connection connection, ContentKeyStore keys) {
         found = found.withDifferences(compare(facts, history, task, problems, visibility));
       }
     }
-    return Optional.of(found);
+    var missed = new MissedEventQuery(connection).find(run, history.batches, MAX_LISTED);
+    return Optional.of(missed.isEmpty() ? found : found.withMissedEvents(missed));
   }
 
   private static RunDiagnosis addSilentCauses(

@@ -26,7 +26,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Stream;
 
 /** Explains why a run failed or what it waits for. */
@@ -68,9 +67,10 @@ public final class RunDiagnoser {
           ? healthy(history).withCause(Kind.LIMIT, "the crew stalled or used all its turns")
           : healthy(history);
     }
-    Set<Kind> passiveKinds = Set.of(Kind.EVENT, Kind.TIMER, Kind.CHILD_RUN);
     boolean needsNoAction =
-        !isStuck && (waits.isEmpty() || passiveKinds.contains(waits.getFirst().cause().kind()));
+        !isStuck
+            && (waits.isEmpty()
+                || RunDiagnosis.PASSIVE_KINDS.contains(waits.getFirst().cause().kind()));
     List<Cause> causes = causes(waiting, failures);
     if (history.findUnfinishedJob().isPresent()) {
       return diagnosis(

@@ -3,8 +3,10 @@ package io.signalbox.incidents.diagnosis;
 import com.fasterxml.jackson.annotation.JsonValue;
 import com.google.common.base.CaseFormat;
 import io.signalbox.protocol.LowerCaseEnum;
+import io.signalbox.runtime.event.MissedEventQuery.MissedEvent;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -25,6 +27,8 @@ public record RunDiagnosis(
     String next,
     Optional<String> retryFrom,
     List<String> problems) {
+  /** The kinds of wait that end without a person. */
+  static final Set<Kind> PASSIVE_KINDS = Set.of(Kind.EVENT, Kind.TIMER, Kind.CHILD_RUN);
 
   public RunDiagnosis {
     causes = List.copyOf(causes);
@@ -70,6 +74,35 @@ public record RunDiagnosis(
         differs,
         alike,
         advice,
+        retryFrom,
+        problems);
+  }
+
+  /** Returns a copy that names the dead letters of events which the run has missed. */
+  RunDiagnosis withMissedEvents(List<MissedEvent> missed) {
+    Stream<Cause> letters =
+        missed.stream()
+            .map(
+                it ->
+                    "it missed an event, which is dead letter %s: %s"
+                        .formatted(it.deadLetter(), DiagnosisMessages.truncate(it.reason())))
+            .map(why -> new Cause("", 1, Kind.EVENT, why));
+    String resend =
+        "If the run still needs a missed event, resend its dead letter in the console or with POST /v1/dead-letters/%s/resend."
+            .formatted(missed.getFirst().deadLetter());
+    boolean awaitsEvent =
+        state == State.WAITING && causes.stream().allMatch(it -> it.kind() == Kind.EVENT);
+    boolean isPassive =
+        state == State.WELL
+            || (state == State.WAITING
+                && causes.stream().allMatch(it -> PASSIVE_KINDS.contains(it.kind())));
+    return new RunDiagnosis(
+        awaitsEvent ? State.STUCK : state == State.WELL ? State.DEGRADED : state,
+        Stream.concat(causes.stream(), letters).toList(),
+        chain,
+        differs,
+        alike,
+        isPassive ? resend : next + " " + resend,
         retryFrom,
         problems);
   }

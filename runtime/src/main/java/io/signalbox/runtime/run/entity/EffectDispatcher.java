@@ -17,6 +17,7 @@ import io.signalbox.runtime.run.state.RunEffect;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -37,6 +38,7 @@ final class EffectDispatcher {
   private final UnjournalledCalls.RunCalls unjournalled;
   private final ClusterSharding sharding;
   private final Map<String, RunEffect.Subscribe> subscribed = new HashMap<>();
+  private final Map<String, RunEffect.Subscribe> unsent = new LinkedHashMap<>();
   private final List<Perform> prefetched = new ArrayList<>();
   private final ChildRunClient children;
 
@@ -130,6 +132,7 @@ final class EffectDispatcher {
       case RunEffect.Subscribe subscribe -> subscribe(subscribe);
       case RunEffect.Unsubscribe unsubscribe -> {
         subscribed.remove(unsubscribe.subscription());
+        unsent.remove(unsubscribe.subscription());
         dependencies.events().tell(new EventCommand.Unsubscribe(run, unsubscribe.subscription()));
       }
       case RunEffect.FindChild find -> children.find(find);
@@ -177,38 +180,54 @@ final class EffectDispatcher {
         EventCommand.Reply.class,
         dependencies.events(),
         TIMEOUT,
-        replyTo -> new EventCommand.Publish(run.tenant(), List.of(publish.event()), replyTo),
+        replyTo ->
+            new EventCommand.Publish(run.tenant(), List.of(publish.event()), run.id(), replyTo),
         (reply, failure) ->
             reply instanceof EventCommand.Reply.Accepted
                 ? new RunCommand.Performed(publish.key(), 1, published)
                 : ChildRunClient.retryLater(publish.key(), effect));
   }
 
+  /** Collects the subscriptions of one event batch, whose tasks may compete for events. */
   private void subscribe(RunEffect.Subscribe subscribe) {
     if (subscribe.equals(subscribed.get(subscribe.subscription()))) {
       return;
     }
+    if (unsent.isEmpty()) {
+      context.getSelf().tell(new InternalRunCommand.SendSubscriptions());
+    }
+    unsent.put(subscribe.subscription(), subscribe);
+  }
+
+  /** Sends the collected subscriptions in one request. */
+  void sendSubscriptions() {
+    List<RunEffect.Subscribe> effects = List.copyOf(unsent.values());
+    unsent.clear();
+    if (effects.isEmpty()) {
+      return;
+    }
+    List<EventCommand.Listener> listeners =
+        effects.stream()
+            .map(it -> new EventCommand.Listener(it.subscription(), it.filters(), it.backlog()))
+            .toList();
     context.ask(
         EventCommand.Reply.class,
         dependencies.events(),
         TIMEOUT,
-        replyTo ->
-            new EventCommand.Subscribe(
-                run, subscribe.subscription(), subscribe.filters(), subscribe.backlog(), replyTo),
+        replyTo -> new EventCommand.Subscribe(run, listeners, replyTo),
         (reply, failure) ->
             new InternalRunCommand.Subscribed(
-                subscribe, reply instanceof EventCommand.Reply.Accepted));
+                effects, reply instanceof EventCommand.Reply.Accepted));
   }
 
-  /** Handles the database's answer to a subscription. */
+  /** Handles the database's answer to subscriptions. */
   void onSubscribed(InternalRunCommand.Subscribed result) {
     if (result.accepted()) {
-      subscribed.put(result.effect().subscription(), result.effect());
+      result.effects().forEach(it -> subscribed.put(it.subscription(), it));
     } else {
+      RunEffect.Subscribe first = result.effects().getFirst();
       timers.startSingleTimer(
-          result.effect().subscription(),
-          new InternalRunCommand.RetryEffect(result.effect()),
-          RETRY_DELAY);
+          first.subscription(), new InternalRunCommand.RetryEffect(first), RETRY_DELAY);
     }
   }
 

@@ -113,7 +113,11 @@ sealed interface InternalRunCommand extends RunCommand {
       implements InternalRunCommand {}
 
   /** A subscription was stored or refused. */
-  record Subscribed(RunEffect.Subscribe effect, boolean accepted) implements InternalRunCommand {}
+  record Subscribed(List<RunEffect.Subscribe> effects, boolean accepted)
+      implements InternalRunCommand {}
+
+  /** The effects of an event batch have been executed, so its subscriptions are all known. */
+  record SendSubscriptions() implements InternalRunCommand {}
 
   /** The result of looking up a child workflow in the catalog. */
   record ChildFound(

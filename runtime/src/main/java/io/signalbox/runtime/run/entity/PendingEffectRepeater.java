@@ -107,15 +107,14 @@ final class PendingEffectRepeater {
 
   /** Retries an effect that failed, unless the run no longer waits for it. */
   void retry(RunEffect effect, TenantRules rules, RunState state) {
-    // The filters and the backlog of a subscription may have changed in the meantime.
+    // Subscriptions fail together, and their filters may have changed in the meantime.
     RunEffectDeriver.pending(run, rules, state).stream()
         .filter(
             it ->
-                (it instanceof RunEffect.Subscribe current
-                        && effect instanceof RunEffect.Subscribe failed)
-                    ? current.subscription().equals(failed.subscription())
+                effect instanceof RunEffect.Subscribe
+                    ? it instanceof RunEffect.Subscribe
                     : it.equals(effect))
-        .findFirst()
-        .ifPresent(dispatcher);
+        .distinct()
+        .forEach(dispatcher);
   }
 }

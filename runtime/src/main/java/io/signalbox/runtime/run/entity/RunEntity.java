@@ -412,6 +412,7 @@ public final class RunEntity
       case InternalRunCommand.ScheduleEffectRetry retry ->
           entity.timers.startSingleTimer(
               retry.key(), new InternalRunCommand.RetryEffect(retry.effect()), retry.delay());
+      case InternalRunCommand.SendSubscriptions _ -> entity.dispatcher.sendSubscriptions();
       case InternalRunCommand.Subscribed subscribed -> {
         entity.dispatcher.onSubscribed(subscribed);
         entity.responder.notifyWaiters(state);

@@ -83,7 +83,7 @@ public record ListenHandler(
                 new Refusal.TooBusy(
                         "Task " + execution.task() + " has too many events to process.",
                         Duration.ofSeconds(1))
-                    .withCode(ErrorCode.OVERLOADED));
+                    .withCode(ErrorCode.LIMIT_EXCEEDED));
           }
           receive(execution, work, delivery.event());
         }
