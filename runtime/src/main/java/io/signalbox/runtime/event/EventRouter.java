@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -62,6 +63,7 @@ public final class EventRouter {
   private final PolledQuery due;
   private final PolledQuery trimming;
   private boolean polling;
+  private CompletableFuture<Void> lastTrim = CompletableFuture.completedFuture(null);
 
   /** One run's subscription changes and the actor to reply to. An unsubscribe has no reply. */
   private record PendingSubscription(
@@ -165,8 +167,9 @@ public final class EventRouter {
               }
             }
             case Trim _ -> {
-              if (trimming.isDue()) {
-                warnOnFailure(tables.trim(), "Could not delete expired events");
+              if (lastTrim.isDone() && trimming.isDue()) {
+                lastTrim = tables.trim().toCompletableFuture();
+                warnOnFailure(lastTrim, "Could not delete expired events");
               }
             }
             default ->
